@@ -51,6 +51,9 @@ def set_environment(names: list[str], tools: dict[str, Tool]) -> None:
     """Sets the variables that the commands in stages.toml and tools.toml use."""
     if "all" in names or os.environ.get("FULL"):
         os.environ["EXHAUSTIVE"] = "1"
+    if not os.environ.get("EXHAUSTIVE"):
+        # The judge's sweep always runs whole. Its random runs would take most of the time.
+        os.environ.setdefault("KVORUM_RANDOM_RUNS", "12")
     # Exercises must work with a Python that has no packages, so `python3` is not the one in .venv. Linking to the
     # interpreter also avoids a pyenv or asdf shim, which takes longer to start than Python does.
     python = FOLDER / "python/python3"

@@ -78,7 +78,7 @@ def test_an_unknown_result_never_passes() -> None:
     report = design.check("p99 under 1s")
     assert report.results[0].verdict is ClaimVerdict.UNKNOWN
     assert not (report or report.passed or report.results[0])
-    with pytest.raises(AssertionError, match="Unknown: p99 under 1s"):
+    with pytest.raises(AssertionError, match="Not tested: p99 under 1s"):
         report.assert_passed()
 
 

@@ -59,7 +59,7 @@ fn a_report_has_the_reading_a_backlog_and_the_steps_of_a_counterexample() {
         ran.out
     );
     ran.says("  backlog  ")
-        .says(". worker #1 crashes.")
+        .says(". api #1 crashes.")
         .says("idempotent");
     let json = Place::new()
         .feed(&["design", "-", "--json"], &text)
@@ -149,7 +149,7 @@ fn a_stateless_box_keeps_the_requirements_that_its_store_meets() {
 #[test]
 fn a_default_cache_in_front_of_raft_is_cured_by_leases() {
     for scenario in ["", "kv"] {
-        let cure = test_claim(&file(scenario, "strongly consistent", CACHED, RAFT))
+        let cure = test_claim(&file(scenario, "no stale reads", CACHED, RAFT))
             .cure
             .unwrap();
         assert!(cure.text.contains("leases = \"on\" on cache"), "{cure:?}");
@@ -208,8 +208,15 @@ fn a_claim_about_a_data_service_needs_no_scenario() {
     };
     assert_eq!(test_claim(&indexed("local")).status, Held);
     assert_eq!(test_claim(&indexed("global")).status, Fell);
-    let problems = RunnableDesign::parse(&file("", claim, DIRECT, RAFT), Catalog::built_in());
-    assert!(problems.unwrap_err()[0].contains("set index = true"));
+    let missing = test_claim(&file("", claim, DIRECT, RAFT));
+    assert!(missing.status == Fell && missing.explanation().contains("has no secondary index"));
+    assert!(
+        missing
+            .cure
+            .unwrap()
+            .text
+            .contains("index.scope = \"local\"")
+    );
 }
 
 #[test]

@@ -206,10 +206,10 @@ fn a_cache_is_fresh_only_with_invalidation_and_leases() {
             Vec::from_iter(cure),
             "{text}"
         );
-        assert_eq!(
-            finding.example.unwrap().fault.starts_with("system-"),
-            cure.is_some()
-        );
+        let run = finding.example.unwrap();
+        assert_eq!(run.fault.starts_with("system-"), cure.is_some());
+        let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
+        assert_eq!(replay.steps.iter().all(|step| step.ok), cure.is_none());
     }
 }
 
@@ -222,7 +222,7 @@ fn every_box_of_an_older_file_is_judged_unless_it_is_free_form() {
     let available = KV.replace(
         "get shows every acknowledged put",
         "no put is refused by the majority",
-    );
+    ) + "workload = { rate = '1k', keys = '1M', duration = '5s' }\n";
     let older_drawing = redraw(KV, "cache", true)
         .replace("[cache]\n", "")
         .replace("version = 2\n", "");

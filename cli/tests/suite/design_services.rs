@@ -7,12 +7,15 @@ use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
 const KEPT: &str = "no acknowledged put is lost";
 const FRESH: &str = "get shows every acknowledged put";
 const MAJORITY: &str = "no put is refused by the majority";
+/// Nine nodes can't carry the scenario's own load, which would refute every claim of availability.
+const LIGHT_LOAD: &str = "workload = { rate = '1k', keys = '1M', duration = '5s' }\n";
 const RAFT: &str = "architecture = 'raft'\n";
 const CONSENSUS: &str = "architecture = 'raft'\n[regions]\ndesign = 'consensus'\n";
 
 fn search(scenario: &str, claim: &str, rest: &str) -> ClaimFinding {
-    let text =
-        format!("scenario = '{scenario}'\nclaims = ['{claim}']\nnodes = 9\nzones = 3\n{rest}");
+    let text = format!(
+        "scenario = '{scenario}'\nclaims = ['{claim}']\nnodes = 9\nzones = 3\n{LIGHT_LOAD}{rest}"
+    );
     let design = Design::read(&text).unwrap_or_else(|problems| panic!("{text}\n{problems:?}"));
     match design.claims.first() {
         Some(claim) => trial::search_claim(&design, claim, &mut |_| {}),
@@ -26,11 +29,19 @@ fn assert_result(scenario: &str, claim: &str, rest: &str, cause: Option<&str>) {
     let context = format!("{claim}\n{rest}\n{finding:#?}");
     let status = cause.map_or(ClaimStatus::Held, |_| ClaimStatus::Fell);
     assert_eq!(finding.status, status, "{context}");
-    let run = finding.example.unwrap();
-    let description = format!("{} {}", run.title, run.why);
-    assert!(cause.is_none_or(|it| description.contains(it)), "{context}");
-    let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
-    assert_eq!(replay.passed(), cause.is_none(), "{context}");
+    assert!(
+        cause.is_none_or(|it| finding.explanation().contains(it)),
+        "{context}"
+    );
+    // A load run has no script, and a script has no failing line if the failed request never reached the store.
+    if let Some(run) = finding.example.filter(|it| !it.fault.starts_with("load-")) {
+        let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
+        assert_eq!(
+            replay.passed(),
+            cause.is_none() || run.step.is_none() && claim.contains("refused"),
+            "{context}"
+        );
+    }
 }
 
 #[test]
@@ -38,8 +49,8 @@ fn asynchronous_regions_lose_writes_and_serve_stale_reads_whatever_the_store() {
     for store in ["", RAFT] {
         for design in ["standby", "active-active"] {
             let rest = format!("{store}[regions]\ncount = 2\ndesign = '{design}'");
-            assert_result("kv", KEPT, &rest, Some("A region is destroyed"));
-            assert_result("kv", FRESH, &rest, Some("A region is"));
+            assert_result("kv", KEPT, &rest, Some("Region 1 is destroyed"));
+            assert_result("kv", FRESH, &rest, Some("asynchronously between regions"));
         }
     }
 }
@@ -54,7 +65,7 @@ fn consensus_needs_three_regions() {
             "kv",
             claim,
             &format!("{CONSENSUS}count = 2"),
-            Some("A region is destroyed"),
+            Some("Region 1"),
         );
     }
 }
@@ -73,7 +84,7 @@ fn only_an_active_active_design_serves_a_region_that_is_cut_off() {
         "kv",
         claim,
         &format!("{available}design = 'standby'"),
-        Some("A region is cut off"),
+        Some("is cut off"),
     );
 }
 
@@ -89,13 +100,13 @@ fn a_failover_that_takes_minutes_is_an_outage() {
         "kv",
         MAJORITY,
         &format!("{RAFT}[regions]\ncount = 3\nfailover = '5m'"),
-        Some("A region"),
+        Some("Region 1 loses power"),
     );
     assert_result(
         "kv",
         MAJORITY,
         &format!("{CONSENSUS}count = 3\nfailover = '5m'"),
-        Some("haven't taken over"),
+        Some("Region 1 loses power"),
     );
 }
 
@@ -103,7 +114,7 @@ fn a_failover_that_takes_minutes_is_an_outage() {
 fn slow_health_checks_break_availability_unless_clients_retry() {
     for store in ["", RAFT] {
         let slow = format!("{store}[balancer]\nhealthcheck = '5m'\n");
-        assert_result("kv", MAJORITY, &slow, Some("Check the nodes more often"));
+        assert_result("kv", MAJORITY, &slow, Some("that balancer knows about"));
         assert_result(
             "kv",
             MAJORITY,
@@ -126,7 +137,7 @@ fn a_timeout_shorter_than_a_round_trip_breaks_availability() {
         "kv",
         MAJORITY,
         &format!("{RAFT}[client]\ntimeout = '1ms'"),
-        Some("even when it was retried"),
+        Some("of the put requests fail"),
     );
 }
 
@@ -138,7 +149,7 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
             "kv",
             claim,
             &format!("{RAFT}{retries}"),
-            Some("retries = \"token\""),
+            Some("has given up on"),
         );
         assert_result(
             "kv",
@@ -151,10 +162,9 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
     assert_result("kv", KEPT, retries, None);
     assert_result(
         "kv",
-        // Under every fault, clock skew would break this design first.
-        "get is strongly consistent, even with a zone down",
+        FRESH,
         &format!("conflict = 'register'\nretries = 'token'\n{retries}"),
-        Some("abandoned"),
+        Some("has given up on"),
     );
 }
 

@@ -1,9 +1,10 @@
 //! The goals of a challenge, and how a run meets or misses each one.
 
-use kvorum_design::internal::{DesignGraph, OptionRange};
-use kvorum_design_search::internal::SystemClaim;
-use kvorum_interviewer::internal::{finding_json, search_claim};
-use kvorum_interviewer::trial::{ClaimFinding, ClaimStatus};
+use kvorum_design::internal::{DesignGraph, OptionRange, SystemClaim};
+use kvorum_design_check::internal::{
+    CheckContext, ClaimFinding, ClaimStatus, FaultClass, check, finding_json,
+};
+use kvorum_estimator::Catalog;
 use kvorum_load_model::{LoadResult, format_latency};
 use serde::{Deserialize, Serialize, Serializer};
 
@@ -133,9 +134,21 @@ impl ChallengeGoal {
         waived: &[String],
         needs: Option<&NeededFault>,
     ) -> Result<GoalResult, String> {
-        let mut claim = SystemClaim::parse(sentence, graph)?;
-        claim.waived = waived.to_vec();
-        let finding = search_claim(graph, &claim, &self.text());
+        let claim = SystemClaim {
+            text: self.text(),
+            ..SystemClaim::parse(sentence, graph)?
+        };
+        let mut context = CheckContext {
+            catalog: Some(Catalog::built_in()),
+            ..CheckContext::default()
+        };
+        for id in waived {
+            context.rules.waived.push(
+                FaultClass::named(id)
+                    .ok_or_else(|| format!("There is no fault '{id}' to waive."))?,
+            );
+        }
+        let finding = ClaimFinding::from(check(graph, &claim, &context, &mut || {}));
         if let Some(needed) = needs
             && finding.status == ClaimStatus::Held
             && !finding

@@ -15,20 +15,52 @@ pub(crate) const ASYNC_LAG: Millis = 100;
 /// The delay before the first redelivery. It doubles each time, until the faults heal.
 const REDELIVERY_DELAY: Millis = 1_000;
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct StreamSubscription {
+    arrow: ArrowIndex,
+    region: usize,
+}
+
+/// A number that only grows within one subscription.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SequenceNumber {
+    subscription: StreamSubscription,
+    pub(crate) number: usize,
+}
+
+impl SequenceNumber {
+    pub(crate) fn is_before(own: Option<Self>, other: Option<Self>) -> bool {
+        own.zip(other).is_some_and(|(own, other)| {
+            own.subscription == other.subscription && own.number < other.number
+        })
+    }
+}
+
 /// A message that some consumer has to get.
 pub(crate) struct QueuedMessage {
-    /// The arrow and the region, which together identify the subscription.
-    subscription: (ArrowIndex, usize),
+    subscription: StreamSubscription,
+    /// The number of times that the message has moved to another worker.
+    takeovers: usize,
     is_acknowledged: bool,
     is_finished: bool,
 }
 
 impl SystemRun {
     pub(crate) fn holds_messages(&self, index: BoxIndex) -> bool {
-        self.messages
-            .borrow()
-            .iter()
-            .any(|it| !it.is_finished && self.subject.graph.arrows[it.subscription.0].from == index)
+        self.messages.borrow().iter().any(|it| {
+            !it.is_finished && self.subject.graph.arrows[it.subscription.arrow].from == index
+        })
+    }
+
+    pub(crate) fn waiting_subscription(&self) -> Option<ArrowIndex> {
+        let messages = self.messages.borrow();
+        Some(
+            messages
+                .iter()
+                .find(|it| !it.is_finished)?
+                .subscription
+                .arrow,
+        )
     }
 
     /// Returns whether a box has lost what `at` accepted when it had crashed `crashes` times.
@@ -56,20 +88,19 @@ impl SystemRun {
         if call.write.is_none() {
             return;
         }
-        let subscription = (
-            arrow,
-            if self.subject.spans_regions(at.index) {
-                0
-            } else {
-                at.region
-            },
-        );
+        let region = if self.subject.spans_regions(at.index) {
+            0
+        } else {
+            at.region
+        };
+        let subscription = StreamSubscription { arrow, region };
         let (id, crashes) = (
             self.messages.borrow().len(),
             self.faults.borrow().crash_count(at),
         );
         self.messages.borrow_mut().push(QueuedMessage {
             subscription,
+            takeovers: 0,
             is_acknowledged: false,
             is_finished: false,
         });
@@ -111,7 +142,23 @@ impl SystemRun {
         };
         self.executor.wait(FOREVER, &is_next).await;
         let mut delay = REDELIVERY_DELAY;
+        let numbered = |number| {
+            (!is_unordered).then_some(SequenceNumber {
+                subscription,
+                number,
+            })
+        };
+        call.version = call.version.or(numbered(id));
         loop {
+            let own = |it: &&QueuedMessage| it.subscription == subscription;
+            call.fencing_token = numbered(
+                self.messages
+                    .borrow()
+                    .iter()
+                    .filter(own)
+                    .map(|it| it.takeovers)
+                    .sum(),
+            );
             let is_replicated = matches!(
                 self.subject.kind(at),
                 BehaviorKind::Queue | BehaviorKind::Store
@@ -132,8 +179,11 @@ impl SystemRun {
                 return;
             }
             self.back_off(&mut delay).await;
-            self.record(call, RunEvent::Redelivered(subscription.0));
+            self.record(call, RunEvent::Redelivered(subscription.arrow));
             call.lane += 1;
+            let consumer = self.subject.graph.target(subscription.arrow);
+            self.messages.borrow_mut()[id].takeovers +=
+                usize::from(consumer.kind() == BehaviorKind::Worker && consumer.machines.nodes > 1);
         }
     }
 

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use kvorum_design::internal::{ArrowIndex, BehaviorKind};
 
 use crate::executor::{Millis, millis};
+use crate::fault_table::FaultClass;
 use crate::interpreter::FlowCall;
 use crate::network::BoxServer;
 use crate::run::SystemRun;
@@ -16,13 +17,35 @@ pub(crate) const FAILOVER_MAX: Millis = 60_000;
 pub(crate) const SKEW: Millis = 30_000;
 const RESTART_TIME: Millis = 2_000;
 
-/// A fault that strikes one message. A flag says whether it strikes the reply instead of the request.
+/// The total of a run's delays. Several other requests finish meanwhile, but no usual timeout expires.
+pub(crate) const DELAY_MAX: Millis = 700;
+/// The one-way delay between replicas that lag.
+pub(crate) const REPLICA_LAG: Millis = 60;
+/// How long after its sender has given up a message can arrive. This leaves time for a redelivery and a further write.
+pub(crate) const LATENESS_MAX: Millis = 3_000;
+/// The longest pause of a process.
+pub(crate) const PAUSE_MAX: Millis = 3_600_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MessageLeg {
+    Request,
+    Reply,
+}
+
+/// A fault that strikes one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageFault {
-    Delay(bool),
-    Lose(bool),
-    /// The request arrives after the caller has timed out and retried, so the target gets it twice.
-    Overtaken,
+    Delay(MessageLeg, Millis),
+    Lose(MessageLeg),
+    /// The request arrives after its caller has given up, because of a timeout or a connection reset.
+    Late {
+        by: Millis,
+        is_reset: bool,
+    },
+    /// The store node that gets the write is slow to pass it to the other replicas.
+    SlowReplication,
+    /// A worker pauses before it sends the request, until its message has gone to another worker.
+    Pause,
     /// The target crashes after it receives the request.
     CrashTarget,
     /// The caller crashes before it sends a request that nobody waits for.
@@ -63,6 +86,55 @@ pub(crate) enum LastingFault {
     CutArrow(ArrowIndex),
     /// A store node's clock is ahead for the rest of the run.
     Skew(BoxServer),
+    /// The links between these store nodes and the others are slow.
+    Lag(Vec<BoxServer>),
+    /// A lock's holder pauses for longer than the TTL of this store.
+    LeaseExpiry(BoxServer),
+}
+
+impl MessageFault {
+    pub(crate) fn class(self) -> FaultClass {
+        match self {
+            Self::Delay(..) => FaultClass::Delay,
+            Self::Lose(_) => FaultClass::Loss,
+            Self::Late { .. } => FaultClass::Late,
+            Self::SlowReplication => FaultClass::Lag,
+            Self::Pause => FaultClass::Pause,
+            Self::CrashTarget | Self::CrashSender | Self::CrashCaller => FaultClass::Crash,
+        }
+    }
+}
+
+impl LastingFault {
+    pub(crate) fn class(&self) -> FaultClass {
+        use FaultDomain::{Everything, Region, Servers, Zone};
+        match self {
+            Self::Crash(Region(_)) | Self::Destroy(Region(_)) => FaultClass::RegionLoss,
+            Self::Crash(Servers(_)) => FaultClass::Node,
+            Self::Crash(Zone(_)) => FaultClass::Zone,
+            Self::Crash(Everything) => FaultClass::Power,
+            Self::Destroy(Servers(servers)) if servers.len() == 1 => FaultClass::DiskLoss,
+            Self::Destroy(_) => FaultClass::ZoneDestroyed,
+            Self::Isolate(Servers(_)) => FaultClass::Divide,
+            Self::Isolate(Region(_)) => FaultClass::RegionCut,
+            Self::Isolate(_) => FaultClass::Cut,
+            Self::CutArrow(_) => FaultClass::Arrow,
+            Self::Skew(_) => FaultClass::Clock,
+            Self::Lag(_) => FaultClass::Lag,
+            Self::LeaseExpiry(_) => FaultClass::Pause,
+        }
+    }
+
+    pub(crate) fn domain(&self) -> Option<FaultDomain> {
+        match self {
+            Self::Crash(domain) | Self::Destroy(domain) | Self::Isolate(domain) => {
+                Some(domain.clone())
+            }
+            Self::Lag(servers) => Some(FaultDomain::Servers(servers.clone())),
+            Self::Skew(server) => Some(FaultDomain::Servers(vec![*server])),
+            Self::CutArrow(_) | Self::LeaseExpiry(_) => None,
+        }
+    }
 }
 
 #[derive(Default)]
@@ -72,6 +144,7 @@ pub(crate) struct ActiveFaults {
     pub(crate) wiped: Vec<BoxServer>,
     pub(crate) isolated: Option<FaultDomain>,
     pub(crate) cut_arrow: Option<ArrowIndex>,
+    lagging: Vec<BoxServer>,
     pub(crate) skewed: Option<BoxServer>,
     pub(crate) lost_region: Option<usize>,
     /// The region that serves everyone, if the others are standbys.
@@ -107,7 +180,7 @@ impl ActiveFaults {
 }
 
 impl SystemRun {
-    pub(crate) fn inject(&self, fault: &LastingFault) {
+    pub(crate) async fn inject(&self, fault: &LastingFault) {
         self.record_general(RunEvent::Fault(fault.clone()));
         match fault {
             LastingFault::Crash(domain) | LastingFault::Destroy(domain) => {
@@ -125,6 +198,11 @@ impl SystemRun {
                 self.partition_stores(Some(domain));
             }
             LastingFault::CutArrow(arrow) => self.faults.borrow_mut().cut_arrow = Some(*arrow),
+            LastingFault::Lag(servers) => {
+                self.faults.borrow_mut().lagging.clone_from(servers);
+                self.set_replica_lag(servers, true);
+            }
+            LastingFault::LeaseExpiry(server) => self.expire_lease(*server).await,
             LastingFault::Skew(server) => {
                 self.faults.borrow_mut().skewed = Some(*server);
                 self.skew_store_node(*server);
@@ -163,10 +241,13 @@ impl SystemRun {
             RunEvent::Fault(LastingFault::Crash(FaultDomain::Servers(vec![server]))),
         );
         self.crash(server, false);
-        let run = Rc::clone(self);
+        let (run, crashes) = (Rc::clone(self), self.faults.borrow().crash_count(server));
         self.spawn(async move {
             run.executor.sleep(RESTART_TIME).await;
-            run.restart(server);
+            // A lasting fault may have struck the server meanwhile.
+            if run.faults.borrow().crash_count(server) == crashes {
+                run.restart(server);
+            }
         });
     }
 
@@ -218,6 +299,8 @@ impl SystemRun {
             self.record_general(RunEvent::Healed);
         }
         faults.heal_count += 1;
+        faults.are_known = false;
+        self.set_replica_lag(&core::mem::take(&mut faults.lagging), false);
         drop(faults);
         self.partition_stores(None);
         down.into_iter().for_each(|it| self.restart(it));

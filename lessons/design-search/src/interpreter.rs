@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxBehavior, FlowStep, arrows_of_steps};
+use kvorum_design::internal::{
+    ArrowIndex, BehaviorKind, BoxBehavior, FlowStep, SystemGuarantee, arrows_of_steps,
+};
 
-use crate::claim::SystemGuarantee;
+use crate::deliveries::SequenceNumber;
 use crate::executor::{LocalFuture, join_all};
 use crate::network::BoxServer;
 use crate::run::SystemRun;
@@ -69,6 +71,10 @@ pub(crate) struct FlowCall {
     pub(crate) is_async: bool,
     /// The ID of the queued message that is being delivered.
     pub(crate) delivery: Option<usize>,
+    /// The write's position in the first ordered queue or change stream on its path.
+    pub(crate) version: Option<SequenceNumber>,
+    /// The number of times that the worker of the last such stream had been replaced.
+    pub(crate) fencing_token: Option<SequenceNumber>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,10 +1,12 @@
 //! Checks a run's history and stored state against a claim.
 
-use kvorum_design::internal::{BoxIndex, StoreArchitecture};
+use kvorum_design::internal::{
+    ArrowIndex, AvailableTo, BoxIndex, StoreArchitecture, SystemGuarantee,
+};
 
-use crate::claim::SystemGuarantee;
 use crate::executor::{Millis, millis};
 use crate::interpreter::{KeyValue, KeyWrite, SCALED_LIMIT, WriteEffect};
+use crate::linearizability::is_linearizable;
 use crate::run::{SeenRequest, SystemHistory};
 use crate::subject::SearchSubject;
 
@@ -13,7 +15,7 @@ use crate::subject::SearchSubject;
 pub(crate) enum ClaimViolation {
     /// A box lacks an acknowledged write, or no box keeps writes at all.
     Lost(KeyWrite, Option<(BoxIndex, KeyValue)>),
-    Repeated(KeyWrite, BoxIndex, u64),
+    Repeated(KeyWrite, BoxIndex, KeyValue),
     Reordered(KeyWrite, BoxIndex, KeyValue),
     Diverged([(BoxIndex, KeyValue); 2]),
     /// A read missed this acknowledged write.
@@ -22,13 +24,34 @@ pub(crate) enum ClaimViolation {
     Inconsistent(SeenRequest, KeyValue),
     /// A read returned the value of this write after its deadline.
     Outlived(SeenRequest, SeenRequest),
+    /// A read returned an older value than this one, which an earlier read had returned.
+    Regressed(SeenRequest, KeyValue),
+    /// The messages along this arrow wait for as long as an outage lasts.
+    Stalled(ArrowIndex),
     Failed(SeenRequest),
     AcceptedByMinority(SeenRequest),
     SecondWinner(SeenRequest),
     OverLimit(usize),
 }
 
+impl ClaimViolation {
+    /// Returns the request whose response shows the violation, unless only the stored state does.
+    pub(crate) fn witness(&self) -> Option<SeenRequest> {
+        use ClaimViolation::*;
+        match *self {
+            Stale(it, _) | Inconsistent(it, _) | Outlived(it, _) | Regressed(it, _) => Some(it),
+            Failed(it) | AcceptedByMinority(it) | SecondWinner(it) => Some(it),
+            _ => None,
+        }
+    }
+}
+
 impl SeenRequest {
+    fn has_same_user(&self, other: &Self) -> bool {
+        let [own, other] = [self, other].map(|it| (it.call.user.region, it.call.user.slot));
+        own == other
+    }
+
     pub(crate) fn succeeded_at(&self) -> Option<Millis> {
         self.end.filter(|it| it.1.is_ok()).map(|it| it.0)
     }
@@ -69,7 +92,9 @@ pub(crate) fn judge(
             .filter(|it| {
                 it.call.write.is_none()
                     && it.succeeded_at().is_some()
-                    && subject.claim.is_about(&subject.graph, it.call.operation)
+                    && subject
+                        .claim
+                        .is_about(&subject.graph.operations, it.call.operation)
             })
             .collect(),
     };
@@ -97,6 +122,19 @@ pub(crate) fn judge(
             has_write && !history.finals.is_empty(),
         ),
         SystemGuarantee::ReadYourWrites => (judge.find_stale_read(0, true), has_read(0)),
+        SystemGuarantee::MonotonicReads => (judge.find_session_regression(), has_read(0)),
+        SystemGuarantee::Linearizable => {
+            let is_linearizable = is_linearizable(&judge.writes, &judge.reads);
+            let broken = || {
+                (is_linearizable == Some(false))
+                    .then(|| find_first_impossible_read(&judge.writes, &judge.reads))?
+            };
+            let violation = judge
+                .find_stale_read(0, false)
+                .or_else(broken)
+                .or_else(|| judge.find_unseen_value());
+            (violation, has_read(0) && is_linearizable.is_some())
+        }
         SystemGuarantee::Fresh(seconds) => {
             let gap = millis(seconds);
             (
@@ -117,13 +155,15 @@ pub(crate) fn judge(
             judge.find_outlived_value(millis(seconds)),
             has_read(millis(seconds)),
         ),
-        SystemGuarantee::Available(includes_minority) => {
-            let mut covered = requests().filter(|it| includes_minority || !it.is_isolated);
+        SystemGuarantee::Available(served) => {
+            let mut covered =
+                requests().filter(|it| served == AvailableTo::BothSides || !it.is_isolated);
             (
                 covered
                     .clone()
                     .find(|it| it.succeeded_at().is_none())
-                    .map(ClaimViolation::Failed),
+                    .map(ClaimViolation::Failed)
+                    .or(history.stalled.map(ClaimViolation::Stalled)),
                 covered.next().is_some(),
             )
         }
@@ -137,6 +177,7 @@ pub(crate) fn judge(
         SystemGuarantee::OneWinner => (
             judge
                 .acknowledged()
+                .filter(|it| !history.fenced.contains(&it.0.number))
                 .nth(1)
                 .map(|it| ClaimViolation::SecondWinner(it.1)),
             has_write,
@@ -149,8 +190,32 @@ pub(crate) fn judge(
                 admitted > 0,
             )
         }
+        // Scripts and the load run measure the other guarantees.
+        _ => (None, false),
     };
     violation.map_or(Ok(is_tested), |it| Err(Box::new(it)))
+}
+
+/// Returns the read with which a history stops being linearizable.
+fn find_first_impossible_read(
+    writes: &[(KeyWrite, SeenRequest)],
+    reads: &[SeenRequest],
+) -> Option<ClaimViolation> {
+    let count =
+        (1..=reads.len()).find(|&it| is_linearizable(writes, &reads[..it]) == Some(false))?;
+    let (read, earlier) = reads[..count].split_last()?;
+    let repeated = writes.iter().find(|it| it.0.count_in(read.value()) > 1);
+    Some(
+        match (
+            repeated,
+            earlier.iter().rfind(|it| it.value() != read.value()),
+        ) {
+            (Some((write, _)), _) => {
+                ClaimViolation::Inconsistent(*read, read.value() - write.apply(0).ok()?)
+            }
+            (None, other) => ClaimViolation::Regressed(*read, other.map_or(0, SeenRequest::value)),
+        },
+    )
 }
 
 impl HistoryJudge<'_> {
@@ -223,11 +288,7 @@ impl HistoryJudge<'_> {
     fn find_repeated_write(&self) -> Option<ClaimViolation> {
         self.history.finals.iter().find_map(|&(index, value)| {
             let (write, _) = self.writes.iter().find(|it| it.0.count_in(value) > 1)?;
-            Some(ClaimViolation::Repeated(
-                *write,
-                index,
-                write.count_in(value),
-            ))
+            Some(ClaimViolation::Repeated(*write, index, value))
         })
     }
 
@@ -293,16 +354,66 @@ impl HistoryJudge<'_> {
     }
 
     fn find_stale_read(&self, gap: Millis, only_own: bool) -> Option<ClaimViolation> {
-        let user = |it: &SeenRequest| (it.call.user.region, it.call.user.slot);
         self.reads.iter().find_map(|read| {
             let mut due = self.acknowledged().filter(|(_, write)| {
-                write.precedes(read, gap) && (!only_own || user(write) == user(read))
+                write.precedes(read, gap) && (!only_own || write.has_same_user(read))
             });
             Some(ClaimViolation::Stale(
                 *read,
                 due.rfind(|it| !self.reflects(read.value(), *it))?.1,
             ))
         })
+    }
+
+    /// Finds a user who reads a value after one that replaced it.
+    fn find_session_regression(&self) -> Option<ClaimViolation> {
+        // One user's reads may be stale, so for them any write can take effect late.
+        let pending = Vec::from_iter(
+            self.writes
+                .iter()
+                .map(|it| (it.0, SeenRequest { end: None, ..it.1 })),
+        );
+        self.reads.iter().enumerate().find_map(|(index, read)| {
+            let own = Vec::from_iter(
+                self.reads[..=index]
+                    .iter()
+                    .copied()
+                    .filter(|it| it.has_same_user(read)),
+            );
+            let changed = Vec::from_iter(
+                own.iter()
+                    .filter(|it| it.precedes(read, 0) && it.value() != read.value()),
+            );
+            let is_newer = |seen: &&&SeenRequest| {
+                self.writes
+                    .iter()
+                    .any(|it| it.0.count_in(seen.value()) > 0 && !self.reflects(read.value(), *it))
+            };
+            // The order of concurrent writes is open, but all of the user's reads have to agree on it.
+            let has_no_order =
+                || !self.subject.counts && is_linearizable(&pending, &own) == Some(false);
+            let newer = changed
+                .iter()
+                .find(is_newer)
+                .or_else(|| changed.last().filter(|_| has_no_order()))?;
+            Some(ClaimViolation::Regressed(*read, newer.value()))
+        })
+    }
+
+    /// Finds a read that differs from every store after all work has ended. Any read of a store would contradict it.
+    fn find_unseen_value(&self) -> Option<ClaimViolation> {
+        let finals = &self.history.finals;
+        let stored = finals
+            .iter()
+            .find(|it| self.subject.graph.boxes[it.0].as_store().is_some())?;
+        let mut late = self
+            .reads
+            .iter()
+            .filter(|it| it.start >= self.history.settled_at);
+        Some(ClaimViolation::Inconsistent(
+            *late.find(|read| finals.iter().all(|it| it.1 != read.value()))?,
+            stored.1,
+        ))
     }
 
     /// Either of two concurrent writes may win, but once both are over, every read has to agree on the winner.

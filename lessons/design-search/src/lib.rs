@@ -1,7 +1,7 @@
 //! Runs a whole design, and searches for a fault that breaks one of its guarantees.
 //!
 //! ```text
-//!   claim + graph --> subject --> plans --> run --> judge --> search --> shrunk story, cure
+//!   claim + graph --> subject --> plans --> run --> judge --> search --> shrunk story, cause
 //!                                            |
 //!                         interpreter (the flows), caches, deliveries, stores (the real engine)
 //!                                            |
@@ -9,9 +9,9 @@
 //! ```
 //!
 //! A run follows a few requests for one key. Each box has a few servers, each with a zone and a region, and each store
-//! is a small cluster of the real engine. The faults come from the graph: a run without any lists every message, and
-//! later runs delay or lose each one, or crash the server at either end. Other runs fail each arrow, server, zone and
-//! region for a while. No code here knows about dual writes, stale fills or any other particular mistake.
+//! is a small cluster of the real engine. `fault_table` lists the kinds of fault, and the graph decides where they can
+//! strike. A sweep tries them one at a time, and seeded random runs then combine them. The verdict itself comes from
+//! `kvorum-design-check`, which also consults the load run.
 
 #![allow(
     missing_docs,
@@ -19,14 +19,15 @@
 )]
 
 mod caches;
-mod claim;
-mod cure;
+mod cause;
 mod deliveries;
 mod executor;
+mod fault_table;
 mod faults;
 mod hot_key;
 mod interpreter;
 mod judge;
+mod linearizability;
 mod network;
 mod plans;
 mod regions;
@@ -40,9 +41,11 @@ mod subject;
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::claim::{CLAIM_WORDINGS, ClaimScope, SystemClaim, SystemGuarantee};
-    pub use crate::cure::{SystemCure, find_system_cure};
-    pub use crate::search::{SystemCounterexample, SystemFinding, SystemVerdict, search_system};
+    pub use crate::cause::{describe_replication, join_with_and};
+    pub use crate::fault_table::{FAULT_TABLE, FaultClass};
+    pub use crate::search::{
+        FaultRules, RefutingPlan, SearchStage, SystemCounterexample, SystemFinding, search_system,
+    };
     pub use crate::store_scripts::StorePosition;
     pub use crate::story::{StoryKind, StoryStep};
 }

@@ -3,21 +3,21 @@
 use core::cell::Cell;
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxBehavior, BoxIndex, StoreLayout};
+use kvorum_design::internal::{
+    ArrowIndex, BalancerRole, BehaviorKind, BoxBehavior, BoxIndex, FlowStep, StoreLayout,
+};
 
 use crate::executor::{FOREVER, LocalFuture, Millis, millis};
-use crate::faults::{FAILOVER_MAX, MessageFault};
+use crate::faults::{FAILOVER_MAX, LATENESS_MAX, MessageFault, MessageLeg};
 use crate::interpreter::{BoxMessage, CallFailure, CallResult, FlowCall};
 use crate::run::SystemRun;
 use crate::story::RunEvent;
 
-/// The time for which a delayed message is held. Several other requests finish meanwhile, but no usual timeout expires.
-pub(crate) const STALL: Millis = 700;
 /// The one-way delays within a region and between regions.
 const LOCAL_DELAY: Millis = 1;
 const REGION_DELAY: Millis = 25;
 /// The time that a consumer has for one message.
-const DELIVERY_TIMEOUT: Millis = 30_000;
+pub(crate) const DELIVERY_TIMEOUT: Millis = 30_000;
 
 /// One simulated machine of a box, or one user of a client box.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,7 +85,17 @@ impl SystemRun {
         // One cache node owns the key, and the next one takes over while it is down.
         let is_cache = subject.kind(first) == BehaviorKind::Cache;
         let start = if is_cache { 0 } else { lane % servers.len() };
-        let is_blind = matches!(&subject.graph.boxes[from.index].behavior, BoxBehavior::Balancer(it) if 2 * millis(it.health_check) > FAILOVER_MAX);
+        let is_slow = |index: BoxIndex| match &subject.graph.boxes[index].behavior {
+            // A caller keeps a dead address until its next refresh, while an error makes it fetch a partition map at once.
+            BoxBehavior::Balancer(it) => {
+                2 * millis(it.health_check)
+                    + millis(it.refresh) * u64::from(it.role == BalancerRole::Dns)
+                    > FAILOVER_MAX
+            }
+            _ => false,
+        };
+        let mut steps = subject.graph.operations[subject.source.operation].flows[from.index].iter();
+        let is_blind = is_slow(from.index) || !is_cache && steps.any(|it| matches!(it, FlowStep::Resolve(arrow) if is_slow(subject.graph.arrows[*arrow].to)));
         let faults = self.faults.borrow();
         let is_usable = |it: &&BoxServer| {
             is_blind || faults.is_up(**it) && (is_cache || faults.are_connected(from, **it))
@@ -148,24 +158,42 @@ impl SystemRun {
             occurrence,
         };
         self.sites.borrow_mut().push(site);
-        let fault = self.plan.trap.filter(|it| it.0 == site).map(|it| it.1);
+        let fault = self
+            .plan
+            .traps
+            .iter()
+            .find(|it| it.0 == site)
+            .map(|it| it.1);
+        // A cache inside the caller has no network that could fail.
+        let fault = fault.filter(|it| {
+            from != to || !matches!(it, MessageFault::Late { .. } | MessageFault::Lose(_))
+        });
+        if let Some(
+            fault @ (MessageFault::Late { .. }
+            | MessageFault::Pause
+            | MessageFault::SlowReplication),
+        ) = fault
+        {
+            self.record(call, RunEvent::Struck(arrow, message, fault));
+        }
+        if fault == Some(MessageFault::Pause) {
+            self.executor.sleep(DELIVERY_TIMEOUT + LATENESS_MAX).await;
+        }
         if fault == Some(MessageFault::CrashSender) {
             self.crash_briefly(from, call);
             self.executor.sleep(FOREVER).await;
         }
         let (run, reply) = (Rc::clone(self), Rc::new(Cell::new(None)));
         let sender = Rc::clone(&reply);
-        let timeout = match self.subject.kind(from) {
-            BehaviorKind::Queue | BehaviorKind::Store => DELIVERY_TIMEOUT,
-            _ => millis(self.subject.graph.arrows[arrow].call.timeout).max(self.timeout_min()),
+        let timeout = match fault {
+            Some(MessageFault::Late { is_reset: true, .. }) => LOCAL_DELAY,
+            _ => self.subject.timeout(arrow),
         };
         // The target's work is a separate task, because it continues if the caller gives up or crashes.
         self.spawn(async move {
-            if fault == Some(MessageFault::Overtaken) {
-                run.record(call, RunEvent::Delayed(arrow, message, false));
-                run.executor
-                    .sleep(timeout + millis(run.subject.graph.arrows[arrow].call.backoff) + STALL)
-                    .await;
+            if let Some(MessageFault::Late { by, .. }) = fault {
+                let backoff = millis(run.subject.graph.arrows[arrow].call.backoff);
+                run.executor.sleep(timeout + backoff + by).await;
             }
             sender.set(run.round_trip(from, arrow, to, call, message, fault).await);
         });
@@ -179,15 +207,6 @@ impl SystemRun {
         reply.get().unwrap_or(Err(CallFailure::Unanswered))
     }
 
-    /// Returns the shortest timeout that a run uses. Its messages are slower than real ones, and the load run judges latency.
-    fn timeout_min(&self) -> Millis {
-        if self.subject.graph.regions.count > 1 {
-            400
-        } else {
-            100
-        }
-    }
-
     /// Returns the reply that reaches the caller, if any does.
     async fn round_trip(
         self: &Rc<Self>,
@@ -198,13 +217,13 @@ impl SystemRun {
         message: BoxMessage,
         fault: Option<MessageFault>,
     ) -> Option<CallResult> {
-        let travel = async |is_reply: bool| {
-            if fault == Some(MessageFault::Delay(is_reply)) {
-                self.record(call, RunEvent::Delayed(arrow, message, is_reply));
-                self.stalled
-                    .set(Some(call.request).filter(|_| !call.is_async));
-
-                self.executor.sleep(STALL).await;
+        let travel = async |leg: MessageLeg| {
+            if let Some(fault @ MessageFault::Delay(delayed, time)) = fault
+                && delayed == leg
+            {
+                self.record(call, RunEvent::Struck(arrow, message, fault));
+                self.stall(call);
+                self.executor.sleep(time).await;
             }
             self.executor
                 .sleep(if from.region == to.region {
@@ -214,11 +233,17 @@ impl SystemRun {
                 })
                 .await;
             let faults = self.faults.borrow();
-            let is_lost = fault == Some(MessageFault::Lose(is_reply))
-                || faults.cut_arrow == Some(arrow)
+            if fault == Some(MessageFault::Lose(leg)) {
+                self.record(
+                    call,
+                    RunEvent::Struck(arrow, message, MessageFault::Lose(leg)),
+                );
+                return None;
+            }
+            let is_lost = faults.cut_arrow == Some(arrow)
                 || faults.is_up(to) && !faults.are_connected(from, to);
             if is_lost && from != to {
-                self.record(call, RunEvent::Lost(arrow, message, is_reply));
+                self.record(call, RunEvent::Lost(arrow, message, leg));
                 return None;
             }
             Some(())
@@ -231,7 +256,7 @@ impl SystemRun {
         // hide what it does next.
         let lost =
             matches!(fault, Some(MessageFault::Lose(_))).then_some(Err(CallFailure::Unanswered));
-        if travel(false).await.is_none() {
+        if travel(MessageLeg::Request).await.is_none() {
             return lost;
         }
         if !self.faults.borrow().is_up(to) {
@@ -243,8 +268,15 @@ impl SystemRun {
             self.crash_briefly(to, call);
             return Some(Err(CallFailure::Down));
         }
+        if self.subject.kind(to) == BehaviorKind::Store
+            && let Some(fault) = fault
+        {
+            self.store_at(to).struck_write = Some((call, fault));
+        }
         let result = self.run_on(to, self.serve(arrow, to, call, message)).await;
-        travel(true).await.map_or(lost, |()| Some(result))
+        travel(MessageLeg::Reply)
+            .await
+            .map_or(lost, |()| Some(result))
     }
 
     /// Runs `work` until it finishes or its server crashes.

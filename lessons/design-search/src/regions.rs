@@ -9,11 +9,11 @@ use crate::faults::SKEW;
 use crate::interpreter::{FlowCall, WriteEffect};
 use crate::network::BoxServer;
 use crate::run::SystemRun;
-use crate::stores::REQUEST_TIMEOUT;
+use crate::stores::SubmittedWrite;
 use crate::story::RunEvent;
 
 impl SystemRun {
-    /// Gives a write its timestamp. Returns false if it has already lost to one with a later timestamp.
+    /// Notes that a write is on its way into a store. Returns false if it has already lost to one with a later timestamp.
     pub(crate) fn note_submission(&self, at: BoxServer, call: FlowCall) -> bool {
         let (regions, mut cluster) = (
             self.subject.graph.regions.count as Millis,
@@ -30,11 +30,12 @@ impl SystemRun {
         {
             return false;
         }
-        // The region breaks a tie, so that all regions pick the same winner.
-        cluster.timestamp =
-            (cluster.timestamp / regions + 1).max(clock) * regions + at.region as Millis;
-        let entry = (call, cluster.timestamp, !cluster.is_followed);
-        cluster.submitted.push(entry);
+        let is_passed_on = !cluster.is_followed;
+        cluster.submitted.push(SubmittedWrite {
+            call,
+            clock,
+            is_passed_on,
+        });
         true
     }
 
@@ -42,8 +43,15 @@ impl SystemRun {
         self: &Rc<Self>,
         from: BoxServer,
         call: FlowCall,
-        timestamp: Millis,
+        clock: Millis,
     ) {
+        // Timestamps follow the order of commit. The region breaks a tie, so that all regions pick the same winner.
+        let (regions, latest) = (
+            self.subject.graph.regions.count as Millis,
+            self.store_at(from).timestamp,
+        );
+        let timestamp = (latest / regions + 1).max(clock) * regions + from.region as Millis;
+        self.store_at(from).timestamp = timestamp;
         for &to in self.subject.servers[from.index]
             .iter()
             .filter(|it| it.slot == 0 && **it != from)
@@ -76,9 +84,7 @@ impl SystemRun {
         let mut delay = 0;
         while delay < FOREVER {
             // Writes from other regions take turns, so that the cluster applies them in the order of this comparison.
-            self.executor
-                .wait(2 * REQUEST_TIMEOUT, &|| self.store_at(to).open.is_empty())
-                .await;
+            self.wait_for_turn(to).await;
             if write.effect != WriteEffect::Increment && timestamp < self.store_at(to).timestamp {
                 return;
             }
@@ -96,12 +102,7 @@ impl SystemRun {
                     timestamp << 8 | write.number
                 };
                 if self
-                    .write_store(
-                        receiver,
-                        write,
-                        store.parse_level(&store.write_level, false).ok(),
-                        Some(token),
-                    )
+                    .write_store(receiver, write, &store.write_level, Some(token))
                     .await
                     .is_ok()
                 {

@@ -4,10 +4,9 @@ use core::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex};
+use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex, SystemGuarantee};
 
 use crate::caches::CachedCopies;
-use crate::claim::SystemGuarantee;
 use crate::deliveries::{ASYNC_LAG, QueuedMessage};
 use crate::executor::{FOREVER, Millis, TaskExecutor, millis};
 use crate::faults::{ActiveFaults, FAILOVER_MAX};
@@ -26,7 +25,7 @@ const ARRIVAL_MAX: Millis = 10_000;
 /// The most times that a run may advance its clock, and the most messages that it may send.
 const TICKS_MAX: usize = 100_000;
 const MESSAGES_MAX: usize = 20_000;
-/// How long a user waits before trying again, in a run that tests availability.
+/// How long a user waits before trying again, in a run that tests availability or exactly-once processing.
 const USER_RETRY_DELAY: Millis = 1_000;
 
 /// One request, as its client saw it.
@@ -55,6 +54,10 @@ pub(crate) struct SystemHistory {
     /// The times at which background work had last finished, and at which the caches' TTLs had passed too.
     pub(crate) settled_at: Millis,
     pub(crate) expired_at: Option<Millis>,
+    /// An arrow along which messages stopped flowing during an outage.
+    pub(crate) stalled: Option<ArrowIndex>,
+    /// The writes that took a lock, and whose fencing token is now too old to use it.
+    pub(crate) fenced: Vec<KeyValue>,
     pub(crate) events: Vec<(Millis, Option<FlowCall>, RunEvent)>,
     pub(crate) sites: Vec<MessageSite>,
     pub(crate) scripts: Vec<StoreScript>,
@@ -85,8 +88,8 @@ pub(crate) struct SystemRun {
     pub(crate) limiter_counts: RefCell<Vec<BoxServer>>,
     pub(crate) history: RefCell<SystemHistory>,
     pub(crate) sites: RefCell<Vec<MessageSite>>,
-    /// The request that a delay has struck. Later requests don't wait for it.
-    pub(crate) stalled: Cell<Option<usize>>,
+    /// The requests that a delay has struck. Later steps don't wait for them.
+    stalled: RefCell<Vec<usize>>,
     task_count: Cell<usize>,
     /// The reason why the run says nothing about the design.
     error: RefCell<Option<String>>,
@@ -105,6 +108,7 @@ pub(crate) fn run_plan(
             subject,
             it,
             subject.graph.boxes[it.index].as_store()?,
+            plan.seed,
             is_recorded,
         ))
     });
@@ -124,7 +128,7 @@ pub(crate) fn run_plan(
         limiter_counts: RefCell::default(),
         history: RefCell::default(),
         sites: RefCell::default(),
-        stalled: Cell::default(),
+        stalled: RefCell::default(),
         task_count: Cell::default(),
         error: RefCell::default(),
         is_finished: Cell::default(),
@@ -171,6 +175,12 @@ impl SystemRun {
         });
     }
 
+    pub(crate) fn stall(&self, call: FlowCall) {
+        self.stalled
+            .borrow_mut()
+            .extend((!call.is_async).then_some(call.request));
+    }
+
     pub(crate) fn record(&self, call: FlowCall, event: RunEvent) {
         self.history
             .borrow_mut()
@@ -192,13 +202,24 @@ impl SystemRun {
     }
 
     async fn follow_plan(self: Rc<Self>) {
+        let mut overlaps = false;
         for action in &self.plan.actions {
-            if !matches!(action, PlanAction::Send(_, true)) {
+            let is_overlap = matches!(action, PlanAction::Overlap(_));
+            // Only a request, a fault or an eviction can overlap. Shrinking can leave an overlap before another step.
+            let can_overlap = matches!(
+                action,
+                PlanAction::Send(_)
+                    | PlanAction::Inject(_)
+                    | PlanAction::Evict(_)
+                    | PlanAction::Heal
+            );
+            if !(core::mem::replace(&mut overlaps, is_overlap) && can_overlap || is_overlap) {
                 self.wait_for_requests().await;
             }
             match action {
-                PlanAction::Send(call, _) => self.spawn(Rc::clone(&self).send_request(*call)),
-                PlanAction::Inject(fault) => self.inject(fault),
+                PlanAction::Overlap(time) => self.executor.sleep(*time).await,
+                PlanAction::Send(call) => self.spawn(Rc::clone(&self).send_request(*call)),
+                PlanAction::Inject(fault) => self.inject(fault).await,
                 PlanAction::FailOver => self.fail_over().await,
                 PlanAction::Heal => self.heal(),
                 PlanAction::Drain => {
@@ -212,8 +233,11 @@ impl SystemRun {
                 PlanAction::Begin => self.record_general(RunEvent::Began),
                 PlanAction::Evict(count) => {
                     // A write-behind cache keeps a value until the store has it.
-                    for &layer in self.subject.layers[..*count]
+                    for &layer in self
+                        .subject
+                        .layers
                         .iter()
+                        .take(*count)
                         .filter(|&&it| !self.holds_messages(it))
                     {
                         self.record_general(RunEvent::Evicted(layer));
@@ -265,10 +289,16 @@ impl SystemRun {
                         .await;
                     self.history.borrow_mut().expired_at = Some(self.executor.now.get());
                 }
+                PlanAction::AwaitConsumers => {
+                    self.executor
+                        .wait(FAILOVER_MAX, &|| self.waiting_subscription().is_none())
+                        .await;
+                    self.history.borrow_mut().stalled = self.waiting_subscription();
+                }
                 PlanAction::Inspect => self.read_final_values().await,
             }
         }
-        self.stalled.set(None);
+        self.stalled.take();
         self.wait_for_requests().await;
         self.is_finished.set(true);
     }
@@ -277,7 +307,7 @@ impl SystemRun {
         // The pauses let new requests start, and keep the next one from starting in the instant that the last one ends.
         self.executor.sleep(1).await;
         let is_over =
-            |it: &SeenRequest| it.end.is_some() || self.stalled.get() == Some(it.call.request);
+            |it: &SeenRequest| it.end.is_some() || self.stalled.borrow().contains(&it.call.request);
         self.executor
             .wait(FOREVER, &|| {
                 self.history.borrow().requests.iter().all(is_over)
@@ -286,7 +316,8 @@ impl SystemRun {
         self.executor.sleep(1).await;
     }
 
-    async fn send_request(self: Rc<Self>, call: FlowCall) {
+    async fn send_request(self: Rc<Self>, mut call: FlowCall) {
+        call.is_idempotent = self.subject.graph.boxes[call.user.index].common.idempotent;
         let (position, steps) = (
             self.history.borrow().requests.len(),
             &self.subject.graph.operations[call.operation].flows[call.user.index],
@@ -305,11 +336,19 @@ impl SystemRun {
         });
         self.record(call, RunEvent::Started);
         let mut result = self.take_steps(call.user, steps, call).await;
-        if result.is_err() && matches!(self.subject.claim.guarantee, SystemGuarantee::Available(_))
+        if result.is_err()
+            && matches!(
+                self.subject.claim.guarantee,
+                SystemGuarantee::Available(_) | SystemGuarantee::ExactlyOnce
+            )
         {
             self.executor.sleep(USER_RETRY_DELAY).await;
             self.record(call, RunEvent::Started);
-            result = self.take_steps(call.user, steps, call).await;
+            // The retry of a write can reach another server, which hasn't seen the first attempt.
+            let lane = call.lane + usize::from(self.subject.counts);
+            result = self
+                .take_steps(call.user, steps, FlowCall { lane, ..call })
+                .await;
         }
         self.record(call, RunEvent::Finished(result));
         self.history.borrow_mut().requests[position].end = Some((self.executor.now.get(), result));

@@ -1,299 +1,343 @@
-//! Tries every plan of a claim, and shrinks the first counterexample. The number of runs bounds the search, not time, so
-//! every machine gets the same result.
+//! Runs the sweep and the random plans for a claim, and shrinks the first counterexample. The number of runs bounds the
+//! search, not time, so every machine gets the same result.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use kvorum_design::internal::DesignGraph;
+use kvorum_base::hash::hash64_with;
+use kvorum_design::internal::{ArrowIndex, DesignGraph, SystemClaim, SystemGuarantee};
 
-use crate::claim::{ClaimScope, SystemClaim, SystemGuarantee};
-use crate::judge::{ClaimViolation, judge};
+use crate::cause::explain_violation;
+use crate::fault_table::FaultClass;
+use crate::faults::LastingFault;
+use crate::judge::judge;
 use crate::network::MessageSite;
 use crate::plans::{PlanAction, RunPlan, RunPlanner};
-use crate::run::{SystemHistory, run_plan};
+use crate::run::run_plan;
+use crate::store_scripts::ReplayScript;
 use crate::story::{StoryKind, StoryStep, tell_story};
-use crate::subject::{SearchSubject, covering_routes};
+use crate::subject::{RequestSource, SearchSubject, covering_routes};
 
-/// The most runs for one claim.
-const RUNS_MAX: u32 = 20_000;
+/// The most runs in the sweep for one claim.
+const SWEEP_RUNS_MAX: u32 = 20_000;
+/// The highest multiple of a rate limit that a run can send.
+const MULTIPLE_MAX: f64 = 32.0;
+
+/// The changes to the fault table that a scenario or a challenge makes.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct FaultRules {
+    pub waived: Vec<FaultClass>,
+    /// Whether a design with one region has to survive its loss.
+    pub loses_only_region: bool,
+}
+
+/// The runs to make.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SearchStage {
+    Sweep,
+    Random {
+        runs: u32,
+        seed: u64,
+    },
+    /// Repeats the counterexample of a similar design.
+    Replay(RefutingPlan),
+}
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum SystemVerdict {
-    /// Runs tested the claim, and none contradicted it. This is evidence, not proof.
-    Holds,
-    Fails(SystemCounterexample),
-    /// The summary says why there is no verdict.
-    Unknown,
+pub struct RefutingPlan {
+    source: RequestSource,
+    arrows: Vec<ArrowIndex>,
+    plan: RunPlan,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct SystemCounterexample {
-    /// The ID of the kind of fault.
-    pub fault: &'static str,
-    /// A sentence or two about the faults.
+    pub fault: FaultClass,
+    /// A sentence about each fault.
     pub title: String,
     /// A sentence about the violation, which is also the last step.
     pub why: String,
+    /// Names the anomaly, its cause in the design, and how many things had to go wrong.
+    pub diagnosis: String,
     pub steps: Vec<StoryStep>,
+    pub script: ReplayScript,
+    pub plan: RefutingPlan,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct SystemFinding {
-    pub verdict: SystemVerdict,
+    pub counterexample: Option<SystemCounterexample>,
+    /// The first reason why the runs can't confirm the claim.
+    pub doubt: Option<String>,
     pub runs: u32,
-    /// What was tried, or why the result is unknown.
-    pub summary: String,
-    /// The ID of each kind of fault, with the number of runs that tested the claim under it.
-    pub faults: Vec<(&'static str, u32)>,
+    /// The number of runs that tested the claim, by their worst fault.
+    pub faults: BTreeMap<FaultClass, u32>,
+    /// A hash of everything that the clients saw. It shows whether a setting has any effect on the runs.
+    pub digest: u64,
 }
 
-/// Why a search ends early.
-pub(crate) enum SearchEnd {
-    Refuted(Rc<SearchSubject>, RunPlan),
-    Unknown(String),
+struct ClaimSearch<'a> {
+    finding: SystemFinding,
+    stage: &'a SearchStage,
+    progress: &'a mut dyn FnMut() -> bool,
 }
 
-pub(crate) struct ClaimSearch<'a> {
-    pub(crate) runs: u32,
-    faults: Vec<(&'static str, u32)>,
-    /// The first reason why the claim can't be confirmed. The search goes on, because it may still refute the claim.
-    doubt: Option<String>,
-    progress: &'a mut dyn FnMut(u32) -> bool,
-}
-
-/// Searches for a counterexample. `progress` gets the number of runs after each one, and returns false to cancel.
+/// Searches for a counterexample. It calls `progress` for each run, and stops if that returns false.
 pub fn search_system(
     graph: &DesignGraph,
     claim: &SystemClaim,
-    progress: &mut dyn FnMut(u32) -> bool,
+    rules: &FaultRules,
+    stage: &SearchStage,
+    progress: &mut dyn FnMut() -> bool,
 ) -> SystemFinding {
-    let mut search = ClaimSearch::new(progress);
-    let result = search.test_claim(graph, claim);
-    let ClaimSearch { runs, faults, .. } = search;
-    let assumption = match (claim.guarantee, claim.scope) {
-        (SystemGuarantee::Limited(_), ClaimScope::Outages | ClaimScope::Always) => {
-            " This doesn't cover the window in which a failure happens. If that loses the count, the window admits more."
-        }
-        _ => "",
+    let mut search = ClaimSearch {
+        finding: SystemFinding::default(),
+        stage,
+        progress,
     };
-    let (verdict, summary) = match result {
-        Ok(()) => (
-            SystemVerdict::Holds,
-            format!(
-                "No counterexample in {runs} runs of the whole design{}.{assumption}",
-                describe_faults(&faults)
-            ),
-        ),
-        Err(SearchEnd::Unknown(reason)) => (SystemVerdict::Unknown, reason),
-        Err(SearchEnd::Refuted(subject, plan)) => (
-            SystemVerdict::Fails(shrink(&subject, plan)),
-            format!("Run {runs} found this counterexample."),
-        ),
-    };
-    SystemFinding {
-        verdict,
-        runs,
-        summary,
-        faults,
+    if matches!(claim.guarantee, SystemGuarantee::Limited(times) if times > MULTIPLE_MAX) {
+        search.doubt(&format!(
+            "A run can send at most {MULTIPLE_MAX} times the limit. Claim a lower multiple."
+        ));
+        return search.finding;
     }
-}
-
-fn describe_faults(faults: &[(&str, u32)]) -> String {
-    let names = [
-        ("delay", "delays"),
-        ("loss", "lost messages"),
-        ("duplicate", "late duplicates"),
-        ("node", "crashes"),
-        ("zone", "zone outages"),
-        ("cut", "network partitions"),
-        ("clock", "clock skew"),
-        ("power", "a power failure"),
-        ("disk-loss", "lost disks"),
-        ("region-cut", "region failures"),
-    ];
-    let tried: Vec<&str> = names
+    let mut subjects: Vec<Rc<SearchSubject>> = Vec::new();
+    for subject in SearchSubject::all(graph, claim, rules) {
+        if !subjects.iter().any(|it| it.is_equivalent(&subject)) {
+            subjects.push(Rc::new(subject));
+        }
+    }
+    if subjects.is_empty() {
+        search
+            .doubt("No client sends an operation that this claim is about. Draw an arrow for it.");
+    }
+    subjects
         .iter()
-        .filter(|name| faults.iter().any(|it| it.0 == name.0))
-        .map(|it| it.1)
-        .collect();
-    match &tried[..] {
-        [] => ", without failures".to_owned(),
-        [only] => format!(", with {only}"),
-        [others @ .., last] => format!(", with {} and {last}", others.join(", ")),
-    }
+        .try_for_each(|it| search.test_subject(it, subjects.len() as u32));
+    search.finding
 }
 
-impl<'a> ClaimSearch<'a> {
-    pub(crate) fn new(progress: &'a mut dyn FnMut(u32) -> bool) -> Self {
-        Self {
-            runs: 0,
-            faults: Vec::new(),
-            doubt: None,
-            progress,
-        }
+/// Each method returns `None` to end the search.
+impl ClaimSearch<'_> {
+    fn doubt(&mut self, reason: &str) {
+        self.finding.doubt.get_or_insert_with(|| reason.to_owned());
     }
 
-    pub(crate) fn test_claim(
-        &mut self,
-        graph: &DesignGraph,
-        claim: &SystemClaim,
-    ) -> Result<(), SearchEnd> {
-        let subjects = SearchSubject::all(graph, claim);
-        self.doubt = subjects.is_empty().then(|| {
-            "No client sends an operation that this claim is about. Draw an arrow for it."
-                .to_owned()
-        });
-        let mut tested: Vec<Rc<SearchSubject>> = Vec::new();
-        for subject in subjects.into_iter().map(Rc::new) {
-            if !tested.iter().any(|it| it.is_equivalent(&subject)) {
-                self.test_subject(&subject)?;
-                tested.push(subject);
-            }
-        }
-        self.doubt
-            .take()
-            .map_or(Ok(()), |it| Err(SearchEnd::Unknown(it)))
-    }
-
-    fn test_subject(&mut self, subject: &Rc<SearchSubject>) -> Result<(), SearchEnd> {
+    fn test_subject(&mut self, subject: &Rc<SearchSubject>, subject_count: u32) -> Option<()> {
+        let (graph, guarantee) = (&subject.graph, subject.claim.guarantee);
         if let Some(opaque) = subject
             .arrows
             .iter()
-            .map(|&it| subject.graph.target(it))
+            .map(|&it| graph.target(it))
             .find(|it| it.preset.is_opaque)
         {
-            self.doubt.get_or_insert(format!(
-                "Kvorum doesn't know what {} does to the data. Give that box a kind.",
+            self.doubt(&format!(
+                "Kvorum doesn't know what the box \"{}\" does to the data. Give that box a kind.",
                 opaque.name()
             ));
         }
-        let routes: Option<Vec<_>> = [subject.source]
-            .iter()
-            .chain(&subject.readers)
-            .map(|&it| covering_routes(&subject.graph, it))
-            .collect();
-        let routes = routes.ok_or_else(|| {
-            SearchEnd::Unknown(
-                "A request has too many routes to try. Draw each tier as one box.".to_owned(),
-            )
-        })?;
-        for &route in &routes[0] {
-            let (planner, before) = (
-                RunPlanner {
-                    subject,
-                    route,
-                    routes: &routes,
-                },
-                self.faults.clone(),
-            );
-            let mut plans = Vec::new();
-            for quiet in planner.quiet_plans() {
-                let sites = self.try_plan(subject, &quiet)?;
-                plans.extend(planner.message_plans(&quiet, &sites));
+        let sources = [&subject.source].into_iter().chain(&subject.readers);
+        let Some(routes) = &sources
+            .map(|&it| covering_routes(graph, it))
+            .collect::<Option<Vec<_>>>()
+        else {
+            self.doubt("A request has too many routes to try. Draw each tier as one box.");
+            return None;
+        };
+        let planner = |route| RunPlanner {
+            subject,
+            route,
+            routes,
+        };
+        match self.stage {
+            SearchStage::Sweep => routes[0]
+                .iter()
+                .try_for_each(|&it| self.sweep(subject, planner(it))),
+            // The other claims face one outage and then a probe, and the sweep has tried each of those.
+            SearchStage::Random { runs, seed } if FaultClass::Delay.threatens(guarantee) => (0
+                ..runs.div_ceil(subject_count))
+                .filter_map(|index| planner(0).random_plan(seed << 32 | u64::from(index)))
+                .try_for_each(|it| self.try_plan(subject, &it).map(drop)),
+            SearchStage::Replay(it)
+                if (it.source, &it.arrows) == (subject.source, &subject.arrows) =>
+            {
+                self.try_plan(subject, &it.plan).map(drop)
             }
-            plans.extend(planner.fault_plans());
-            plans.dedup();
-            for plan in plans.iter().filter(|it| planner.covers(it)) {
-                self.try_plan(subject, plan)?;
-            }
-            if self.faults == before {
-                self.doubt.get_or_insert("No run had anything to check. Make sure that the operations in this claim reach a store.".to_owned());
-            }
+            _ => Some(()),
         }
-        Ok(())
     }
 
-    /// Runs and judges a plan, and returns the messages that it sent.
-    pub(crate) fn try_plan(
+    fn sweep(&mut self, subject: &Rc<SearchSubject>, planner: RunPlanner<'_>) -> Option<()> {
+        let (before, mut plans) = (self.finding.faults.clone(), Vec::new());
+        for quiet in planner.quiet_plans() {
+            plans.extend(planner.message_plans(&quiet, &self.try_plan(subject, &quiet)?));
+        }
+        plans.extend(planner.fault_plans());
+        plans.dedup();
+        // A late message, a pause or a wrong clock is rarer than an outage, so it makes a less convincing counterexample.
+        plans.sort_by_cached_key(|it| {
+            (
+                it.faults().len(),
+                matches!(
+                    it.worst_fault(),
+                    FaultClass::Late | FaultClass::Pause | FaultClass::Clock
+                ),
+            )
+        });
+        for plan in &plans {
+            if self.finding.runs >= SWEEP_RUNS_MAX {
+                self.doubt(&format!("The search needs more than {SWEEP_RUNS_MAX} runs. Make the claim about one operation."));
+                return None;
+            }
+            self.try_plan(subject, plan)?;
+        }
+        if self.finding.faults == before {
+            self.doubt("No run had anything to check. Make sure that the operations in this claim reach a store.");
+        }
+        Some(())
+    }
+
+    /// Runs and judges a plan if the claim has to survive its faults, and returns the messages that it sent.
+    fn try_plan(
         &mut self,
         subject: &Rc<SearchSubject>,
         plan: &RunPlan,
-    ) -> Result<Vec<MessageSite>, SearchEnd> {
-        if self.runs == RUNS_MAX {
-            return Err(SearchEnd::Unknown(format!(
-                "The search needs more than {RUNS_MAX} runs. Make the claim about one operation."
-            )));
+    ) -> Option<Vec<MessageSite>> {
+        if !is_covered(subject, plan) {
+            return Some(Vec::new());
         }
-        self.runs += 1;
-        if !(self.progress)(self.runs) {
-            return Err(SearchEnd::Unknown("The search was canceled.".to_owned()));
+        self.finding.runs += 1;
+        if !(self.progress)() {
+            self.doubt("The search was canceled.");
+            return None;
         }
-        let history = run_plan(subject, plan, false).unwrap_or_else(|error| {
-            self.doubt.get_or_insert(format!(
-                "A run with the fault '{}' couldn't finish: {error}.",
-                plan.fault
-            ));
-            SystemHistory::default()
-        });
-        if judge(subject, &history)
-            .map_err(|_| SearchEnd::Refuted(Rc::clone(subject), plan.clone()))?
-        {
-            match self.faults.iter_mut().find(|it| it.0 == plan.fault) {
-                Some((_, runs)) => *runs += 1,
-                None => self.faults.push((plan.fault, 1)),
+        let history = match run_plan(subject, plan, false) {
+            Ok(history) => history,
+            Err(error) => {
+                self.doubt(&format!(
+                    "A run with the fault '{}' couldn't finish: {error}.",
+                    plan.worst_fault().row().id
+                ));
+                return Some(Vec::new());
             }
-        }
-        Ok(history.sites)
-    }
-}
-
-fn find_violation(
-    subject: &Rc<SearchSubject>,
-    plan: &RunPlan,
-) -> Option<(Box<ClaimViolation>, SystemHistory)> {
-    let history = run_plan(subject, plan, true).ok()?;
-    Some((judge(subject, &history).err()?, history))
-}
-
-/// Removes each request and fault that the violation doesn't need. The waits stay, because the claim may depend on them.
-fn shrink(subject: &Rc<SearchSubject>, mut plan: RunPlan) -> SystemCounterexample {
-    let mut found =
-        find_violation(subject, &plan).expect("a run must give the same result every time");
-    for index in (0..plan.actions.len()).rev() {
-        let mut smaller = plan.clone();
-        match (
-            smaller.actions.remove(index),
-            smaller.actions.get_mut(index),
-        ) {
-            (PlanAction::Send(_, false), Some(PlanAction::Send(_, is_concurrent))) => {
-                *is_concurrent = false
-            }
-            (PlanAction::Send(..) | PlanAction::Inject(_) | PlanAction::Evict(_), _) => {}
-            (PlanAction::Begin, _) => break,
-            _ => continue,
-        }
-        // The first write is part of the preparation, so a story that is only about that write would have no steps.
-        let has_write = |plan: &RunPlan| {
-            plan.actions.iter().any(|it| matches!(it, PlanAction::Send(call, _) if call.write.is_some() && call.request > 0))
         };
-        if let Some(still) =
-            find_violation(subject, &smaller).filter(|_| has_write(&smaller) == has_write(&plan))
+        let seen = history
+            .requests
+            .iter()
+            .flat_map(|it| [it.end.map_or(0, |it| it.0), it.value()]);
+        for number in seen.chain(history.finals.iter().map(|it| it.1)) {
+            self.finding.digest = hash64_with(self.finding.digest, &number.to_le_bytes());
+        }
+        match judge(subject, &history) {
+            Ok(true) => *self.finding.faults.entry(plan.worst_fault()).or_default() += 1,
+            Ok(false) => {}
+            Err(_) => {
+                let is_shrunk = matches!(self.stage, SearchStage::Replay(_));
+                let plan = if is_shrunk {
+                    plan.clone()
+                } else {
+                    shrink(subject, plan.clone())
+                };
+                self.finding.counterexample = Some(describe(subject, plan));
+                return None;
+            }
+        }
+        Some(history.sites)
+    }
+}
+
+fn is_covered(subject: &SearchSubject, plan: &RunPlan) -> bool {
+    let SystemClaim {
+        guarantee, scope, ..
+    } = subject.claim;
+    let destroys = plan
+        .lasting_faults()
+        .any(|it| matches!(it, LastingFault::Destroy(_)));
+    let applies = |it: &FaultClass| {
+        it.threatens(guarantee) && it.row().scope <= scope && !subject.rules.waived.contains(it)
+    };
+    plan.faults().iter().all(applies) && (!destroys || FaultClass::DiskLoss.threatens(guarantee))
+}
+
+/// Removes each request, fault and wait that the violation doesn't need, until none can go.
+fn shrink(subject: &Rc<SearchSubject>, mut plan: RunPlan) -> RunPlan {
+    use PlanAction::{Begin, Drain, Evict, Inject, Overlap, Send};
+    // The first write is part of the preparation, so a story that is only about that write would have no steps.
+    let has_write = |plan: &RunPlan| {
+        plan.actions
+            .iter()
+            .any(|it| matches!(it, Send(call) if call.write.is_some() && call.request > 0))
+    };
+    let try_change = |plan: &mut RunPlan, change: &dyn Fn(&mut RunPlan)| {
+        let mut smaller = plan.clone();
+        change(&mut smaller);
+        let is_valid = smaller != *plan
+            && has_write(&smaller) == has_write(plan)
+            && is_covered(subject, &smaller);
+        if is_valid
+            && run_plan(subject, &smaller, false).is_ok_and(|it| judge(subject, &it).is_err())
         {
-            (plan, found) = (smaller, still);
+            *plan = smaller;
+        }
+    };
+    loop {
+        let before = plan.clone();
+        for index in (0..plan.traps.len()).rev() {
+            try_change(&mut plan, &|it| _ = it.traps.remove(index));
+        }
+        for index in (0..plan.actions.len()).rev() {
+            let start = match plan.actions.get(index) {
+                Some(Begin) => break,
+                // An overlap belongs to the step after it.
+                Some(Send(_) | Inject(_) | Evict(_)) => {
+                    index - usize::from(matches!(plan.actions[index - 1], Overlap(_)))
+                }
+                Some(Overlap(_)) => index,
+                Some(action) if *action != Drain && index < plan.optional_actions => index,
+                _ => continue,
+            };
+            try_change(&mut plan, &|it| {
+                it.actions.drain(start..=index);
+                it.optional_actions -= if index < it.optional_actions {
+                    index + 1 - start
+                } else {
+                    0
+                };
+            });
+        }
+        if plan == before {
+            return plan;
         }
     }
-    let steps = tell_story(subject, &found.1, &found.0, plan.fault == "lag");
-    let fault_count = plan
-        .actions
-        .iter()
-        .filter(|it| matches!(it, PlanAction::Inject(_)))
-        .count()
-        .max(1);
+}
+
+fn describe(subject: &Rc<SearchSubject>, plan: RunPlan) -> SystemCounterexample {
+    const SAME_RESULT: &str = "a run must give the same result every time";
+    let history = run_plan(subject, &plan, true).expect(SAME_RESULT);
+    let violation = judge(subject, &history).expect_err(SAME_RESULT);
+    let (steps, script) = tell_story(subject, &history, &violation);
     let captions = |kind| {
-        steps
-            .iter()
-            .filter(|it| it.kind == kind)
-            .take(fault_count)
-            .map(|it| it.caption.as_str())
-            .collect::<Vec<_>>()
-            .join(" ")
+        Vec::from_iter(
+            steps
+                .iter()
+                .filter(|it| it.kind == kind)
+                .map(|it| it.caption.as_str()),
+        )
+        .join(" ")
     };
-    let title = Some(captions(StoryKind::Fault))
-        .filter(|it| !it.is_empty())
-        .unwrap_or_else(|| "Nothing fails.".to_owned());
     SystemCounterexample {
-        fault: plan.fault,
-        title,
+        fault: plan.worst_fault(),
+        title: Some(captions(StoryKind::Fault))
+            .filter(|it| !it.is_empty())
+            .unwrap_or_else(|| "Nothing fails.".to_owned()),
         why: captions(StoryKind::Violation),
+        diagnosis: explain_violation(subject, &plan, &history, &violation),
         steps,
+        script,
+        plan: RefutingPlan {
+            source: subject.source,
+            arrows: subject.arrows.clone(),
+            plan,
+        },
     }
 }

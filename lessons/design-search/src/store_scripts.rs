@@ -8,7 +8,9 @@ use kvorum_base::time::ExactMicros;
 
 use crate::executor::Millis;
 use crate::interpreter::KeyValue;
+use crate::judge::ClaimViolation::{self, *};
 use crate::network::BoxServer;
+use crate::story::StoryStep;
 
 /// Starts a journal's line that gives the run's time. The cluster's own clock differs, because it sleeps.
 const TIME_MARK: &str = "# at ";
@@ -111,5 +113,100 @@ impl StoreScript {
             text += &(words.join(" ") + "\n");
         }
         text
+    }
+}
+
+/// A script for `kvorum run` that tells a counterexample in its comments, and replays the store's part in it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReplayScript {
+    pub text: String,
+    /// The line, from 1, whose assertion fails. There is none if the violation doesn't show in a store.
+    pub failing_line: Option<usize>,
+}
+
+impl ReplayScript {
+    pub(crate) fn new(
+        steps: &[StoryStep],
+        store: Option<&StoreScript>,
+        violation: &ClaimViolation,
+        show: &dyn Fn(KeyValue) -> String,
+    ) -> Self {
+        let comment = |(number, it): (usize, &StoryStep)| {
+            format!("# {number}. {}", it.caption.replace(char::is_control, " "))
+        };
+        let mut lines = Vec::from_iter((1..).zip(steps).map(comment));
+        let witness = violation.witness();
+        let (start, end) = witness.map_or((0, Millis::MAX), |it| {
+            (it.start, it.end.map_or(Millis::MAX, |it| it.0))
+        });
+        let (seen, promised) = match *violation {
+            Lost(write, Some((_, kept))) | Reordered(write, _, kept) => {
+                (Some(kept), write.apply(kept).ok().map(show))
+            }
+            Repeated(write, _, kept) => (
+                Some(kept),
+                write.apply(0).ok().map(|once| show(kept - once)),
+            ),
+            Diverged([a, b]) if store.is_some_and(|it| it.servers[0].index == a.0) => {
+                (Some(a.1), Some(show(b.1)))
+            }
+            Diverged([a, b]) => (Some(b.1), Some(show(a.1))),
+            Stale(read, write) => (
+                Some(read.value()),
+                write
+                    .call
+                    .write
+                    .and_then(|it| it.apply(read.value()).ok())
+                    .map(show),
+            ),
+            Inconsistent(read, value) | Regressed(read, value) => {
+                (Some(read.value()), Some(show(value)))
+            }
+            Outlived(read, _) => (Some(read.value()), Some(show(0))),
+            Failed(request) => (
+                None,
+                Some(request.call.write.map_or(show(0), |_| "ok".to_owned())),
+            ),
+            AcceptedByMinority(_) => (None, Some("error unavailable".to_owned())),
+            SecondWinner(_) => (None, Some("error conflict".to_owned())),
+            _ => (None, None),
+        };
+        let mut candidates = Vec::new();
+        if let Some(store) = store {
+            lines.extend(store.text(end, show).lines().map(str::to_owned));
+            // If the store itself gave the wrong answer, that was its last one.
+            let answers = store
+                .lines_until(end)
+                .enumerate()
+                .filter(|(_, it)| it.0 >= start && it.1.starts_with("wait "));
+            if let (Some((index, (_, wait))), Some(promised)) = (answers.last(), promised) {
+                candidates.push(
+                    [
+                        &lines[..steps.len() + index],
+                        &[format!("{wait} -> {promised}")],
+                    ]
+                    .concat(),
+                );
+            }
+            let note = "# This line compares the store with the value that the story ends with.";
+            candidates.extend(seen.map(|it| {
+                [
+                    &lines[..],
+                    &[note.to_owned(), format!("get key -> {}", show(it))],
+                ]
+                .concat()
+            }));
+        }
+        let fails_at_its_end = |lines: &Vec<String>| {
+            let report = kvorum::script::run("replay.kv", &lines.join("\n"), &Default::default());
+            report.is_ok_and(|it| {
+                it.steps.iter().find(|it| !it.ok).map(|it| it.line) == Some(lines.len())
+            })
+        };
+        let failing = candidates.into_iter().find(fails_at_its_end);
+        Self {
+            failing_line: failing.as_ref().map(Vec::len),
+            text: failing.unwrap_or(lines).join("\n") + "\n",
+        }
     }
 }

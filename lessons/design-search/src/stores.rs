@@ -10,17 +10,17 @@ use std::rc::Rc;
 use kvorum::blocking::{
     Cluster, ClusterConfig, Conflict, Context, GetOptions, PutOptions, Read, Ticket,
 };
-use kvorum::node::{Condition, Edit, Hints, Level, Quorum, ReplicationMode};
-use kvorum::sim::{ClockFault, DiskFault};
+use kvorum::node::{Condition, Edit, Hints, Level, Quorum, ReadRepair, ReplicationMode};
+use kvorum::sim::{ClockFault, Delay, DiskFault, LinkConfig};
 use kvorum::{Code, NodeId};
 use kvorum_design::internal::{
     ArrowIndex, FlowStep, OperationEffect, ReplicaLevel, StoreArchitecture, StoreOptions,
-    arrows_of_steps,
+    SystemGuarantee, arrows_of_steps,
 };
 
-use crate::claim::SystemGuarantee;
-use crate::executor::{FOREVER, Millis, millis};
-use crate::faults::{FaultDomain, SKEW};
+use crate::deliveries::SequenceNumber;
+use crate::executor::{FOREVER, Millis, join_all, millis};
+use crate::faults::{FaultDomain, MessageFault, REPLICA_LAG, SKEW};
 use crate::hot_key::KeyParts;
 use crate::interpreter::{
     BoxMessage, CallFailure, CallReply, CallResult, FlowCall, KeyValue, KeyWrite, WriteEffect,
@@ -47,6 +47,14 @@ const TIMER_MAX: Millis = 3_600_000;
 /// The number of times that the final read is tried.
 const FINAL_READS_MAX: usize = 6;
 
+#[derive(Clone, Copy)]
+pub(crate) struct SubmittedWrite {
+    pub(crate) call: FlowCall,
+    /// The clock of the node that got the write.
+    pub(crate) clock: Millis,
+    pub(crate) is_passed_on: bool,
+}
+
 pub(crate) struct StoreCluster {
     pub(crate) engine: Cluster,
     servers: Vec<BoxServer>,
@@ -57,13 +65,20 @@ pub(crate) struct StoreCluster {
     is_partitioned: bool,
     /// Whether anything depends on the changes that the replicas apply.
     pub(crate) is_followed: bool,
-    /// Each write that a caller has sent here, with its timestamp and whether it has been passed on.
-    pub(crate) submitted: Vec<(FlowCall, Millis, bool)>,
-    /// The values that each node has had, in order.
+    pub(crate) submitted: Vec<SubmittedWrite>,
+    /// The values that each node has had, in order. A store with leaders has only the first list, for its commit log.
     seen: Vec<Vec<KeyValue>>,
+    /// The last entry of the commit log that was passed on.
+    published_index: u64,
+    /// The leader that the story has named.
+    leader: Option<NodeId>,
+    /// A write that has just arrived, and the fault on its message.
+    pub(crate) struck_write: Option<(FlowCall, MessageFault)>,
+    /// The time of the next refresh, and the value that reads return until then.
+    unrefreshed: Option<(Millis, KeyValue)>,
     parts: KeyParts,
-    /// The context of each part's last acknowledged write, which the application uses if it can't read a newer one.
-    contexts: [Option<Context>; 2],
+    /// The contexts of each part's acknowledged writes, which the application uses if it can't read a newer one.
+    contexts: [Vec<Context>; 2],
     /// The highest timestamp so far. Between regions, the last write wins.
     pub(crate) timestamp: Millis,
     /// The commands of the engines that this one has replaced.
@@ -83,6 +98,16 @@ fn decode(values: &[impl AsRef<[u8]>]) -> KeyValue {
         .unwrap_or(0)
 }
 
+/// Returns whether each member of a set has its own key, so that the members merge as they do in an OR-set.
+fn is_set_of_keys(subject: &SearchSubject, store: &StoreOptions) -> bool {
+    store.split > 1
+        && subject
+            .graph
+            .operations
+            .iter()
+            .any(|it| it.effect == OperationEffect::Add)
+}
+
 /// Returns the engine's conflict policy for the run's one value or counter.
 fn conflict_policy(
     subject: &SearchSubject,
@@ -93,9 +118,19 @@ fn conflict_policy(
     let is_chosen = subject.graph.drawing.boxes[server.index]
         .settings
         .contains_key("conflict");
-    let is_set = subject.graph.operations[subject.source.operation].effect == OperationEffect::Add;
+    let operation = &subject.graph.operations[subject.source.operation];
+    let is_set = operation.effect == OperationEffect::Add;
     let name = match store.conflict.as_deref() {
         _ if uses_paxos => "cas",
+        // These increments only trace the deliveries of puts, which don't read the value first.
+        _ if subject.counts && !operation.accumulates() => "counter",
+        _ if is_set_of_keys(subject, store) => {
+            if subject.counts {
+                "counter"
+            } else {
+                "siblings"
+            }
+        }
         Some(name @ ("lww" | "lww-wall" | "cas")) if is_chosen || !subject.counts => name,
         Some("register") => "lww",
         Some("siblings") if !is_set => "siblings",
@@ -128,6 +163,7 @@ impl StoreCluster {
         subject: &SearchSubject,
         first: BoxServer,
         store: &StoreOptions,
+        seed: u64,
         is_recorded: bool,
     ) -> kvorum::Result<Self> {
         let (graph, servers) = (&subject.graph, Vec::from_iter(subject.peers(first)));
@@ -152,6 +188,7 @@ impl StoreCluster {
             ttl: has_ttl.then(|| Duration::from_millis(millis(store.ttl))),
             timeout: Duration::from_millis(REQUEST_TIMEOUT),
             delay_max: Duration::from_millis(1),
+            seed,
             ..ClusterConfig::default()
         };
         let (is_leaderless, election) = (
@@ -165,6 +202,8 @@ impl StoreCluster {
             } else {
                 Quorum::Strict
             };
+            // Read repair runs in the background, so the next read can't rely on it.
+            config.readrepair = ReadRepair::Off;
             (config.read, config.write) = (Level::Quorum, Level::Quorum);
         } else {
             let leaders = &mut config.leaders;
@@ -226,6 +265,10 @@ impl StoreCluster {
                 || servers.len() < subject.servers[first.index].len(),
             submitted: Vec::new(),
             seen: vec![vec![0]; servers.len()],
+            published_index: 0,
+            leader: None,
+            struck_write: None,
+            unrefreshed: None,
             timestamp: 0,
             script: StoreScript::default(),
             parts,
@@ -267,40 +310,91 @@ impl StoreCluster {
         self.script
     }
 
-    /// Returns the writes that a replica has applied since the last call, as the store's change stream would list them.
-    fn take_changes(&mut self) -> Vec<(FlowCall, Millis)> {
-        let mut changes = Vec::new();
-        for (&server, seen) in self.servers.iter().zip(&mut self.seen) {
-            let is_expected =
-                self.submitted.iter().any(|it| !it.2) && self.engine.is_up(node_id(server));
-            let peek = |key: &&[u8]| Some(decode(&self.engine.peek(node_id(server), key).ok()?));
-            let values: Option<Vec<_>> = is_expected
-                .then(|| self.parts.keys.iter().map(peek).collect())
-                .flatten();
-            let value = values.map(|it| self.parts.combine(&it));
-            let Some(value) = value.filter(|it| Some(it) != seen.last()) else {
+    fn peek(&self, node: NodeId) -> Option<KeyValue> {
+        let peek = |key: &&[u8]| Some(decode(&self.engine.peek(node, key).ok()?));
+        let values: Option<Vec<_>> = self
+            .engine
+            .is_up(node)
+            .then(|| self.parts.keys.iter().map(peek).collect())?;
+        Some(self.parts.combine(&values?))
+    }
+
+    /// Hides the write that is about to start from reads, until the next refresh.
+    fn schedule_refresh(&mut self, at: BoxServer, now: Millis, interval: Millis) {
+        if interval > 0 && self.unrefreshed.is_none_or(|it| it.0 <= now) {
+            self.unrefreshed = self
+                .peek(self.find_leader().map_or(node_id(at), |it| it.0))
+                .map(|it| (now + interval, it));
+            self.awake_until = self.awake_until.max(now + interval);
+        }
+    }
+
+    /// Returns the newest leader, and the index up to which it has applied its commit log.
+    fn find_leader(&self) -> Option<(NodeId, u64)> {
+        let replicas = self.servers.iter().filter_map(|&it| {
+            self.engine
+                .world()
+                .node(node_id(it))?
+                .partition_replicas()
+                .next()
+        });
+        let leaders = replicas.filter(|it| it.replicator.status().leader == Some(it.id));
+        leaders
+            .max_by_key(|it| it.replicator.status().hard.term)
+            .map(|it| (it.id.node, it.applied.index))
+    }
+
+    /// Returns the leader, unless it has yet to apply a part of the commit log that was already passed on.
+    fn find_log_source(&mut self) -> Option<NodeId> {
+        let (leader, index) = self.find_leader()?;
+        // A promoted primary may never get those entries, and its own log continues without them.
+        if index <= self.published_index && self.engine.mode() == ReplicationMode::Raft {
+            return None;
+        }
+        self.published_index = index;
+        Some(leader)
+    }
+
+    /// Returns the writes that were committed since the last call. With leaders, they come in the order of the commit log,
+    /// without any value that was replaced in the meantime. In a leaderless store, each replica has its own log.
+    fn take_changes(&mut self) -> Vec<SubmittedWrite> {
+        let (mut changes, sources) = (
+            Vec::new(),
+            match self.engine.mode().has_leaders() {
+                _ if self.submitted.iter().all(|it| it.is_passed_on) => Vec::new(),
+                true => Vec::from_iter(self.find_log_source()),
+                false => self.engine.nodes(),
+            },
+        );
+        for (log, node) in sources.into_iter().enumerate() {
+            let Some(value) = self
+                .peek(node)
+                .filter(|it| Some(it) != self.seen[log].last())
+            else {
                 continue;
             };
-            seen.push(value);
+            self.seen[log].push(value);
+            let repeats = self.seen[log][1..]
+                .iter()
+                .filter(|it| **it == value)
+                .count() as u64;
             for index in 0..self.submitted.len() {
-                let (call, timestamp, is_passed_on) = self.submitted[index];
-                let applied = call.write.map_or(0, |write| match write.effect {
-                    WriteEffect::Increment => write.count_in(value),
-                    _ => {
-                        write.count_in(value)
-                            * seen[1..].iter().filter(|it| **it == value).count() as u64
-                    }
+                let write = self.submitted[index].call.write;
+                let applied = write.map_or(0, |it| {
+                    it.count_in(value)
+                        * if it.effect == WriteEffect::Increment {
+                            1
+                        } else {
+                            repeats
+                        }
                 });
-                if !is_passed_on
-                    && applied
-                        > self
-                            .submitted
-                            .iter()
-                            .filter(|it| it.2 && it.0.write == call.write)
-                            .count() as u64
-                {
-                    self.submitted[index].2 = true;
-                    changes.push((call, timestamp));
+                let passed = self
+                    .submitted
+                    .iter()
+                    .filter(|it| it.is_passed_on && it.call.write == write);
+                if applied > passed.count() as u64 && !self.submitted[index].is_passed_on {
+                    self.submitted[index].is_passed_on = true;
+                    changes.push(self.submitted[index]);
                 }
             }
         }
@@ -328,7 +422,9 @@ impl SystemRun {
         fault: &dyn Fn(&mut Cluster, NodeId) -> kvorum::Result<()>,
     ) {
         if let Some(mut cluster) = self.cluster(server) {
-            cluster.awake_until = self.executor.now.get() + cluster.recovery;
+            cluster.awake_until = cluster
+                .awake_until
+                .max(self.executor.now.get() + cluster.recovery);
             self.check_engine(fault(&mut cluster.engine, node_id(server)));
         }
     }
@@ -359,15 +455,20 @@ impl SystemRun {
         {
             return Ok(());
         }
-        let mut empty =
-            StoreCluster::start(&self.subject, cluster.servers[0], store, self.is_recorded)?;
+        let mut empty = StoreCluster::start(
+            &self.subject,
+            cluster.servers[0],
+            store,
+            self.plan.seed,
+            self.is_recorded,
+        )?;
         empty
             .servers
             .iter()
             .try_for_each(|&it| empty.engine.kill(node_id(it)))?;
         let replaced = core::mem::replace(&mut cluster.engine, empty.engine);
         cluster.script.append(&replaced);
-        cluster.contexts = empty.contexts;
+        (cluster.contexts, cluster.published_index) = (empty.contexts, 0);
         Ok(())
     }
 
@@ -396,6 +497,85 @@ impl SystemRun {
         });
     }
 
+    /// Slows the links between some nodes and the rest of their cluster, or restores them.
+    pub(crate) fn set_replica_lag(&self, servers: &[BoxServer], is_slow: bool) {
+        let delay = is_slow.then_some(Delay::Fixed(Duration::from_millis(REPLICA_LAG)));
+        let option = if is_slow {
+            format!(" delay={REPLICA_LAG}ms")
+        } else {
+            String::new()
+        };
+        for &server in servers {
+            let Some(mut cluster) = self.cluster(server) else {
+                continue;
+            };
+            for other in self
+                .subject
+                .peers(server)
+                .filter(|it| !servers.contains(it))
+            {
+                let (a, b, link) = (node_id(server), node_id(other), || LinkConfig {
+                    delay,
+                    ..LinkConfig::default()
+                });
+                let line = || format!("link {a} {b}{option}");
+                self.check_engine(
+                    cluster.engine.record_as_line(line, |it| {
+                        it.link(a, b, link()).and(it.link(b, a, link()))
+                    }),
+                );
+            }
+        }
+    }
+
+    /// Removes the lock, as its TTL does while the holder is paused. A holder that keeps running renews its lease, so the
+    /// clusters of these runs have no TTL of their own.
+    pub(crate) async fn expire_lease(&self, at: BoxServer) {
+        let store = self.store_options(at);
+        if millis(store.ttl) > crate::faults::PAUSE_MAX {
+            return;
+        }
+        self.executor.sleep(millis(store.ttl)).await;
+        self.executor
+            .wait(FOREVER, &|| {
+                self.history
+                    .borrow()
+                    .requests
+                    .iter()
+                    .all(|it| it.end.is_some())
+            })
+            .await;
+        if let Ok(holder @ 1..) = self.read_value(at, "default").await {
+            self.history
+                .borrow_mut()
+                .fenced
+                .extend(store.fencing.then_some(holder));
+            let expiry = KeyWrite {
+                number: holder,
+                effect: WriteEffect::Delete,
+            };
+            self.write_store(at, expiry, &store.write_level, None)
+                .await
+                .ok();
+        }
+    }
+
+    fn store_options(&self, at: BoxServer) -> &StoreOptions {
+        self.subject.graph.boxes[at.index]
+            .as_store()
+            .expect("only a store has a cluster")
+    }
+
+    /// Waits for a cluster's open requests, so that it commits the next write after them.
+    pub(crate) async fn wait_for_turn(&self, at: BoxServer) {
+        let is_over = |start: &Millis| self.executor.now.get() > start + 2 * REQUEST_TIMEOUT;
+        self.executor
+            .wait(8 * REQUEST_TIMEOUT, &|| {
+                self.store_at(at).open.iter().all(is_over)
+            })
+            .await;
+    }
+
     /// Cuts the nodes in `isolated` off from the rest of their clusters, or heals the clusters.
     pub(crate) fn partition_stores(&self, isolated: Option<&FaultDomain>) {
         for cluster in self.stores.borrow_mut().iter_mut() {
@@ -407,7 +587,9 @@ impl SystemRun {
                 .collect();
             let is_divided = (1..cluster.servers.len()).contains(&inside.len());
             if core::mem::replace(&mut cluster.is_partitioned, is_divided) || is_divided {
-                cluster.awake_until = self.executor.now.get() + cluster.recovery;
+                cluster.awake_until = cluster
+                    .awake_until
+                    .max(self.executor.now.get() + cluster.recovery);
                 self.check_engine(if is_divided {
                     cluster.engine.partition(&[inside])
                 } else {
@@ -452,7 +634,12 @@ impl SystemRun {
         }
         match result.take().ok_or(CallFailure::Unanswered)? {
             Err(error) if error.code() == Code::Conflict => Err(CallFailure::Rejected),
-            Err(error) if error.code() == Code::InvalidArgument => {
+            // The engine also gives this code if a level is local to a zone that has no replica.
+            Err(error)
+                if error.code() == Code::InvalidArgument
+                    && self.store_options(at).replication
+                        >= self.subject.graph.boxes[at.index].zones().len() =>
+            {
                 self.check_engine(Err(error));
                 Err(CallFailure::Unanswered)
             }
@@ -460,11 +647,7 @@ impl SystemRun {
         }
     }
 
-    async fn read_value(
-        &self,
-        at: BoxServer,
-        level: Option<ReplicaLevel>,
-    ) -> Result<KeyValue, CallFailure> {
+    async fn read_value(&self, at: BoxServer, level: &str) -> Result<KeyValue, CallFailure> {
         let (keys, mut values) = (self.store_at(at).parts.keys, Vec::new());
         for key in keys {
             values.push(decode(&self.read_key(at, key, level, None).await?.values));
@@ -476,12 +659,12 @@ impl SystemRun {
         &self,
         at: BoxServer,
         key: &[u8],
-        level: Option<ReplicaLevel>,
+        level: &str,
         table: Option<&str>,
     ) -> Result<Read, CallFailure> {
         let options = GetOptions {
             via: Some(node_id(at)),
-            read: self.engine_level(at, level),
+            read: self.engine_level(at, level, true),
             table: table.map(str::to_owned),
             ..GetOptions::default()
         };
@@ -489,14 +672,22 @@ impl SystemRun {
             .await
     }
 
-    fn engine_level(&self, at: BoxServer, level: Option<ReplicaLevel>) -> Option<Level> {
-        match level {
-            Some(ReplicaLevel::Count(count))
-                if self.store_at(at).engine.config().conflict != Conflict::Cas =>
-            {
-                Some(Level::Count(count))
+    fn engine_level(&self, at: BoxServer, name: &str, is_read: bool) -> Option<Level> {
+        let Ok(ReplicaLevel::Count(count)) = self.store_options(at).parse_level(name, is_read)
+        else {
+            return None;
+        };
+        let named = Level::NAMED
+            .iter()
+            .find(|it| it.0.eq_ignore_ascii_case(name));
+        match named.map(|it| it.1) {
+            _ if self.store_at(at).engine.config().conflict == Conflict::Cas => {
+                (is_read && count == 1).then_some(Level::LocalSerial)
             }
-            _ => None,
+            level @ Some(Level::LocalOne | Level::LocalQuorum | Level::EachQuorum | Level::Any) => {
+                level
+            }
+            _ => Some(Level::Count(count)),
         }
     }
 
@@ -504,15 +695,19 @@ impl SystemRun {
         &self,
         at: BoxServer,
         write: KeyWrite,
-        level: Option<ReplicaLevel>,
+        level: &str,
         token: Option<u64>,
     ) -> Result<(), CallFailure> {
         let mut options = PutOptions {
             via: Some(node_id(at)),
-            write: self.engine_level(at, level),
+            write: self.engine_level(at, level, false),
             token,
             ..PutOptions::default()
         };
+        let struck = self
+            .store_at(at)
+            .struck_write
+            .take_if(|it| it.0.write == Some(write));
         let clock = self.clock_at(at);
         let (part, write) = self.store_at(at).parts.place(write, clock, token.is_some());
         let key = self.store_at(at).parts.keys[part];
@@ -522,24 +717,32 @@ impl SystemRun {
         // Without an atomic operation, the application reads, modifies and writes. It also reads to resolve siblings.
         let needs_value =
             !is_atomic && matches!(write.effect, WriteEffect::Increment | WriteEffect::Take);
-        let store = self.subject.graph.boxes[at.index].as_store();
-        let seen = self.store_at(at).contexts[part].clone();
+        let store = self.store_options(at);
+        let mut earlier = self.store_at(at).contexts[part].clone();
+        let seen = earlier.pop();
         if write.effect == WriteEffect::Delete
             && seen.is_some()
-            && store.is_some_and(|it| it.conflict.as_deref() == Some("orset"))
+            && conflict == Conflict::Siblings
+            && (matches!(store.conflict.as_deref(), Some("orset" | "map"))
+                || is_set_of_keys(&self.subject, store))
         {
-            // A removal from an OR-set names the addition that the user has seen, whether or not its replicas have it yet.
+            // A removal from an OR-set names each addition that the user has seen, whether or not its replicas have it yet.
+            for context in earlier {
+                let options = PutOptions {
+                    context: Some(context),
+                    token: None,
+                    ..options.clone()
+                };
+                self.ask_engine(at, &|engine| engine.start_delete(key, &options))
+                    .await?;
+            }
             options.context = seen;
+        } else if write.effect == WriteEffect::Put
+            && matches!(struck, Some((_, MessageFault::Late { .. })))
+        {
+            // The caller read its context before it sent this write, so the write supersedes nothing that came later.
         } else if needs_value || conflict == Conflict::Siblings {
-            match self
-                .read_key(
-                    at,
-                    key,
-                    store.and_then(|it| it.parse_level(&it.read_level, true).ok()),
-                    None,
-                )
-                .await
-            {
+            match self.read_key(at, key, &store.read_level, None).await {
                 Ok(read) => (before, options.context) = (decode(&read.values), Some(read.context)),
                 Err(failure) if needs_value => return Err(failure),
                 Err(_) => options.context = seen,
@@ -573,8 +776,23 @@ impl SystemRun {
             ),
             _ => engine.start_put(key, value.to_string().as_bytes(), &options),
         };
-        let written = self.ask_engine(at, &start).await?;
-        self.store_at(at).contexts[part] = Some(written.context);
+        let restore = async {
+            if let Some((call, MessageFault::SlowReplication)) = struck {
+                self.set_replica_lag(&[at], true);
+                self.executor.sleep(2).await;
+                self.set_replica_lag(&[at], false);
+                self.stall(call);
+            }
+            None
+        };
+        let send = async { Some(self.ask_engine(at, &start).await) };
+        let results = join_all(vec![Box::pin(restore), Box::pin(send)]).await;
+        let written = results
+            .into_iter()
+            .flatten()
+            .next()
+            .expect("the write has a result")?;
+        self.store_at(at).contexts[part].push(written.context);
         Ok(())
     }
 
@@ -585,57 +803,89 @@ impl SystemRun {
         call: FlowCall,
         message: BoxMessage,
     ) -> CallResult {
-        let level = self.subject.graph.level(arrow, call.operation);
+        let level = self
+            .subject
+            .graph
+            .level_name(arrow, call.operation)
+            .unwrap_or_default();
         let result = match call.write {
             _ if message == BoxMessage::Count => return self.count_in_store(arrow, at).await,
-            None => self
-                .read_value(at, level)
-                .await
-                .map(|it| CallReply::with_value(self.subject.is_written[at.index].then_some(it))),
-            Some(write) => {
-                let is_repeat = self.history.borrow().is_repeat(at.index, call);
-                self.history.borrow_mut().applied.push((at.index, call));
-                let result = match self.note_submission(at, call) {
-                    true => {
-                        self.write_store(
-                            at,
-                            write,
-                            level,
-                            call.is_idempotent.then_some(write.number),
-                        )
-                        .await
-                    }
-                    false => Ok(()),
-                };
-                self.history
-                    .borrow_mut()
-                    .stored
-                    .extend(result.map(|()| (at.index, write)));
-                result.map(|()| CallReply {
-                    is_repeat,
-                    ..CallReply::default()
-                })
-            }
+            None => self.read_value(at, level).await.map(|value| {
+                let shown = self
+                    .store_at(at)
+                    .unrefreshed
+                    .filter(|it| self.executor.now.get() < it.0);
+                CallReply::with_value(
+                    self.subject.is_written[at.index].then_some(shown.map_or(value, |it| it.1)),
+                )
+            }),
+            Some(write) => self.serve_write(at, call, write, level).await,
         };
         self.record(call, RunEvent::Stored(arrow, at, result));
         result
     }
 
+    async fn serve_write(
+        &self,
+        at: BoxServer,
+        call: FlowCall,
+        write: KeyWrite,
+        level: &str,
+    ) -> CallResult {
+        let (store, replaces) = (
+            self.store_options(at),
+            matches!(write.effect, WriteEffect::Put | WriteEffect::Delete),
+        );
+        let version = call.version.filter(|_| store.is_versioned);
+        let fencing_token = call.fencing_token.filter(|_| store.fencing);
+        if replaces
+            && (version.or(fencing_token).is_some() || self.subject.has_regional_copies(at.index))
+        {
+            self.wait_for_turn(at).await;
+        }
+        let is_newer = |it: &SubmittedWrite| {
+            replaces && SequenceNumber::is_before(version, it.call.version)
+                || SequenceNumber::is_before(fencing_token, it.call.fencing_token)
+        };
+        if self.store_at(at).submitted.iter().any(is_newer) {
+            return Err(CallFailure::Rejected);
+        }
+        let is_repeat = self.history.borrow().is_repeat(at.index, call);
+        self.history.borrow_mut().applied.push((at.index, call));
+        if self.note_submission(at, call) {
+            self.store_at(at)
+                .schedule_refresh(at, self.executor.now.get(), millis(store.refresh));
+            // Adding a member to a set twice is the same as adding it once.
+            let is_member = !replaces
+                && (matches!(store.conflict.as_deref(), Some("orset" | "map"))
+                    || is_set_of_keys(&self.subject, store));
+            let token = (call.is_idempotent || is_member).then_some(write.number);
+            let position = version
+                .filter(|_| !replaces)
+                .map(|it| (it.number as u64 + 1) << 40);
+            self.write_store(at, write, level, token.or(position))
+                .await?;
+        }
+        self.history.borrow_mut().stored.push((at.index, write));
+        Ok(CallReply {
+            is_repeat,
+            ..CallReply::default()
+        })
+    }
+
     async fn count_in_store(&self, arrow: ArrowIndex, at: BoxServer) -> CallResult {
-        let store = self.subject.graph.boxes[at.index].as_store();
-        let drawn = &self.subject.graph.arrows[arrow].options;
-        let [read, write] = [true, false].map(|is_read| {
-            let (own, usual) = match is_read {
-                true => (&drawn.read_level, &store?.read_level),
-                false => (&drawn.write_level, &store?.write_level),
-            };
-            store?
-                .parse_level(if own == "default" { usual } else { own }, is_read)
-                .ok()
-        });
+        let (store, drawn) = (
+            self.store_options(at),
+            &self.subject.graph.arrows[arrow].options,
+        );
+        let [read, write] = [
+            (&drawn.read_level, &store.read_level),
+            (&drawn.write_level, &store.write_level),
+        ]
+        .map(|(own, usual)| if own == "default" { usual } else { own });
         let options = PutOptions {
             via: Some(node_id(at)),
-            write: self.engine_level(at, write),
+            write: self.engine_level(at, write, false),
             table: Some(LIMITS.to_owned()),
             ..PutOptions::default()
         };
@@ -653,6 +903,12 @@ impl SystemRun {
     pub(crate) fn publish_changes(self: &Rc<Self>) {
         let mut changes = Vec::new();
         for cluster in self.stores.borrow_mut().iter_mut() {
+            if self.is_recorded
+                && let Some((leader, _)) = cluster.find_leader()
+                && cluster.leader.replace(leader) != Some(leader)
+            {
+                self.record_general(RunEvent::Elected(cluster.servers[leader.0 as usize - 1]));
+            }
             changes.extend(
                 cluster
                     .take_changes()
@@ -660,7 +916,7 @@ impl SystemRun {
                     .map(|it| (cluster.servers[0], it)),
             );
         }
-        for (from, (call, timestamp)) in changes {
+        for (from, SubmittedWrite { call, clock, .. }) in changes {
             for step in &self.subject.graph.operations[call.operation].flows[from.index] {
                 if let FlowStep::Deliver(inner) = step {
                     self.deliver_later(
@@ -671,15 +927,18 @@ impl SystemRun {
                     );
                 }
             }
-            self.copy_to_other_regions(from, call, timestamp);
+            self.copy_to_other_regions(from, call, clock);
         }
     }
 
     /// Returns what a cluster holds after the faults, or `None` if it can no longer be read.
     pub(crate) async fn final_store_value(&self, first: BoxServer) -> Option<KeyValue> {
         let store = self.subject.graph.boxes[first.index].as_store()?;
-        let level = (store.architecture == StoreArchitecture::Leaderless)
-            .then_some(ReplicaLevel::Count(store.replication));
+        let level = if store.architecture == StoreArchitecture::Leaderless {
+            "all"
+        } else {
+            "leader"
+        };
         for at in self.subject.peers(first).cycle().take(FINAL_READS_MAX) {
             if let Ok(value) = self.read_value(at, level).await {
                 return Some(value);

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex};
+use kvorum_design::internal::{
+    ArrowIndex, BehaviorKind, BoxIndex, StoreArchitecture, SystemGuarantee,
+};
 
 use crate::executor::Millis;
-use crate::faults::{FaultDomain, LastingFault, SKEW};
+use crate::faults::{FaultDomain, LastingFault, MessageFault, MessageLeg, SKEW};
 use crate::hot_key::part_of;
 use crate::interpreter::{
     BoxMessage, CallFailure, CallResult, FlowCall, KeyValue, KeyWrite, SCALED_LIMIT, WriteEffect,
@@ -13,7 +15,7 @@ use crate::interpreter::{
 use crate::judge::ClaimViolation;
 use crate::network::BoxServer;
 use crate::run::{SeenRequest, SystemHistory};
-use crate::store_scripts::StorePosition;
+use crate::store_scripts::{ReplayScript, StorePosition};
 use crate::subject::SearchSubject;
 
 #[derive(Clone, Debug)]
@@ -33,9 +35,10 @@ pub(crate) enum RunEvent {
     Replicated(BoxServer),
     /// A box has lost a write that it had yet to pass on.
     Dropped(ArrowIndex),
-    /// A message is delayed, or its reply if the flag is set.
-    Delayed(ArrowIndex, BoxMessage, bool),
-    Lost(ArrowIndex, BoxMessage, bool),
+    Struck(ArrowIndex, BoxMessage, MessageFault),
+    /// A lasting fault has dropped a message.
+    Lost(ArrowIndex, BoxMessage, MessageLeg),
+    Elected(BoxServer),
     TimedOut(ArrowIndex),
     FoundDown(ArrowIndex),
     Fault(LastingFault),
@@ -71,25 +74,19 @@ enum StoryPlace {
 }
 
 struct Storyteller<'a> {
-    /// Whether the run cuts a replica off only to make it lag, which needs no failure.
-    is_lag: bool,
     subject: &'a SearchSubject,
     history: &'a SystemHistory,
 }
 
-/// Returns the steps of a run. The last one is the violation.
+/// Returns the steps of a run, of which the last is the violation, and a script that replays it.
 pub(crate) fn tell_story(
     subject: &SearchSubject,
     history: &SystemHistory,
     violation: &ClaimViolation,
-    is_lag: bool,
-) -> Vec<StoryStep> {
-    let teller = Storyteller {
-        subject,
-        history,
-        is_lag,
-    };
-    let (boxes, witness, conclusion) = teller.describe_violation(violation);
+) -> (Vec<StoryStep>, ReplayScript) {
+    let teller = Storyteller { subject, history };
+    let (witness, (boxes, conclusion)) =
+        (violation.witness(), teller.describe_violation(violation));
     let end = witness.and_then(|it| it.end).map_or(Millis::MAX, |it| it.0);
     let events: Vec<_> = history
         .events
@@ -125,10 +122,7 @@ pub(crate) fn tell_story(
     };
     let mut steps: Vec<StoryStep> = Vec::new();
     for (time, call, event) in &events {
-        let is_fault = matches!(
-            event,
-            RunEvent::Fault(_) | RunEvent::Delayed(..) | RunEvent::Lost(..)
-        );
+        let is_fault = matches!(event, RunEvent::Fault(_) | RunEvent::Struck(..));
         let is_idle = matches!(event, RunEvent::FailedOver)
             && steps.iter().all(|it| it.kind != StoryKind::Fault);
         let told = teller
@@ -165,7 +159,10 @@ pub(crate) fn tell_story(
             .script
             .take_if(|_| !sent.insert(inside.store.clone()));
     }
-    steps
+    let script = ReplayScript::new(&steps, history.scripts.get(store), violation, &|it| {
+        teller.script_value(it)
+    });
+    (steps, script)
 }
 
 fn total_count(value: KeyValue) -> u64 {
@@ -203,6 +200,14 @@ impl Storyteller<'_> {
             .unwrap_or(previous)
     }
 
+    fn script_value(&self, value: KeyValue) -> String {
+        match value {
+            0 => "(nothing)".to_owned(),
+            _ if self.subject.counts => total_count(value).to_string(),
+            _ => self.value(value),
+        }
+    }
+
     fn position_in(&self, store: usize, time: Millis, end: Millis) -> Option<StorePosition> {
         let script = self.history.scripts.get(store)?;
         let BoxServer { index, region, .. } = script.servers[0];
@@ -211,17 +216,13 @@ impl Storyteller<'_> {
             1 => name,
             _ => &boxes[index].id,
         };
-        let show = |value| match self.subject.counts {
-            true => total_count(value).to_string(),
-            false => format!("v{}", self.rank(value)),
-        };
         Some(StorePosition {
             store: match script.servers.len() < self.subject.servers[index].len() {
                 true => format!("{name} in region {}", region + 1),
                 false => name.to_owned(),
             },
             line: script.line_at(time, end),
-            script: Some(script.text(end, &show)),
+            script: Some(script.text(end, &|it| self.script_value(it))),
         })
     }
 
@@ -259,10 +260,12 @@ impl Storyteller<'_> {
 
     fn write(&self, write: KeyWrite) -> String {
         match write.effect {
-            WriteEffect::Put => self.value(write.number),
+            WriteEffect::Take if self.subject.claim.guarantee == SystemGuarantee::OneWinner => {
+                format!("lock request {}", self.rank(write.number))
+            }
+            WriteEffect::Put | WriteEffect::Take => self.value(write.number),
             WriteEffect::Increment => format!("increment #{}", self.rank(write.number)),
             WriteEffect::Delete => "the delete".to_owned(),
-            WriteEffect::Take => format!("lock request {}", self.rank(write.number)),
         }
     }
 
@@ -288,18 +291,44 @@ impl Storyteller<'_> {
                 ))
             }
             RunEvent::FailedOver => general("The system has time to fail over."),
-            RunEvent::Healed if self.is_lag => general("Replication is still behind."),
+            RunEvent::Elected(server) => Some((
+                StoryPlace::Boxes(vec![server.index]),
+                format!(
+                    "{} becomes the {}.",
+                    self.server(*server),
+                    self.leader_title(*server)
+                ),
+            )),
             RunEvent::Healed => general("The fault ends."),
             RunEvent::Evicted(cache) if self.subject.claim.guarantee.needs_reads() => Some((
                 StoryPlace::Boxes(vec![*cache]),
                 format!("{} evicts the key.", self.name(*cache)),
             )),
-            RunEvent::Fault(fault) => Some(self.describe_fault(fault)),
+            RunEvent::Fault(fault) => Some(self.describe_fault(time, fault)),
             _ => None,
         }
     }
 
-    fn describe_fault(&self, fault: &LastingFault) -> (StoryPlace, String) {
+    fn leader_title(&self, server: BoxServer) -> &str {
+        match self.subject.graph.boxes[server.index].as_store() {
+            Some(store) if store.architecture == StoreArchitecture::Primary => "primary",
+            _ => "leader",
+        }
+    }
+
+    fn is_leader(&self, server: BoxServer, time: Millis) -> bool {
+        let mut leaders = self.history.events.iter().filter_map(|it| match it.2 {
+            RunEvent::Elected(leader)
+                if it.0 <= time && self.subject.peers(server).any(|it| it == leader) =>
+            {
+                Some(leader)
+            }
+            _ => None,
+        });
+        self.subject.peers(server).count() > 1 && leaders.next_back() == Some(server)
+    }
+
+    fn describe_fault(&self, time: Millis, fault: &LastingFault) -> (StoryPlace, String) {
         let (domain, verb) = match fault {
             LastingFault::CutArrow(arrow) => {
                 return (
@@ -320,8 +349,16 @@ impl Storyteller<'_> {
             LastingFault::Crash(domain @ FaultDomain::Servers(_)) => (domain, "crashes"),
             LastingFault::Crash(domain) => (domain, "loses power"),
             LastingFault::Destroy(domain) => (domain, "is destroyed, with all its data"),
-            LastingFault::Isolate(domain) if self.is_lag => {
-                (domain, "can reach the other replicas only slowly")
+            LastingFault::Lag(servers) => (
+                &FaultDomain::Servers(servers.clone()),
+                "can reach the other replicas only slowly",
+            ),
+            LastingFault::LeaseExpiry(server) => {
+                let caption = format!(
+                    "The lock's holder pauses until its lease in {} has expired.",
+                    self.name(server.index)
+                );
+                return (StoryPlace::Boxes(vec![server.index]), caption);
             }
             LastingFault::Isolate(domain @ FaultDomain::Servers(servers)) if servers.len() > 1 => {
                 (domain, "are cut off from the other nodes")
@@ -335,6 +372,9 @@ impl Storyteller<'_> {
                 .collect::<Vec<_>>()
                 .join(" and "),
             FaultDomain::Zone(zone) => format!("Zone {}", zone + 1),
+            FaultDomain::Region(_) if self.subject.graph.regions.count == 1 => {
+                "The design's only region".to_owned()
+            }
             FaultDomain::Region(region) => format!("Region {}", region + 1),
             FaultDomain::Everything => "Every machine".to_owned(),
         };
@@ -345,16 +385,36 @@ impl Storyteller<'_> {
             .map(|it| it.index)
             .collect();
         boxes.dedup();
-        (StoryPlace::Boxes(boxes), format!("{name} {verb}."))
+        let mut caption = format!("{name} {verb}.");
+        for leader in self.subject.machines().filter(|&it| {
+            *domain != FaultDomain::Everything && domain.contains(it) && self.is_leader(it, time)
+        }) {
+            caption += &format!(
+                " {} was the {}.",
+                self.server(leader),
+                self.leader_title(leader)
+            );
+        }
+        (StoryPlace::Boxes(boxes), caption)
     }
 
     fn describe(&self, call: &FlowCall, event: &RunEvent) -> Option<(StoryPlace, String)> {
         let (request, user) = (self.request(call), self.server(call.user));
+        let operation = &self.subject.graph.operations[call.operation].name;
         let (at, caption) = match *event {
             RunEvent::Started if call.write.is_none() => {
-                (call.user, format!("{user} starts a read."))
+                (call.user, format!("{user} starts a read ({operation})."))
             }
-            RunEvent::Started => (call.user, format!("{user} sends {request}.")),
+            // A test of a delete also sends the item's earlier values along the delete's path.
+            RunEvent::Started
+                if !self.subject.graph.operations[call.operation].stores_data()
+                    && call
+                        .write
+                        .is_some_and(|it| it.effect != WriteEffect::Delete) =>
+            {
+                (call.user, format!("{user} sends {request}."))
+            }
+            RunEvent::Started => (call.user, format!("{user} sends {request} ({operation}).")),
             RunEvent::Finished(Err(_)) => {
                 (call.user, format!("{user} gets an error for {request}."))
             }
@@ -402,8 +462,10 @@ impl Storyteller<'_> {
             |arrow| graph.source(arrow).name(),
             |arrow| graph.target(arrow).name(),
         );
-        let in_transit = |arrow, message, is_reply| match message {
-            _ if is_reply => format!("The reply from {} to {}", to(arrow), from(arrow)),
+        let in_transit = |arrow, message, leg| match message {
+            _ if leg == MessageLeg::Reply => {
+                format!("The reply from {} to {}", to(arrow), from(arrow))
+            }
             BoxMessage::Fill(value, _) => format!(
                 "The fill of {} with {}",
                 to(arrow),
@@ -488,17 +550,39 @@ impl Storyteller<'_> {
                     to(arrow)
                 ),
             ),
-            RunEvent::Delayed(arrow, message, is_reply) => (
+            RunEvent::Lost(arrow, message, leg)
+            | RunEvent::Struck(arrow, message, MessageFault::Lose(leg)) => (
                 arrow,
-                format!("{} is delayed.", in_transit(arrow, message, is_reply)),
+                format!("{} is lost.", in_transit(arrow, message, leg)),
             ),
-            RunEvent::Lost(arrow, message, is_reply) => (
+            RunEvent::Struck(arrow, message, fault) => (
                 arrow,
-                format!("{} is lost.", in_transit(arrow, message, is_reply)),
+                match fault {
+                    MessageFault::Delay(leg, _) => {
+                        format!("{} is delayed.", in_transit(arrow, message, leg))
+                    }
+                    MessageFault::Pause => format!(
+                        "{} pauses before it sends {request} to {}.",
+                        from(arrow),
+                        to(arrow)
+                    ),
+                    MessageFault::SlowReplication => {
+                        format!("{} is slow to replicate {request}.", to(arrow))
+                    }
+                    _ => format!(
+                        "{} is delayed until {} has given up.",
+                        in_transit(arrow, message, MessageLeg::Request),
+                        from(arrow)
+                    ),
+                },
             ),
             RunEvent::TimedOut(arrow) => (
                 arrow,
-                format!("The call from {} to {} times out.", from(arrow), to(arrow)),
+                format!(
+                    "The call from {} to {} gets no reply.",
+                    from(arrow),
+                    to(arrow)
+                ),
             ),
             RunEvent::FoundDown(arrow) => (
                 arrow,
@@ -511,15 +595,11 @@ impl Storyteller<'_> {
         })
     }
 
-    /// Returns the boxes concerned, the request that ends the story, and a sentence.
-    fn describe_violation(
-        &self,
-        violation: &ClaimViolation,
-    ) -> (Vec<BoxIndex>, Option<SeenRequest>, String) {
+    /// Returns the boxes concerned and a sentence.
+    fn describe_violation(&self, violation: &ClaimViolation) -> (Vec<BoxIndex>, String) {
         let seen = |request: SeenRequest, text: &str| {
             (
                 vec![request.call.user.index],
-                Some(request),
                 format!("{} {text}.", self.server(request.call.user)),
             )
         };
@@ -532,7 +612,6 @@ impl Storyteller<'_> {
         match *violation {
             ClaimViolation::Lost(write, None) => (
                 Vec::new(),
-                None,
                 format!(
                     "No box stores {}, although it was acknowledged.",
                     self.write(write)
@@ -540,30 +619,26 @@ impl Storyteller<'_> {
             ),
             ClaimViolation::Lost(write, Some(kept)) => (
                 vec![kept.0],
-                None,
                 format!(
                     "In the end, {}, so it lacks {}, which was acknowledged.",
                     holds(kept),
                     self.write(write)
                 ),
             ),
-            ClaimViolation::Repeated(write, index, count) => (
+            ClaimViolation::Repeated(write, index, value) => (
                 vec![index],
-                None,
                 format!(
                     "In the end, {} has applied {} {}.",
                     self.name(index),
                     self.write(write),
-                    if count == 2 {
-                        "twice".to_owned()
-                    } else {
-                        format!("{count} times")
+                    match write.count_in(value) {
+                        2 => "twice".to_owned(),
+                        count => format!("{count} times"),
                     }
                 ),
             ),
             ClaimViolation::Reordered(write, index, value) => (
                 vec![index],
-                None,
                 format!(
                     "In the end, {}, although {} was sent after that was acknowledged.",
                     holds((index, value)),
@@ -572,7 +647,6 @@ impl Storyteller<'_> {
             ),
             ClaimViolation::Diverged([a, b]) if a.0 == b.0 => (
                 vec![a.0],
-                None,
                 format!(
                     "In the end, {} in one region, but {} in another.",
                     holds(a),
@@ -581,7 +655,6 @@ impl Storyteller<'_> {
             ),
             ClaimViolation::Diverged([a, b]) => (
                 vec![a.0, b.0],
-                None,
                 format!(
                     "In the end, {}, but {}, and nothing repairs that.",
                     holds(a),
@@ -613,6 +686,21 @@ impl Storyteller<'_> {
                     age(read, write)
                 ),
             ),
+            ClaimViolation::Regressed(read, value) => seen(
+                read,
+                &format!(
+                    "reads {}, although an earlier read returned {}",
+                    self.value(read.value()),
+                    self.value(value)
+                ),
+            ),
+            ClaimViolation::Stalled(arrow) => (
+                vec![self.subject.graph.arrows[arrow].to],
+                format!(
+                    "The messages along {} wait for as long as the outage lasts.",
+                    self.subject.graph.arrow_name(arrow)
+                ),
+            ),
             ClaimViolation::Failed(request) => seen(
                 request,
                 &format!(
@@ -629,7 +717,6 @@ impl Storyteller<'_> {
             }
             ClaimViolation::OverLimit(count) => (
                 self.subject.graph.boxes_of_kind(BehaviorKind::Limiter),
-                None,
                 format!(
                     "With the limit scaled down to {SCALED_LIMIT} requests per window, {count} get through."
                 ),

@@ -1,12 +1,13 @@
 //! What one series of runs tests: a claim, one client's operation, and the reads that should see it.
 
 use kvorum_design::internal::{
-    ArrowIndex, BehaviorKind, BoxIndex, DesignGraph, FlowStep, OperationEffect, ReplicaLevel,
-    StoreArchitecture, StoreLayout, arrows_of_steps,
+    ArrowIndex, AvailableTo, BehaviorKind, BoxIndex, DesignGraph, FlowStep, OperationEffect,
+    ReplicaLevel, StoreArchitecture, StoreLayout, SystemClaim, SystemGuarantee, arrows_of_steps,
 };
 
-use crate::claim::{SystemClaim, SystemGuarantee};
-use crate::network::BoxServer;
+use crate::executor::{Millis, millis};
+use crate::network::{BoxServer, DELIVERY_TIMEOUT};
+use crate::search::FaultRules;
 
 /// The most combinations of choices between arrows that a search follows.
 const ROUTES_MAX: usize = 64;
@@ -21,6 +22,7 @@ pub(crate) struct RequestSource {
 pub(crate) struct SearchSubject {
     pub(crate) graph: DesignGraph,
     pub(crate) claim: SystemClaim,
+    pub(crate) rules: FaultRules,
     pub(crate) source: RequestSource,
     pub(crate) readers: Vec<RequestSource>,
     /// The other writes that overwrite the same data, but along a different path.
@@ -149,7 +151,7 @@ fn any_step(steps: &[FlowStep], matches: &dyn Fn(&FlowStep) -> bool) -> bool {
 
 impl SearchSubject {
     /// Returns one subject for each client and operation that the claim is about.
-    pub(crate) fn all(graph: &DesignGraph, claim: &SystemClaim) -> Vec<Self> {
+    pub(crate) fn all(graph: &DesignGraph, claim: &SystemClaim, rules: &FaultRules) -> Vec<Self> {
         let operations = graph.operations.iter().enumerate();
         let all: Vec<_> = operations
             .flat_map(|(operation, it)| {
@@ -160,7 +162,7 @@ impl SearchSubject {
             })
             .collect();
         let effect = |it: &RequestSource| graph.operations[it.operation].effect;
-        let is_named = |it: &RequestSource| claim.is_about(graph, it.operation);
+        let is_named = |it: &RequestSource| claim.is_about(&graph.operations, it.operation);
         let targets = |it: &RequestSource| {
             Vec::from_iter(
                 graph
@@ -178,10 +180,7 @@ impl SearchSubject {
             claim.guarantee,
             SystemGuarantee::Available(_) | SystemGuarantee::Limited(_)
         ) {
-            sources = all.clone();
-            sources.retain(|it| {
-                claim.operations.is_empty() || claim.operations.contains(&it.operation)
-            });
+            sources = all.iter().copied().filter(is_named).collect();
         }
         prefer(&mut sources, &|it| match claim.guarantee {
             SystemGuarantee::StaysDeleted => effect(it) == OperationEffect::Delete,
@@ -205,10 +204,7 @@ impl SearchSubject {
                     )
             })
         };
-        let is_only_about_reads = matches!(
-            claim.guarantee,
-            SystemGuarantee::ReadYourWrites | SystemGuarantee::Fresh(_)
-        );
+        let is_only_about_reads = claim.guarantee.is_read_consistency();
         prefer(&mut sources, &|source| {
             !is_only_about_reads || readers.iter().any(|it| shares_data(it, source))
         });
@@ -227,12 +223,15 @@ impl SearchSubject {
                     && targets(it).iter().any(|it| layers.contains(it))
             };
             readers.splice(..0, all.iter().copied().filter(fills));
+            let needs_same_stores = is_only_about_reads
+                || matches!(
+                    claim.guarantee,
+                    SystemGuarantee::StoresAgree | SystemGuarantee::EventuallyConsistent
+                );
             let overwrites = |it: &RequestSource| match claim.guarantee {
                 SystemGuarantee::OneWinner => effect(it) == effect(&source),
                 SystemGuarantee::StaysDeleted => effect(it) != OperationEffect::Read,
-                SystemGuarantee::Ordered
-                | SystemGuarantee::StoresAgree
-                | SystemGuarantee::EventuallyConsistent => {
+                guarantee if needs_same_stores || guarantee == SystemGuarantee::Ordered => {
                     is_named(it)
                         && matches!(effect(it), OperationEffect::Put | OperationEffect::Delete)
                 }
@@ -244,10 +243,6 @@ impl SearchSubject {
                     .iter()
                     .all(|index| holders(*it).contains(index))
             };
-            let needs_same_stores = matches!(
-                claim.guarantee,
-                SystemGuarantee::StoresAgree | SystemGuarantee::EventuallyConsistent
-            );
             let is_related = |it: &RequestSource| {
                 if needs_same_stores {
                     covers(it)
@@ -261,7 +256,7 @@ impl SearchSubject {
                     && is_related(it)
                     && targets(it) != targets(&source)
             });
-            Self::new(graph, claim, source, readers, rivals.collect())
+            Self::new(graph, claim, rules, source, readers, rivals.collect())
         };
         sources.into_iter().map(subject).collect()
     }
@@ -269,6 +264,7 @@ impl SearchSubject {
     fn new(
         graph: &DesignGraph,
         claim: &SystemClaim,
+        rules: &FaultRules,
         source: RequestSource,
         readers: Vec<RequestSource>,
         rivals: Vec<RequestSource>,
@@ -332,6 +328,7 @@ impl SearchSubject {
         let mut subject = Self {
             graph: graph.clone(),
             claim: claim.clone(),
+            rules: rules.clone(),
             source,
             readers,
             rivals,
@@ -431,6 +428,8 @@ impl SearchSubject {
         let shape = |it: &Self| {
             (
                 it.source.client,
+                it.ends_with_delete(),
+                it.takes(),
                 it.counts
                     .then_some(graph.operations[it.source.operation].effect),
                 graph.operations[it.source.operation].is_read(),
@@ -441,7 +440,7 @@ impl SearchSubject {
             && self
                 .arrows
                 .iter()
-                .all(|&it| graph.level(it, a) == graph.level(it, b))
+                .all(|&it| graph.level_name(it, a) == graph.level_name(it, b))
     }
 
     /// Returns whether a store splits the tested value over several keys. The parts of a count or a set need no order, so
@@ -455,6 +454,67 @@ impl SearchSubject {
             || merges(effect)
             || effect == Delete && operations.iter().any(|it| merges(it.effect));
         !is_merged && store.is_some_and(|it| it.hot_split > 1)
+    }
+
+    /// Returns whether the writes succeed only if the key has no value.
+    pub(crate) fn takes(&self) -> bool {
+        self.claim.guarantee == SystemGuarantee::OneWinner
+            || self.keeps_effect(OperationEffect::Take)
+    }
+
+    /// Returns whether the tested operation has this effect in a run. Claims about order and agreement need plain puts.
+    fn keeps_effect(&self, effect: OperationEffect) -> bool {
+        let guarantee = self.claim.guarantee;
+        self.graph.operations[self.source.operation].effect == effect
+            && (guarantee == SystemGuarantee::Durable || guarantee.is_read_consistency())
+    }
+
+    /// Returns whether a run's last write is a delete. The writes before it then create the item.
+    pub(crate) fn ends_with_delete(&self) -> bool {
+        self.claim.guarantee == SystemGuarantee::StaysDeleted
+            || self.keeps_effect(OperationEffect::Delete)
+    }
+
+    /// Returns whether a zone has most of the nodes of every store, so that it isn't the minority if it is cut off.
+    pub(crate) fn has_most_replicas(&self, zone: usize) -> bool {
+        let mut stores = self
+            .servers
+            .iter()
+            .filter(|it| {
+                it.first()
+                    .is_some_and(|&it| self.kind(it) == BehaviorKind::Store)
+            })
+            .peekable();
+        stores.peek().is_some()
+            && stores.all(|all| {
+                2 * all
+                    .iter()
+                    .filter(|it| (it.region, it.zone) == (0, zone))
+                    .count()
+                    > all.len()
+            })
+    }
+
+    /// Returns whether a store may compare timestamps to order the tested writes.
+    pub(crate) fn may_use_clocks(&self, index: BoxIndex) -> bool {
+        let is_leaderless = self.graph.boxes[index]
+            .as_store()
+            .is_some_and(|it| it.architecture == StoreArchitecture::Leaderless);
+        is_leaderless || self.splits_value(index) || self.has_regional_copies(index)
+    }
+
+    /// Returns how long a caller waits. A run's messages are slower than real ones, so a timeout has a minimum here, and
+    /// the load run judges latency.
+    pub(crate) fn timeout(&self, arrow: ArrowIndex) -> Millis {
+        let least = if self.graph.regions.count > 1 {
+            400
+        } else {
+            100
+        };
+        match self.graph.source(arrow).kind() {
+            BehaviorKind::Queue | BehaviorKind::Store => DELIVERY_TIMEOUT,
+            _ => millis(self.graph.arrows[arrow].call.timeout).max(least),
+        }
     }
 
     pub(crate) fn spans_regions(&self, index: BoxIndex) -> bool {
@@ -499,12 +559,10 @@ fn without_unobserved_deliveries(
     source: RequestSource,
     readers: &[RequestSource],
 ) -> DesignGraph {
-    use SystemGuarantee::{Available, Fresh, Limited, MinorityRejects, ReadYourWrites};
-    let mut pruned = graph.clone();
-    if matches!(
-        claim.guarantee,
-        Fresh(_) | ReadYourWrites | Available(_) | MinorityRejects | Limited(_)
-    ) {
+    let (mut pruned, guarantee) = (graph.clone(), claim.guarantee);
+    let needs_consumers =
+        guarantee == SystemGuarantee::Available(AvailableTo::MajorityAndConsumers);
+    if guarantee.is_read_consistency() || guarantee.is_about_responses() && !needs_consumers {
         let targets = |arrows: Vec<ArrowIndex>| {
             Vec::from_iter(arrows.into_iter().map(|it| graph.arrows[it].to))
         };

@@ -72,6 +72,17 @@ pub struct GraphOperation {
 
 impl GraphOperation {
     #[must_use]
+    pub fn stores_data(&self) -> bool {
+        !matches!(self.effect, OperationEffect::Read | OperationEffect::Delete)
+    }
+
+    /// Returns whether the operation adds to a set or a counter, instead of replacing a value.
+    #[must_use]
+    pub fn accumulates(&self) -> bool {
+        matches!(self.effect, OperationEffect::Add | OperationEffect::Count)
+    }
+
+    #[must_use]
     pub fn is_read(&self) -> bool {
         self.effect == OperationEffect::Read
     }
@@ -161,6 +172,42 @@ impl DesignGraph {
             }
         }
         used
+    }
+
+    /// Returns the boxes that an operation's requests and messages can reach.
+    #[must_use]
+    pub fn reached_boxes(&self, operation: usize) -> Vec<BoxIndex> {
+        let clients = Vec::from_iter(self.operations[operation].clients.iter().map(|it| it.0));
+        let mut reached = Vec::new();
+        for arrow in self.arrows_used(operation, &clients) {
+            let target = self.arrows[arrow].to;
+            reached.extend((!reached.contains(&target)).then_some(target));
+        }
+        reached
+    }
+
+    /// Returns the store that holds the data: the first that writes reach, unless more operations use another.
+    #[must_use]
+    pub fn main_store(&self) -> Option<BoxIndex> {
+        let write = self
+            .operations
+            .iter()
+            .position(GraphOperation::stores_data)?;
+        let users = |store: &BoxIndex| {
+            (0..self.operations.len())
+                .filter(|&it| self.reached_boxes(it).contains(store))
+                .count()
+        };
+        let reached = self.reached_boxes(write).into_iter().rev();
+        reached
+            .filter(|&it| self.boxes[it].as_store().is_some())
+            .max_by_key(users)
+    }
+
+    /// Returns whether a store keeps a collection or a counter under several keys. A plain value always has one key.
+    #[must_use]
+    pub fn splits_items(&self, store: &StoreOptions) -> bool {
+        store.split > 1 && self.operations.iter().any(GraphOperation::accumulates)
     }
 
     pub(crate) fn arrows_from(&self, index: BoxIndex) -> Vec<ArrowIndex> {

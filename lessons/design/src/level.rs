@@ -34,6 +34,7 @@ impl StoreOptions {
         let uses_paxos = self.conflict.as_deref() == Some("cas");
         let count = match (self.architecture, is_read, text.as_str()) {
             (Leaderless, _, "serial") => return Ok(ReplicaLevel::Serial),
+            (Leaderless, true, "local_serial") if uses_paxos => 1,
             (Leaderless, _, "default") if uses_paxos => return Ok(ReplicaLevel::Serial),
             (Leaderless, ..) if uses_paxos => {
                 return Err(invalid("use serial with conflict = \"cas\""));
@@ -56,6 +57,9 @@ impl StoreOptions {
                 return Err(invalid("use leader or replica, or lease with Raft"));
             }
             (Raft, _, "serial") | (.., "default" | "quorum" | "majority") => majority,
+            // The load run counts replicas without regard to their zones. The search uses these levels as they are.
+            (Leaderless, _, "local_quorum" | "each_quorum" | "strong") => majority,
+            (Leaderless, _, "local_one" | "eventual") | (Leaderless, false, "any") => 1,
             (.., "all") => all,
             (.., "one") => 1,
             (.., "two") => 2,
@@ -87,6 +91,16 @@ impl DesignGraph {
         arrow: ArrowIndex,
         operation: usize,
     ) -> Option<Result<ReplicaLevel, String>> {
+        let (store, name) = (
+            self.target(arrow).as_store()?,
+            self.level_name(arrow, operation)?,
+        );
+        Some(store.parse_level(name, self.operations[operation].is_read()))
+    }
+
+    /// Returns an operation's consistency level on an arrow, as it is written.
+    #[must_use]
+    pub fn level_name(&self, arrow: ArrowIndex, operation: usize) -> Option<&str> {
         let (target, options, operation) = (
             self.target(arrow),
             &self.arrows[arrow].options,
@@ -100,6 +114,6 @@ impl DesignGraph {
         let text = Some(on_arrow)
             .filter(|it| *it != "default")
             .or(target.levels.get(&operation.name));
-        Some(store.parse_level(text.unwrap_or(on_store), operation.is_read()))
+        Some(text.unwrap_or(on_store))
     }
 }

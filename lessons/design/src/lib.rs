@@ -15,6 +15,7 @@
 //! | `flow` | Which steps does each box take for each operation? |
 //!
 //! `describe` shows the result as numbered steps. The kinds of box are data, in `presets.toml`.
+//! `claim` is the grammar of what a design promises.
 //! `import` reads Mermaid and Excalidraw, and `guess` picks a box's kind from its label.
 
 #![allow(
@@ -22,6 +23,7 @@
     reason = "every item is internal, and many names need no comment"
 )]
 
+mod claim;
 mod close_up;
 mod describe;
 mod direction;
@@ -43,6 +45,7 @@ mod version;
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::claim::*;
     pub use crate::describe::{DesignReading, OperationReading};
     pub use crate::document::{DesignDocument, DrawnNote};
     pub use crate::drawing::*;
@@ -56,6 +59,6 @@ pub mod internal {
     pub use crate::level::ReplicaLevel;
     pub use crate::options::*;
     pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
-    pub use crate::setting::{OptionRange, OptionSpec};
+    pub use crate::setting::{ModelRun, OptionRange, OptionSpec};
     pub use crate::version::check_graph_version;
 }

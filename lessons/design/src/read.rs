@@ -177,7 +177,7 @@ impl DesignDrawing {
     }
 
     /// Returns the operations. Each has its weight as its fraction, until the flows show which ones a client sends.
-    fn read_operations(&self) -> Result<Vec<GraphOperation>, String> {
+    pub fn read_operations(&self) -> Result<Vec<GraphOperation>, String> {
         if self.operations.is_empty() {
             let mut usual = Self::default();
             usual.add_operation("get", &[("kind", "read")]);
@@ -211,31 +211,38 @@ impl DesignDrawing {
 impl DesignGraph {
     /// Returns whether a list such as `reads, delete` names each operation.
     pub fn select_operations(&self, list: &str) -> Result<Vec<bool>, String> {
-        let names: Vec<&str> = self.operations.iter().map(|it| it.name.as_str()).collect();
-        let mut selected = vec![false; names.len()];
-        for word in list
-            .split([',', '/', '+', '&'])
-            .flat_map(|it| it.split(" and "))
-            .map(|it| it.trim().to_lowercase())
-        {
-            let named = names.iter().position(|it| it.to_lowercase() == word);
-            for (index, operation) in self.operations.iter().enumerate() {
-                selected[index] |= match (named, word.as_str()) {
-                    (Some(named), _) => named == index,
-                    (_, "all") => true,
-                    (_, "read" | "reads") => operation.is_read(),
-                    (_, "write" | "writes") => !operation.is_read(),
-                    _ => {
-                        return Err(format!(
-                            "there is no operation '{word}'; {}",
-                            suggest(&word, &[&names[..], &["reads", "writes", "all"]].concat())
-                        ));
-                    }
-                };
-            }
-        }
-        Ok(selected)
+        select_operations(&self.operations, list)
     }
+}
+
+pub(crate) fn select_operations(
+    operations: &[GraphOperation],
+    list: &str,
+) -> Result<Vec<bool>, String> {
+    let names: Vec<&str> = operations.iter().map(|it| it.name.as_str()).collect();
+    let mut selected = vec![false; names.len()];
+    for word in list
+        .split([',', '/', '+', '&'])
+        .flat_map(|it| it.split(" and "))
+        .map(|it| it.trim().to_lowercase())
+    {
+        let named = names.iter().position(|it| it.to_lowercase() == word);
+        for (index, operation) in operations.iter().enumerate() {
+            selected[index] |= match (named, word.as_str()) {
+                (Some(named), _) => named == index,
+                (_, "all") => true,
+                (_, "read" | "reads") => operation.is_read(),
+                (_, "write" | "writes") => !operation.is_read(),
+                _ => {
+                    return Err(format!(
+                        "there is no operation '{word}'; {}",
+                        suggest(&word, &[&names[..], &["reads", "writes", "all"]].concat())
+                    ));
+                }
+            };
+        }
+    }
+    Ok(selected)
 }
 
 fn read_box(graph: &DesignGraph, drawn: &DrawnBox) -> Result<GraphBox, String> {
@@ -297,6 +304,10 @@ fn read_box(graph: &DesignGraph, drawn: &DrawnBox) -> Result<GraphBox, String> {
                         .to_owned(),
                 );
             }
+        }
+        // With range partitioning, an item's keys are adjacent, so they stay on the same replicas.
+        if graph.splits_items(store) && !store.is_ranged && !settings.contains_key("hotsplit") {
+            store.hot_split = store.split;
         }
         store.parse_level(&store.read_level, true)?;
         store.parse_level(&store.write_level, false)?;
@@ -371,8 +382,16 @@ fn box_preconditions(read: &GraphBox, regions: usize) -> Vec<Precondition> {
                     .map(|name| (name, !leaderless, "an architecture with leaders")),
             );
             all.extend(
-                ["sloppy", "conflict", "vnodes"]
-                    .map(|name| (name, leaderless, "architecture = \"leaderless\"")),
+                [
+                    "sloppy",
+                    "conflict",
+                    "vnodes",
+                    "placement",
+                    "purge",
+                    "grace",
+                    "writers",
+                ]
+                .map(|name| (name, leaderless, "architecture = \"leaderless\"")),
             );
             all.extend(["disk", "diskrate", "iops", "zonereads"].map(|name| {
                 (

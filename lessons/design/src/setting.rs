@@ -12,6 +12,19 @@ pub struct OptionSpec {
     pub default: &'static str,
     pub range: OptionRange,
     pub help: &'static str,
+    /// The runs in which the setting has an effect.
+    pub runs: &'static [ModelRun],
+}
+
+/// A way to run a design.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ModelRun {
+    /// The load model, at the full traffic.
+    Load,
+    /// The sweep and the random runs, with a few requests through every box.
+    Search,
+    /// A script on one store. A setting lists this only if the search doesn't model it.
+    Script,
 }
 
 /// The values that a setting accepts. A numeric range holds its minimum and maximum, as they would be typed.
@@ -163,7 +176,7 @@ macro_rules! choices {
 
 macro_rules! options {
     ($($(#[$doc:meta])* $struct:ident {
-        $($field:ident: $type:ty = $name:literal, $default:literal, $range:expr, $help:literal;)*
+        $($field:ident: $type:ty = $name:literal, $default:literal, $range:expr, [$($run:ident),*], $help:literal;)*
     })*) => {$(
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq)]
@@ -173,7 +186,7 @@ macro_rules! options {
 
         impl $struct {
             pub const SPECS: &[OptionSpec] =
-                &[$(OptionSpec { name: $name, default: $default, range: $range, help: $help }),*];
+                &[$(OptionSpec { name: $name, default: $default, range: $range, help: $help, runs: &[$(ModelRun::$run),*] }),*];
 
             /// Parses this table's settings, and skips any others.
             pub fn parse(written: &WrittenSettings) -> Result<Self, String> {

@@ -12,10 +12,11 @@ use core::time::Duration;
 
 use kvorum::base::time::Pretty;
 use kvorum::sim::trace::TraceKeep;
+use kvorum_design_check::internal::{Client, DesignFixture};
 use kvorum_estimator::format_quantity;
 
 use super::design::Design;
-use super::trial::{Client, ComparedRow, DesignFixture};
+use super::trial::ComparedRow;
 
 /// A design's node count, storage size and operation latencies.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,12 +44,13 @@ impl Cost {
             found.next().map_or(0.0, |step| step.value)
         };
         let operations = &design.scenario.operations;
+        let store = design.scripted_store();
         let took = operations.iter().filter_map(|operation| {
+            let store = store.as_ref().ok()?;
             let mut fixture =
-                DesignFixture::without_fault(design, "", &operation.name, TraceKeep::Nothing)
-                    .ok()?;
+                DesignFixture::without_fault(store, &operation.name, TraceKeep::Nothing).ok()?;
             let (took, _) = fixture
-                .measure_latency(operation, Client::Near, None)
+                .measure_latency(store.operation(&operation.name), Client::Near, None)
                 .ok()??;
             Some((operation.name.clone(), took))
         });

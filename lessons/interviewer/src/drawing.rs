@@ -7,12 +7,11 @@ use core::fmt::Write;
 use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum::draw::{SpacetimeOptions, escape, ring_svg, spacetime_svg, spacetime_text};
-use kvorum::script::ScriptError;
 use kvorum::sim::trace::{Trace, TraceKeep};
+use kvorum_design_check::internal::{Client, DesignFixture, ScriptedStore};
 
 use super::design::{Design, DesignArchitecture};
 use super::scenario::{ClientOperation, OperationKind};
-use super::trial::{Client, DesignFixture};
 
 /// The width of the text drawing, in columns.
 const COLUMNS: usize = 78;
@@ -180,8 +179,9 @@ fn first_read_operation(design: &Design) -> Option<&ClientOperation> {
 #[must_use]
 pub fn text(design: &Design) -> String {
     let draw = |trace: &Trace, options: &SpacetimeOptions| spacetime_text(trace, options, COLUMNS);
-    let (fixture, walks) =
-        simulate_write_and_read(design, draw).expect("a parsed design must run in the simulator");
+    let store = design.scripted_store();
+    let (fixture, walks) = simulate_write_and_read(design, &store, draw)
+        .expect("a parsed design must run in the simulator");
     let mut text = render_zones_text(design, &fixture);
     for walk in &walks {
         let _ = write!(text, "\n{}\n{}", walk.title, walk.picture);
@@ -303,7 +303,8 @@ fn render_zones_svg(design: &Design, fixture: &DesignFixture<'_>) -> String {
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
-    let (fixture, walks) = simulate_write_and_read(design, spacetime_svg)
+    let store = design.scripted_store();
+    let (fixture, walks) = simulate_write_and_read(design, &store, spacetime_svg)
         .expect("a parsed design must run in the simulator");
     let key = design.scenario.data.key.as_bytes();
     let copies = design.number("replication") as usize;
@@ -350,19 +351,20 @@ struct RequestDiagram {
 
 /// Simulates a write and then a read in one cluster, so that the read returns what the write stored. `draw` renders
 /// each request's part of the trace.
-fn simulate_write_and_read(
+fn simulate_write_and_read<'a>(
     design: &Design,
+    store: &'a Result<ScriptedStore<'a>, String>,
     draw: fn(&Trace, &SpacetimeOptions) -> String,
-) -> Result<(DesignFixture<'_>, Vec<RequestDiagram>), ScriptError> {
-    let mut fixture =
-        DesignFixture::without_fault(design, "", "A write and a read", TraceKeep::All)?;
+) -> Result<(DesignFixture<'a>, Vec<RequestDiagram>), Box<dyn core::error::Error>> {
+    let store = store.as_ref().map_err(String::as_str)?;
+    let mut fixture = DesignFixture::without_fault(store, "A write and a read", TraceKeep::All)?;
     let mut walks = Vec::new();
     for operation in [first_write_operation(design), first_read_operation(design)]
         .into_iter()
         .flatten()
     {
         let from = fixture.cluster().now();
-        fixture.measure_latency(operation, Client::Near, None)?;
+        fixture.measure_latency(store.operation(&operation.name), Client::Near, None)?;
         let to = fixture.cluster().now();
         let took = Pretty(to.since(from));
         let options = SpacetimeOptions {

@@ -6,6 +6,7 @@ mod finding;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use kvorum_design_check::internal::SYSTEM_FAULT_PREFIX;
 use serde::Deserialize;
 
 use crate::design::Design;
@@ -222,10 +223,15 @@ impl FollowUpCondition {
             levels.any(|level| values.any(|value| value == level))
         };
         let is_this_fall = |(claim, fault): &(String, String)| {
-            self.fell
-                .iter()
-                .all(|parts| parts.any(|part| claim.contains(part)))
-                && self.under.iter().all(|ids| ids.any(|id| id == fault))
+            // A condition names one wording of a guarantee, and the design may use another.
+            let parsed = design.and_then(|it| crate::design::parse_claim(it.scenario, claim).ok());
+            let synonyms = parsed.map_or(&[][..], |it| it.guarantee.wording().sentences);
+            let is_named =
+                |part: &str| claim.contains(part) || synonyms.iter().any(|it| it.contains(part));
+            self.fell.iter().all(|parts| parts.any(is_named))
+                && self.under.iter().all(|ids| {
+                    ids.any(|id| id == fault || Some(id) == fault.strip_prefix(SYSTEM_FAULT_PREFIX))
+                })
         };
         let latest = match (situation.fell.is_empty(), situation.fell_before) {
             _ if situation.runs == 0 => LatestRun::Never,

@@ -1,10 +1,8 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
 pub use kvorum_design::internal::IMPORT_BYTES_MAX;
-use kvorum_design::internal::{DesignGraph, check_graph_version};
-use kvorum_design_search::internal::SystemClaim;
+use kvorum_design::internal::check_graph_version;
 
-pub use crate::cancel::run_cancelable;
 pub use crate::data::INTERVIEW_DATA;
 pub use crate::model::connection::{
     ModelProvider, connection_test_request, explain_connection_test, model_providers,
@@ -14,14 +12,10 @@ pub use crate::scenario::catalog::{built_in_scenario_files, set_user_scenarios};
 pub use crate::scenario::validate::check_identifier;
 use crate::transcript::version::RulesVersion;
 use crate::transcript::{Entry, Event};
-pub use crate::trial::story::{CounterexampleStep, counterexample_steps, finding_json};
-use crate::trial::{ClaimFinding, search_graph};
-
-/// Searches a graph for a counterexample to the claim called `name`, without looking for a cure.
-#[must_use]
-pub fn search_claim(graph: &DesignGraph, claim: &SystemClaim, name: &str) -> ClaimFinding {
-    search_graph(graph, claim, name, &mut |_| {})
-}
+pub use kvorum_design_check::internal::{
+    CounterexampleStep, check_random_runs_variable, counterexample_steps, finding_json,
+    provisionally, run_cancelable, runnable_script, set_random_runs,
+};
 
 /// Checks that this release can open the interview `id`.
 ///

@@ -35,7 +35,6 @@
 pub mod actions;
 mod board_question;
 pub mod calls;
-mod cancel;
 mod closing;
 mod compat;
 mod conversation;

@@ -1,18 +1,18 @@
 //! Runs the candidate's design for an interview, and reads the recorded runs back from the transcript.
 
 use kvorum::base::time::Pretty;
+use kvorum_design_check::internal::{CounterexampleStep, counterexample_steps};
 use kvorum_estimator::format_quantity;
 use serde::{Deserialize, Serialize};
 
 use super::cost::Cost;
-use super::design::{Claim, Design, DesignClaim, SettingEdit};
+use super::design::{Claim, Design, SettingEdit, includes_claim, parse_claim};
 use super::predict;
 use super::requirements::{LOAD_FAULT_PREFIX, Requirements};
 use super::scenario::Scenario;
 use super::session::Session;
 use super::stepwise_run::early_findings;
 use super::transcript::{Change, Claimed, Event};
-use super::trial::story::{CounterexampleStep, counterexample_steps};
 use super::trial::{self, ClaimFinding, ClaimStatus, FaultFootprint, SearchProgress};
 
 pub use crate::compat::aliases::measure::required;
@@ -227,11 +227,8 @@ pub fn required_claims(scenario: &Scenario) -> Vec<String> {
 
 /// Returns whether the claim `made` is `required`, or a stronger form of it.
 fn claim_implies(scenario: &Scenario, made: &str, required: &str) -> bool {
-    match (
-        DesignClaim::parse(scenario, made),
-        Claim::read(scenario, required),
-    ) {
-        (Ok(made), Ok(required)) => made.implies(scenario, &required),
+    match (parse_claim(scenario, made), Claim::read(scenario, required)) {
+        (Ok(made), Ok(required)) => includes_claim(scenario, &made, &required),
         _ => made == required,
     }
 }

@@ -3,15 +3,15 @@
 use core::time::Duration;
 
 use kvorum::script::ScriptError;
+use kvorum_design_check::internal::{
+    Client, ContactNodeChoice, DesignFixture, ExampleRun, FaultTiming, RunNeeds, RunOutput,
+    RunResult, RunSpec, run_check, victim_count,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::design::{Design, DesignArchitecture};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::{ClientOperation, OperationKind};
-use crate::trial::{
-    Client, ContactNodeChoice, DesignFixture, ExampleRun, FaultTiming, RunNeeds, RunOutput,
-    RunResult, RunSpec, run_check, victim_count,
-};
 
 /// A question about a design, with the answer that the simulator found.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,9 +74,14 @@ fn zone_outage_prediction(design: &Design, write: &ClientOperation) -> Option<De
         write.name
     );
     let fault = fault::built_in_fault("zone");
-    let run_specs = plan_runs_per_victim(victim_count(design, fault), ContactNodeChoice::Peer);
+    let run_specs = plan_runs_per_victim(
+        victim_count(&design.scripted_store().ok()?, fault),
+        ContactNodeChoice::Peer,
+    );
     let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
-        fixture.check_availability(write, &|_, client| client == Client::Near)
+        fixture.check_availability(fixture.operation(&write.name), &|_, client| {
+            client == Client::Near
+        })
     });
     let choices = [
         "Yes, whichever zone it is",
@@ -108,7 +113,9 @@ fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
     );
     let fault = fault::built_in_fault("cut");
     let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
-        fixture.check_availability(write, &|_, client| client == Client::Near)
+        fixture.check_availability(fixture.operation(&write.name), &|_, client| {
+            client == Client::Near
+        })
     });
     let choices = [
         "Yes, whichever replica is cut off",
@@ -141,12 +148,12 @@ fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         FaultTiming::AfterAnswer,
         FaultTiming::InFlight,
     ];
-    let mut run_specs = RunSpec::plan_runs(design, fault, &timings);
+    let mut run_specs = RunSpec::plan_runs(&design.scripted_store().ok()?, fault, &timings);
     for run_spec in &mut run_specs {
         (run_spec.victim, run_spec.spots[0]) = (0, ContactNodeChoice::Victim);
     }
     let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
-        fixture.check_write_survives(write)
+        fixture.check_write_survives(fixture.operation(&write.name))
     });
     let choices = ["Yes, it can be lost", "No, another node always has it"];
     let answer = usize::from(survey.failed.is_none());
@@ -172,9 +179,13 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
     }
     let mut survey = PredictionRunResults::default();
     for fault in faults.into_iter().map(fault::built_in_fault) {
-        let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
+        let run_specs = RunSpec::plan_runs(&design.scripted_store().ok()?, fault, FaultTiming::ALL);
         survey.add_runs(design, fault, run_specs, &question, &|fixture| {
-            fixture.check_read_sees_write(read, write, Duration::ZERO)
+            fixture.check_read_sees_write(
+                fixture.operation(&read.name),
+                fixture.operation(&write.name),
+                Duration::ZERO,
+            )
         });
     }
     let choices = [
@@ -219,7 +230,7 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
         write.name
     );
     let fault = fault::built_in_fault("quiet");
-    let run_specs = RunSpec::plan_runs(design, fault, FaultTiming::ALL);
+    let run_specs = RunSpec::plan_runs(&design.scripted_store().ok()?, fault, FaultTiming::ALL);
     let survey =
         PredictionRunResults::from_runs(
             design,
@@ -227,8 +238,10 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
             run_specs,
             &question,
             &|fixture| match write.kind {
-                OperationKind::Take => fixture.check_race_has_one_winner(write),
-                _ => fixture.check_all_writes_survive(write),
+                OperationKind::Take => {
+                    fixture.check_race_has_one_winner(fixture.operation(&write.name))
+                }
+                _ => fixture.check_all_writes_survive(fixture.operation(&write.name)),
             },
         );
     let rule = match design.architecture() {
@@ -324,10 +337,13 @@ impl PredictionRunResults {
         question: &str,
         check: &dyn Fn(&mut DesignFixture<'_>) -> Result<RunOutput, ScriptError>,
     ) {
+        let Ok(store) = &design.scripted_store() else {
+            return;
+        };
         for run_spec in run_specs {
             self.runs += 1;
             let needs = RunNeeds::default();
-            let (slot, run) = match run_check(design, fault, run_spec, needs, question, check) {
+            let (slot, run) = match run_check(store, fault, run_spec, needs, question, check) {
                 RunResult::Failed(run) => (&mut self.failed, run),
                 RunResult::Passed {
                     run,

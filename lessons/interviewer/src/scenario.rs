@@ -5,6 +5,8 @@ pub(crate) mod validate;
 
 use std::collections::BTreeMap;
 
+pub use kvorum_design_check::internal::Data;
+use kvorum_design_check::internal::parse_fault;
 use serde::Deserialize;
 
 pub(crate) use catalog::PerScenario;
@@ -106,36 +108,6 @@ pub enum OperationKind {
     Count,
     /// Acquires a resource that only one client may hold, such as a lock.
     Take,
-}
-
-/// The test data used when simulating a scenario's designs.
-#[derive(Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Data {
-    /// The key under test. It must end in 0, so that a `load` command, which numbers its keys from 0, can write to it.
-    pub key: String,
-    /// The key's initial value.
-    pub first: String,
-    /// The values that the two clients write.
-    pub words: [String; 2],
-    /// The names of the two clients.
-    pub clients: [String; 2],
-    /// The one-way network delay between two nodes.
-    pub delay: String,
-    /// The maximum number of nodes per zone in the simulator.
-    #[serde(default = "default_of_two")]
-    pub nodes_a_zone: u32,
-    /// Whether there are clients in every zone, including zones that have no replica of the key.
-    #[serde(default)]
-    pub everywhere: bool,
-    /// The duration of a lock's lease.
-    pub lease: Option<String>,
-    /// The number of requests that a rate limiter may admit.
-    pub limit: Option<u64>,
-}
-
-fn default_of_two() -> u32 {
-    2
 }
 
 /// A complication that the interviewer introduces late in the interview.
@@ -277,7 +249,7 @@ impl Scenario {
             let own = text(&format!("{id}/{name}.kv"));
             let text = own.or_else(|| text(&format!("faults/{name}.kv"))).ok_or_else(|| {
  format!("{path}: faults: neither {id}/{name}.kv nor the shared faults/{name}.kv exists")})?;
-            Ok(InterviewFault::parse(name, text))
+            Ok(parse_fault(name, text))
         };
         scenario.faults = names.map(fault).collect::<Result<_, String>>()?;
         let path = format!("{id}/requirements.toml");

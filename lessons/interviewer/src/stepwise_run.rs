@@ -5,7 +5,8 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use crate::cancel::is_canceled;
+use kvorum_design_check::internal::is_canceled;
+
 use crate::design::Design;
 use crate::session::Session;
 use crate::trial::ClaimFinding;
@@ -65,10 +66,10 @@ mod tests {
     use std::sync::Arc;
 
     use super::{Design, Session, early_findings};
-    use crate::cancel::run_cancelable;
     use crate::phase::{Length, Level, Phase};
     use crate::requirements::reference_design;
     use crate::transcript::{Entry, Event};
+    use kvorum_design_check::internal::run_cancelable;
 
     #[test]
     fn only_a_finished_check_of_the_same_design_and_requirements_is_reused() {

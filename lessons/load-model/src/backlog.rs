@@ -229,6 +229,8 @@ pub(crate) struct BacklogSize {
     pub(crate) waiting: f64,
     pub(crate) lost: f64,
     taken: f64,
+    /// The most messages per second that the consumer has taken so far.
+    pub(crate) rate_max: f64,
 }
 
 #[derive(Debug, Default)]
@@ -283,7 +285,7 @@ impl Backlogs {
             });
         self.sizes
             .values_mut()
-            .for_each(|it| *it = BacklogSize::default());
+            .for_each(|it| (it.waiting, it.lost, it.taken) = (0.0, 0.0, 0.0));
         let mut forwarded = Vec::new();
         for ((key, lane), count) in self.lanes.iter_mut().zip(counts) {
             planned.clear(&lane.effects);
@@ -303,6 +305,7 @@ impl Backlogs {
                 waiting: size.waiting + lane.waiting + lane.blocked,
                 lost: size.lost + lane.lost,
                 taken: size.taken + lane.taken,
+                rate_max: size.rate_max.max((size.taken + lane.taken) / step),
             };
         }
         self.enqueue(system, &forwarded);

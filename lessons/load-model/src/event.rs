@@ -168,6 +168,12 @@ impl LoadEvent {
     }
 }
 
+/// Returns whether an event only changes the traffic.
+#[must_use]
+pub fn is_spike(event: &str, graph: &DesignGraph) -> bool {
+    LoadEvent::parse(event, Some(graph)).is_ok_and(|it| matches!(it.action, EventAction::Spike(_)))
+}
+
 pub(crate) fn check_event_count(count: usize) -> Result<(), DesignError> {
     match count > EVENTS_MAX {
         true => Err(DesignError::new(

@@ -66,6 +66,7 @@ pub use sections::{SERVICE_SECTIONS, SETTINGS, SystemDesign, SystemSetting, Valu
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::event::is_spike;
     pub use crate::machine::choose_hardware;
     pub use crate::recent_runs::run_or_reuse;
     pub use crate::sections::to_drawing;

@@ -420,10 +420,15 @@ impl LoadRecorder {
             ([f64; WINDOWS], f64),
         )| {
             let (last, settled) = (waiting[WINDOWS - 1], &waiting[SETTLED_WINDOWS]);
+            let sizes = backlogs
+                .sizes
+                .range((holder, consumer, 0)..(holder, consumer + 1, 0));
+            let peak = waiting.into_iter().fold(0.0, f64::max);
             BacklogLoad {
+                wait_seconds: peak / sizes.map(|it| it.1.rate_max).sum::<f64>().max(1.0),
                 id: system.graph.boxes[holder].id.clone(),
                 consumer: system.graph.boxes[consumer].id.clone(),
-                peak: waiting.into_iter().fold(0.0, f64::max),
+                peak,
                 last,
                 is_growing: settled[0] > 0.0
                     && last > settled[0]

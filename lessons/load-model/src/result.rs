@@ -64,6 +64,9 @@ pub struct BacklogLoad {
     pub consumer: String,
     /// The most messages that waited.
     pub peak: f64,
+    /// The time that the consumer needs for that many messages, at the highest rate that it reached.
+    #[serde(skip)]
+    pub wait_seconds: f64,
     /// The messages that wait when the run ends.
     pub last: f64,
     /// Whether the backlog grows during the last sixth of the run.

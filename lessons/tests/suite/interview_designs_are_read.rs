@@ -38,7 +38,7 @@ fn all_design_errors_are_reported_together_with_line_numbers() {
     );
     let told: Vec<(usize, &str)> = [
         (2, "did you mean 'no add is refused'?"),
-        (2, "'pay' is not valid in this claim; use add or remove"),
+        (2, "no operation 'pay'; use one of: add, remove"),
         (3, "did you mean 'replication'?"),
         (
             4,

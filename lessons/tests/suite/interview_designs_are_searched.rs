@@ -44,7 +44,15 @@ fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
         faults.contains(&"cut") && !faults.contains(&"flap"),
         "{faults:?}"
     );
-    assert!(found.summary.contains(&format!("{} runs", found.runs)));
+    let scripted = found
+        .faults
+        .iter()
+        .filter(|it| !it.id.starts_with("system-"));
+    assert!(
+        found
+            .summary
+            .contains(&format!("{} runs", scripted.map(|it| it.runs).sum::<u32>()))
+    );
 }
 
 #[test]
@@ -59,10 +67,10 @@ fn a_claim_that_no_run_tests_does_not_hold() {
     let found = finding(
         "locks",
         "the minority refuses every publish",
-        "nodes = 4; zones = 2",
+        "nodes = 2; zones = 1; replication = 2",
     );
     assert_eq!(found.status, ClaimStatus::Untested);
-    assert!(found.example.is_none() && found.summary.contains("half of the nodes"));
+    assert!(found.example.is_none() && found.summary.contains("No run had anything to check"));
 }
 
 #[test]
@@ -106,7 +114,7 @@ fn a_single_node_loses_its_data_with_its_disk() {
     assert!(
         found
             .explanation()
-            .contains("was acknowledged, but it was lost"),
+            .contains("a lost write. It is possible because store keeps only one copy"),
         "{found:?}"
     );
 }
@@ -119,7 +127,7 @@ fn a_short_ttl_does_not_hide_a_lost_write() {
         "no acknowledged set is lost",
         &format!("{lines}; [levels]; set = 1"),
     );
-    assert_eq!(found.example.unwrap().fault, "disk-loss");
+    assert_eq!(found.example.unwrap().fault, "system-disk-loss");
     // The store in this scenario has to keep its data, so a value that expires is lost.
     let findings = search(
         &design("kv", "no acknowledged put is lost", lines),

@@ -482,7 +482,7 @@ fn one_region_fails_the_other_requirements_once_a_region_can_be_lost() {
             2,
             topic,
             ClaimStatus::Fell,
-            "only region is destroyed",
+            "The design's only region",
         );
     }
     assert_requirement(
@@ -514,9 +514,9 @@ fn availability_covers_every_operation_that_its_sentence_covers() {
 fn the_ttl_of_a_cache_adds_to_that_of_the_store() {
     // A session lasts 30 minutes, must be gone within 31, and can be read from a node whose clock is 20 seconds behind.
     for (ttl, status, words) in [
-        ("30s", ClaimStatus::Held, "cached as late as"),
+        ("30s", ClaimStatus::Held, "of the whole design"),
         ("50s", ClaimStatus::Fell, "clock is 20 seconds behind"),
-        ("10m", ClaimStatus::Fell, "adds to the store's TTL"),
+        ("10m", ClaimStatus::Fell, "add up to more than the limit"),
     ] {
         let design = changed_reference("session", 0, &format!("cache.ttl = '{ttl}'"));
         assert_requirement(&design, 0, "retention", status, words);

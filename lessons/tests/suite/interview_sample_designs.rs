@@ -98,7 +98,16 @@ fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
             .iter()
             .find(|step| !step.ok)
             .map(|step| step.line);
-        if step != outcome.step || outcome.script.lines().count() > SCRIPT_LINES_MAX {
+        // The candidate reads a run of the whole design as its steps, which are the script's numbered comments.
+        let is_story = outcome.script.starts_with("# 1. ");
+        let shown = outcome
+            .script
+            .lines()
+            .filter(|it| !is_story || it.starts_with('#'));
+        if step != outcome.step
+            || step.is_none() != outcome.held
+            || shown.count() > SCRIPT_LINES_MAX
+        {
             wrong.push(format!(
                 "{name}: its script fails at {step:?}: {}",
                 told(&outcome)
@@ -362,7 +371,7 @@ fn a_fixed_design_is_compared_with_its_previous_version() {
         .unwrap();
     assert_eq!(
         (row.before.as_str(), row.after.as_str()),
-        ("fails: quiet", "passes")
+        ("fails: loss", "passes")
     );
     assert!(rows.iter().any(|row| row.what == "nodes"));
 }

@@ -103,7 +103,7 @@ pub(super) struct DesignCounterexample {
     pub(super) description: String,
     /// The steps, if this is a run of the whole design.
     pub(super) steps: Vec<CounterexampleStep>,
-    /// The scenario script, if this is a run of one store.
+    /// The scenario script that replays what the store did, unless this is a load run.
     pub(super) script: Option<String>,
     /// The charts as an SVG document, if this is a load run.
     pub(super) svg: Option<String>,

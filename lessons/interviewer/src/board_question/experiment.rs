@@ -1,6 +1,7 @@
 //! Turns a template into a question by running the design. A question without a clear result isn't asked.
 
 use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox};
+use kvorum_design_check::internal::counterexample_steps;
 use kvorum_estimator::{Catalog, Inputs, format_quantity};
 use kvorum_load_model::internal::{choose_hardware, run_or_reuse};
 use kvorum_load_model::{LoadResult, format_latency};
@@ -13,7 +14,6 @@ use super::template::{
 use super::{BoardOption, BoardQuestion, QuestionRun};
 use crate::facts::figures::format_count;
 use crate::requirements::{format_request_rate, with_health_checks};
-use crate::trial::story::counterexample_steps;
 use crate::trial::{ClaimFinding, ClaimStatus};
 
 /// The most options of a question. Each gets a letter.

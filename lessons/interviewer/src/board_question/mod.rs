@@ -24,12 +24,11 @@ mod template;
 #[cfg(test)]
 mod tests;
 
+use kvorum_design_check::internal::CounterexampleStep;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use dialog::{BoardTurn, EXPLAIN_CHOICE, PREPARING, QUESTIONS_PER_PHASE};
 pub(crate) use record::{AskedQuestion, asked_questions, is_board_event};
-
-use crate::trial::story::CounterexampleStep;
 
 /// A question with its answer. The journal stores all of it, so a later change to the models can't change a score.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

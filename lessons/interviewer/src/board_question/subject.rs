@@ -6,15 +6,16 @@ use kvorum_design::internal::{
     BehaviorKind, BoxIndex, CachingPolicy, DesignDocument, DesignGraph, ManagedStore, ReplicaLevel,
     WrittenSettings,
 };
-use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
+use kvorum_design::internal::{SystemClaim, SystemGuarantee};
+use kvorum_design_check::internal::{FaultClass, check};
 use kvorum_estimator::Catalog;
 
 use super::QuestionRun;
 use super::template::SavingOption;
-use crate::design::{Design, DesignClaim, reached_boxes};
+use crate::design::Design;
 use crate::requirements::{Requirements, format_request_rate};
 use crate::session::Session;
-use crate::trial::{ClaimFinding, ClaimStatus, FaultScope, search_graph, system_test};
+use crate::trial::{ClaimFinding, ClaimStatus, scenario_context};
 
 #[derive(Clone)]
 pub(super) struct QuestionSubject {
@@ -61,7 +62,7 @@ impl QuestionSubject {
         let operations = [true, false]
             .into_iter()
             .filter_map(|it| self.usual_operation(it));
-        let reached = Vec::from_iter(operations.flat_map(|it| reached_boxes(&self.graph, it)));
+        let reached = Vec::from_iter(operations.flat_map(|it| self.graph.reached_boxes(it)));
         Vec::from_iter(
             self.graph
                 .order
@@ -91,7 +92,7 @@ impl QuestionSubject {
             "writes" => self.graph.operations[self.usual_operation(false)?]
                 .effect
                 .word(),
-            "main" => flag(self.design.main_store(&self.graph))?,
+            "main" => flag(self.graph.main_store())?,
             "acknowledges" => flag(self.acknowledging_box())?,
             "read" | "write" => self.level(index, name == "read")?,
             _ => match each.settings.get(name) {
@@ -123,7 +124,9 @@ impl QuestionSubject {
                 BehaviorKind::Store | BehaviorKind::Queue
             ),
         };
-        let first = reached_boxes(&self.graph, self.usual_operation(false)?)
+        let first = self
+            .graph
+            .reached_boxes(self.usual_operation(false)?)
             .into_iter()
             .find(keeps_writes);
         first.filter(|&it| {
@@ -223,7 +226,9 @@ impl QuestionSubject {
             *value = drawn.fill(index, value)?;
         }
         let changed = drawn.with_settings((!saving.when.is_empty()).then_some(index), &set)?;
-        let design = self.design.with_graph_changes(&drawn.graph, &changed)?;
+        let design = self
+            .design
+            .with_graph_changes(&drawn.graph.drawing, &changed.drawing)?;
         drawn.fill(index, &saving.say).zip(
             (changed.drawing != drawn.graph.drawing && design != self.design).then_some(design),
         )
@@ -231,15 +236,21 @@ impl QuestionSubject {
 
     /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.
     pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<ClaimFinding> {
-        let mut claim = SystemClaim::parse(text, graph).ok()?;
+        let claim = SystemClaim::parse(text, graph).ok()?;
+        // A question states its own faults and load, and its replay needs steps on the board.
+        let mut context = scenario_context(self.design.scenario);
+        context.faults = &[];
         if claim.guarantee == SystemGuarantee::Durable {
             // The questions about durability are about copies. Another one asks about clocks.
-            claim.waived.push("clock".to_owned());
+            context.rules.waived.push(FaultClass::Clock);
         }
-        let claim = DesignClaim::System(text.to_owned(), claim);
-        let (graph, claim) = system_test(&self.design, graph, &claim, FaultScope::Always)?;
-        Some(search_graph(&graph, &claim, text, &mut |_| {}))
-            .filter(|it| it.status != ClaimStatus::Untested)
+        Some(ClaimFinding::from(check(
+            graph,
+            &claim,
+            &context,
+            &mut || {},
+        )))
+        .filter(|it| it.status != ClaimStatus::Untested)
     }
 
     /// Returns the load run of a variant of the graph, as a file without a scenario.

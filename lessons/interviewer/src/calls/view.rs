@@ -1,5 +1,6 @@
 //! Builds the JSON that the interview page shows. It leaves out whatever would give an answer away.
 
+use kvorum_design_check::internal::with_steps;
 use serde_json::{Value, json};
 
 use crate::board_question::{BoardTurn, asked_questions};
@@ -11,7 +12,6 @@ use crate::phase::{Level, Phase};
 use crate::rubric::{MARKS, rubric};
 use crate::session::{Session, Step};
 use crate::transcript::Event;
-use crate::trial::story::with_steps;
 use crate::{estimates, report, review, scenario, score};
 
 /// Returns what the page needs before an interview begins.

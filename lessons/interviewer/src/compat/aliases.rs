@@ -82,26 +82,6 @@ pub(crate) mod estimates {
     pub use crate::estimates::describe_assumed_load as given;
 }
 
-mod fault {
-    use crate::fault::InterviewFault;
-
-    impl InterviewFault {
-        /// The old name of [`Self::partitions_network`].
-        #[deprecated(since = "0.3.0", note = "renamed to `partitions_network`")]
-        #[must_use]
-        pub fn cuts(&self) -> bool {
-            self.partitions_network()
-        }
-
-        /// The old name of [`Self::is_fault_free`].
-        #[deprecated(since = "0.3.0", note = "renamed to `is_fault_free`")]
-        #[must_use]
-        pub fn is_quiet(&self) -> bool {
-            self.is_fault_free()
-        }
-    }
-}
-
 #[cfg(feature = "files")]
 mod journal {
     use std::io;

@@ -1,10 +1,15 @@
 //! The first release's results of testing a design, which cover only the claims about the store.
 
+use std::sync::LazyLock;
+
+use kvorum_design_check::internal::{
+    FAULT_TABLE, SYSTEM_FAULT_PREFIX, parse_fault, runnable_script,
+};
+
 use crate::cost::Cost;
 use crate::design::{Claim, Design};
 use crate::fault::{self, InterviewFault};
 use crate::scenario::Scenario;
-use crate::trial::story::{SYSTEM_FAULT_PREFIX, counterexample_steps, format_steps};
 use crate::trial::{ClaimFinding, ClaimStatus, ComparedRow, missing_claims, search, search_claim};
 
 /// The outcome of testing one claim under a scenario's faults. [`ClaimFinding`] has more detail.
@@ -18,7 +23,7 @@ pub struct ClaimOutcome {
     pub under: &'static InterviewFault,
     /// A one-sentence explanation of the outcome.
     pub why: String,
-    /// A script that reproduces the outcome with `kvorum run`. For a run of the whole design, it lists the steps as comments.
+    /// A script that reproduces the outcome with `kvorum run`. For a run of the whole design, its comments list the steps.
     pub script: String,
     /// The 1-based number of the script line that failed, if any.
     pub step: Option<usize>,
@@ -65,7 +70,18 @@ fn claim_outcome(design: &Design, claim: &Claim, finding: ClaimFinding) -> Claim
     let run = finding.example.as_ref();
     let under = run.and_then(|run| {
         let id = run.fault.trim_start_matches(SYSTEM_FAULT_PREFIX);
-        scenario.fault(id).or(fault::find_built_in(id))
+        // These faults have no script, so the result gets only their ID and description.
+        static UNSCRIPTED: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
+            Vec::from_iter(
+                FAULT_TABLE
+                    .iter()
+                    .map(|it| parse_fault(it.id, it.description)),
+            )
+        });
+        scenario
+            .fault(id)
+            .or(fault::find_built_in(id))
+            .or(UNSCRIPTED.iter().find(|it| it.id == id))
     });
     ClaimOutcome {
         claim: claim.clone(),
@@ -76,10 +92,7 @@ fn claim_outcome(design: &Design, claim: &Claim, finding: ClaimFinding) -> Claim
             None => finding.summary.clone(),
         },
         script: run
-            .map(|run| {
-                counterexample_steps(&run.fault, &run.script)
-                    .map_or_else(|| run.script.clone(), |it| format_steps(&it, "# "))
-            })
+            .map(|run| runnable_script(&run.script).to_owned())
             .unwrap_or_default(),
         step: run.and_then(|run| run.step),
         would_hold: finding.cure.map(|cure| cure.text),
@@ -95,7 +108,7 @@ impl Trial {
             match outcome {
                 None => "not claimed".to_owned(),
                 Some(outcome) if outcome.held => "passes".to_owned(),
-                Some(outcome) if outcome.step.is_none() => "untested".to_owned(),
+                Some(outcome) if outcome.script.is_empty() => "untested".to_owned(),
                 Some(outcome) => format!("fails: {}", outcome.under.id),
             }
         };

@@ -254,7 +254,7 @@ fn apply_chosen_hardware(
     mut inputs: Inputs,
 ) -> Option<(Inputs, &'static Hardware)> {
     let graph = design.to_graph(Catalog::built_in()).ok()?;
-    let main = &graph.boxes[design.main_store(&graph)?];
+    let main = &graph.boxes[graph.main_store()?];
     let (store, assumed) = (main.as_store()?, assumed_hardware(&inputs));
     let hardware = Catalog::built_in()
         .find_hardware(&main.machines.hardware)

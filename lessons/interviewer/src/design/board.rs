@@ -35,7 +35,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::data_services::SERVICE_WORKLOAD;
-use super::{Design, Problem, ServiceClaim, system};
+use super::{Design, Problem, parse_claim, service_examples, system};
 use crate::scenario::{self, Scenario};
 pub(crate) use drawn::DrawnBoard;
 use file::BoardFile;
@@ -209,18 +209,18 @@ fn edit_sections(
 fn update_service_claims(file: &mut BoardFile, scenario: &Scenario, before: &BoardGraph) {
     for kind in sections::COMPONENTS {
         let section = kind.id_and_title().0;
-        let usual = ServiceClaim::EXAMPLES
-            .into_iter()
-            .find(|it| it.service_section() == section);
+        let usual = service_examples()
+            .find(|it| it.0 == section)
+            .map(|it| it.1.text);
         let Some(usual) = usual.filter(|_| before.has_kind(kind) != file.has_key(section)) else {
             continue;
         };
-        let is_own = |text: &String| matches!(ServiceClaim::parse(text), Some(Ok(claim)) if claim.service_section() == section);
+        let is_own = |text: &String| matches!(parse_claim(scenario, text).map(|it| it.guarantee), Ok(kvorum_design::internal::SystemGuarantee::Service(claim)) if claim.service_section() == section);
         let mut claims: Vec<String> = file.claims().into_iter().map(str::to_owned).collect();
         if before.has_kind(kind) {
             claims.retain(|it| !is_own(it));
         } else if !claims.iter().any(is_own) {
-            claims.push(usual.to_string());
+            claims.push(usual);
         }
         file.set_claims(scenario, &claims);
     }

@@ -1,17 +1,8 @@
 //! Derives variants of a design, and describes how two designs differ.
 
-use serde::{Deserialize, Serialize};
+use kvorum_design_check::internal::join_with_and;
 
-use super::{Design, SETTINGS};
-
-/// One changed line of a design file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SettingEdit {
-    /// The name of a setting, such as `zones` or `index.scope`, or `levels.` followed by the name of an operation.
-    pub key: String,
-    /// The new value in script syntax, or `None` to remove the line.
-    pub value: Option<String>,
-}
+use super::{Design, SETTINGS, SettingEdit, toml_value};
 
 impl Design {
     /// Returns a copy of the design with one setting changed, or `None` if the result is invalid. The copy drops the
@@ -39,26 +30,6 @@ impl Design {
         other.with_node_count_if_valid(self.number("nodes"))
     }
 
-    /// Returns a copy of the design with the settings and consistency levels of the reference design `model`. The node
-    /// and partition counts come from `self`, though nodes are added if the new settings need them.
-    pub(crate) fn with_settings_from(&self, model: &Self) -> Option<Self> {
-        let mut other = self.clone();
-        other.settings.clone_from(&model.settings);
-        other.levels.clone_from(&model.levels);
-        if let Some(partitions) = other.settings.get_mut("partitions") {
-            self.setting("partitions").clone_into(partitions);
-        }
-        // The model may rely on a second node in each zone, for example as a fallback node.
-        let least = model.number("nodes").min(2 * model.number("zones"));
-        other.with_node_count_if_valid(self.number("nodes").max(least))
-    }
-
-    /// Like [`Design::with_settings_from`], but also takes the model's number of nodes.
-    pub(crate) fn with_settings_and_size_from(&self, model: &Self) -> Option<Self> {
-        self.with_settings_from(model)?
-            .with_node_count_if_valid(model.number("nodes"))
-    }
-
     /// Returns a copy of the design without the parts around its store.
     pub(crate) fn with_store_only(&self) -> Self {
         let mut sections = self.sections.clone();
@@ -72,41 +43,42 @@ impl Design {
         }
     }
 
-    /// Returns a copy of the design with one setting restored to its value in `original`, or `None` if the result is
-    /// invalid. `key` names the setting as in a [`SettingEdit`].
-    pub(crate) fn with_setting_reverted(&self, original: &Self, key: &str) -> Option<Self> {
-        let mut other = self.clone();
-        if let Some(operation) = key.strip_prefix("levels.") {
-            other.levels.remove(operation);
-            if let Some(level) = original.levels.get(operation) {
-                other.levels.insert(operation.to_owned(), level.clone());
-            }
-        } else if let Some((section, _)) = key.split_once('.') {
-            other.sections.remove(section);
-            other.sections.extend(
-                original
-                    .sections
-                    .get(section)
-                    .map(|it| (section.to_owned(), it.clone())),
-            );
-        } else {
-            other.settings.remove(key);
-            if let Some((name, value)) = original.settings.get_key_value(key) {
-                other.settings.insert(*name, value.clone());
-            }
-        }
-        let nodes = other.number("nodes");
-        other.with_node_count_if_valid(nodes)
-    }
-
     fn with_node_count_if_valid(mut self, nodes: u32) -> Option<Self> {
         let least = self.number("zones").max(self.number("replication"));
         self.settings.insert("nodes", nodes.max(least).to_string());
         self.check_compatibility().is_ok().then_some(self)
     }
 
+    /// Describes and returns the edits that turn this file into one for `complete`. A claim needs only those of `fixed`.
+    pub(crate) fn describe_fix(&self, fixed: &Self, complete: &Self) -> (String, Vec<SettingEdit>) {
+        let (needed, edits) = (self.edits_to_match(fixed), self.edits_to_match(complete));
+        let is_extension = needed.iter().all(|it| edits.contains(it));
+        let list = |is_needed| {
+            let own = edits
+                .iter()
+                .filter(|it| is_needed == (!is_extension || needed.contains(it)));
+            join_with_and(&Vec::from_iter(own.map(|edit| {
+                match (edit.key.trim_start_matches("levels."), &edit.value) {
+                    (name, Some(value)) => format!("{name} = {}", toml_value(value)),
+                    (name, None) => format!("no {name}"),
+                }
+            })))
+        };
+        let others = Some(list(false))
+            .filter(|it| !it.is_empty())
+            .map(|it| format!(" The other requirements also need {it}."));
+        (
+            format!(
+                "The claim passes with {}.{}",
+                list(true),
+                others.unwrap_or_default()
+            ),
+            edits,
+        )
+    }
+
     /// Returns the edits that turn this design's file into one for `other`.
-    pub(crate) fn edits_to_match(&self, other: &Self) -> Vec<SettingEdit> {
+    fn edits_to_match(&self, other: &Self) -> Vec<SettingEdit> {
         let mut edits = Vec::new();
         let mut edit = |key: String, value: Option<&str>| {
             let value = value.map(str::to_owned);

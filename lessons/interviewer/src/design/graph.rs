@@ -1,8 +1,7 @@
 //! Gives every design the graph that the load run and the search of the whole system interpret.
 
-use kvorum_design::internal::{
-    BehaviorKind, DesignDrawing, DesignGraph, DrawingError, ManagedStore,
-};
+use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, ManagedStore};
+use kvorum_design_check::internal::ScriptedStore;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::SystemDesign;
 use kvorum_load_model::internal::to_drawing;
@@ -12,7 +11,7 @@ use super::{Design, load, setting, system};
 use crate::scenario::{OperationKind, Scenario};
 
 /// Adds a scenario's operations. Its first read and its first write stand for all the traffic, and the others are sampled.
-pub(super) fn add_operations(drawing: &mut DesignDrawing, scenario: &Scenario) {
+pub(crate) fn add_operations(drawing: &mut DesignDrawing, scenario: &Scenario) {
     let usual = [
         scenario.operation_of_kind(OperationKind::Read),
         scenario.first_write_operation(),
@@ -35,20 +34,9 @@ pub(super) fn add_operations(drawing: &mut DesignDrawing, scenario: &Scenario) {
     }
 }
 
-/// Returns the boxes that an operation's requests and messages can reach.
-pub(crate) fn reached_boxes(graph: &DesignGraph, operation: usize) -> Vec<usize> {
-    let clients = Vec::from_iter(graph.operations[operation].clients.iter().map(|it| it.0));
-    let mut reached = Vec::new();
-    for arrow in graph.arrows_used(operation, &clients) {
-        let target = graph.arrows[arrow].to;
-        reached.extend((!reached.contains(&target)).then_some(target));
-    }
-    reached
-}
-
 /// Describes the free-form boxes that any of `operations` reaches.
 pub(super) fn free_form_boxes(graph: &DesignGraph, operations: &[usize]) -> Vec<String> {
-    let reached = Vec::from_iter(operations.iter().flat_map(|&it| reached_boxes(graph, it)));
+    let reached = Vec::from_iter(operations.iter().flat_map(|&it| graph.reached_boxes(it)));
     let boxes = graph.boxes.iter().enumerate();
     boxes
         .filter(|(index, it)| it.preset.is_opaque && reached.contains(index))
@@ -69,7 +57,7 @@ impl Design {
     /// Returns the design as a graph with its scenario's operations, in their order.
     pub(crate) fn to_graph(&self, catalog: &Catalog) -> Result<DesignGraph, DrawingError> {
         match &self.graph_file {
-            Some(file) => self.complete_drawing(file.drawing.clone(), catalog)?.read(),
+            Some(file) => self.complete_drawing(file.clone(), catalog)?.read(),
             None => self.draw_sections(catalog)?.read(),
         }
     }
@@ -121,9 +109,11 @@ impl Design {
             if each.id != "store" {
                 continue;
             }
-            for name in ["conflict", "ttl"] {
+            for name in
+                "conflict ttl fencing split writers purge grace placement partitioning".split(' ')
+            {
                 if setting::find(name).is_some_and(|it| self.uses_setting(it))
-                    && !self.setting(name).is_empty()
+                    && (name == "conflict" || self.differs_from_default(name))
                 {
                     each.settings
                         .insert(name.to_owned(), self.setting(name).to_owned());
@@ -135,10 +125,12 @@ impl Design {
                 } else {
                     "write"
                 };
-                let level = system::load_model_consistency_level(self, operation);
-                // A graph's `cas` allows only serial reads. Without it, the serial writes still use Paxos.
-                if self.level(&operation.name) == "local_serial" {
-                    each.settings.remove("conflict");
+                let level = match self.level(&operation.name) {
+                    level if level.contains('_') || level == "any" => level.to_owned(),
+                    _ => system::load_model_consistency_level(self, operation),
+                };
+                if self.uses_leaderless_consensus() {
+                    each.settings.insert(usual.to_owned(), "serial".to_owned());
                 }
                 if each.settings.get(usual) != Some(&level) {
                     each.settings
@@ -156,11 +148,11 @@ impl Design {
         design.sections.remove("workload");
         design.load = super::scenario_workload(self.scenario);
         if let Some(file) = &mut design.graph_file {
-            file.drawing.workload.clear();
-            file.drawing.events.clear();
+            file.workload.clear();
+            file.events.clear();
         }
         let graph = design.to_graph(Catalog::built_in())?;
-        let (mut drawing, main) = (graph.drawing.clone(), self.main_store(&graph));
+        let (mut drawing, main) = (graph.drawing.clone(), graph.main_store());
         for (index, each) in drawing.boxes.iter_mut().enumerate() {
             for name in SERVICE_WORKLOAD {
                 if let (Some(_), Some((service, _))) =
@@ -188,21 +180,6 @@ impl Design {
         drawing.read()
     }
 
-    /// Returns the store that holds the scenario's data: the first that its writes reach, unless more operations use another.
-    pub(crate) fn main_store(&self, graph: &DesignGraph) -> Option<usize> {
-        let write = self
-            .scenario
-            .operation_index(&self.scenario.first_write_operation()?.name)?;
-        let stores = reached_boxes(graph, write)
-            .into_iter()
-            .filter(|&it| graph.boxes[it].kind() == BehaviorKind::Store);
-        stores.rev().max_by_key(|store| {
-            (0..graph.operations.len())
-                .filter(|&it| reached_boxes(graph, it).contains(store))
-                .count()
-        })
-    }
-
     /// Returns the settings of the system around the store.
     pub(crate) fn surrounding_system_settings(&self) -> SystemDesign {
         let mut system = SystemDesign::default();
@@ -211,7 +188,7 @@ impl Design {
         system
     }
 
-    /// Returns whether the design has a box or an arrow that the schedules for a single store don't run.
+    /// Returns whether the design has more than clients and a store.
     pub(crate) fn has_other_boxes(&self) -> bool {
         let system = self.surrounding_system_settings();
         self.is_graph_file()
@@ -232,6 +209,24 @@ impl Design {
             && !self.sections.iter().any(has_values)
     }
 
+    /// Returns the main store, for a run of that store alone.
+    pub(crate) fn scripted_store(&self) -> Result<ScriptedStore<'static>, String> {
+        let alone = (!self.is_graph_file()).then(|| self.with_store_only());
+        let graph = alone
+            .as_ref()
+            .unwrap_or(self)
+            .to_graph(Catalog::built_in())
+            .map_err(|it| it.message)?;
+        let main = graph
+            .main_store()
+            .ok_or("the design's writes reach no store")?;
+        Ok(ScriptedStore::new(&graph, main, Some(&self.scenario.data)))
+    }
+
+    pub(crate) fn written_drawing(&self) -> Option<&DesignDrawing> {
+        self.graph_file.as_ref()
+    }
+
     pub(crate) fn is_graph_file(&self) -> bool {
         self.graph_file.is_some()
     }
@@ -244,21 +239,26 @@ impl Design {
     /// Returns the design with the changes from `before` to `after`, or `None` if its file can't express them.
     pub(crate) fn with_graph_changes(
         &self,
-        before: &DesignGraph,
-        after: &DesignGraph,
+        before: &DesignDrawing,
+        after: &DesignDrawing,
     ) -> Option<Self> {
         let mut other = self.clone();
         let mut changes = Vec::new();
-        for (old, new) in before.drawing.boxes.iter().zip(&after.drawing.boxes) {
+        for (old, new) in before.boxes.iter().zip(&after.boxes) {
             let changed = new
                 .settings
                 .iter()
                 .filter(|(name, value)| old.settings.get(*name) != Some(*value));
-            changes.extend(changed.map(|(name, value)| (new.id.as_str(), name.as_str(), value)));
+            changes.extend(
+                changed.map(|(name, value)| (new.id.as_str(), name.as_str(), value.as_str())),
+            );
+            let removes_ttl = old.settings.contains_key("ttl") && !new.settings.contains_key("ttl");
+            changes.extend(removes_ttl.then_some((new.id.as_str(), "ttl", "")));
         }
         if let Some(file) = &mut other.graph_file {
-            file.drawing.clone_from(&after.drawing);
-            return other.with_main_store(after).ok();
+            file.clone_from(after);
+            let graph = other.to_graph(Catalog::built_in()).ok()?;
+            return other.with_main_store(&graph).ok();
         }
         for (id, name, value) in changes {
             match (id, name) {
@@ -273,13 +273,16 @@ impl Design {
                         other = other.with_consistency_level(&operation.name, value)?;
                     }
                 }
+                ("store", _) if name.contains('.') => other.set_in_section(name, value)?,
+                ("store", "hotsplit") => other.set_in_section("store.hotsplit", value)?,
+                ("store", "layout") => other.set_in_section("regions.design", value)?,
                 ("store", _) | (_, "zones") => {
                     other = other.with_setting(setting::find(name)?.name, value)?
                 }
                 _ => other.set_in_section(&format!("{id}.{name}"), value)?,
             }
         }
-        (before.drawing.arrows == after.drawing.arrows).then_some(other)
+        (before.arrows == after.arrows && other.check_compatibility().is_ok()).then_some(other)
     }
 
     /// Sets a setting such as `cache.ttl`. Returns `None`, and changes nothing, if it isn't valid.

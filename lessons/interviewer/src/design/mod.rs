@@ -3,15 +3,12 @@
 mod any_claim;
 mod architecture;
 pub mod board;
-mod claim;
 mod data_services;
 mod edit;
-mod free_claim;
 mod graph;
 mod graph_file;
 pub(crate) mod load;
 mod read;
-mod services;
 mod setting;
 mod system;
 mod table;
@@ -20,13 +17,11 @@ mod template;
 use core::fmt;
 use std::collections::BTreeMap;
 
-pub(crate) use any_claim::DesignClaim;
+pub(crate) use any_claim::{includes_claim, parse_claim};
 pub use architecture::DesignArchitecture;
-pub use claim::claim_choices;
-pub use claim::{Claim, format_duration, sentences};
-pub(crate) use data_services::ServiceClaim;
-pub use edit::SettingEdit;
-pub(crate) use graph::reached_boxes;
+pub(crate) use data_services::{DECIDING_SETTINGS, service_claim, service_examples};
+pub(crate) use graph::add_operations;
+pub use kvorum_design_check::internal::{SettingEdit, format_duration};
 pub(crate) use load::scenario_workload;
 pub use setting::toml_value;
 pub use setting::{DesignSetting, SETTINGS};
@@ -34,11 +29,13 @@ pub use table::{SettingInput, SettingOption, SettingRow, setting_table};
 pub use template::template;
 
 use kvorum::script::nearest;
+use kvorum_design::internal::{DesignDrawing, SystemClaim};
 use kvorum_estimator::Inputs;
 
 use super::scenario::{ClientOperation, OperationKind, Scenario};
 
 pub use crate::compat::aliases::design::{fitting, span};
+pub use crate::compat::claim::{Claim, claim_choices, sentences};
 
 /// The highest replication factor that a design may use.
 const COPIES_MAX: u32 = 9;
@@ -56,7 +53,7 @@ pub struct Design {
     pub claims: Vec<Claim>,
     /// The workload that the design must handle.
     pub load: Inputs,
-    other_claims: Vec<DesignClaim>,
+    other_claims: Vec<SystemClaim>,
     settings: BTreeMap<&'static str, String>,
     levels: BTreeMap<String, String>,
     /// The sections and settings of the system around the store.
@@ -66,7 +63,7 @@ pub struct Design {
     /// The arrows of the file's `[board]` section.
     board: board::DrawnBoard,
     /// The boxes and arrows of a graph file. The settings, levels and sections then describe its main store.
-    graph_file: Option<graph_file::GraphFile>,
+    graph_file: Option<DesignDrawing>,
 }
 
 /// An error in a design file.
@@ -162,13 +159,6 @@ impl Design {
         matches!(self.level(&read.name), "replica" | "one" | "1")
     }
 
-    /// Returns whether a Raft leader serves reads under a lease. The engine has one such setting for the whole cluster.
-    pub(crate) fn has_lease_reads(&self) -> bool {
-        self.architecture() == DesignArchitecture::Raft
-            && (self.levels.values().any(|level| level == "lease")
-                || self.surrounding_system_settings().get("leasereads") == Some("on"))
-    }
-
     /// Returns whether a setting has an effect in this design.
     pub(crate) fn uses_setting(&self, setting: &DesignSetting) -> bool {
         let is_for_hashing = matches!(setting.name, "placement" | "tokens");
@@ -230,15 +220,15 @@ impl Design {
         }
         let settings = ["nodes", "zones", "replication"];
         // A run scales the cluster down, so a design can have more nodes than the simulator supports.
-        let simulated = |name| self.number(name).min(SIMULATED_NODES_MAX);
+        let simulated = |name: &str| self.number(name).min(SIMULATED_NODES_MAX);
         let together = settings.map(|name| format!("{name}={}", simulated(name)));
         let line = format!("cluster {}", together.join(" "));
-        setting::validate_script_line(&line).map_err(|message| {
-            let named = settings
-                .iter()
-                .find(|name| message.contains(&format!("{name}=")));
-            (named.unwrap_or(&"nodes").to_string(), message)
-        })?;
+        let is_short = |name: &str| simulated(name) == 0 || simulated(name) > simulated("nodes");
+        let blamed = settings
+            .into_iter()
+            .find(|it| is_short(it))
+            .unwrap_or("nodes");
+        setting::validate_script_line(&line).map_err(|message| (blamed.to_owned(), message))?;
         if self.differs_from_default("minreplicas") {
             let least = self.setting("minreplicas");
             setting::validate_script_line(&format!("{line} mode=primary minreplicas={least}"))

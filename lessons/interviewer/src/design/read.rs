@@ -11,7 +11,7 @@ use kvorum_load_model::SystemDesign;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::{Design, DesignClaim, Problem, SETTINGS, board, load, setting, system};
+use super::{Design, Problem, SETTINGS, board, load, setting, system};
 use crate::scenario::{self, Scenario};
 
 type Value<'a> = Spanned<DeValue<'a>>;
@@ -201,9 +201,8 @@ impl DesignReader<'_> {
                 self.add_problem(claim.span(), "each claim must be a sentence in quotes");
                 continue;
             };
-            match DesignClaim::parse(design.scenario, text) {
-                Ok(parsed) => design.add_claim(parsed),
-                Err(message) => self.add_problem(claim.span(), message),
+            if let Err(message) = design.add_claim(text) {
+                self.add_problem(claim.span(), message);
             }
         }
     }

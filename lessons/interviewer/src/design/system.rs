@@ -3,8 +3,8 @@
 use kvorum::script::values;
 use kvorum_estimator::{Catalog, HardwareRole, Inputs};
 use kvorum_load_model::{DesignError, SystemDesign};
+use toml::Table;
 use toml::de::DeTable;
-use toml::{Table, Value};
 
 use super::{Design, SETTINGS, setting, toml_value};
 use crate::scenario::{ClientOperation, OperationKind};
@@ -178,10 +178,4 @@ pub(super) fn load_model_consistency_level(design: &Design, operation: &ClientOp
         level if level == "serial" || design.architecture().has_leaders() => level.to_owned(),
         _ => design.replicas_needed_for_operation(operation).to_string(),
     }
-}
-
-/// Returns whether a section sets anything.
-pub(super) fn section_has_values(design: &Design, section: &str) -> bool {
-    let table = design.sections.get(section).and_then(Value::as_table);
-    table.is_some_and(|table| !table.is_empty())
 }

@@ -77,8 +77,8 @@ pub fn template(scenario: &Scenario) -> String {
     text.push_str(
         "\n# With Raft, each of these sections adds a service, which allows another claim.\n",
     );
-    for claim in super::ServiceClaim::EXAMPLES {
-        let _ = writeln!(text, "#   [{}]: {claim}", claim.service_section());
+    for (section, claim) in super::service_examples() {
+        let _ = writeln!(text, "#   [{section}]: {}", claim.text);
     }
     text
 }

@@ -7,7 +7,8 @@ use serde::Deserialize;
 
 use super::SheetFact;
 use super::figures::format_count;
-use crate::design::{Claim, DesignClaim};
+use crate::compat::claim::released_claims;
+use crate::design::Claim;
 use crate::requirements::{RequirementTest, Requirements, scenario_twists};
 use crate::scenario::Scenario;
 
@@ -34,7 +35,7 @@ pub(crate) fn answer_after_twists(scenario: &Scenario, fact: &SheetFact, twists:
     for (words, twist) in scenario_twists(scenario).take(twists) {
         let effect = &EFFECTS[twist.kind()];
         if let Some(text) = effect.say.get(&fact.id) {
-            say = text.replace("{latency}", &describe_latency(&required()));
+            say = text.replace("{latency}", &describe_latency(scenario, &required()));
         } else if effect.outdates.contains(&fact.id) || twist.outdates.contains(&fact.id) {
             // A later twist may have changed the budget again.
             let sentences = words.split_inclusive(". ");
@@ -57,12 +58,14 @@ fn describe_budget(required: &Requirements) -> Option<String> {
     })
 }
 
-fn describe_latency(required: &Requirements) -> String {
+fn describe_latency(scenario: &Scenario, required: &Requirements) -> String {
     let limits = required
         .checks()
         .iter()
-        .filter_map(|check| match &check.test {
-            RequirementTest::Claim(DesignClaim::Store(Claim::Fast(name, limit)), _) => {
+        .filter_map(|it| it.claim())
+        .flat_map(|it| released_claims(scenario, it))
+        .filter_map(|claim| match claim {
+            Claim::Fast(name, limit) => {
                 Some(format!("{} ms for {name} requests", limit.as_millis()))
             }
             _ => None,

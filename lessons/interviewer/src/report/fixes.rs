@@ -2,15 +2,15 @@
 
 use std::sync::LazyLock;
 
+use kvorum_design::internal::SystemGuarantee;
 use kvorum_quiz::anchor_heading;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use serde::{Deserialize, Serialize};
 
 use crate::board_question::asked_questions;
-use crate::design::{Claim, DesignClaim};
 use crate::measure::{self, RecordedRun};
 use crate::phase::Phase;
-use crate::requirements::{RequirementTest, Requirements};
+use crate::requirements::Requirements;
 use crate::session::Session;
 use crate::transcript::{Claimed, Event};
 
@@ -139,11 +139,9 @@ fn failure_subject(session: &Session, run: &RecordedRun<'_>, claim: &Claimed) ->
             .checks()
             .iter()
             .find(|it| it.name() == claim.claim)?;
-        Some(match check.test {
+        Some(match check.claim().map(|it| it.guarantee) {
             // Two winners are a race, even if the scenario lists that under consistency.
-            RequirementTest::Claim(DesignClaim::Store(Claim::OneWins(_)), _) => {
-                "conflicts".to_owned()
-            }
+            Some(SystemGuarantee::OneWinner) => "conflicts".to_owned(),
             _ => check.requirement_id().to_owned(),
         })
     };

@@ -5,7 +5,6 @@ use crate::measure::{self, RecordedRun};
 use crate::score::DimensionScore;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::trial::story::format_steps;
 
 /// Returns the report with the scores and their sources, the advice, the model answers and the full transcript.
 #[must_use]
@@ -213,7 +212,14 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
             failures += 1;
             text += &format!(
                 "\n  #### Counterexample {failures} of run {number}\n\n{}\n",
-                indented_code_block(&format_steps(&steps, ""))
+                indented_code_block(
+                    &Vec::from_iter(
+                        (1..)
+                            .zip(&steps)
+                            .map(|(number, it)| format!("{number}. {}\n", it.caption))
+                    )
+                    .concat()
+                )
             );
             continue;
         }

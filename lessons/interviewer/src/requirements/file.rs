@@ -2,13 +2,15 @@
 
 use core::time::Duration;
 
+use kvorum_design::internal::SystemGuarantee::{Expires, Fresh, Latency};
+use kvorum_design::internal::{ClaimScope, SystemClaim};
+use kvorum_design_check::internal::FaultClass;
 use serde::Deserialize;
 
 use super::twists::RequirementTwist;
-use crate::design::{Claim, DesignClaim};
+use crate::design::parse_claim;
 use crate::fault;
 use crate::scenario::Scenario;
-use crate::trial::FaultScope;
 
 /// The most twists that an interview has time for.
 const TWISTS_MAX: usize = 3;
@@ -49,7 +51,10 @@ pub(super) struct RequirementEntry {
     #[serde(default)]
     claims: Vec<String>,
     #[serde(default)]
-    pub(super) scope: FaultScope,
+    pub(super) scope: ClaimScope,
+    /// The faults that only this requirement excuses.
+    #[serde(default)]
+    pub(super) waived: Vec<String>,
     /// How long a value must last, or `forever`.
     keeps: Option<String>,
     /// An operation whose work a worker must do, after the caller has its reply.
@@ -116,7 +121,7 @@ impl RequirementFile {
         {
             let claims = entry.claims.iter();
             let mut problem = claims
-                .filter_map(|it| entry.parse_claim(scenario, it).err())
+                .filter_map(|it| parse_claim(scenario, it).err())
                 .next();
             if let Some(name) = entry
                 .background
@@ -143,7 +148,12 @@ impl RequirementFile {
         match self
             .waived
             .iter()
-            .find(|id| fault::find_built_in(id).is_none())
+            .chain(
+                (0..=self.twist.len())
+                    .flat_map(|it| self.entries(it))
+                    .flat_map(|it| &it.waived),
+            )
+            .find(|id| FaultClass::named(id).is_none())
         {
             Some(id) => Err(format!("waived: there is no built-in fault '{id}'")),
             None => Ok(()),
@@ -152,18 +162,10 @@ impl RequirementFile {
 }
 
 impl RequirementEntry {
-    fn parse_claim(&self, scenario: &Scenario, text: &str) -> Result<DesignClaim, String> {
-        let mut claim = DesignClaim::parse(scenario, text)?;
-        if let DesignClaim::System(_, claim) = &mut claim {
-            claim.scope = claim.scope.min(self.scope.into());
-        }
-        Ok(claim)
-    }
-
-    pub(super) fn claims(&self, scenario: &Scenario) -> Vec<DesignClaim> {
+    pub(super) fn claims(&self, scenario: &Scenario) -> Vec<SystemClaim> {
         let claims = self.claims.iter();
         claims
-            .filter_map(|it| self.parse_claim(scenario, it).ok())
+            .filter_map(|it| parse_claim(scenario, it).ok())
             .collect()
     }
 
@@ -176,10 +178,8 @@ impl RequirementEntry {
         let times = self
             .claims(scenario)
             .into_iter()
-            .filter_map(|claim| match claim {
-                DesignClaim::Store(
-                    Claim::Fast(_, time) | Claim::Ends(time) | Claim::Shows { within: time, .. },
-                ) => Some(time),
+            .filter_map(|claim| match claim.guarantee {
+                Latency(time) | Expires(time) | Fresh(time) => Some(Duration::from_secs_f64(time)),
                 _ => None,
             });
         let times = times

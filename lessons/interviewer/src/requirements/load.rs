@@ -2,25 +2,18 @@
 //!
 //! The workload always comes from the scenario, so a design can't pass by describing a lighter one.
 
-use core::time::Duration;
-
 use kvorum_design::internal::{BehaviorKind, BoxBehavior, DesignGraph, DrawingError, FlowStep};
-use kvorum_design_search::internal::{SystemClaim, SystemGuarantee};
+use kvorum_design_check::internal::{
+    CheckResult, ClaimStatus, REJECTED_RATIO_MAX, judge_latency, judge_load_run,
+};
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
 use kvorum_load_model::internal::run_or_reuse;
-use kvorum_load_model::{LoadMetrics, LoadResult, SERVICE_SECTIONS, format_latency};
+use kvorum_load_model::{LoadResult, SERVICE_SECTIONS};
 
-use crate::design::{Design, format_duration, load, reached_boxes};
+use crate::design::{Design, load};
 use crate::facts::figures::format_count;
 use crate::scenario::Scenario;
-use crate::trial::{ClaimFinding, ClaimStatus, ExampleRun, FaultFootprint};
 
-/// How the fault id of a load run starts. The `script` of such a run is a design file for `kvorum design`.
-pub const LOAD_FAULT_PREFIX: &str = "load-";
-/// The fraction of the requests that pauses, full queues or a limiter may reject in a design that counts as available.
-const REJECTED_RATIO_MAX: f64 = 0.001;
-/// If more than this fraction of an operation's requests fail, fewer than 99% of them meet any latency limit.
-const P99_ERROR_RATIO_MAX: f64 = 0.01;
 /// The fraction by which floating-point rounding may put an exact fit above the fill limit.
 const FILL_ROUNDING_MAX: f64 = 1e-9;
 
@@ -218,166 +211,37 @@ pub(crate) fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
 /// Says whether a run passes, and why.
 type LoadJudge<'a> = &'a dyn Fn(&LoadResult) -> (bool, String);
 
-fn cannot_run(message: &str) -> ClaimFinding {
-    ClaimFinding::untested(format!("The load model can't run this design. {message}."))
-}
-
-/// Runs a graph under one of the scenario's cases, or else under its own workload.
-fn run_and_judge(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-    case: Option<LoadCase>,
-    judge: LoadJudge<'_>,
-) -> ClaimFinding {
-    let result = match run_or_reuse(graph, catalog) {
-        Ok(result) => result,
-        Err(error) => return cannot_run(&error.message),
-    };
-    let (passes, why) = judge(&result);
-    let (id, title, _) = case.map_or(
-        ("own", "The design's workload runs.", ""),
-        LoadCase::id_title_and_duration,
-    );
-    let mut summary = vec!["This result comes from the load model.".to_owned()];
-    let has_services = graph.boxes.iter().any(|each| {
-        SERVICE_SECTIONS
-            .iter()
-            .any(|it| each.settings.contains_key(*it))
-    });
-    match case {
-        None if passes => summary.insert(0, why.clone()),
-        Some(case) if has_services && (case == LoadCase::Peak || !passes) => {
-            summary.extend(result.notes)
-        }
-        _ => {}
-    }
-    let example = ExampleRun {
-        fault: format!("{LOAD_FAULT_PREFIX}{id}"),
-        title: title.to_owned(),
-        why,
-        script: graph.drawing.to_toml(),
-        step: None,
-        hit: FaultFootprint::default(),
-    };
-    let status = if passes {
-        ClaimStatus::Held
-    } else {
-        ClaimStatus::Fell
-    };
-    ClaimFinding::from_one_run(status, &summary.join(" "), example)
-}
-
 fn run_load_case(
     design: &Design,
     target: LoadTarget,
     case: LoadCase,
     judge: LoadJudge<'_>,
-) -> ClaimFinding {
-    match case.configure(design, target) {
-        Ok(graph) => run_and_judge(&graph, Catalog::built_in(), Some(case), judge)
-            .unless_unknown(design.free_form_untested_reason()),
-        Err(error) => cannot_run(&error.message),
-    }
-}
-
-/// Judges each of `operations` over the whole of a graph's own run.
-fn test_operations(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-    operations: &[usize],
-    judge: &dyn Fn(&str, &LoadMetrics) -> (bool, String),
-) -> ClaimFinding {
-    run_and_judge(graph, catalog, None, &|result| {
-        let named = result.operations.iter().filter(|it| {
-            operations
-                .iter()
-                .any(|&index| graph.operations[index].name == it.name)
-        });
-        let (passes, reasons): (Vec<bool>, Vec<String>) =
-            named.map(|it| judge(&it.name, &it.overall)).unzip();
-        (
-            passes.len() == operations.len() && !passes.contains(&false),
-            reasons.join(" "),
-        )
-    })
-}
-
-/// Checks the p99 of some operations under a graph's own workload and events.
-pub(crate) fn test_own_latency(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-    operations: &[usize],
-    limit: Duration,
-) -> ClaimFinding {
-    test_operations(graph, catalog, operations, &|name, metrics| {
-        judge_latency(name, metrics, "At p99", limit)
-    })
-}
-
-/// Returns a counterexample that only the full workload shows: requests that fail without any fault, or a backlog that
-/// makes reads ever staler. The search sends too few requests to see either.
-pub(crate) fn refute_under_load(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-    claim: &SystemClaim,
-) -> Option<ClaimFinding> {
-    let sent = (0..graph.operations.len()).filter(|&it| graph.operations[it].fraction > 0.0);
-    let finding = match claim.guarantee {
-        SystemGuarantee::Available(_) => {
-            let named =
-                sent.filter(|it| claim.operations.is_empty() || claim.operations.contains(it));
-            test_own_errors(graph, catalog, &Vec::from_iter(named))
+) -> CheckResult {
+    let graph = match case.configure(design, target) {
+        Ok(graph) => graph,
+        Err(error) => {
+            return CheckResult::untested(&format!(
+                "The load model can't run this design. {error}."
+            ));
         }
-        SystemGuarantee::Fresh(seconds) if seconds > 0.0 => {
-            let reads = (0..graph.operations.len())
-                .filter(|&it| graph.operations[it].is_read() && claim.is_about(graph, it));
-            let read = Vec::from_iter(reads.flat_map(|it| reached_boxes(graph, it)));
-            let is_read = |consumer: usize| {
-                let onward = sent
-                    .clone()
-                    .flat_map(|it| graph.arrows_used(it, &[consumer]));
-                onward
-                    .map(|it| graph.arrows[it].to)
-                    .chain([consumer])
-                    .any(|it| read.contains(&it))
-            };
-            let mut calm = graph.clone();
-            calm.drawing.events.clear();
-            run_and_judge(&calm, catalog, None, &|result| {
-                let growing = result
-                    .backlogs
-                    .iter()
-                    .find(|it| it.is_growing && graph.find_box(&it.consumer).is_some_and(is_read));
-                let why = growing.map(|it| format!("The backlog from '{}' to '{}' keeps growing, so reads fall behind without limit.", it.id, it.consumer));
-                (why.is_none(), why.unwrap_or_default())
-            })
-        }
-        _ => return None,
     };
-    (finding.status != ClaimStatus::Held).then_some(finding)
+    let (id, title, _) = case.id_title_and_duration();
+    let mut result = judge_load_run(&graph, Catalog::built_in(), [id, title], judge);
+    let has_services = graph.boxes.iter().any(|each| {
+        SERVICE_SECTIONS
+            .iter()
+            .any(|it| each.settings.contains_key(*it))
+    });
+    if has_services
+        && (case == LoadCase::Peak || result.status == ClaimStatus::Fell)
+        && let Ok(run) = run_or_reuse(&graph, Catalog::built_in())
+    {
+        result.summary = [vec![result.summary], run.notes].concat().join(" ");
+    }
+    result
 }
 
-/// Checks that some operations succeed under a graph's own workload, without its events.
-pub(crate) fn test_own_errors(
-    graph: &DesignGraph,
-    catalog: &Catalog,
-    operations: &[usize],
-) -> ClaimFinding {
-    let mut calm = graph.clone();
-    calm.drawing.events.clear();
-    test_operations(&calm, catalog, operations, &|name, metrics| {
-        let failed = metrics.error_ratio - metrics.limited_ratio;
-        (
-            failed <= REJECTED_RATIO_MAX,
-            format!(
-                "With the design's timeouts, pauses and queue limits, {:.1}% of the {name} requests fail.",
-                100.0 * failed
-            ),
-        )
-    })
-}
-
-pub(super) fn test_throughput(design: &Design, target: LoadTarget, case: LoadCase) -> ClaimFinding {
+pub(super) fn test_throughput(design: &Design, target: LoadTarget, case: LoadCase) -> CheckResult {
     run_load_case(design, target, case, &|result| {
         let is_full = result.bottleneck.resource == "space" && result.bottleneck.utilization > 1.0;
         let may_fail_briefly = !matches!(case, LoadCase::Peak | LoadCase::HotKey);
@@ -406,9 +270,9 @@ pub(super) fn test_latency(
     target: LoadTarget,
     cases: &[LoadCase],
     operation: usize,
-    limit: Duration,
-) -> ClaimFinding {
-    let mut finding = ClaimFinding::untested("No load run tests this requirement.".to_owned());
+    limit: f64,
+) -> CheckResult {
+    let mut finding = CheckResult::untested("No load run tests this requirement.");
     for &case in cases {
         let name = &design.scenario.operations[operation].name;
         finding = run_load_case(design, target, case, &|result| match (
@@ -427,26 +291,6 @@ pub(super) fn test_latency(
         }
     }
     finding
-}
-
-fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: Duration) -> (bool, String) {
-    let (error_ratio, limit_text) = (metrics.error_ratio, format_duration(limit));
-    match metrics.p99_ms {
-        Some(p99_ms) if error_ratio <= P99_ERROR_RATIO_MAX => (
-            p99_ms < limit.as_secs_f64() * 1e3,
-            format!(
-                "{when}, {name} takes {}, and the limit is {limit_text}.",
-                format_latency(p99_ms)
-            ),
-        ),
-        _ => (
-            false,
-            format!(
-                "{:.0}% of the {name} requests fail, so fewer than 99% are served within {limit_text}.",
-                100.0 * error_ratio
-            ),
-        ),
-    }
 }
 
 /// Returns whether every request that takes `steps` reaches a worker that its caller doesn't wait for.
@@ -473,11 +317,7 @@ fn reaches_worker(
 }
 
 /// Checks that workers get every request of an operation, and keep up with them at the peak.
-pub(super) fn test_background_work(
-    design: &Design,
-    target: LoadTarget,
-    name: &str,
-) -> ClaimFinding {
+pub(super) fn test_background_work(design: &Design, target: LoadTarget, name: &str) -> CheckResult {
     let has_workers = design.graph_at_scenario_load().is_ok_and(|graph| {
         let operation = graph.operations.iter().find(|it| it.name == name);
         operation.is_some_and(|it| {
@@ -511,7 +351,7 @@ pub(super) fn test_background_work(
     })
 }
 
-pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> ClaimFinding {
+pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> CheckResult {
     let graph = design
         .scenario
         .requirements

@@ -5,27 +5,28 @@
 //! |---|---|
 //! | `file` | parses `requirements.toml` |
 //! | `twists` | changes a requirement late in an interview |
-//! | `choices` | runs the checks that depend on a choice by the callers or the candidate |
 //! | `load` | runs the checks that need the load model |
 
-mod choices;
 mod file;
 mod load;
 mod twists;
 
-use core::time::Duration;
+use kvorum_design::internal::SystemGuarantee::{self, *};
+use kvorum_design::internal::{AvailableTo, ClaimScope, SystemClaim};
+pub use kvorum_design_check::internal::LOAD_FAULT_PREFIX;
+use kvorum_design_check::internal::{
+    CheckEffort, CheckResult, FaultClass, check, format_seconds, stores_with_service,
+};
+use kvorum_estimator::Catalog;
 
 pub(crate) use file::RequirementFile;
-pub use load::LOAD_FAULT_PREFIX;
 use load::{LoadCase, LoadTarget};
-pub(crate) use load::{
-    format_request_rate, refute_under_load, test_own_errors, test_own_latency, with_health_checks,
-};
+pub(crate) use load::{format_request_rate, with_health_checks};
 pub use twists::{RequirementTwist, reference_design, scenario_twists};
 
-use crate::design::{Claim, Design, DesignClaim, format_duration};
+use crate::design::{DECIDING_SETTINGS, Design, service_claim};
 use crate::scenario::Scenario;
-use crate::trial::{self, ClaimFinding, ClaimStatus, FaultScope, SearchProgress};
+use crate::trial::{ClaimFinding, ClaimStatus, SearchProgress, count_runs, scenario_context};
 
 /// The checks that a design must pass, in the order of the report.
 #[derive(Clone, Debug)]
@@ -41,13 +42,12 @@ pub struct RequirementCheck {
     pub(crate) test: RequirementTest,
     terms: twists::RequirementTargets,
     is_for_some_callers: bool,
+    waived: Vec<FaultClass>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum RequirementTest {
-    Claim(DesignClaim, FaultScope),
-    /// A value must last this long, or forever if it's `None`.
-    Retention(Option<Duration>),
+    Claim(SystemClaim),
     Load(LoadCase),
     /// A worker must do the work of the operation with this name.
     Background(String),
@@ -68,14 +68,28 @@ impl Requirements {
         let mut tests = Vec::new();
         let entries = file.entries(twists);
         for entry in &entries {
-            let claims = entry.claims(scenario).into_iter().map(|claim| match claim {
-                DesignClaim::Store(Claim::Fast(name, limit)) => {
-                    DesignClaim::Store(Claim::Fast(name, limit + terms.extra_latency))
+            let claims = entry.claims(scenario).into_iter().map(|mut claim| {
+                if let Latency(limit) = &mut claim.guarantee {
+                    let stated = format_seconds(*limit);
+                    *limit += terms.extra_latency.as_secs_f64();
+                    claim.text = claim.text.replace(&stated, &format_seconds(*limit));
                 }
-                claim => claim,
+                claim.scope = claim.scope.min(entry.scope);
+                claim.text += entry.scope.suffix();
+                RequirementTest::Claim(claim)
             });
-            let claims = claims.map(|claim| RequirementTest::Claim(claim, entry.scope));
-            let retention = entry.retention().map(RequirementTest::Retention);
+            let retention = entry.retention().map(|time| {
+                RequirementTest::Claim(match time.map(|it| it.as_secs_f64()) {
+                    Some(time) => SystemClaim::new(
+                        &format!("a value is kept for {}", format_seconds(time)),
+                        Retained(time),
+                    ),
+                    None => SystemClaim::new(
+                        "a value is kept until it is deleted",
+                        Retained(f64::INFINITY),
+                    ),
+                })
+            });
             tests.extend(
                 claims
                     .chain(retention)
@@ -91,7 +105,7 @@ impl Requirements {
         tests.extend(services.map(|claim| {
             (
                 claim.service_section(),
-                RequirementTest::Claim(DesignClaim::Service(claim), FaultScope::Always),
+                RequirementTest::Claim(service_claim(claim)),
             )
         }));
         tests.extend(
@@ -109,6 +123,13 @@ impl Requirements {
             topic: topic.to_owned(),
             test,
             terms,
+            waived: Vec::from_iter(
+                entries
+                    .iter()
+                    .filter(|it| it.id == topic)
+                    .flat_map(|it| &it.waived)
+                    .filter_map(|it| FaultClass::named(it)),
+            ),
             is_for_some_callers: entries.iter().any(|it| it.id == topic && it.some_callers),
         };
         Self {
@@ -131,11 +152,7 @@ impl Requirements {
 impl RequirementTest {
     fn name(&self, target: LoadTarget) -> String {
         match self {
-            Self::Claim(claim, scope) => format!("{claim}{}", scope.claim_suffix()),
-            Self::Retention(Some(time)) => {
-                format!("a value is kept for {}", format_duration(*time))
-            }
-            Self::Retention(None) => "a value is kept until it is deleted".to_owned(),
+            Self::Claim(claim) => claim.text.clone(),
             Self::Background(name) => format!("a worker handles each {name} in the background"),
             Self::Load(case) => case.name(target),
             Self::Budget(dollars) => {
@@ -148,16 +165,34 @@ impl RequirementTest {
 impl RequirementCheck {
     /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
     pub(crate) fn title(&self) -> String {
-        let term = match &self.test {
+        let term = match self.claim().map(|it| (it.guarantee, it.scope)) {
+            Some((Available(AvailableTo::BothSides), ClaimScope::Always)) => {
+                "available on both sides of a partition"
+            }
             // These faults include no network partition.
-            RequirementTest::Claim(
-                DesignClaim::Store(Claim::Answered(_)),
-                FaultScope::Outages | FaultScope::Healthy,
-            ) => Some("available"),
-            RequirementTest::Claim(DesignClaim::Store(claim), _) => claim.standard_term(),
-            _ => None,
+            Some((Available(AvailableTo::BothSides), _)) => "available",
+            Some((Fresh(limit), _)) if limit > 0.0 => "bounded staleness",
+            Some((Expires(_), _)) => "expires by TTL",
+            Some((
+                it
+                @ (Durable | Available(_) | Fresh(_) | MinorityRejects | OneWinner | ExactlyOnce),
+                _,
+            )) => it.wording().sentences[0],
+            _ => "",
         };
-        term.map_or_else(|| self.name.clone(), |it| format!("{it} ({})", self.name))
+        if self.name.starts_with(term) {
+            self.name.clone()
+        } else {
+            format!("{term} ({})", self.name)
+        }
+    }
+
+    pub(crate) fn claim(&self) -> Option<&SystemClaim> {
+        if let RequirementTest::Claim(claim) = &self.test {
+            Some(claim)
+        } else {
+            None
+        }
     }
 
     /// Returns what the check tests. For a claim that must hold under every fault, this is the claim's own text.
@@ -174,81 +209,98 @@ impl RequirementCheck {
 
     /// Tests a design. The finding has no cure, and `progress` is called after each run of the simulator.
     pub fn run(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> ClaimFinding {
-        let mut finding = match &self.test {
-            RequirementTest::Claim(DesignClaim::Store(claim @ Claim::Fast(..)), scope) => {
-                // The simulator has no load, and the load model has no network partitions.
-                match (
-                    trial::search_stores(design, claim, *scope, progress),
-                    self.run_under_load(design),
-                ) {
-                    (Some(unloaded), _) if unloaded.status == ClaimStatus::Fell => unloaded,
-                    (Some(unloaded), Some(loaded))
-                        if unloaded.status == ClaimStatus::Untested
-                            && loaded.status != ClaimStatus::Fell =>
-                    {
-                        unloaded
-                    }
-                    (_, loaded) => loaded.unwrap_or_else(|| {
-                        ClaimFinding::untested(
-                            "The design's scenario has no such operation.".to_owned(),
-                        )
-                    }),
-                }
-            }
-            RequirementTest::Claim(DesignClaim::Store(claim), scope) => {
-                // The search fails a region only in a design that has several.
-                let needs_regions = self.terms.survives_region && *scope == FaultScope::Always;
-                needs_regions
-                    .then(|| trial::test_loss_of_only_region(design, claim))
-                    .flatten()
-                    .unwrap_or_else(|| {
-                        trial::search_whole_design(design, &claim.into(), *scope, None, progress)
-                    })
-            }
-            RequirementTest::Claim(DesignClaim::Service(claim), _) => {
-                choices::test_decided_service(design, *claim, progress)
-            }
-            RequirementTest::Background(name) => {
-                load::test_background_work(design, self.terms.target, name)
-            }
-            RequirementTest::Claim(claim, _) => trial::search_any_claim(design, claim, progress),
-            RequirementTest::Retention(time) => trial::test_retention(design, *time),
-            RequirementTest::Load(case) => load::test_throughput(design, self.terms.target, *case),
-            RequirementTest::Budget(dollars) => {
-                load::test_budget(design, self.terms.target, *dollars)
-            }
-        };
-        if self.is_for_some_callers
-            && finding.status == ClaimStatus::Fell
-            && let RequirementTest::Claim(claim @ DesignClaim::Store(Claim::Shows { .. }), scope) =
-                &self.test
-        {
-            finding =
-                choices::test_for_some_callers(design, claim, *scope, progress).unwrap_or(finding);
-        }
-        finding.claim.clone_from(&self.name);
-        finding
+        self.check(
+            design,
+            CheckEffort::default(),
+            &mut count_runs(&self.name, false, progress),
+        )
+        .into()
     }
 
-    /// Runs the part of the check that doesn't search for a counterexample, if it has one. This is quick.
-    pub(crate) fn run_under_load(&self, design: &Design) -> Option<ClaimFinding> {
-        match &self.test {
-            RequirementTest::Claim(DesignClaim::Store(Claim::Fast(name, limit)), scope) => {
-                let (operation, cases) = (
-                    design.scenario.operation_index(name)?,
-                    self.terms.latency_cases(*scope),
-                );
-                Some(load::test_latency(
-                    design,
-                    self.terms.target,
-                    &cases,
-                    operation,
-                    *limit,
-                ))
+    pub(crate) fn check(
+        &self,
+        design: &Design,
+        effort: CheckEffort,
+        progress: &mut dyn FnMut(),
+    ) -> CheckResult {
+        let target = self.terms.target;
+        let mut result = match &self.test {
+            RequirementTest::Claim(claim) => self.check_claim(design, claim, &effort, progress),
+            RequirementTest::Background(name) => load::test_background_work(design, target, name),
+            RequirementTest::Load(case) => load::test_throughput(design, target, *case),
+            RequirementTest::Budget(dollars) => load::test_budget(design, target, *dollars),
+        };
+        // It is enough that such a claim holds for the reads of one client box.
+        if let Some(claim) = self.claim().filter(|it| {
+            self.is_for_some_callers
+                && it.guarantee.is_read_consistency()
+                && result.status == ClaimStatus::Fell
+        }) {
+            let mut each = design
+                .with_each_reader_alone()
+                .into_iter()
+                .map(|(name, alone)| (name, self.check_claim(&alone, claim, &effort, progress)));
+            if let Some((name, held)) = each.find(|it| it.1.status == ClaimStatus::Held) {
+                result = held;
+                result.summary.insert_str(0, &format!("This holds for the reads of {name}, so a caller that needs it has to read as they do. "));
             }
-            RequirementTest::Claim(..) => None,
-            _ => Some(self.run(design, &mut |_| {})),
         }
+        result.claim.clone_from(&self.name);
+        result.unless_doubtful(design.free_form_untested_reason())
+    }
+
+    fn check_claim(
+        &self,
+        design: &Design,
+        claim: &SystemClaim,
+        effort: &CheckEffort,
+        progress: &mut dyn FnMut(),
+    ) -> CheckResult {
+        let graph = match design.to_graph(Catalog::built_in()) {
+            Ok(graph) => graph,
+            Err(error) => {
+                return CheckResult::untested(&format!("The whole design can't run: {error}."));
+            }
+        };
+        // A service's defaults are the safe choices, so they don't count as the candidate's answer.
+        if let Service(service) = claim.guarantee {
+            let setting = DECIDING_SETTINGS
+                .into_iter()
+                .find(|it| it.starts_with(service.service_section()));
+            let mut stores = stores_with_service(&graph, service)
+                .into_iter()
+                .map(|it| &graph.boxes[it].settings);
+            if let Some(setting) = setting.filter(|name| {
+                stores
+                    .any(|it| it.contains_key(service.service_section()) && !it.contains_key(*name))
+            }) {
+                return CheckResult::untested(&format!(
+                    "The design turns this service on, but doesn't say how it works. Choose a value for {setting}."
+                ));
+            }
+        }
+        let mut context = scenario_context(design.scenario);
+        context.effort = effort.clone();
+        context.rules.waived.extend(&self.waived);
+        context.rules.loses_only_region =
+            self.terms.survives_region && matches!(claim.guarantee, Durable | Available(_));
+        let result = check(&graph, claim, &context, progress);
+        let (SystemGuarantee::Latency(limit), false) =
+            (claim.guarantee, result.status == ClaimStatus::Fell)
+        else {
+            return result;
+        };
+        // The scripts have no load, so the scenario's load cases have the last word.
+        let (cases, operations) = (
+            self.terms.latency_cases(claim.scope),
+            (0..graph.operations.len()).filter(|&it| claim.is_about(&graph.operations, it)),
+        );
+        let loaded = operations
+            .map(|it| load::test_latency(design, self.terms.target, &cases, it, limit))
+            .reduce(CheckResult::and);
+        let doubt = (result.status == ClaimStatus::Untested && result.runs > 0)
+            .then(|| result.summary.clone());
+        loaded.unwrap_or(result).unless_doubtful(doubt)
     }
 }
 

@@ -2,14 +2,14 @@
 
 use core::time::Duration;
 
+use kvorum_design::internal::{ClaimScope, ServiceClaim, WrittenSettings};
 use kvorum_load_model::SystemDesign;
 use serde::Deserialize;
 
 use super::file::{RequirementEntry, format_spoken_duration};
 use super::load::{LoadCase, LoadTarget, format_dollars, format_request_rate};
-use crate::design::{Design, ServiceClaim, scenario_workload};
-use crate::scenario::Scenario;
-use crate::trial::FaultScope;
+use crate::design::{Design, SETTINGS, scenario_workload};
+use crate::scenario::{OperationKind, Scenario};
 
 /// How much the traffic grows with ten times the load.
 const LOAD_FACTOR: f64 = 10.0;
@@ -93,8 +93,8 @@ impl RequirementTargets {
     }
 
     /// Returns the cases in which a latency limit with this scope applies. A spike only has to be survived.
-    pub(super) fn latency_cases(self, scope: FaultScope) -> Vec<LoadCase> {
-        let has_failures = scope != FaultScope::Healthy;
+    pub(super) fn latency_cases(self, scope: ClaimScope) -> Vec<LoadCase> {
+        let has_failures = scope != ClaimScope::Healthy;
         let cases = [
             Some(LoadCase::Peak),
             self.target.hot_key.map(|_| LoadCase::HotKey),
@@ -153,7 +153,7 @@ impl RequirementTwist {
         Some(match self.change {
             TwistChange::AtomicUpdate => ServiceClaim::Atomic,
             TwistChange::DownstreamFeed(hours) => {
-                ServiceClaim::Delivered(Duration::from_hours(hours.into()))
+                ServiceClaim::Delivered(f64::from(hours) * 3_600.0)
             }
             TwistChange::LookupByAttribute => ServiceClaim::IndexConverges,
             TwistChange::LargeValues => ServiceClaim::NeverTorn,
@@ -254,10 +254,31 @@ fn merge_tables(table: &mut toml::Table, changes: &toml::Table) {
 }
 
 impl Design {
-    /// Returns the scenario's reference designs: the original one, and the one after each twist.
-    pub(crate) fn reference_designs(&self) -> impl Iterator<Item = Self> + '_ {
+    /// Returns the reference designs' numbers of nodes, and then their protocols, as edits for the search for a fix.
+    pub(crate) fn reference_settings(&self) -> Vec<WrittenSettings> {
         let texts = (0..=self.scenario.requirements.twist.len())
             .map(|it| reference_design(self.scenario, it));
-        texts.filter_map(|text| Self::read_for(self.scenario, &text).ok())
+        let mut edits = Vec::new();
+        for model in texts.filter_map(|text| Self::read_for(self.scenario, &text).ok()) {
+            let level = |reads| {
+                self.scenario
+                    .operations
+                    .iter()
+                    .find(|it| (it.kind == OperationKind::Read) == reads)
+                    .map(|it| model.level(&it.name))
+            };
+            let levels = [("read", level(true)), ("write", level(false))]
+                .into_iter()
+                .filter_map(|it| Some((it.0, it.1?)));
+            let used = SETTINGS.iter().filter(|it| {
+                model.uses_setting(it) && !matches!(it.name, "retries" | "tokens" | "partitions")
+            });
+            let all = used
+                .map(|it| (it.name, model.setting(it.name)))
+                .chain(levels);
+            edits.push([("nodes".to_owned(), model.setting("nodes").to_owned())].into());
+            edits.push(all.map(|it| (it.0.to_owned(), it.1.to_owned())).collect());
+        }
+        edits
     }
 }

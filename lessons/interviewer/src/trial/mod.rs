@@ -1,73 +1,24 @@
-//! Tests a design in the simulator by searching for a counterexample to each of its claims.
-//!
-//! ```text
-//!   search --> each fault that the claim covers (checks) --> each planned run (run_spec)
-//!                                                                 |
-//!     cluster line (setup) + victims and clients (roles) + timing (injection) + requests (client)
-//!                                                                 |
-//!                      a check in data_checks, response_checks or hot_key_checks --> finding
-//! ```
-//!
-//! `system` then adds the runs for the parts around the store: `cache`, `retries`, `routing` and the regions.
-//! `service_search` and `service_runs` test the claims about the data services. `whole_design` is the entry point: it
-//! adds the search of the design's graph, whose counterexamples `story` stores, and the load run.
-//!
-//! Each run writes its script as it goes (`written_script`), and each check ends with an assertion. No outcome is
-//! hard-coded: the engine produces the responses, and `kvorum run` reproduces them from the same script. `fix_search` puts
-//! variants of the design through the same runs to find a cure. The search is bounded by a number of runs, not by time,
-//! so every machine gets the same result.
+//! Tests a design's claims and its scenario's requirements. Every verdict comes from the judge in `kvorum-design-check`,
+//! and a scenario supplies only its context. A search is bounded by a number of runs, so every machine gets the same result.
 
-mod answer;
-mod cache;
-mod checks;
-mod client;
-mod data_checks;
-mod finding;
-mod fix_search;
-mod fix_variants;
-mod fixture;
-mod hot_key_checks;
-mod injection;
-mod response_checks;
-mod retention;
-mod retries;
-mod roles;
-mod routing;
-mod run_spec;
-mod search;
-mod service_runs;
-mod service_search;
-mod setup;
-pub(crate) mod story;
-mod system;
-mod whole_design;
-mod written_script;
+mod goals;
 
-pub(crate) use checks::{FaultScope, RunOutput, RunResult, run_check};
-pub use finding::{
+use kvorum::script::ScriptError;
+use kvorum_design::internal::{AvailableTo, SystemGuarantee};
+use kvorum_design_check::internal::{CheckResult, RunSpec, ScriptCheck, find_script_error};
+pub use kvorum_design_check::internal::{
     ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
     SearchProgress, SimulatedNode, VerifiedCure,
 };
-use fix_search::FixSearch;
-pub use fix_search::find_cure;
-pub(super) use fixture::{Client, DesignFixture};
-pub(crate) use retention::test_retention;
-pub(crate) use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count};
-pub(crate) use search::rehearse_fault;
-pub use search::{script_error, search_claim};
-pub(crate) use setup::RunNeeds;
-pub(crate) use system::test_loss_of_only_region;
-pub(crate) use whole_design::{
-    find_graph_cure, search_graph, search_stores, search_whole_design, system_test,
-};
-
 use kvorum_estimator::Catalog;
 
-use super::design::{Claim, Design, DesignClaim};
-use super::requirements::{RequirementCheck, Requirements};
-use super::scenario::Scenario;
+pub(crate) use goals::{DesignGoal, DesignUnderTest, count_runs, scenario_context};
 
 pub use crate::compat::trial::{ClaimOutcome, Trial, run, try_claim};
+use crate::design::{Claim, Design, includes_claim};
+use crate::fault::InterviewFault;
+use crate::requirements::Requirements;
+use crate::scenario::{OperationKind, Scenario};
 
 /// Searches for a counterexample to each claim, and for a fix (a "cure") for each claim that fails. It calls `progress`
 /// after every simulator run.
@@ -90,44 +41,55 @@ pub fn search_with_requirements(
     test_claims_and_requirements(design, requirements, true, &[], progress)
 }
 
+/// Searches for a counterexample to one claim. It calls `progress` after each run, and doesn't look for a cure.
+pub fn search_claim(
+    design: &Design,
+    claim: &Claim,
+    progress: &mut dyn FnMut(SearchProgress),
+) -> ClaimFinding {
+    let goals = [DesignGoal::Claimed(claim.to_system_claim(design.scenario))];
+    DesignUnderTest::new(design, &goals)
+        .map_or_else(|it| untested(&goals[0], &it), |it| it.test(0, progress))
+}
+
 /// Tests the claim with this index in [`Design::claim_sentences`], or returns `None` if there is no such claim.
 ///
 /// A failed claim gets a cure if a small change fixes it. The cure isn't checked against the scenario's requirements.
 #[must_use]
 pub fn test_claim_at_index(design: &Design, index: usize) -> Option<ClaimFinding> {
-    test_and_cure_claim(design, index, None, &mut |_| {})
+    let goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
+    let goal = goals.get(index)?;
+    Some(DesignUnderTest::new(design, &goals).map_or_else(
+        |it| untested(goal, &it),
+        |it| it.test_and_fix(index, &mut |_| {}),
+    ))
 }
 
-/// Like [`test_claim_at_index`]. With a `catalog`, a latency is always measured under the design's load too.
-pub(crate) fn test_and_cure_claim(
-    design: &Design,
-    index: usize,
-    catalog: Option<&Catalog>,
-    progress: &mut dyn FnMut(SearchProgress),
-) -> Option<ClaimFinding> {
-    let claim = design.all_claims().nth(index)?;
-    let mut finding = search_whole_design(design, &claim, FaultScope::Always, catalog, progress);
-    finding.cure = match claim {
-        _ if finding.status != ClaimStatus::Fell => None,
-        DesignClaim::Service(claim) => fix_search::find_service_setting_fix(design, claim),
-        _ => whole_design::find_design_cure(
-            design,
-            &claim,
-            FaultScope::Always,
-            &mut |_| true,
-            progress,
-        ),
-    };
-    Some(finding)
+fn untested(goal: &DesignGoal<'_>, reason: &str) -> ClaimFinding {
+    ClaimFinding {
+        claim: goal.name().to_owned(),
+        ..CheckResult::untested(reason).into()
+    }
 }
 
-/// Searches for a counterexample under every fault that the claim covers.
-pub(crate) fn search_any_claim(
+/// Finds a small change to the design with which `claim` holds. Returns `None` if there is none.
+///
+/// It prefers a change that breaks neither a requirement nor a claim in `keep`, and otherwise names what it breaks. If
+/// that is a requirement, the result has no changes.
+pub fn find_cure(
     design: &Design,
-    claim: &DesignClaim,
+    claim: &Claim,
+    keep: &[Claim],
     progress: &mut dyn FnMut(SearchProgress),
-) -> ClaimFinding {
-    search_whole_design(design, claim, FaultScope::Always, None, progress)
+) -> Option<VerifiedCure> {
+    let requirements = Requirements::new(design.scenario, 0);
+    let claims = [claim]
+        .into_iter()
+        .chain(keep)
+        .map(|it| DesignGoal::Claimed(it.to_system_claim(design.scenario)));
+    let goals =
+        Vec::from_iter(claims.chain(requirements.checks().iter().map(DesignGoal::Required)));
+    DesignUnderTest::new(design, &goals).ok()?.fix(0, progress)
 }
 
 /// Adds a cure to each failed check. `findings` has the results of [`Requirements::checks`], in their order.
@@ -138,11 +100,16 @@ pub fn cure_requirements(
     findings: &mut [ClaimFinding],
     progress: &mut dyn FnMut(SearchProgress),
 ) {
-    let mut cures = FixSearch::new(design, requirements, &[]);
-    for (index, finding) in findings.iter_mut().enumerate() {
-        if finding.status == ClaimStatus::Fell {
-            finding.cure = cures.find_fix(index, progress);
-        }
+    let goals = Vec::from_iter(requirements.checks().iter().map(DesignGoal::Required));
+    let Ok(subject) = DesignUnderTest::new(design, &goals) else {
+        return;
+    };
+    for (index, finding) in findings
+        .iter_mut()
+        .enumerate()
+        .filter(|it| it.1.status == ClaimStatus::Fell)
+    {
+        finding.cure = subject.fix(index, progress);
     }
 }
 
@@ -155,56 +122,76 @@ pub(crate) fn test_claims_and_requirements(
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
     let mut runs = 0;
-    let mut count = |step: SearchProgress| {
+    let count = &mut |step: SearchProgress| {
         runs += 1;
         progress(SearchProgress { runs, ..step });
     };
-    let checks = requirements
-        .checks()
+    let mut goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
+    let claimed = goals.len();
+    for check in requirements.checks() {
+        match goals
+            .iter_mut()
+            .find(|it| reports_requirements && it.name() == check.name())
+        {
+            Some(same) => *same = DesignGoal::Required(check),
+            None => goals.push(DesignGoal::Required(check)),
+        }
+    }
+    let (subject, mut claims) = (DesignUnderTest::new(design, &goals), Vec::new());
+    for (index, goal) in goals
         .iter()
-        .filter(|_| reports_requirements);
-    let test = |check: &RequirementCheck, progress: &mut dyn FnMut(SearchProgress)| {
-        let found = known.iter().find(|it| it.claim == check.name());
-        found
-            .cloned()
-            .unwrap_or_else(|| check.run(design, progress))
-    };
-    let mut claims = Vec::new();
-    let made: Vec<DesignClaim> = design.all_claims().collect();
-    for claim in &made {
+        .enumerate()
+        .filter(|it| reports_requirements || it.0 < claimed)
+    {
         claims.push(
-            match checks.clone().find(|it| it.name() == claim.to_string()) {
-                Some(check) => test(check, &mut count),
-                None => search_any_claim(design, claim, &mut count),
+            match (&subject, known.iter().find(|it| it.claim == goal.name())) {
+                (Err(reason), _) => untested(goal, reason),
+                (_, Some(known)) if known.status != ClaimStatus::Fell => known.clone(),
+                (Ok(subject), _) => subject.test_and_fix(index, count),
             },
         );
-    }
-    let held = made
-        .iter()
-        .zip(&claims)
-        .filter(|(_, it)| it.status == ClaimStatus::Held);
-    let held: Vec<DesignClaim> = held.map(|(claim, _)| claim.clone()).collect();
-    let mut cures = FixSearch::new(design, requirements, &held);
-    for (claim, finding) in made.iter().zip(&mut claims) {
-        if finding.status == ClaimStatus::Fell {
-            finding.cure = cures.find_fix_for_claim(claim, &mut count);
-        }
-    }
-    for (index, check) in checks.enumerate() {
-        if claims.iter().any(|claim| claim.claim == check.name()) {
-            continue;
-        }
-        let mut finding = test(check, &mut count);
-        if finding.status == ClaimStatus::Fell {
-            finding.cure = cures.find_fix(index, &mut count);
-        }
-        claims.push(finding);
     }
     DesignFindings {
         claims,
         unclaimed: unclaimed(design).iter().map(Claim::to_string).collect(),
         runs,
     }
+}
+
+/// Returns the first error in the scripts that test a claim. Such an error is a bug in Kvorum or in a fault file, so only
+/// tests and scenario authors need it.
+#[must_use]
+pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
+    let graph = design.to_graph(Catalog::built_in()).ok()?;
+    find_script_error(
+        &graph,
+        &claim.to_system_claim(design.scenario),
+        &scenario_context(design.scenario),
+    )
+}
+
+/// Sends each operation once under a fault, and returns any error in the script.
+pub(crate) fn rehearse_fault(design: &Design, fault: &InterviewFault) -> Option<ScriptError> {
+    let store = design.scripted_store().ok()?;
+    design
+        .scenario
+        .operations
+        .iter()
+        .enumerate()
+        .find_map(|(operation, each)| {
+            // Only a run that looks for a lost write goes on to end the fault.
+            let guarantee = match each.kind {
+                OperationKind::Read => SystemGuarantee::Available(AvailableTo::BothSides),
+                _ => SystemGuarantee::Durable,
+            };
+            ScriptCheck {
+                guarantee,
+                operation,
+                read: None,
+            }
+            .run(&store, fault, RunSpec::PLAIN, &each.name)
+            .into_error()
+        })
 }
 
 /// Returns the claims that the prompt requires but the design doesn't make.
@@ -219,7 +206,7 @@ pub(crate) fn missing_claims(scenario: &Scenario, design: &Design) -> Vec<Claim>
     must.filter(|claim| {
         !design
             .all_claims()
-            .any(|made| made.implies(design.scenario, claim))
+            .any(|made| includes_claim(design.scenario, &made, claim))
     })
     .collect()
 }

@@ -2,7 +2,7 @@
 
 use kvorum::base::rng::Rng;
 use kvorum_estimator::Catalog;
-use kvorum_load_model::{SETTINGS, SystemDesign, ValueRange};
+use kvorum_load_model::{SETTINGS, SystemDesign};
 
 use crate::{design, run};
 
@@ -174,36 +174,5 @@ fn random_designs_at_the_limits_give_finite_results() {
             }
             panic!("SEED={seed} fails with {parts:?}");
         }
-    }
-}
-
-#[test]
-#[expect(clippy::disallowed_methods, reason = "BLESS=1 rewrites the page")]
-fn the_book_lists_every_setting() {
-    use ValueRange::{Bytes, Choice, Fraction, Integer, Number, Time};
-    let mut table = String::from("\n\n| Setting | Default | Description |\n|---|---|---|\n");
-    for setting in SETTINGS {
-        let values = match setting.range {
-            Integer(min, max)
-            | Number(min, max)
-            | Fraction(min, max)
-            | Bytes(min, max)
-            | Time(min, max) => format!(" Use `{min}` to `{max}`."),
-            Choice(words) if words[0] != "off" => format!(" Use `{}`.", words.join("` or `")),
-            _ => String::new(),
-        };
-        table += &format!(
-            "| `{}` | `{}` | {}{values} |\n",
-            setting.name, setting.default, setting.help
-        );
-    }
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../book/text/load-model.md");
-    let mut page = std::fs::read_to_string(path).unwrap();
-    let generated = page.find("-->").unwrap() + 3..page.find("\n<!-- END").unwrap();
-    if std::env::var("BLESS").is_ok() {
-        page.replace_range(generated, &table);
-        std::fs::write(path, page).unwrap();
-    } else {
-        assert_eq!(page[generated], table, "run this test with BLESS=1");
     }
 }

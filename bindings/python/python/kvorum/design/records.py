@@ -316,7 +316,7 @@ class DesignCounterexample:
     steps: list[CounterexampleStep]
     """The steps, if this is a run of the whole design."""
     script: str | None
-    """The scenario script, if this is a run of one store."""
+    """The scenario script that replays what the store did, unless this is a load run."""
     svg: str | None
     """The charts as an SVG document, if this is a load run."""
 

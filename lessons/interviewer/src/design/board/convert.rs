@@ -7,7 +7,6 @@ use toml_edit::DocumentMut;
 use super::file::BoardFile;
 use super::graph::{BoardGraph, BoxKind};
 use super::{BoardMode, RunnableDesign};
-use crate::design::graph_file::SCENARIO_SETTINGS;
 use crate::design::{Design, SETTINGS};
 
 /// Returns a graph file unchanged, and converts any other. Its drawing may be unfinished.
@@ -28,7 +27,7 @@ pub(super) fn to_graph_file(text: &str, mode: BoardMode) -> Result<String, Strin
     drawing.claims = file.claims().into_iter().map(str::to_owned).collect();
     let losses = runnable
         .design()
-        .map(|it| copy_scenario_settings(it, &mut drawing));
+        .map(|it| find_lost_settings(it, &mut drawing));
     board.rewire(&mut drawing);
     drawing.events = events;
     let partition = board.boxes_of_kind(BoxKind::Partition).next_back();
@@ -88,8 +87,8 @@ fn leftover_notes(board: &BoardGraph, drawing: &DesignDrawing) -> Vec<DrawnNote>
     notes
 }
 
-/// Gives the store the settings that only a scenario has. Returns a sentence for each setting that a graph file can't keep.
-fn copy_scenario_settings(design: &Design, drawing: &mut DesignDrawing) -> Vec<String> {
+/// Removes the scenario's operations. Returns a sentence for each setting that a graph file can't keep.
+fn find_lost_settings(design: &Design, drawing: &mut DesignDrawing) -> Vec<String> {
     drawing.operations.clear();
     let used = || {
         SETTINGS
@@ -97,13 +96,6 @@ fn copy_scenario_settings(design: &Design, drawing: &mut DesignDrawing) -> Vec<S
             .filter(|it| design.uses_setting(it))
             .map(|it| (it.name, design.setting(it.name)))
     };
-    for store in drawing.boxes.iter_mut().filter(|it| it.id == "store") {
-        let own = used()
-            .filter(|it| SCENARIO_SETTINGS.contains(&it.0) && design.differs_from_default(it.0));
-        store
-            .settings
-            .extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
-    }
     let converted = Design::read(&drawing.to_toml());
     let lost = used().filter(|(name, value)| {
         converted

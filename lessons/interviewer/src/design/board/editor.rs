@@ -7,6 +7,7 @@ use kvorum_design::internal::{
     DesignDocument, DesignDrawing, DrawingFormat, GALLERY, IMPORT_BYTES_MAX, guess_kind,
     import_drawing,
 };
+use kvorum_design_check::internal::finding_json;
 use kvorum_estimator::Catalog;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -18,7 +19,6 @@ use super::{
 };
 use crate::design::SettingEdit;
 use crate::scenario::Scenario;
-use crate::trial::story::finding_json;
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]

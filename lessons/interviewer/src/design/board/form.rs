@@ -5,7 +5,8 @@ use serde::Serialize;
 use super::file::{BoardFile, DRAWN, HASH_ONLY};
 use super::graph::{BoardGraph, BoxKind};
 use crate::design::{
-    Design, DesignArchitecture, DesignClaim, ServiceClaim, claim_choices, sentences, setting_table,
+    Design, DesignArchitecture, claim_choices, parse_claim, sentences, service_examples,
+    setting_table,
 };
 use crate::scenario::{OperationKind, Scenario};
 
@@ -157,8 +158,7 @@ pub(super) fn box_summary_lines(
 
 /// Returns a claim in its standard spelling, or unchanged if it isn't valid.
 pub(super) fn normalize_claim(scenario: &Scenario, sentence: &str) -> String {
-    DesignClaim::parse(scenario, sentence)
-        .map_or_else(|_| sentence.to_owned(), |claim| claim.to_string())
+    parse_claim(scenario, sentence).map_or_else(|_| sentence.to_owned(), |claim| claim.text)
 }
 
 pub(super) fn is_numeric_parameter(word: &str) -> bool {
@@ -185,15 +185,10 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
     let required: Vec<String> = scenario.must.iter().map(|it| normalize(it)).collect();
     let chosen: Vec<String> = written.iter().map(|it| normalize(it)).collect();
     let mut listed = required.clone();
-    let is_drawn = |claim: &&ServiceClaim| {
-        design
-            .as_ref()
-            .is_some_and(|it| it.has_section(claim.service_section()))
-    };
-    let services = ServiceClaim::EXAMPLES
-        .iter()
-        .filter(is_drawn)
-        .map(ServiceClaim::to_string);
+    let is_drawn = |section| design.as_ref().is_some_and(|it| it.has_section(section));
+    let services = service_examples()
+        .filter(|it| is_drawn(it.0))
+        .map(|it| it.1.text);
     for example in services.chain(sentences(scenario)) {
         let is_variant = |it: &&String| {
             mask_claim_parameters(it) == mask_claim_parameters(&example) && !required.contains(it)
@@ -207,7 +202,7 @@ pub(super) fn list_claims(scenario: &Scenario, text: &str, written: &[&str]) -> 
     listed.extend(chosen.iter().cloned());
 
     let mut forms = claim_choices(scenario);
-    forms.extend(ServiceClaim::EXAMPLES.map(|it| (it.to_string(), it.description())));
+    forms.extend(service_examples().map(|(_, it)| (it.text, it.guarantee.wording().meaning)));
     let mut claims: Vec<BoardClaim> = Vec::new();
     for sentence in listed {
         if claims.iter().any(|claim| claim.sentence == sentence) {

@@ -9,12 +9,8 @@ use kvorum_estimator::Catalog;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use super::file::BoardFile;
-use super::graph::BoardGraph;
-use super::{form, system_form};
+use super::system_form;
 use crate::design::data_services::DECIDING_SETTINGS;
-use crate::design::graph_file::SCENARIO_SETTINGS;
-use crate::scenario::Scenario;
 
 /// The settings that each form shows first, in this order. The others are folded away.
 const MAIN_SETTINGS: [(&str, &[&str]); 10] = [
@@ -34,7 +30,7 @@ const MAIN_SETTINGS: [(&str, &[&str]); 10] = [
 ];
 
 /// The store's settings that only some architectures have, with any values to suggest.
-const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 11] = [
+const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 15] = [
     (
         "read",
         &[Leaderless],
@@ -54,6 +50,10 @@ const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 11] = [
     ("sloppy", &[Leaderless], &[]),
     ("conflict", &[Leaderless], &[]),
     ("vnodes", &[Leaderless], &[]),
+    ("placement", &[Leaderless], &[]),
+    ("writers", &[Leaderless], &[]),
+    ("purge", &[Leaderless], &[]),
+    ("grace", &[Leaderless], &[]),
 ];
 
 /// One control of a form.
@@ -139,36 +139,19 @@ fn form_fields(form: &str, tables: &[&[OptionSpec]], defaults: &WrittenSettings)
     fields
 }
 
-/// Returns the settings that a store has only in a file with a scenario.
-fn scenario_fields(scenario: &Scenario, file: &BoardFile) -> Vec<FormField> {
-    let fields = form::form_fields(scenario, file, &BoardGraph::default()).into_iter();
-    let own = fields.filter(|it| SCENARIO_SETTINGS.contains(&it.name.as_str()));
-    Vec::from_iter(own.map(|it| FormField {
-        name: it.name,
-        label: it.label,
-        about: it.about,
-        default: it.value,
-        choices: it.choices.into_iter().map(|it| it.value).collect(),
-        is_main: false,
-        architectures: Vec::new(),
-    }))
-}
-
 /// Returns a form for each behavior, for arrows, for the workload and for the regions. `effective` is the drawing with
 /// any workload that its scenario supplies.
-pub(super) fn forms_json(
-    effective: &DesignDrawing,
-    scenario: Option<(&Scenario, &BoardFile)>,
-) -> Value {
+pub(super) fn forms_json(effective: &DesignDrawing, has_scenario: bool) -> Value {
     let (mut forms, none) = (Map::new(), &WrittenSettings::new());
     for behavior in BehaviorKind::ALL {
-        let mut fields = form_fields(behavior.word(), &behavior.tables(), none);
-        if let (BehaviorKind::Store, Some((scenario, file))) = (behavior, scenario) {
-            fields.extend(scenario_fields(scenario, file));
-        }
+        let fields = form_fields(behavior.word(), &behavior.tables(), none);
         forms.insert(behavior.word().to_owned(), json!(fields));
     }
-    let workload = scenario.map_or(none, |_| &effective.workload);
+    let workload = if has_scenario {
+        &effective.workload
+    } else {
+        none
+    };
     for (form, tables, defaults) in [
         (
             "arrow",

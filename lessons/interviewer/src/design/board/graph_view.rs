@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use kvorum_design::internal::{CLAIM_WORDINGS, SystemGuarantee};
 use kvorum_design::internal::{DesignDocument, DesignDrawing};
-use kvorum_design_search::internal::CLAIM_WORDINGS;
 use kvorum_estimator::Catalog;
 use serde_json::{Value, json};
 
@@ -57,7 +57,7 @@ fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<Value, Boar
         .collect();
     let scenario = interview.or(file.scenario());
     let effective = graph.map_or(&document.drawing, |it| &it.drawing);
-    let mut forms = graph_forms::forms_json(effective, scenario.map(|it| (it, &file)));
+    let mut forms = graph_forms::forms_json(effective, scenario.is_some());
     if interview.is_some() {
         graph_forms::leave_services_undecided(&mut forms);
     }
@@ -84,9 +84,7 @@ fn claim_choices_json(scenario: Option<&Scenario>, text: &str, written: &[&str])
     let choice = |sentence: &str, about: &str| json!({ "sentence": sentence, "about": about, "required": false });
     let own = scenario.map(|it| form::list_claims(it, text, written));
     let mut choices = Vec::from_iter(own.iter().flatten().map(|it| json!(it)));
-    let general = CLAIM_WORDINGS
-        .iter()
-        .map(|(_, about, wordings)| choice(&wordings[0].replace("TIME", "5s"), about));
+    let general = usual_claims().map(|(sentence, about)| choice(&sentence, about));
     for each in general {
         match choices
             .iter_mut()
@@ -135,8 +133,7 @@ pub(super) fn claims_json(scenario: Option<&Scenario>, written: &[&str]) -> Valu
             own.is_some(),
         );
     }
-    for (_, about, wordings) in CLAIM_WORDINGS {
-        let usual = wordings[0].replace("TIME", "5s");
+    for (usual, about) in usual_claims() {
         let is_variant =
             |it: &mut &str| form::mask_claim_parameters(it) == form::mask_claim_parameters(&usual);
         let own = unlisted.extract_if(.., is_variant).next();
@@ -146,4 +143,16 @@ pub(super) fn claims_json(scenario: Option<&Scenario>, written: &[&str]) -> Valu
         add(sentence, "", false, true);
     }
     claims.into()
+}
+
+/// Returns the claims that the board suggests for any design, each with its meaning.
+fn usual_claims() -> impl Iterator<Item = (String, &'static str)> {
+    use SystemGuarantee::{EvenLoad, FewVersions, Latency, Retained, Service};
+    let general = CLAIM_WORDINGS.iter().filter(|it| {
+        !matches!(
+            it.guarantee,
+            Retained(_) | Latency(_) | EvenLoad(_) | FewVersions(_) | Service(_)
+        )
+    });
+    general.map(|it| (it.sentences[0].replace("TIME", "5s"), it.meaning))
 }

@@ -1,6 +1,6 @@
 //! Prepares a design file for its two runs. The whiteboard page and `kvorum design` both start here.
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError};
+use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::{run_graph, to_drawing, validate_graph};
 use kvorum_load_model::{DesignError, LoadResult, SETTINGS, SystemDesign};
@@ -11,17 +11,17 @@ use super::graph::{BoardGraph, BoxKind};
 use super::{
     BoardMode, BoardProblem, DrawnBoard, attach_problems_to_boxes, check, form, sections, wiring,
 };
-use crate::design::free_claim::FreeClaim;
 use crate::design::{Design, Problem, system};
-use crate::trial::{self, ClaimFinding, SearchProgress};
+use crate::trial::{ClaimFinding, DesignGoal, DesignUnderTest, SearchProgress};
 
 /// A valid design file, with or without a scenario.
 #[derive(Clone, Debug)]
 pub struct RunnableDesign<'a> {
     graph: DesignGraph,
     design: Option<Design>,
-    /// The claims of a file without a scenario.
-    claims: Vec<FreeClaim>,
+    /// The drawing as it is written, unless the file has the older format.
+    written: Option<DesignDrawing>,
+    claims: Vec<SystemClaim>,
     notes: Vec<String>,
     catalog: &'a Catalog,
 }
@@ -100,6 +100,13 @@ impl<'a> RunnableDesign<'a> {
         })?;
         Self {
             graph,
+            written: Some(
+                design
+                    .as_ref()
+                    .and_then(Design::written_drawing)
+                    .unwrap_or(&drawing)
+                    .clone(),
+            ),
             design,
             claims: Vec::new(),
             notes: Vec::new(),
@@ -111,8 +118,10 @@ impl<'a> RunnableDesign<'a> {
     /// Parses the file's claims, unless its scenario has done so.
     fn with_claims(mut self, text: &str, sentences: &[String]) -> Result<Self, Vec<BoardProblem>> {
         let mut problems = Vec::new();
+        self.claims
+            .extend(self.design.iter().flat_map(Design::all_claims));
         for sentence in sentences.iter().filter(|_| self.design.is_none()) {
-            match FreeClaim::parse(sentence, &self.graph) {
+            match SystemClaim::parse(sentence, &self.graph) {
                 Ok(claim) => self.claims.push(claim),
                 Err(message) => problems.push(BoardProblem {
                     message,
@@ -212,6 +221,7 @@ impl<'a> RunnableDesign<'a> {
             graph,
             design,
             claims: Vec::new(),
+            written: None,
             notes,
             catalog,
         }
@@ -275,10 +285,7 @@ impl RunnableDesign<'_> {
     /// Returns the text of every claim, in the order of their indexes.
     #[must_use]
     pub fn claim_sentences(&self) -> Vec<String> {
-        self.design.as_ref().map_or_else(
-            || self.claims.iter().map(|it| it.text.clone()).collect(),
-            Design::claim_sentences,
-        )
+        self.claims.iter().map(|it| it.text.clone()).collect()
     }
 
     /// Tests a claim, and looks for a cure if it fails. Returns `None` if there is no such claim.
@@ -287,15 +294,23 @@ impl RunnableDesign<'_> {
         index: usize,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<ClaimFinding> {
-        match &self.design {
-            Some(design) => trial::test_and_cure_claim(design, index, Some(self.catalog), progress),
-            None => Some(self.claims.get(index)?.test(
-                &self.claims,
-                &self.graph,
-                self.catalog,
-                progress,
-            )),
-        }
+        let Self {
+            graph,
+            design,
+            written,
+            claims,
+            catalog,
+            ..
+        } = self.clone();
+        let goals = &Vec::from_iter(claims.into_iter().map(DesignGoal::Claimed));
+        let subject = DesignUnderTest {
+            design,
+            written,
+            graph,
+            goals,
+            catalog: Some(catalog),
+        };
+        (index < goals.len()).then(|| subject.test_and_fix(index, progress))
     }
 
     /// Returns the notes of the file and those of its load run, each once.

@@ -14,7 +14,7 @@ use super::{
     system_form, unreadable_file_json,
 };
 use crate::design::{Design, load};
-use crate::{scenario, trial};
+use crate::scenario;
 
 /// What the page asks for.
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -59,7 +59,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
             let finding = runnable
                 .test_claim(index, &mut |_| {})
                 .ok_or("the design has no such claim")?;
-            json!({ "why": finding.explanation(), "finding": trial::story::finding_json(&finding), "count": runnable.claim_sentences().len() })
+            json!({ "why": finding.explanation(), "finding": kvorum_design_check::internal::finding_json(&finding), "count": runnable.claim_sentences().len() })
         }
     })
 }

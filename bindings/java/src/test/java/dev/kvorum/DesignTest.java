@@ -68,7 +68,7 @@ class DesignTest {
         CheckReport report = design.check("p99 under 1s");
         assertEquals(ClaimVerdict.UNKNOWN, report.results().get(0).verdict());
         assertFalse(report.passed());
-        assertFails(AssertionError.class, "Unknown: p99 under 1s", report::assertPassed);
+        assertFails(AssertionError.class, "Not tested: p99 under 1s", report::assertPassed);
     }
 
     @Test

@@ -31,7 +31,7 @@ public final class DesignCounterexample extends DesignRecord {
     }
 
     /**
-     * The scenario script, if this is a run of one store.
+     * The scenario script that replays what the store did, unless this is a load run.
      *
      * @return the value
      */

@@ -1,0 +1,516 @@
+//! Decides which runs a claim needs, and combines their results.
+
+use core::fmt::Debug;
+use std::collections::VecDeque;
+use std::sync::{Mutex, PoisonError};
+
+use kvorum_design::internal::SystemGuarantee::*;
+use kvorum_design::internal::{
+    BehaviorKind, BoxBehavior, BoxIndex, ClaimScope, DesignDrawing, DesignGraph, GraphBox,
+    ServiceClaim, SystemClaim,
+};
+use kvorum_design_search::internal::{
+    FaultClass, FaultRules, SearchStage, SystemFinding, join_with_and, search_system,
+};
+use kvorum_estimator::Catalog;
+
+use crate::compat::finding::ClaimStatus::{Fell, Held};
+use crate::effort::{CheckEffort, is_canceled};
+use crate::scripts::{Data, InterviewFault, ScriptedStore, run_fault_scripts, run_service_scripts};
+use crate::verdict::{CheckResult, RefutingRun};
+
+/// The number of results to remember for each kind of run.
+const RECENT_RESULTS_MAX: usize = 128;
+/// The shortest retention of a change stream that outlasts the outages in a run, in seconds.
+const RETENTION_SECONDS_MIN: f64 = 3_600.0;
+
+static RECENT_SEARCHES: RecentResults<SystemFinding> = RecentResults(Mutex::new(VecDeque::new()));
+static RECENT_SCRIPTS: RecentResults<Option<CheckResult>> =
+    RecentResults(Mutex::new(VecDeque::new()));
+
+/// What a scenario or a challenge adds to a design. Its operations and its workload are already in the graph.
+#[derive(Clone, Debug, Default)]
+pub struct CheckContext<'a> {
+    pub rules: FaultRules,
+    /// Further faults, which strike each store that decides the claim.
+    pub faults: &'a [InterviewFault],
+    /// The names and values that those scripts use, and any lease or limit that the clients keep in the store.
+    pub data: Option<&'a Data>,
+    /// Whether a value that its TTL removes counts as lost.
+    pub forbids_expiry: bool,
+    /// The hardware for the design's load run. It is `None` if separate requirements judge the load.
+    pub catalog: Option<&'a Catalog>,
+    pub effort: CheckEffort,
+}
+
+/// Judges a claim, and calls `progress` after each run.
+pub fn check(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    context: &CheckContext<'_>,
+    progress: &mut dyn FnMut(),
+) -> CheckResult {
+    let mut parts = CheckParts {
+        graph,
+        context,
+        progress,
+        result: None,
+    };
+    match claim.guarantee {
+        Service(service) => {
+            let stores = stores_with_service(graph, service);
+            stores
+                .iter()
+                .for_each(|&it| parts.test_service(it, claim, service));
+        }
+        _ => parts.test_guarantee(claim),
+    }
+    let nothing = || {
+        CheckResult::untested(
+            "The operations in this claim don't reach a store. Draw an arrow for them.",
+        )
+    };
+    let mut result = parts
+        .result
+        .unwrap_or_else(nothing)
+        .unless_doubtful(find_doubt(graph, claim, context));
+    let applies = |it: &&FaultClass| it.threatens(claim.guarantee) && it.row().scope <= claim.scope;
+    for waived in context.rules.waived.iter().filter(applies) {
+        result.summary += &format!(
+            " The fault '{}' is waived here: {}",
+            waived.row().id,
+            waived.row().description
+        );
+    }
+    if claim.guarantee == Linearizable
+        && result.status == Fell
+        && !matches!(context.effort, CheckEffort::Replay(_))
+        && check(graph, &claim.with_guarantee(Fresh(0.0)), context, progress).status == Held
+    {
+        result.summary += " The weaker claim \"no stale reads\" holds. Many textbooks call that strong consistency, as with R + W > N. \
+            Linearizability also requires that once anyone can read a value, nobody reads an older one.";
+    }
+    result.claim.clone_from(&claim.text);
+    result
+}
+
+/// Returns the stores that provide a service, or else the main store, which then has to do without it.
+#[must_use]
+pub fn stores_with_service(graph: &DesignGraph, service: ServiceClaim) -> Vec<BoxIndex> {
+    let is_written = |index: &BoxIndex| {
+        (0..graph.operations.len())
+            .any(|it| !graph.operations[it].is_read() && graph.reached_boxes(it).contains(index))
+    };
+    let provides = |index: BoxIndex| {
+        graph.boxes[index]
+            .as_store()
+            .is_some_and(|it| it.services().contains(&service.service_section()))
+    };
+    let mut stores =
+        Vec::from_iter((0..graph.boxes.len()).filter(|it| provides(*it) && is_written(it)));
+    // Large values can have their own store, but the other services are about the data in the main one.
+    let needs_main = stores.is_empty() || service != ServiceClaim::NeverTorn;
+    stores.extend(
+        graph
+            .main_store()
+            .filter(|it| needs_main && !stores.contains(it)),
+    );
+    stores
+}
+
+/// Returns the operations that a claim is about, and that some client sends.
+pub(crate) fn sent_operations(graph: &DesignGraph, claim: &SystemClaim) -> Vec<usize> {
+    Vec::from_iter((0..graph.operations.len()).filter(|&it| {
+        claim.is_about(&graph.operations, it) && !graph.operations[it].clients.is_empty()
+    }))
+}
+
+/// Returns why runs without a violation would prove nothing.
+fn find_doubt(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    context: &CheckContext<'_>,
+) -> Option<String> {
+    use BehaviorKind::{Cache, Queue, Store};
+    if is_canceled() {
+        return Some("The search was canceled.".to_owned());
+    }
+    if let Some(unsent) = claim
+        .operations
+        .iter()
+        .map(|&it| &graph.operations[it])
+        .find(|it| it.clients.is_empty())
+    {
+        return Some(format!(
+            "No client sends {}. Draw an arrow for it.",
+            unsent.name
+        ));
+    }
+    sent_operations(graph, claim)
+        .into_iter()
+        .find_map(|operation| {
+            let reached = Vec::from_iter(
+                graph
+                    .reached_boxes(operation)
+                    .into_iter()
+                    .map(|it| &graph.boxes[it]),
+            );
+            if let Some((each, setting)) = reached.iter().find_map(|it| Some((it, unmodeled_setting(graph, it, claim)?))) {
+            return Some(format!("The setting {setting} of {} could break this claim, but the search doesn't model it. Remove it to test the rest of the design.", each.name()));
+        }
+        // The search knows which boxes matter to its own claims.
+            let opaque = reached
+                .iter()
+                .find(|it| it.preset.is_opaque && searched_claim(graph, claim, context).is_none());
+            let lacks_data = matches!(claim.guarantee, Available(_) | Latency(_))
+                && !reached
+                    .iter()
+                    .any(|it| matches!(it.kind(), Store | Cache | Queue));
+            match opaque {
+                Some(each) => Some(format!(
+                    "This claim depends on the box \"{}\", whose behavior Kvorum doesn't know.",
+                    each.name()
+                )),
+                None => lacks_data.then(|| {
+                    format!(
+                        "No {} request reaches a store, a cache or a queue. Draw an arrow to one.",
+                        graph.operations[operation].name
+                    )
+                }),
+            }
+        })
+}
+
+/// Returns a setting of a box that could break a claim, although the runs for that claim ignore it.
+fn unmodeled_setting(
+    graph: &DesignGraph,
+    each: &GraphBox,
+    claim: &SystemClaim,
+) -> Option<&'static str> {
+    let (guarantee, is_about_data) = (
+        claim.guarantee,
+        FaultClass::Delay.threatens(claim.guarantee),
+    );
+    let has_consumer = graph
+        .arrows
+        .iter()
+        .any(|it| graph.boxes[it.from].id == each.id);
+    Some(match &each.behavior {
+        BoxBehavior::Cache(it)
+            if is_about_data
+                && it.capacity < graph.workload.keys
+                && graph.main_store().is_none() =>
+        {
+            "capacity"
+        }
+        BoxBehavior::Cache(it)
+            if it.hot_copies > 1 && matches!(guarantee, Linearizable | MonotonicReads) =>
+        {
+            "hotcopies"
+        }
+        BoxBehavior::Store(it)
+            if it.refresh > 0.0 && guarantee == Service(ServiceClaim::IndexIsFresh) =>
+        {
+            "refresh"
+        }
+        BoxBehavior::Store(it)
+            if it.retention < RETENTION_SECONDS_MIN
+                && has_consumer
+                && is_about_data
+                && claim.scope > ClaimScope::Healthy =>
+        {
+            "stream.retention"
+        }
+        _ => return None,
+    })
+}
+
+/// Returns what the search of the whole design has to show for a claim, if it has a part in it.
+fn searched_claim(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    context: &CheckContext<'_>,
+) -> Option<SystemClaim> {
+    let has = |kind| !graph.boxes_of_kind(kind).is_empty();
+    match claim.guarantee {
+        Retained(_) | Latency(_) | EvenLoad(_) | FewVersions(_) | Service(_) => None,
+        // The clients compare the stored count with the limit, so a count that lags admits a burst of any size.
+        Limited(_)
+            if !has(BehaviorKind::Limiter) && context.data.is_some_and(|it| it.limit.is_some()) =>
+        {
+            let may_lag = has(BehaviorKind::Cache)
+                || has(BehaviorKind::Queue)
+                || graph.arrows.iter().any(|it| it.options.is_async);
+            may_lag.then(|| SystemClaim {
+                scope: ClaimScope::Healthy,
+                ..claim.with_guarantee(Fresh(0.0))
+            })
+        }
+        _ => Some(claim.clone()),
+    }
+}
+
+struct CheckParts<'a, 'p> {
+    graph: &'a DesignGraph,
+    context: &'a CheckContext<'a>,
+    progress: &'p mut dyn FnMut(),
+    result: Option<CheckResult>,
+}
+
+impl CheckParts<'_, '_> {
+    /// Runs a further part of the check, unless the claim has failed.
+    fn add(&mut self, part: impl FnOnce(&mut dyn FnMut()) -> Option<CheckResult>) {
+        if self.result.as_ref().is_none_or(|it| it.status != Fell)
+            && let Some(next) = part(self.progress)
+        {
+            self.result = self
+                .result
+                .take()
+                .into_iter()
+                .chain([next])
+                .reduce(CheckResult::and);
+        }
+    }
+
+    fn test_guarantee(&mut self, claim: &SystemClaim) {
+        let (graph, context) = (self.graph, self.context);
+        let searched = searched_claim(graph, claim, context);
+        // A script may have nothing to check where the search does, for example if its fault rejects every write.
+        let input = (
+            &graph.drawing,
+            claim,
+            CheckContext {
+                catalog: None,
+                effort: CheckEffort::Provisional,
+                ..context.clone()
+            },
+        );
+        self.add(|progress| {
+            RECENT_SCRIPTS.reuse_or(&input, &context.effort, progress, |it| {
+                run_fault_scripts(graph, claim, context, searched.is_none(), it)
+            })
+        });
+        self.add(|progress| search(graph, searched.as_ref()?, context, progress));
+        let writes = Vec::from_iter(
+            sent_operations(graph, claim)
+                .into_iter()
+                .filter(|&it| !graph.operations[it].is_read()),
+        );
+        for (index, each) in graph
+            .boxes
+            .iter()
+            .enumerate()
+            .filter(|_| searched.is_some() && claim.scope > ClaimScope::Healthy)
+        {
+            let Some(store) = each.as_store().filter(|_| {
+                writes
+                    .iter()
+                    .any(|&it| graph.reached_boxes(it).contains(&index))
+            }) else {
+                continue;
+            };
+            let (service, reason) = match claim.guarantee {
+                Available(_) if store.has_transactions && !store.recovery => (
+                    ServiceClaim::Atomic,
+                    "A key can't be written while an unfinished transaction holds its lock.",
+                ),
+                guarantee if store.has_migration && FaultClass::Loss.threatens(guarantee) => (
+                    ServiceClaim::Migrated,
+                    "After the cutover, this claim depends on the new cluster.",
+                ),
+                _ => continue,
+            };
+            self.add(|progress| {
+                let result = run_service_scripts(
+                    &ScriptedStore::new(graph, index, context.data),
+                    service,
+                    claim,
+                    context,
+                    progress,
+                )?;
+                Some(CheckResult {
+                    summary: format!("{reason} {}", result.summary),
+                    ..result
+                })
+            });
+        }
+        if !matches!(&context.effort, CheckEffort::Replay(run) if *run != RefutingRun::Load) {
+            self.add(|_| crate::load::test_under_load(graph, context.catalog?, claim));
+        }
+    }
+
+    fn test_service(&mut self, index: BoxIndex, claim: &SystemClaim, service: ServiceClaim) {
+        let (graph, context) = (self.graph, self.context);
+        self.add(|progress| {
+            run_service_scripts(
+                &ScriptedStore::new(graph, index, context.data),
+                service,
+                claim,
+                context,
+                progress,
+            )
+        });
+        // A service talks to its store directly, and relies on it to keep its writes.
+        let mut store = graph.drawing.boxes[index].clone();
+        store
+            .settings
+            .retain(|name, _| name != "operations" && !name.starts_with("levels."));
+        let (mut alone, client) = (DesignDrawing::default(), format!("{}-client", store.id));
+        alone.add_box(&client, "client", &[]);
+        alone.add_arrow(&client, &store.id, &[]);
+        alone.boxes.push(store);
+        alone.regions.clone_from(&graph.drawing.regions);
+        let durable = SystemClaim {
+            operations: Vec::new(),
+            ..claim.with_guarantee(Durable)
+        };
+        self.add(|progress| match alone.read() {
+            Ok(alone) => search(&alone, &durable, context, progress)
+                .filter(|it| it.status != Held)
+                .map(|it| CheckResult {
+                    summary: format!(
+                        "This service relies on the store to keep its writes. {}",
+                        it.summary
+                    ),
+                    ..it
+                }),
+            Err(error) => Some(CheckResult::untested(&error.message)),
+        });
+    }
+}
+
+/// Runs the sweep, and then the random runs.
+fn search(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    context: &CheckContext<'_>,
+    progress: &mut dyn FnMut(),
+) -> Option<CheckResult> {
+    let mut run = |stage| {
+        RECENT_SEARCHES.reuse_or(
+            &(&graph.drawing, claim, &context.rules, &stage),
+            &context.effort,
+            progress,
+            |progress| {
+                search_system(graph, claim, &context.rules, &stage, &mut || {
+                    progress();
+                    !is_canceled()
+                })
+            },
+        )
+    };
+    let mut found = match &context.effort {
+        CheckEffort::Replay(RefutingRun::Plan(plan)) => run(SearchStage::Replay(plan.clone())),
+        CheckEffort::Replay(_) => return None,
+        _ => run(SearchStage::Sweep),
+    };
+    let mut notes = String::new();
+    if let (&CheckEffort::Full { runs, seed }, None) = (&context.effort, &found.counterexample)
+        && !is_canceled()
+    {
+        let random = run(SearchStage::Random { runs, seed });
+        random
+            .faults
+            .iter()
+            .for_each(|(fault, runs)| *found.faults.entry(*fault).or_default() += runs);
+        if random.runs > 0 {
+            notes = format!(" {} of them were random.", random.runs);
+        }
+        (found.counterexample, found.doubt, found.runs) = (
+            random.counterexample,
+            found.doubt.or(random.doubt),
+            found.runs + random.runs,
+        );
+    }
+    let mut groups = Vec::from_iter(
+        found
+            .faults
+            .keys()
+            .filter(|it| **it != FaultClass::Quiet)
+            .map(|it| it.row().group),
+    );
+    groups.dedup();
+    let tried = if groups.is_empty() {
+        "without failures".to_owned()
+    } else {
+        format!("with {}", join_with_and(&groups))
+    };
+    let passed = format!(
+        "No counterexample in {} runs of the whole design, {tried}.{notes}{}",
+        found.runs,
+        assumption(graph, claim, context)
+    );
+    Some(CheckResult::from_search(found, passed))
+}
+
+fn assumption(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    context: &CheckContext<'_>,
+) -> &'static str {
+    let has_ttl = graph
+        .boxes
+        .iter()
+        .filter_map(|it| it.as_store())
+        .any(|it| it.ttl.is_finite());
+    let has_batches = graph
+        .boxes
+        .iter()
+        .any(|it| matches!(&it.behavior, BoxBehavior::Worker(it) if it.batch > 1.0));
+    match claim.guarantee {
+        Available(_) if context.catalog.is_none() => {
+            " These runs send only a few requests, so they don't judge capacity."
+        }
+        Fresh(_) if has_batches => {
+            " This assumes that a worker doesn't wait for its batch to fill."
+        }
+        Durable | AtLeastOnce | ExactlyOnce
+            if graph.arrows.iter().any(|it| it.options.fan_out < 1.0) =>
+        {
+            " This covers only the requests that follow every arrow, whatever its fanout."
+        }
+        Limited(_) if claim.scope > ClaimScope::Healthy => {
+            " This doesn't cover the window in which a failure happens. If that loses the count, the window admits more."
+        }
+        OneWinner if has_ttl => " A holder pauses for at most an hour in these runs.",
+        Durable if has_ttl => " A value still expires when its TTL ends.",
+        _ => "",
+    }
+}
+
+/// The latest results of one kind of run. A full check repeats the provisional one, and several fixes try the same design.
+struct RecentResults<T>(Mutex<VecDeque<(String, u32, T)>>);
+
+impl<T: Clone> RecentResults<T> {
+    /// `input` has everything that the result depends on, so reusing the result can't change a verdict.
+    fn reuse_or(
+        &self,
+        input: &dyn Debug,
+        effort: &CheckEffort,
+        progress: &mut dyn FnMut(),
+        run: impl FnOnce(&mut dyn FnMut()) -> T,
+    ) -> T {
+        if matches!(effort, CheckEffort::Replay(_)) {
+            return run(progress);
+        }
+        let (key, recent) = (format!("{input:?}"), || {
+            self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        });
+        let known = recent().iter().find(|it| it.0 == key).cloned();
+        if let Some((_, runs, result)) = known {
+            (0..runs).for_each(|_| progress());
+            return result;
+        }
+        let mut runs = 0;
+        let result = run(&mut || {
+            runs += 1;
+            progress();
+        });
+        if !is_canceled() {
+            let mut recent = recent();
+            recent.truncate(RECENT_RESULTS_MAX - 1);
+            recent.push_front((key, runs, result.clone()));
+        }
+        result
+    }
+}

@@ -1,0 +1,83 @@
+//! Fits a whole design's counterexample into [`ClaimFinding`] and into an interview's journal. Neither has a field for
+//! its steps, so they follow the script as one comment.
+
+use serde_json::{Value, json};
+
+use super::finding::ClaimFinding;
+use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX};
+
+const STEPS_COMMENT: &str = "\n# steps: ";
+
+impl From<CheckResult> for ClaimFinding {
+    fn from(result: CheckResult) -> Self {
+        let CheckResult {
+            claim,
+            status,
+            runs,
+            summary,
+            faults,
+            mut example,
+            steps,
+            ..
+        } = result;
+        if let Some(run) = example.as_mut().filter(|_| !steps.is_empty()) {
+            run.script += &format!("{STEPS_COMMENT}{}\n", json!(steps));
+        }
+        Self {
+            claim,
+            status,
+            runs,
+            summary,
+            faults,
+            example,
+            cure: None,
+        }
+    }
+}
+
+/// Separates a script from its steps. An older journal has only the steps.
+fn split_script(script: &str) -> (&str, &str) {
+    script
+        .rsplit_once(STEPS_COMMENT)
+        .unwrap_or(if script.starts_with("[{") {
+            ("", script)
+        } else {
+            (script, "")
+        })
+}
+
+#[must_use]
+pub fn runnable_script(script: &str) -> &str {
+    split_script(script).0
+}
+
+/// Returns a run's steps, or `None` unless it is a run of the whole design.
+#[must_use]
+pub fn counterexample_steps(fault: &str, script: &str) -> Option<Vec<CounterexampleStep>> {
+    fault
+        .starts_with(SYSTEM_FAULT_PREFIX)
+        .then(|| serde_json::from_str(split_script(script).1).unwrap_or_default())
+}
+
+/// Moves the steps from the `script` of a JSON object to its `steps`, if there are any.
+#[must_use]
+pub fn with_steps(mut object: Value, steps: Option<Vec<CounterexampleStep>>) -> Value {
+    if let Some(steps) = steps {
+        (object["script"], object["steps"]) = (
+            json!(object["script"].as_str().map(runnable_script)),
+            json!(steps),
+        );
+    }
+    object
+}
+
+/// Returns a finding as pages and `--json` get it.
+#[must_use]
+pub fn finding_json(finding: &ClaimFinding) -> Value {
+    let (mut object, run) = (json!(finding), finding.example.as_ref());
+    object["example"] = with_steps(
+        object["example"].take(),
+        run.and_then(|it| counterexample_steps(&it.fault, &it.script)),
+    );
+    object
+}

@@ -1,0 +1,381 @@
+//! The edits that the search for a fix tries, and their description.
+
+use kvorum_design::internal::BehaviorKind::{
+    self, Balancer, Cache, Client, Limiter, Queue, Service, Store, Worker,
+};
+use kvorum_design::internal::{
+    DesignDrawing, DesignGraph, DrawnArrow, GraphBox, ServiceClaim, SystemClaim, SystemGuarantee,
+    WrittenSettings, find_preset,
+};
+use kvorum_design_search::internal::join_with_and;
+
+use crate::scripts::format_seconds;
+
+/// The settings to try, with the cheapest and most usual first. A name without a value removes that setting.
+const SETTING_EDITS: &[(&[BehaviorKind], &str)] = &[
+    (&[Worker], "ack=after"),
+    (&[Worker], "idempotent=on"),
+    (&[Client], "idempotent=on"),
+    (&[Queue], "ordering=key"),
+    (&[Store], "versioned=on"),
+    (&[Store], "fencing=on"),
+    (&[Limiter], "counters=shared"),
+    (&[Limiter, Cache], "failure=closed"),
+    (&[Limiter, Cache], "failure=open"),
+    (&[Cache], "leases=on"),
+    (&[Cache], "invalidate=on"),
+    (&[Cache], "scope=shared"),
+    (&[Cache], "policy=through invalidate="),
+    (&[Cache], "ttl=1m"),
+    (&[Balancer], "healthcheck=2s"),
+    (&[Balancer], "refresh=5s"),
+    (&[Queue, Store], "durability=synced"),
+    (&[Store], "transactions.recovery=on"),
+    (&[Store], "migration.method=stream"),
+    (&[Store], "refresh=0"),
+    (&[Store], "ttl="),
+    (&[Store], "purge=safe"),
+    (&[Store], "read=leader"),
+    (&[Store], "read=quorum"),
+    (&[Store], "write=quorum"),
+    (&[Store], "read=quorum write=quorum"),
+    (&[Store], "sloppy=off"),
+    (&[Store], "write=quorum sloppy=on"),
+    (&[Store], "hotsplit=1"),
+    (&[Store], "conflict=siblings"),
+    (&[Store], "conflict=counter"),
+    (&[Store], "conflict=orset"),
+    (&[Store], "replication=3"),
+    (BehaviorKind::ALL, "zones=3 zone="),
+    (BehaviorKind::ALL, "nodes=3"),
+    (&[Store], "nodes=3 replication=3"),
+    (BehaviorKind::ALL, "nodes=3 zones=3 zone="),
+    (&[Store], "architecture=raft"),
+    (&[Store], "layout=consensus lag="),
+];
+/// The further edits for a claim about responses or load. They give up consistency, so they fix nothing else.
+const RELAXING_EDITS: &[&str] = &[
+    "sloppy=on",
+    "read=replica",
+    "read=1",
+    "write=1",
+    "minreplicas=0",
+    "writers=one",
+    "partitioning=hash",
+    "split=16",
+    "split=64",
+];
+/// The settings that don't carry over to another architecture.
+const PROTOCOL_SETTINGS: &str =
+    "conflict sloppy minreplicas read write vnodes placement purge grace writers leasereads";
+/// The counts that an edit never lowers.
+const COUNTS: [&str; 3] = ["nodes", "zones", "replication"];
+
+fn parse_edit(text: &str) -> WrittenSettings {
+    let pairs = text.split(' ').filter_map(|it| it.split_once('='));
+    pairs
+        .map(|(name, value)| (name.to_owned(), value.to_owned()))
+        .collect()
+}
+
+/// Returns the edits whose values depend on the claim.
+fn edits_for_claim(guarantee: SystemGuarantee) -> Vec<(&'static [BehaviorKind], String)> {
+    let ttl = |seconds: f64| format!("ttl={}", format_seconds(seconds));
+    let setting = match guarantee {
+        SystemGuarantee::Fresh(limit) if limit > 0.0 => return vec![(&[Cache], ttl(limit / 2.0))],
+        SystemGuarantee::Expires(limit) => {
+            return vec![
+                (&[Store], ttl(limit * 0.95)),
+                (&[Store, Cache], ttl(limit * 0.4)),
+            ];
+        }
+        SystemGuarantee::Retained(time) if time.is_finite() => ttl(time),
+        // The margin leaves the consumer time to catch up.
+        SystemGuarantee::Service(ServiceClaim::Delivered(outage)) => format!(
+            "stream.retention={}",
+            format_seconds(outage + outage.clamp(60.0, 86_400.0))
+        ),
+        SystemGuarantee::Service(ServiceClaim::Atomic) => "transactions.recovery=on".to_owned(),
+        SystemGuarantee::Service(ServiceClaim::IndexConverges) => "index.scope=global".to_owned(),
+        SystemGuarantee::Service(ServiceClaim::IndexIsFresh) => "index.scope=local".to_owned(),
+        SystemGuarantee::Service(ServiceClaim::NeverTorn) => "blobs.manifest=last".to_owned(),
+        SystemGuarantee::Service(ServiceClaim::Migrated) => "migration.method=stream".to_owned(),
+        _ => return Vec::new(),
+    };
+    vec![
+        (&[Store], setting.clone()),
+        (&[Store], format!("architecture=raft {setting}")),
+    ]
+}
+
+/// Returns the drawings to try next. A load run is slow, so only `hints` are tried against one.
+pub(super) fn candidates(
+    written: &DesignDrawing,
+    graph: &DesignGraph,
+    claim: Option<&SystemClaim>,
+    hints: &[WrittenSettings],
+    is_about_load: bool,
+) -> Vec<DesignDrawing> {
+    use SystemGuarantee::{Available, EvenLoad, FewVersions, Latency};
+    let mut drawings = Vec::new();
+    if let Some(claim) = claim.filter(|_| !is_about_load) {
+        let mut edits = edits_for_claim(claim.guarantee);
+        // These rows only correct a service. A claim that needs one has its own edit, which turns it on.
+        let is_offered = |text: &str| {
+            text.split_once('.').is_none_or(|(service, _)| {
+                graph
+                    .boxes
+                    .iter()
+                    .any(|it| it.settings.contains_key(service))
+            })
+        };
+        let accumulates = graph.operations.iter().any(|it| it.accumulates());
+        let usual = SETTING_EDITS.iter().filter(|it| {
+            is_offered(it.1)
+                && (accumulates || !matches!(it.1, "conflict=counter" | "conflict=orset"))
+        });
+        edits.extend(usual.map(|it| (it.0, it.1.to_owned())));
+        if matches!(
+            claim.guarantee,
+            Available(_) | Latency(_) | EvenLoad(_) | FewVersions(_)
+        ) {
+            edits.extend(
+                RELAXING_EDITS
+                    .iter()
+                    .map(|&it| (&[Store][..], it.to_owned())),
+            );
+        }
+        for (kinds, text) in edits {
+            let edit = parse_edit(&text);
+            let all = Vec::from_iter(graph.boxes.iter().filter(|it| {
+                kinds.contains(&it.kind())
+                    && (it.kind() != Client || kinds.len() == 1)
+                    && apply(written, graph, &[it], &edit) != *written
+            }));
+            drawings.extend(
+                all.chunks(1)
+                    .chain((all.len() > 1).then_some(&all[..]))
+                    .map(|it| apply(written, graph, it, &edit)),
+            );
+        }
+        drawings.extend(reroute(written, graph));
+    }
+    if let Some(main) = graph.main_store() {
+        drawings.extend(
+            hints
+                .iter()
+                .map(|it| apply(written, graph, &[&graph.boxes[main]], it)),
+        );
+    }
+    drawings
+}
+
+/// Applies an edit to some boxes, and removes the settings that would contradict or override it.
+fn apply(
+    written: &DesignDrawing,
+    graph: &DesignGraph,
+    boxes: &[&GraphBox],
+    edit: &WrittenSettings,
+) -> DesignDrawing {
+    let mut drawing = written.clone();
+    for each in boxes {
+        let Some(drawn) = drawing.boxes.iter_mut().find(|it| it.id == each.id) else {
+            continue;
+        };
+        let architecture = edit.get("architecture").filter(|it| {
+            each.as_store()
+                .is_some_and(|store| store.architecture.word() != *it)
+        });
+        let is_protocol = |name: &str| {
+            PROTOCOL_SETTINGS.split(' ').any(|it| it == name)
+                || architecture.is_some_and(|it| it == "leaderless")
+                    && matches!(name, "partitions" | "election")
+        };
+        let is_replaced = |name: &str| {
+            let listed = name
+                .strip_prefix("levels.")
+                .and_then(|it| graph.select_operations(it).ok());
+            let reads = listed.map(|it| {
+                graph
+                    .operations
+                    .iter()
+                    .zip(it)
+                    .any(|(operation, is_named)| is_named && operation.is_read())
+            });
+            let name = reads.map_or(name, |it| if it { "read" } else { "write" });
+            architecture.is_some() && is_protocol(name)
+                || reads.is_some() && edit.contains_key(name)
+        };
+        drawn.settings.retain(|name, _| !is_replaced(name));
+        if each.preset.settings.keys().any(|it| is_replaced(it)) {
+            "store".clone_into(&mut drawn.kind);
+        }
+        let counts = [
+            each.machines.nodes,
+            each.zones().len(),
+            each.as_store().map_or(0, |it| it.replication),
+        ];
+        for (name, value) in edit {
+            let default = each
+                .kind()
+                .tables()
+                .into_iter()
+                .flatten()
+                .find(|it| it.name == name && !name.contains('.'))
+                .map(|it| it.default);
+            let current = drawn
+                .settings
+                .get(name)
+                .or(find_preset(&drawn.kind).and_then(|it| it.settings.get(name)));
+            let is_met = match COUNTS.iter().position(|it| it == name) {
+                Some(index) => value.parse().is_ok_and(|it: usize| counts[index] >= it),
+                None => current.map(String::as_str).or(default) == Some(value),
+            };
+            if value.is_empty() {
+                drawn.settings.remove(name);
+            } else if !is_met {
+                drawn.settings.insert(name.clone(), value.clone());
+            }
+        }
+        for arrow in drawing.arrows.iter_mut().filter(|it| it.to == each.id) {
+            arrow
+                .settings
+                .retain(|name, _| !is_replaced(name) && !edit.contains_key(name));
+        }
+    }
+    drawing
+}
+
+/// Returns the edits that reroute a request: without a dashed arrow, through a change stream, or around a copy or a queue.
+fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
+    let mut drawings = Vec::new();
+    for (position, arrow) in written.arrows.iter().enumerate() {
+        let Some((from, to)) = graph.find_box(&arrow.from).zip(graph.find_box(&arrow.to)) else {
+            continue;
+        };
+        if !matches!(graph.boxes[from].kind(), Client | Service | Worker) {
+            continue;
+        }
+        let mut drawing = written.clone();
+        drawings.extend(
+            drawing.arrows[position]
+                .settings
+                .remove("async")
+                .map(|_| drawing.clone()),
+        );
+        drawing.arrows.remove(position);
+        let writes = || (0..graph.operations.len()).filter(|&it| !graph.operations[it].is_read());
+        let stores_from = |start| {
+            writes()
+                .flat_map(move |it| graph.arrows_used(it, &[start]))
+                .filter(|&it| graph.target(it).kind() == Store)
+        };
+        let direct = stores_from(from)
+            .find(|&it| graph.arrows[it].from == from && !graph.arrows[it].options.is_async)
+            .map(|it| graph.arrows[it].to);
+        match (direct, graph.boxes[to].kind(), stores_from(to).next()) {
+            (Some(store), Store | Queue, _) if store != to => {
+                drawing.add_arrow(&graph.boxes[store].id, &arrow.to, &[]);
+                // The caller still reads the copy, if its arrow said so.
+                let named = ["operations", "label"]
+                    .into_iter()
+                    .find_map(|it| graph.select_operations(arrow.settings.get(it)?).ok());
+                let reads = Vec::from_iter(
+                    graph
+                        .operations
+                        .iter()
+                        .zip(named.unwrap_or_default())
+                        .filter(|it| it.1 && it.0.is_read())
+                        .map(|it| it.0.name.as_str()),
+                );
+                if !reads.is_empty() {
+                    drawing.add_arrow(&arrow.from, &arrow.to, &[("operations", &reads.join(", "))]);
+                }
+            }
+            (None, Queue, Some(behind)) => drawing.add_arrow(
+                &arrow.from,
+                &graph.target(behind).id,
+                &[("operations", "writes")],
+            ),
+            // The reads go to the store instead of a cache, or to the primary instead of a replica that is drawn apart.
+            (Some(_), Cache, _) => {}
+            (Some(_), Store, _) if arrow.to != graph.boxes[to].id => {}
+            _ => continue,
+        }
+        drawings.push(drawing);
+    }
+    drawings
+}
+
+/// Lists every difference between two drawings, as instructions.
+#[must_use]
+pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
+    let mut edits: Vec<(String, Vec<String>)> = Vec::new();
+    let mut compare = |place: String, before: &WrittenSettings, after: &WrittenSettings| {
+        let set = Vec::from_iter(
+            after
+                .iter()
+                .filter(|it| before.get(it.0) != Some(it.1))
+                .map(|(name, value)| format!("{name} = \"{value}\"")),
+        );
+        let removed = Vec::from_iter(before.keys().filter(|it| !after.contains_key(*it)).cloned());
+        for (verb, list, preposition) in [("set", set, "on"), ("remove", removed, "from")]
+            .into_iter()
+            .filter(|it| !it.1.is_empty())
+        {
+            let edit = format!("{verb} {} {preposition}", join_with_and(&list));
+            match edits.iter_mut().find(|it| it.0 == edit) {
+                Some((_, places)) => places.push(place.clone()),
+                None => edits.push((edit, vec![place.clone()])),
+            }
+        }
+    };
+    let drawn = |id: &str| old.boxes.iter().find(|it| it.id == id);
+    let name = |id: &str| {
+        drawn(id)
+            .and_then(|it| it.settings.get("label"))
+            .map_or(id, String::as_str)
+            .to_owned()
+    };
+    for (before, after) in old.boxes.iter().zip(&new.boxes) {
+        let [old, new] = [before, after].map(|it| {
+            WrittenSettings::from_iter(
+                it.settings
+                    .clone()
+                    .into_iter()
+                    .chain([("kind".to_owned(), it.kind.clone())]),
+            )
+        });
+        compare(name(&before.id), &old, &new);
+    }
+    let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
+    let (mut added, mut rerouted) = (
+        Vec::from_iter(new.arrows.iter().filter(|it| !old.arrows.contains(it))),
+        Vec::new(),
+    );
+    for before in old.arrows.iter().filter(|it| !new.arrows.contains(it)) {
+        match added
+            .iter()
+            .position(|it| (&it.from, &it.to) == (&before.from, &before.to))
+        {
+            Some(index) => compare(
+                title(before),
+                &before.settings,
+                &added.remove(index).settings,
+            ),
+            None => rerouted.push(format!("remove {}", title(before))),
+        }
+    }
+    rerouted.extend(
+        added
+            .into_iter()
+            .map(|arrow| match arrow.settings.get("operations") {
+                Some(operations) => format!("add {} for {operations}", title(arrow)),
+                None => format!("add {} (change data capture)", title(arrow)),
+            }),
+    );
+    let settings = edits
+        .into_iter()
+        .map(|(edit, places)| format!("{edit} {}", join_with_and(&places)));
+    Vec::from_iter(settings.chain(rerouted)).join(", and ")
+}

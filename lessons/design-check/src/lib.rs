@@ -1,0 +1,40 @@
+//! The one judge of a design's claims. The page, the command, both packages, the challenges and the interview all call
+//! `check`, and supply only a context.
+//!
+//! ```text
+//!   check(graph, claim, context) --> holds, fails or not tested --> find_fix
+//!       |-- scripts    a scenario's own faults, the data services and hot keys, on one store
+//!       |-- sweep      each single fault, through every box
+//!       |-- load run   errors, latency and backlogs at full traffic
+//!       '-- random     several faults at once, through every box
+//! ```
+//!
+//! A claim fails as soon as any of these refutes it. It holds only if every one that applies has tested it.
+
+#![allow(
+    missing_docs,
+    reason = "every item is internal, and many names need no comment"
+)]
+
+mod check;
+mod compat;
+mod effort;
+mod fix;
+mod load;
+mod scripts;
+mod verdict;
+
+/// The interface for Kvorum's other crates. It can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use kvorum_design_search::internal::{FAULT_TABLE, FaultClass, FaultRules, join_with_and};
+
+    pub use crate::check::{CheckContext, check, stores_with_service};
+    pub use crate::compat::finding::*;
+    pub use crate::compat::steps::*;
+    pub use crate::effort::*;
+    pub use crate::fix::{DesignFix, FixableDesign, complete_fix, describe_edits, find_fix};
+    pub use crate::load::{LOAD_FAULT_PREFIX, REJECTED_RATIO_MAX, judge_latency, judge_load_run};
+    pub use crate::scripts::*;
+    pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
+}

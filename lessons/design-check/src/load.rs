@@ -1,0 +1,178 @@
+//! Judges a claim by the design's own load run. The search sends too few requests to see overload or a backlog.
+
+use kvorum_design::internal::{DesignGraph, SystemClaim, SystemGuarantee};
+use kvorum_estimator::Catalog;
+use kvorum_load_model::internal::{is_spike, run_or_reuse};
+use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
+
+use crate::check::sent_operations;
+use crate::compat::finding::{ClaimStatus, ExampleRun, FaultFootprint};
+use crate::scripts::format_seconds;
+use crate::verdict::{CheckResult, RefutingRun};
+
+/// How the fault id of a load run starts. The `script` of such a run is a design file for `kvorum design`.
+pub const LOAD_FAULT_PREFIX: &str = "load-";
+/// The fraction of the requests that pauses, full queues or a limiter may reject in a design that counts as available.
+pub const REJECTED_RATIO_MAX: f64 = 0.001;
+/// If more than this fraction of an operation's requests fail, fewer than 99% of them meet any latency limit.
+const P99_ERROR_RATIO_MAX: f64 = 0.01;
+
+/// Runs a graph's workload. `judge` says whether the run passes, and why.
+pub fn judge_load_run(
+    graph: &DesignGraph,
+    catalog: &Catalog,
+    [id, title]: [&str; 2],
+    judge: &dyn Fn(&LoadResult) -> (bool, String),
+) -> CheckResult {
+    let (passes, why) = match run_or_reuse(graph, catalog) {
+        Ok(result) => judge(&result),
+        Err(error) => {
+            return CheckResult::untested(&format!(
+                "The load model can't run this design. {}.",
+                error.message
+            ));
+        }
+    };
+    let run = ExampleRun {
+        fault: format!("{LOAD_FAULT_PREFIX}{id}"),
+        title: title.to_owned(),
+        why,
+        script: graph.drawing.to_toml(),
+        step: None,
+        hit: FaultFootprint::default(),
+    };
+    CheckResult {
+        summary: "This result comes from the load model.".to_owned(),
+        ..CheckResult::from_run(run, (!passes).then_some(RefutingRun::Load))
+    }
+}
+
+/// Returns the verdict on a latency. For any other claim, the load run can only speak against it.
+pub(crate) fn test_under_load(
+    graph: &DesignGraph,
+    catalog: &Catalog,
+    claim: &SystemClaim,
+) -> Option<CheckResult> {
+    let sent = Some(sent_operations(graph, claim)).filter(|it| !it.is_empty())?;
+    let run = |keeps_event: &dyn Fn(&str) -> bool,
+               judge: &dyn Fn(&LoadResult) -> (bool, String)| {
+        let mut graph = graph.clone();
+        graph.drawing.events.retain(|it| keeps_event(it));
+        judge_load_run(
+            &graph,
+            catalog,
+            ["own", "The design's workload runs."],
+            judge,
+        )
+    };
+    let judge_each = |result: &LoadResult, judge: &dyn Fn(&str, &LoadMetrics) -> (bool, String)| {
+        let named = result.operations.iter().filter(|it| {
+            sent.iter()
+                .any(|&index| graph.operations[index].name == it.name)
+        });
+        let (passes, reasons): (Vec<bool>, Vec<String>) =
+            named.map(|it| judge(&it.name, &it.overall)).unzip();
+        (
+            passes.len() == sent.len() && !passes.contains(&false),
+            reasons.join(" "),
+        )
+    };
+    let result = match claim.guarantee {
+        SystemGuarantee::Latency(limit) => {
+            let keeps_event = |it: &str| {
+                claim.scope > kvorum_design::internal::ClaimScope::Healthy || is_spike(it, graph)
+            };
+            let mut result = run(&keeps_event, &|it| {
+                judge_each(it, &|name, metrics| {
+                    judge_latency(name, metrics, "At p99", limit)
+                })
+            });
+            if let (ClaimStatus::Held, Some(run)) = (result.status, &result.example) {
+                result.summary = format!("{} {}", run.why, result.summary);
+            }
+            return Some(result);
+        }
+        // The claim allows errors until a failover ends, and the search judges what happens after that.
+        SystemGuarantee::Available(_) => run(&|_| false, &|it| {
+            judge_each(it, &|name, metrics| {
+                let failed = metrics.error_ratio - metrics.limited_ratio;
+                (
+                    failed <= REJECTED_RATIO_MAX,
+                    format!(
+                        "With the design's timeouts, pauses and queue limits, {:.1}% of the {name} requests fail.",
+                        100.0 * failed
+                    ),
+                )
+            })
+        }),
+        SystemGuarantee::Fresh(limit) if limit > 0.0 => run(&|it| is_spike(it, graph), &|it| {
+            judge_backlogs(graph, &sent, it, limit)
+        }),
+        SystemGuarantee::EventuallyConsistent => run(&|_| false, &|it| {
+            judge_backlogs(graph, &sent, it, f64::INFINITY)
+        }),
+        _ => return None,
+    };
+    (result.status != ClaimStatus::Held).then_some(result)
+}
+
+/// Checks that no backlog keeps a write from the reads in `operations` for more than `limit` seconds.
+fn judge_backlogs(
+    graph: &DesignGraph,
+    operations: &[usize],
+    result: &LoadResult,
+    limit: f64,
+) -> (bool, String) {
+    let (reads, writes): (Vec<usize>, Vec<usize>) = operations
+        .iter()
+        .partition(|&&it| graph.operations[it].is_read());
+    let read = Vec::from_iter(reads.iter().flat_map(|&it| graph.reached_boxes(it)));
+    let is_read = |consumer: usize| {
+        let onward = writes
+            .iter()
+            .flat_map(|&it| graph.arrows_used(it, &[consumer]));
+        onward
+            .map(|it| graph.arrows[it].to)
+            .chain([consumer])
+            .any(|it| read.contains(&it))
+    };
+    let mut relevant = result
+        .backlogs
+        .iter()
+        .filter(|it| graph.find_box(&it.consumer).is_some_and(is_read));
+    let why = relevant
+        .find(|it| it.is_growing || it.wait_seconds > limit)
+        .map(|it| match it.is_growing {
+            true => format!(
+                "The backlog from '{}' to '{}' keeps growing, so reads fall behind without limit.",
+                it.id, it.consumer
+            ),
+            false => format!(
+                "The backlog from '{}' to '{}' leaves reads about {:.1} seconds behind.",
+                it.id, it.consumer, it.wait_seconds
+            ),
+        });
+    (why.is_none(), why.unwrap_or_default())
+}
+
+/// Says whether an operation's p99 is below a limit in seconds, and why.
+#[must_use]
+pub fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: f64) -> (bool, String) {
+    let (error_ratio, limit_text) = (metrics.error_ratio, format_seconds(limit));
+    match metrics.p99_ms {
+        Some(p99_ms) if error_ratio <= P99_ERROR_RATIO_MAX => (
+            p99_ms < limit * 1e3,
+            format!(
+                "{when}, {name} takes {}, and the limit is {limit_text}.",
+                format_latency(p99_ms)
+            ),
+        ),
+        _ => (
+            false,
+            format!(
+                "{:.0}% of the {name} requests fail, so fewer than 99% are served within {limit_text}.",
+                100.0 * error_ratio
+            ),
+        ),
+    }
+}

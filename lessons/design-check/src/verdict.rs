@@ -1,0 +1,184 @@
+//! The result of a check.
+
+use kvorum_design_search::internal::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
+use serde::{Deserialize, Serialize};
+
+use crate::compat::finding::ClaimStatus::{self, Fell, Held, Untested};
+use crate::compat::finding::{ExampleRun, FaultFootprint, FaultTally};
+
+/// How the fault id of a run of the whole design starts.
+pub const SYSTEM_FAULT_PREFIX: &str = "system-";
+
+/// One step of a counterexample, on the design's own boxes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CounterexampleStep {
+    /// The virtual time since the first step.
+    pub seconds: f64,
+    /// `step`, `fault` or `violation`.
+    pub kind: String,
+    /// The IDs of the boxes to highlight.
+    pub boxes: Vec<String>,
+    /// Whether `boxes` are the two ends of an arrow.
+    pub arrow: bool,
+    /// What happens.
+    pub caption: String,
+    /// The same moment inside the nearest store, unless the run has no store.
+    pub inside: Option<StoreMoment>,
+}
+
+/// A place in the scenario script that replays what a store's nodes did in a counterexample.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct StoreMoment {
+    /// The store's name, with its region if each region has its own cluster.
+    pub store: String,
+    /// The line's number, from 1.
+    pub line: usize,
+    /// The script. Only the first of the steps that are in one store has it.
+    pub script: Option<String>,
+}
+
+/// Identifies the run that refuted a claim, so that it can be repeated on an edited design.
+#[derive(Clone, Debug, PartialEq)]
+pub enum RefutingRun {
+    Plan(RefutingPlan),
+    Script { fault: String, seed: u64 },
+    Load,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct CheckResult {
+    pub claim: String,
+    pub status: ClaimStatus,
+    pub runs: u32,
+    /// What was tried, why the claim isn't tested, or the anomaly and its cause.
+    pub summary: String,
+    pub faults: Vec<FaultTally>,
+    /// The counterexample, or a passing run of a script or of the load model.
+    pub example: Option<ExampleRun>,
+    /// The story of a counterexample from the search of the whole design.
+    pub steps: Vec<CounterexampleStep>,
+    pub(crate) refuting_run: Option<RefutingRun>,
+}
+
+impl CheckResult {
+    #[must_use]
+    pub fn untested(summary: &str) -> Self {
+        Self {
+            claim: String::new(),
+            status: Untested,
+            runs: 0,
+            summary: summary.to_owned(),
+            faults: Vec::new(),
+            example: None,
+            steps: Vec::new(),
+            refuting_run: None,
+        }
+    }
+
+    pub(crate) fn from_run(run: ExampleRun, refuting_run: Option<RefutingRun>) -> Self {
+        Self {
+            status: if refuting_run.is_some() { Fell } else { Held },
+            runs: 1,
+            faults: vec![FaultTally {
+                id: run.fault.clone(),
+                title: run.title.clone(),
+                runs: 1,
+            }],
+            example: Some(run),
+            refuting_run,
+            ..Self::untested("")
+        }
+    }
+
+    /// Converts the result of a search. `passed` is the summary if the claim holds.
+    pub(crate) fn from_search(found: SystemFinding, passed: String) -> Self {
+        let id = |fault: FaultClass| format!("{SYSTEM_FAULT_PREFIX}{}", fault.row().id);
+        let tally = |(fault, runs): (FaultClass, u32)| FaultTally {
+            id: id(fault),
+            title: fault.row().description.to_owned(),
+            runs,
+        };
+        let mut result = Self {
+            status: Held,
+            runs: found.runs,
+            faults: found.faults.into_iter().map(tally).collect(),
+            ..Self::untested(&passed)
+        };
+        if let Some(run) = found.counterexample {
+            result.steps = Vec::from_iter(run.steps.into_iter().map(|it| {
+                CounterexampleStep {
+                    seconds: it.seconds,
+                    kind: match it.kind {
+                        StoryKind::Step => "step",
+                        StoryKind::Fault => "fault",
+                        StoryKind::Violation => "violation",
+                    }
+                    .to_owned(),
+                    boxes: it.boxes,
+                    arrow: it.is_arrow,
+                    caption: it.caption,
+                    inside: it.inside.map(|it| StoreMoment {
+                        store: it.store,
+                        line: it.line,
+                        script: it.script,
+                    }),
+                }
+            }));
+
+            result.summary = format!(
+                "{} Run {} found this counterexample.",
+                run.diagnosis, found.runs
+            );
+            result.example = Some(ExampleRun {
+                fault: id(run.fault),
+                title: run.title,
+                why: run.why,
+                script: run.script.text,
+                step: run.script.failing_line,
+                hit: FaultFootprint::default(),
+            });
+            (result.status, result.refuting_run) = (Fell, Some(RefutingRun::Plan(run.plan)));
+        }
+        result.unless_doubtful(found.doubt)
+    }
+
+    /// Withdraws a pass if there is a `reason` why the runs can't confirm it. A counterexample still counts.
+    #[must_use]
+    pub fn unless_doubtful(self, reason: Option<String>) -> Self {
+        match reason.filter(|_| self.status != Fell) {
+            Some(summary) => Self {
+                status: Untested,
+                summary,
+                example: None,
+                ..self
+            },
+            None => self,
+        }
+    }
+
+    /// Combines two parts of a check. A claim holds only if all of its parts do.
+    #[must_use]
+    pub fn and(mut self, mut next: Self) -> Self {
+        let (runs, mut faults) = (self.runs + next.runs, core::mem::take(&mut self.faults));
+        for fault in core::mem::take(&mut next.faults) {
+            match faults.iter_mut().find(|it| it.id == fault.id) {
+                Some(known) => known.runs += fault.runs,
+                None => faults.push(fault),
+            }
+        }
+        let decisive = match (self.status, next.status) {
+            (Held, Held) => Self {
+                summary: format!("{} {}", self.summary, next.summary),
+                example: self.example.or(next.example),
+                ..self
+            },
+            (Held, _) | (Untested, Fell) => next,
+            _ => self,
+        };
+        Self {
+            runs,
+            faults,
+            ..decisive
+        }
+    }
+}

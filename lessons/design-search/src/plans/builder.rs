@@ -1,0 +1,306 @@
+//! Assembles a plan from requests, faults and the reads that look for their effects.
+
+use kvorum_design::internal::{AvailableTo, SystemGuarantee};
+
+use super::{PlanAction, RequestSender, RunPlan, RunPlanner};
+use crate::executor::{Millis, millis};
+use crate::fault_table::FaultClass;
+use crate::faults::LastingFault;
+use crate::interpreter::{FlowCall, KeyWrite, SCALED_LIMIT, WriteEffect};
+use crate::network::BoxServer;
+use crate::subject::RequestSource;
+
+/// How long before a copy expires another cache takes it over.
+const REFILL_MARGIN: Millis = 400;
+
+pub(super) struct PlanBuilder<'a> {
+    planner: RunPlanner<'a>,
+    pub(super) plan: RunPlan,
+    writes: u64,
+    /// The user who wrote last.
+    writer: Option<BoxServer>,
+}
+
+impl<'a> RunPlanner<'a> {
+    /// Starts a plan in which the key has its first value, and no cache has a copy.
+    pub(super) fn plan(self) -> PlanBuilder<'a> {
+        let plan = RunPlan {
+            route: self.route,
+            ..RunPlan::default()
+        };
+        let mut builder = PlanBuilder {
+            planner: self,
+            plan,
+            writes: 0,
+            writer: None,
+        };
+        if !self.guarantee().is_about_responses() && !self.subject.takes() {
+            builder = builder
+                .write(self.senders(self.subject.source)[0])
+                .then(PlanAction::Drain)
+                .evict();
+        }
+        builder.writer = None;
+        builder.then(PlanAction::Begin)
+    }
+}
+
+impl PlanBuilder<'_> {
+    pub(super) fn then(mut self, action: PlanAction) -> Self {
+        self.plan.actions.push(action);
+        self
+    }
+
+    pub(super) fn inject(self, fault: &LastingFault) -> Self {
+        self.then(PlanAction::Inject(fault.clone()))
+    }
+
+    pub(super) fn send(
+        mut self,
+        source: RequestSource,
+        RequestSender { user, lane }: RequestSender,
+        route: usize,
+    ) -> Self {
+        let (subject, operation) = (self.planner.subject, source.operation);
+        let effect = match (subject.takes(), subject.counts) {
+            (true, _) => WriteEffect::Take,
+            (_, true) => WriteEffect::Increment,
+            _ => WriteEffect::Put,
+        };
+        let write = (!subject.graph.operations[operation].is_read()).then_some(KeyWrite {
+            number: self.writes + 1,
+            effect,
+        });
+        self.writes += u64::from(write.is_some());
+        let request = self.plan.actions.len();
+        let user = BoxServer {
+            index: source.client,
+            ..user
+        };
+        self.then(PlanAction::Send(FlowCall {
+            request,
+            operation,
+            user,
+            lane,
+            route,
+            write,
+            is_idempotent: false,
+            is_async: false,
+            delivery: None,
+            unpinned: None,
+            version: None,
+            fencing_token: None,
+        }))
+    }
+
+    pub(super) fn evict(self) -> Self {
+        let layers = self.planner.subject.layers.len();
+        self.then(PlanAction::Evict(layers))
+    }
+
+    pub(super) fn write(self, sender: RequestSender) -> Self {
+        let planner = self.planner;
+        Self {
+            writer: Some(sender.user),
+            ..self.send(planner.subject.source, sender, planner.route)
+        }
+    }
+
+    /// Lets another user try to take the lock after a failover, if the claim is about one.
+    pub(super) fn compete(self, sender: RequestSender) -> Self {
+        match self.planner.guarantee() {
+            SystemGuarantee::OneWinner => self.then(PlanAction::FailOver).write(sender),
+            _ => self,
+        }
+    }
+
+    /// Sends one read along each route of each reader.
+    pub(super) fn read(mut self, sender: RequestSender) -> Self {
+        let planner = self.planner;
+        for (reader, routes) in planner.subject.readers.iter().zip(&planner.routes[1..]) {
+            self = routes
+                .iter()
+                .fold(self, |plan, &route| plan.send(*reader, sender, route));
+        }
+        self
+    }
+
+    /// Reads through every server and route at once.
+    pub(super) fn read_everywhere(self) -> Self {
+        self.read_lanes(0, Some(0))
+    }
+
+    /// Reads through every server and route, starting with the lane `first`.
+    pub(super) fn read_lanes(mut self, first: usize, overlap: Option<Millis>) -> Self {
+        let (planner, start) = (self.planner, self.plan.actions.len());
+        let is_per_user = matches!(
+            planner.guarantee(),
+            SystemGuarantee::ReadYourWrites | SystemGuarantee::MonotonicReads
+        );
+        for (reader, routes) in planner.subject.readers.iter().zip(&planner.routes[1..]) {
+            let senders = planner.senders(*reader);
+            for sender in senders.iter().cycle().skip(first).take(senders.len()) {
+                let user = self.writer.filter(|_| is_per_user).unwrap_or(sender.user);
+                for &route in routes {
+                    let overlap = overlap.filter(|_| self.plan.actions.len() > start);
+                    self.plan.actions.extend(overlap.map(PlanAction::Overlap));
+                    self = self.send(*reader, RequestSender { user, ..*sender }, route);
+                }
+            }
+        }
+        self
+    }
+
+    /// Sends the tested operation from every user. To test a limit, sends a burst that exceeds it.
+    pub(super) fn send_from_everywhere(mut self) -> RunPlan {
+        let RunPlanner {
+            subject,
+            route,
+            routes,
+        } = self.planner;
+        let senders = self.planner.senders(subject.source);
+        if let SystemGuarantee::Limited(times) = subject.claim.guarantee {
+            let burst = senders
+                .iter()
+                .flat_map(|&it| routes[0].iter().map(move |&route| (it, route)))
+                .cycle();
+            for (sender, route) in
+                burst.take(SCALED_LIMIT * (senders.len() * routes[0].len()).max(times as usize + 1))
+            {
+                self = self.send(subject.source, sender, route).evict();
+            }
+            return self.then(PlanAction::FailOver).plan;
+        }
+        for sender in senders {
+            self = self.evict().send(subject.source, sender, route);
+        }
+        let needs_consumers = subject.claim.guarantee
+            == SystemGuarantee::Available(AvailableTo::MajorityAndConsumers);
+        if needs_consumers && self.plan.worst_fault() <= FaultClass::Zone {
+            self = self.then(PlanAction::AwaitConsumers);
+        }
+        self.plan
+    }
+
+    pub(super) fn bound(&self) -> Millis {
+        match self.planner.guarantee() {
+            SystemGuarantee::Fresh(seconds) | SystemGuarantee::Expires(seconds) => millis(seconds),
+            _ => 0,
+        }
+    }
+
+    /// Reads again when the time that the claim allows has passed.
+    pub(super) fn wait_out_bound(self) -> Self {
+        match self.bound() {
+            0 => self,
+            bound => self.then(PlanAction::AfterWrite(bound)).read_everywhere(),
+        }
+    }
+
+    /// Refills the outer caches just before each inner copy expires, so that the TTLs add up.
+    pub(super) fn refill_late(mut self, sender: RequestSender) -> Self {
+        let (subject, mut time) = (self.planner.subject, 0);
+        // The innermost copy is the store's own, which lasts until it expires or until the write reaches its region.
+        let lifetime = |server: BoxServer| {
+            let store = subject.graph.boxes[server.index].as_store()?;
+            match subject.claim.guarantee {
+                SystemGuarantee::Expires(_) => Some(millis(store.ttl)),
+                _ => subject
+                    .has_regional_copies(server.index)
+                    .then(|| millis(store.region_lag)),
+            }
+        };
+        let store = subject.machines().filter_map(lifetime).max();
+        let caches = subject
+            .layers
+            .iter()
+            .filter_map(|&it| subject.graph.boxes[it].as_cache())
+            .map(|it| millis(it.ttl));
+        for (outer, ttl) in Vec::from_iter(caches.chain(store))
+            .into_iter()
+            .enumerate()
+            .skip(1)
+            .rev()
+        {
+            time += ttl - REFILL_MARGIN.min(ttl / 2);
+            if time < self.bound() {
+                self = self
+                    .then(PlanAction::AfterWrite(time))
+                    .then(PlanAction::Evict(outer))
+                    .read(sender);
+            }
+        }
+        self
+    }
+
+    /// A fresh copy can hide a stale one behind it, so this evicts one layer after another and reads again.
+    pub(super) fn read_inner_layers(self) -> Self {
+        (1..=self.planner.subject.layers.len()).fold(self, |plan, count| {
+            plan.then(PlanAction::Evict(count)).read_everywhere()
+        })
+    }
+
+    /// Reads while the faults last, and again as they end.
+    pub(super) fn observe(self) -> RunPlan {
+        self.read_everywhere()
+            .wait_out_bound()
+            .read_inner_layers()
+            .recover()
+    }
+
+    pub(super) fn heal(self) -> Self {
+        match self
+            .planner
+            .subject
+            .rules
+            .waived
+            .contains(&FaultClass::NodeReturns)
+        {
+            true => self.then(PlanAction::Heal).then(PlanAction::Drain),
+            false => self.then(PlanAction::Heal),
+        }
+    }
+
+    pub(super) fn recover(self) -> RunPlan {
+        self.heal().read_everywhere().finish()
+    }
+
+    /// Lets the background work finish, and reads what remains.
+    pub(super) fn finish(mut self) -> RunPlan {
+        let guarantee = self.planner.guarantee();
+        if self.planner.subject.ends_with_delete() {
+            let writes = self.plan.actions.iter_mut().filter_map(|it| {
+                if let PlanAction::Send(call) = it {
+                    call.write.as_mut()
+                } else {
+                    None
+                }
+            });
+            writes
+                .rev()
+                .take(1)
+                .for_each(|it| it.effect = WriteEffect::Delete);
+        }
+        let (last, plan) = (
+            self.planner.senders(self.planner.subject.source)[0],
+            self.then(PlanAction::Drain).read_everywhere(),
+        );
+        match guarantee {
+            SystemGuarantee::Fresh(_)
+            | SystemGuarantee::ReadYourWrites
+            | SystemGuarantee::MonotonicReads
+            | SystemGuarantee::Expires(_) => plan.wait_out_bound().read_inner_layers().plan,
+            SystemGuarantee::OneWinner => plan.write(last).plan,
+            SystemGuarantee::Linearizable => {
+                plan.read_inner_layers().then(PlanAction::Inspect).plan
+            }
+            _ => {
+                plan.then(PlanAction::Expire)
+                    .read_everywhere()
+                    .read_inner_layers()
+                    .then(PlanAction::Inspect)
+                    .plan
+            }
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! Generates runs with several faults and overlapping requests.
+//!
+//! Each run enables only a few kinds of fault, because with all of them, most requests would just fail (Groce et al.
+//! 2012, "Swarm Testing"). A run depends on its seed and on the requests' paths, but not on the claim's scope. A claim with
+//! a narrower scope skips some runs, so it can't fail where the same claim with a wider scope holds.
+
+use kvorum_base::rng::Rng;
+use kvorum_design::internal::ClaimScope;
+
+use super::builder::PlanBuilder;
+use super::{PlanAction, RequestSender, RunPlan, RunPlanner};
+use crate::executor::Millis;
+use crate::fault_table::FaultClass;
+use crate::faults::MessageLeg::{Reply, Request};
+use crate::faults::{DELAY_MAX, FaultDomain, LATENESS_MAX, LastingFault, MessageFault};
+use crate::network::MessageSite;
+
+/// The most writes, lasting faults and message faults in one run. A value has room for seven increments.
+const WRITES_MAX: u64 = 4;
+const LASTING_FAULTS_MAX: u64 = 3;
+const MESSAGE_FAULTS_MAX: u64 = 3;
+/// The most steps between two writes.
+const STEPS_MAX: u64 = 4;
+
+struct PlanGenerator<'a> {
+    planner: RunPlanner<'a>,
+    rng: Rng,
+    scope: ClaimScope,
+    senders: Vec<RequestSender>,
+    /// The lasting faults that have yet to start.
+    faults: Vec<LastingFault>,
+    /// The probabilities that a step starts before the open requests end, and that a read finds its key evicted.
+    overlap: f64,
+    eviction: f64,
+}
+
+impl RunPlanner<'_> {
+    /// Returns the plan for a seed, or `None` if it is outside the claim's scope.
+    pub(crate) fn random_plan(self, seed: u64) -> Option<RunPlan> {
+        use ClaimScope::{Always, Healthy, Outages};
+        let mut rng = Rng::from_seed(seed);
+        let scope = pick(
+            &mut rng,
+            &[Healthy, Healthy, Outages, Always, Always, Always],
+        );
+        let generator = PlanGenerator {
+            planner: Self {
+                route: pick(&mut rng, &self.routes[0]),
+                ..self
+            },
+            scope,
+            senders: self.senders(self.subject.source),
+            faults: Vec::new(),
+            overlap: pick(&mut rng, &[0.0, 0.3, 0.7]),
+            eviction: pick(&mut rng, &[0.0, 0.3, 0.8]),
+            rng,
+        };
+        (scope <= self.subject.claim.scope).then(|| generator.generate())
+    }
+}
+
+fn pick<T: Clone>(rng: &mut Rng, choices: &[T]) -> T {
+    choices[rng.index(choices.len())].clone()
+}
+
+impl<'a> PlanGenerator<'a> {
+    fn generate(mut self) -> RunPlan {
+        self.choose_lasting_faults();
+        let (subject, mut builder) = (self.planner.subject, self.planner.plan());
+        let start = builder.plan.actions.len();
+        if self.rng.chance(0.3) {
+            // One user sends everything, through different servers.
+            let user = pick(&mut self.rng, &self.senders).user;
+            self.senders.iter_mut().for_each(|it| it.user = user);
+        }
+        builder = self.add_steps(builder);
+        for remaining in (0..=self.rng.below(WRITES_MAX)).rev() {
+            let sender = pick(&mut self.rng, &self.senders);
+            builder = self.maybe_overlap(builder);
+            builder = match remaining > 0 && !subject.rivals.is_empty() && self.rng.chance(0.5) {
+                true => builder.send(pick(&mut self.rng, &subject.rivals), sender, 0),
+                false => builder.write(sender),
+            };
+            builder = self.add_steps(builder);
+        }
+        self.add_message_faults(&mut builder.plan, start);
+        builder.plan.optional_actions = builder.plan.actions.len();
+        builder.plan.seed = self.rng.below(1_000);
+        builder.wait_out_bound().recover()
+    }
+
+    fn allows(&self, class: FaultClass) -> bool {
+        class.row().scope <= self.scope && class.threatens(self.planner.guarantee())
+    }
+
+    /// Picks a kind of fault first and its place second, so that a kind with many places doesn't crowd out the others.
+    fn choose_lasting_faults(&mut self) {
+        let mut all = self.planner.lasting_faults();
+        all.retain(|it| self.allows(it.class()));
+        let mut place: Option<FaultDomain> = None;
+        for _ in 0..self.rng.below(LASTING_FAULTS_MAX + 1) {
+            let mut classes = Vec::from_iter(all.iter().map(LastingFault::class));
+            classes.sort_unstable();
+            classes.dedup();
+            if classes.is_empty() {
+                break;
+            }
+            let class = pick(&mut self.rng, &classes);
+            let choices = Vec::from_iter(all.iter().filter(|it| it.class() == class));
+            // Real faults are correlated, and a second one does the most harm where the first one struck.
+            let same = choices
+                .iter()
+                .find(|it| place.is_some() && it.domain() == place)
+                .filter(|_| self.rng.chance(0.5));
+            let fault = same
+                .copied()
+                .unwrap_or_else(|| pick(&mut self.rng, &choices))
+                .clone();
+            // No design survives every second destruction, and "a zone down" means one outage.
+            all.retain(|it| match (it, &fault) {
+                (LastingFault::Destroy(_), LastingFault::Destroy(_)) => false,
+                (LastingFault::Crash(_), LastingFault::Crash(_)) => {
+                    self.scope == ClaimScope::Always
+                }
+                (LastingFault::Isolate(_), _) => true,
+                _ => it.class() != class,
+            });
+            place = fault.domain().or(place);
+            self.faults.push(fault);
+        }
+    }
+
+    fn add_steps(&mut self, mut builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
+        for _ in 0..self.rng.below(STEPS_MAX + 1) {
+            let has_outage = builder
+                .plan
+                .lasting_faults()
+                .any(|it| it.class() != FaultClass::Lag);
+            builder = match self.rng.below(10) {
+                0..4 if !self.faults.is_empty() => {
+                    let fault = self.faults.remove(0);
+                    self.maybe_overlap(builder).inject(&fault)
+                }
+                4 if has_outage => builder.then(PlanAction::FailOver),
+                5 if builder.plan.lasting_faults().next().is_some() => {
+                    self.maybe_overlap(builder).heal()
+                }
+                6 => builder.then(PlanAction::AfterWrite(self.duration(LATENESS_MAX))),
+                _ => self.add_read(builder),
+            };
+        }
+        builder
+    }
+
+    fn add_read(&mut self, mut builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
+        let RunPlanner {
+            subject, routes, ..
+        } = self.planner;
+        if subject.readers.is_empty() {
+            return builder;
+        }
+        builder = self.maybe_overlap(builder);
+        if !subject.layers.is_empty() && self.rng.chance(self.eviction) {
+            let layers = 1 + self.rng.index(subject.layers.len());
+            builder = builder
+                .then(PlanAction::Evict(layers))
+                .then(PlanAction::Overlap(0));
+        }
+        let reader = self.rng.index(subject.readers.len());
+        builder.send(
+            subject.readers[reader],
+            pick(&mut self.rng, &self.senders),
+            pick(&mut self.rng, &routes[1 + reader]),
+        )
+    }
+
+    fn maybe_overlap(&mut self, builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
+        // A message takes a millisecond, so these times fall anywhere within an undisturbed request.
+        match self.rng.chance(self.overlap) {
+            true => builder.then(PlanAction::Overlap(self.rng.below(12))),
+            false => builder,
+        }
+    }
+
+    /// Returns a time just below or above one of the design's deadlines, or else one of any order of magnitude.
+    fn duration(&mut self, most: Millis) -> Millis {
+        let deadlines = Vec::from_iter(self.planner.deadlines().filter(|it| *it < most));
+        if !deadlines.is_empty() && self.rng.chance(0.4) {
+            return (pick(&mut self.rng, &deadlines) * pick(&mut self.rng, &[80, 95, 105]) / 100)
+                .min(most);
+        }
+        let scale = most >> self.rng.below(6);
+        scale - self.rng.below(scale / 2 + 1)
+    }
+
+    fn add_message_faults(&mut self, plan: &mut RunPlan, start: usize) {
+        use MessageFault::*;
+        let (graph, mut sites) = (&self.planner.subject.graph, Vec::new());
+        for action in &plan.actions[start..] {
+            let PlanAction::Send(call) = *action else {
+                continue;
+            };
+            for arrow in graph.arrows_used(call.operation, &[call.user.index]) {
+                // The second message on an arrow is a cache's fill, or a retry.
+                let has_second = graph.target(arrow).as_cache().is_some() || self.rng.chance(0.1);
+                let site = |occurrence| {
+                    (
+                        MessageSite {
+                            request: call.request,
+                            arrow,
+                            occurrence,
+                        },
+                        call,
+                    )
+                };
+                sites.extend((0..=usize::from(has_second)).map(site));
+            }
+        }
+        let mut delay_left = DELAY_MAX;
+        for _ in 0..self.rng.below(MESSAGE_FAULTS_MAX + 1) {
+            let (leg, delay) = (
+                pick(&mut self.rng, &[Request, Reply]),
+                self.duration(delay_left),
+            );
+            let late = Late {
+                by: self.duration(LATENESS_MAX),
+                is_reset: self.rng.chance(0.7),
+            };
+            let kinds = [
+                Delay(Request, delay),
+                Delay(Reply, delay),
+                SlowReplication,
+                Lose(leg),
+                late,
+                Pause,
+                CrashCaller,
+                CrashSender,
+                CrashTarget,
+            ];
+            let is_free = |site| plan.traps.iter().all(|it| it.0 != site);
+            let targets = |fault| {
+                Vec::from_iter(
+                    sites
+                        .iter()
+                        .filter(|&&(site, call)| {
+                            is_free(site) && self.planner.can_strike(fault, site, call)
+                        })
+                        .map(|it| (it.0, fault)),
+                )
+            };
+            let choices = Vec::from_iter(
+                kinds
+                    .into_iter()
+                    .filter(|it| self.allows(it.class()))
+                    .map(targets)
+                    .filter(|it| !it.is_empty()),
+            );
+            if !choices.is_empty() {
+                let traps = &choices[self.rng.index(choices.len())];
+                let trap = pick(&mut self.rng, traps);
+                delay_left -= if matches!(trap.1, Delay(..)) {
+                    delay
+                } else {
+                    0
+                };
+                plan.traps.push(trap);
+            }
+        }
+    }
+}

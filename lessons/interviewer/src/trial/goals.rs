@@ -1,0 +1,271 @@
+//! Presents a design file, its claims and its requirements to the judge and to the search for fixes.
+
+use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
+use kvorum_design_check::internal::{
+    CheckContext, CheckEffort, CheckResult, FaultClass, FixableDesign, check, complete_fix,
+    describe_edits, find_fix, join_with_and,
+};
+use kvorum_estimator::Catalog;
+
+use super::{ClaimFinding, ClaimStatus, SearchProgress, VerifiedCure};
+use crate::design::Design;
+use crate::design::board::cure_edits;
+use crate::requirements::RequirementCheck;
+use crate::scenario::Scenario;
+
+#[derive(Clone, Debug)]
+pub(crate) enum DesignGoal<'a> {
+    Claimed(SystemClaim),
+    Required(&'a RequirementCheck),
+}
+
+impl DesignGoal<'_> {
+    pub(super) fn name(&self) -> &str {
+        match self {
+            Self::Claimed(claim) => &claim.text,
+            Self::Required(check) => check.name(),
+        }
+    }
+}
+
+/// Returns what a scenario adds to every check.
+pub(crate) fn scenario_context(scenario: &Scenario) -> CheckContext<'_> {
+    let mut context = CheckContext {
+        faults: &scenario.faults,
+        data: Some(&scenario.data),
+        forbids_expiry: scenario.settings.iter().all(|it| it != "ttl"),
+        ..CheckContext::default()
+    };
+    context.rules.waived.extend(
+        scenario
+            .requirements
+            .waived
+            .iter()
+            .filter(|it| scenario.fault(it).is_none())
+            .filter_map(|it| FaultClass::named(it)),
+    );
+    context
+}
+
+/// Counts the runs for one claim, and reports each.
+pub(crate) fn count_runs<'a>(
+    claim: &'a str,
+    curing: bool,
+    progress: &'a mut dyn FnMut(SearchProgress),
+) -> impl FnMut() + 'a {
+    let mut runs = 0;
+    move || {
+        runs += 1;
+        progress(SearchProgress {
+            claim: claim.to_owned(),
+            curing,
+            runs,
+        });
+    }
+}
+
+pub(crate) struct DesignUnderTest<'a> {
+    /// The answer to a scenario, if the file names one.
+    pub(crate) design: Option<Design>,
+    /// The drawing as it is written, unless the file has the older format.
+    pub(crate) written: Option<DesignDrawing>,
+    pub(crate) graph: DesignGraph,
+    pub(crate) goals: &'a [DesignGoal<'a>],
+    pub(crate) catalog: Option<&'a Catalog>,
+}
+
+impl<'a> DesignUnderTest<'a> {
+    pub(super) fn new(design: &Design, goals: &'a [DesignGoal<'a>]) -> Result<Self, String> {
+        Ok(Self {
+            design: Some(design.clone()),
+            written: design.written_drawing().cloned(),
+            graph: design
+                .to_graph(Catalog::built_in())
+                .map_err(|error| format!("The whole design can't run: {error}."))?,
+            goals,
+            // An older file that describes only a protocol says nothing about machines.
+            catalog: (!design.is_store_only()).then(Catalog::built_in),
+        })
+    }
+
+    pub(super) fn test(
+        &self,
+        goal: usize,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> ClaimFinding {
+        self.check_goal(
+            goal,
+            CheckEffort::default(),
+            &mut count_runs(self.goals[goal].name(), false, progress),
+        )
+        .into()
+    }
+
+    pub(crate) fn test_and_fix(
+        &self,
+        goal: usize,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> ClaimFinding {
+        let finding = self.test(goal, progress);
+        ClaimFinding {
+            cure: (finding.status == ClaimStatus::Fell)
+                .then(|| self.fix(goal, progress))
+                .flatten(),
+            ..finding
+        }
+    }
+
+    pub(super) fn fix(
+        &self,
+        goal: usize,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> Option<VerifiedCure> {
+        let older = self.design.as_ref().filter(|it| !it.is_graph_file());
+        let has_requirements = older.is_some_and(Design::is_store_only)
+            && self
+                .goals
+                .iter()
+                .any(|it| matches!(it, DesignGoal::Required(_)));
+        let hints = older
+            .filter(|_| has_requirements)
+            .map(Design::reference_settings)
+            .unwrap_or_default();
+        let progress = &mut count_runs(self.goals[goal].name(), true, progress);
+        let mut fix = find_fix(self, goal, &hints, &CheckEffort::default(), progress)?;
+        // The fix of an older file meets the other requirements too. The load checks go first, because they are quick.
+        let is_kept = |&it: &usize| {
+            it == goal
+                || matches!(self.goals[it], DesignGoal::Required(_))
+                || !hints.is_empty()
+                    && !fix.broken.contains(&it)
+                    && self
+                        .check_goal(it, CheckEffort::Provisional, &mut || {})
+                        .status
+                        == ClaimStatus::Held
+        };
+        let kept = Vec::from_iter((0..self.goals.len()).rev().filter(is_kept));
+        let complete = complete_fix(&fix.design, &kept, &hints, progress);
+        if let Some(complete) = &complete {
+            fix.broken.retain(|&it| {
+                complete
+                    .check_goal(it, CheckEffort::Provisional, progress)
+                    .status
+                    != ClaimStatus::Held
+            });
+        }
+        let (before, after) = (self.drawing(), fix.design.drawing());
+        let (mut text, mut changes) = match older.zip(fix.design.design.as_ref()) {
+            Some((before, after)) => before.describe_fix(
+                after,
+                complete.and_then(|it| it.design).as_ref().unwrap_or(after),
+            ),
+            None => (
+                format!("The claim holds if you {}.", describe_edits(before, after)),
+                cure_edits(before, after),
+            ),
+        };
+        let mut broken = Vec::from_iter(fix.broken.iter().map(|&it| &self.goals[it]));
+        broken.retain(|own| {
+            matches!(own, DesignGoal::Required(_))
+                || fix
+                    .broken
+                    .iter()
+                    .filter(|&&it| self.goals[it].name() == own.name())
+                    .count()
+                    == 1
+        });
+        broken.sort_by_key(|it| matches!(it, DesignGoal::Claimed(_)));
+        if let Some(first) = broken.first() {
+            let names = Vec::from_iter(broken.iter().map(|goal| match goal {
+                DesignGoal::Claimed(claim) => format!("\"{}\"", claim.text),
+                DesignGoal::Required(check) => format!("the requirement \"{}\"", check.name()),
+            }));
+            text += &format!(
+                " But then {} {}.",
+                join_with_and(&names),
+                if names.len() == 1 { "fails" } else { "fail" }
+            );
+            changes.retain(|_| matches!(first, DesignGoal::Claimed(_)));
+        }
+        Some(VerifiedCure {
+            text,
+            changes,
+            breaks: broken.first().map(|it| it.name().to_owned()),
+            runs: fix.runs,
+        })
+    }
+}
+
+impl FixableDesign for DesignUnderTest<'_> {
+    fn drawing(&self) -> &DesignDrawing {
+        self.written.as_ref().unwrap_or(&self.graph.drawing)
+    }
+
+    fn graph(&self) -> &DesignGraph {
+        &self.graph
+    }
+
+    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
+        let catalog = self.catalog.unwrap_or(Catalog::built_in());
+        let design = self
+            .design
+            .as_ref()
+            .map(|it| it.with_graph_changes(self.drawing(), drawing).ok_or(()))
+            .transpose()
+            .ok()?;
+        let graph = design
+            .as_ref()
+            .map_or_else(|| drawing.read(), |it| it.to_graph(catalog))
+            .ok()?;
+        kvorum_load_model::internal::validate_graph(&graph, catalog).ok()?;
+        Some(Self {
+            design,
+            written: self.written.as_ref().map(|_| drawing.clone()),
+            graph,
+            ..*self
+        })
+    }
+
+    fn goal_count(&self) -> usize {
+        self.goals.len()
+    }
+
+    fn claim(&self, goal: usize) -> Option<&SystemClaim> {
+        match &self.goals[goal] {
+            DesignGoal::Claimed(claim) => Some(claim),
+            DesignGoal::Required(check) => check.claim(),
+        }
+    }
+
+    fn check_goal(
+        &self,
+        goal: usize,
+        effort: CheckEffort,
+        progress: &mut dyn FnMut(),
+    ) -> CheckResult {
+        let design = self.design.as_ref();
+        match &self.goals[goal] {
+            DesignGoal::Required(required) => required.check(
+                design.expect("only a scenario has requirements"),
+                effort,
+                progress,
+            ),
+            DesignGoal::Claimed(claim) => {
+                let context = design
+                    .map(|it| scenario_context(it.scenario))
+                    .unwrap_or_default();
+                let result = check(
+                    &self.graph,
+                    claim,
+                    &CheckContext {
+                        effort,
+                        catalog: self.catalog,
+                        ..context
+                    },
+                    progress,
+                );
+                result.unless_doubtful(design.and_then(Design::free_form_untested_reason))
+            }
+        }
+    }
+}
