@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use kvorum_design::internal::{
-    ArrowIndex, BehaviorKind, BoxIndex, CacheOptions, CachingPolicy, FlowStep,
-};
+use kvorum_design::internal::{ArrowIndex, BoxIndex, CacheOptions, CachingPolicy, FlowStep};
 
 use crate::executor::{Millis, millis};
 use crate::interpreter::{
@@ -32,11 +30,8 @@ pub(crate) struct CachedCopies {
 
 impl SystemRun {
     fn cache_options(&self, arrow: ArrowIndex) -> &CacheOptions {
-        self.subject
-            .graph
-            .target(arrow)
-            .as_cache()
-            .expect("the flows send cache messages only to caches")
+        let options = self.subject.graph.target(arrow).as_cache();
+        options.expect("the flows send cache messages only to caches")
     }
 
     /// Applies one message to a server's copy.
@@ -47,11 +42,9 @@ impl SystemRun {
         call: FlowCall,
         message: BoxMessage,
     ) -> CallResult {
-        let (index, cache, now) = (
-            self.subject.graph.arrows[arrow].to,
-            self.cache_options(arrow),
-            self.executor.now.get(),
-        );
+        let index = self.subject.graph.arrows[arrow].to;
+        let cache = self.cache_options(arrow);
+        let now = self.executor.now.get();
         let mut caches = self.caches.borrow_mut();
         caches.last_lease += 1;
         let fresh = CachedCopy {
@@ -129,17 +122,12 @@ impl SystemRun {
                 if let Some(operation) = read
                     .filter(|_| matches!(write.effect, WriteEffect::Increment | WriteEffect::Take))
                 {
-                    self.serve(
-                        arrow,
-                        at,
-                        FlowCall {
-                            operation,
-                            write: None,
-                            ..call
-                        },
-                        message,
-                    )
-                    .await?;
+                    let read = FlowCall {
+                        operation,
+                        write: None,
+                        ..call
+                    };
+                    self.serve(arrow, at, read, message).await?;
                 }
                 access(BoxMessage::Set(None))?;
                 self.take_steps(at, steps, call).await
@@ -171,23 +159,14 @@ impl SystemRun {
         on_miss: &[FlowStep],
         call: FlowCall,
     ) -> CallResult {
-        let found = self
-            .exchange(at, arrow, None, call, BoxMessage::Lookup)
-            .await;
+        let send = |message| self.exchange(at, arrow, None, call, message);
+        let found = send(BoxMessage::Lookup).await;
         if found.is_ok_and(|it| it.value.is_some()) {
             return found;
         }
         let reply = self.take_steps(at, on_miss, call).await?;
         if let Ok(found) = found {
-            self.exchange(
-                at,
-                arrow,
-                None,
-                call,
-                BoxMessage::Fill(reply.value, found.lease),
-            )
-            .await
-            .ok();
+            send(BoxMessage::Fill(reply.value, found.lease)).await.ok();
         }
         Ok(reply)
     }
@@ -204,12 +183,8 @@ impl SystemRun {
             if let FlowStep::UpdateCache(arrow, true) = *step
                 && self.cache_options(arrow).leases
             {
-                leases.push((
-                    arrow,
-                    self.exchange(at, arrow, None, call, BoxMessage::Lookup)
-                        .await
-                        .map_or(0, |it| it.lease),
-                ));
+                let lookup = self.exchange(at, arrow, None, call, BoxMessage::Lookup);
+                leases.push((arrow, lookup.await.map_or(0, |it| it.lease)));
             }
         }
         leases
@@ -223,11 +198,7 @@ impl SystemRun {
         message: BoxMessage,
     ) -> CallResult {
         let (graph, cache) = (&self.subject.graph, self.cache_options(arrow));
-        let is_dashed = graph.arrows[arrow].options.is_async
-            && !matches!(
-                self.subject.kind(at),
-                BehaviorKind::Queue | BehaviorKind::Store
-            );
+        let is_dashed = graph.arrows[arrow].options.is_async && !self.subject.kind(at).has_log();
         for to in self.copies_to_update(at, arrow, call) {
             if is_dashed {
                 self.send_without_waiting(at, arrow, to, call, message);
@@ -253,23 +224,15 @@ impl SystemRun {
     ) -> Vec<Option<BoxServer>> {
         let (graph, index) = (&self.subject.graph, self.subject.graph.arrows[arrow].to);
         if self.cache_options(arrow).is_local {
-            let reads = self
-                .subject
-                .readers
-                .iter()
-                .flat_map(|it| graph.arrows_used(it.operation, &[it.client]));
+            let reads = self.subject.readers.iter().flat_map(|it| it.arrows(graph));
             let holders: Vec<BoxIndex> = reads
                 .map(|it| &graph.arrows[it])
                 .filter(|it| it.to == index)
                 .map(|it| it.from)
                 .collect();
             if !holders.is_empty() && !holders.contains(&at.index) {
-                return holders
-                    .iter()
-                    .flat_map(|&it| &self.subject.servers[it])
-                    .copied()
-                    .map(Some)
-                    .collect();
+                let servers = holders.iter().flat_map(|&it| &self.subject.servers[it]);
+                return servers.copied().map(Some).collect();
             }
         } else if call.is_async {
             return graph

@@ -54,13 +54,8 @@ impl SystemRun {
 
     pub(crate) fn waiting_subscription(&self) -> Option<ArrowIndex> {
         let messages = self.messages.borrow();
-        Some(
-            messages
-                .iter()
-                .find(|it| !it.is_finished)?
-                .subscription
-                .arrow,
-        )
+        let waiting = messages.iter().find(|it| !it.is_finished)?;
+        Some(waiting.subscription.arrow)
     }
 
     /// Returns whether a box has lost what `at` accepted when it had crashed `crashes` times.
@@ -88,16 +83,11 @@ impl SystemRun {
         if call.write.is_none() {
             return;
         }
-        let region = if self.subject.spans_regions(at.index) {
-            0
-        } else {
-            at.region
-        };
+        let is_global = self.subject.spans_regions(at.index);
+        let region = if is_global { 0 } else { at.region };
         let subscription = StreamSubscription { arrow, region };
-        let (id, crashes) = (
-            self.messages.borrow().len(),
-            self.faults.borrow().crash_count(at),
-        );
+        let id = self.messages.borrow().len();
+        let crashes = self.faults.borrow().crash_count(at);
         self.messages.borrow_mut().push(QueuedMessage {
             subscription,
             takeovers: 0,
@@ -112,12 +102,8 @@ impl SystemRun {
                 ..call
             };
             let delivery = Box::pin(run.deliver(at, &steps, id, call));
-            if run
-                .executor
-                .unless(&|| run.has_lost_messages(at, crashes), delivery)
-                .await
-                .is_none()
-            {
+            let is_lost = || run.has_lost_messages(at, crashes);
+            if run.executor.unless(&is_lost, delivery).await.is_none() {
                 run.record(call, RunEvent::Dropped(arrow));
             }
             run.messages.borrow_mut()[id].is_finished = true;
@@ -150,24 +136,13 @@ impl SystemRun {
         };
         call.version = call.version.or(numbered(id));
         loop {
-            let own = |it: &&QueuedMessage| it.subscription == subscription;
-            call.fencing_token = numbered(
-                self.messages
-                    .borrow()
-                    .iter()
-                    .filter(own)
-                    .map(|it| it.takeovers)
-                    .sum(),
-            );
-            let is_replicated = matches!(
-                self.subject.kind(at),
-                BehaviorKind::Queue | BehaviorKind::Store
-            );
-            let from = self
-                .subject
-                .peers(at)
-                .find(|&it| is_replicated && self.has_majority(it))
-                .unwrap_or(at);
+            let takeovers =
+                |it: &QueuedMessage| (it.subscription == subscription).then_some(it.takeovers);
+            call.fencing_token =
+                numbered(self.messages.borrow().iter().filter_map(takeovers).sum());
+            let can_send =
+                |&it: &BoxServer| self.subject.kind(at).has_log() && self.has_majority(it);
+            let from = self.subject.peers(at).find(can_send).unwrap_or(at);
             let is_up = self.faults.borrow().is_up(from);
             if is_up
                 && matches!(
@@ -190,17 +165,10 @@ impl SystemRun {
     /// Waits before another attempt at background work.
     pub(crate) async fn back_off(&self, delay: &mut Millis) {
         let heals = self.faults.borrow().heal_count;
-        let has_healed = self
-            .executor
-            .wait((*delay).max(REDELIVERY_DELAY), &|| {
-                self.faults.borrow().heal_count != heals
-            })
-            .await;
-        *delay = if has_healed {
-            0
-        } else {
-            2 * (*delay).max(REDELIVERY_DELAY)
-        };
+        let time = (*delay).max(REDELIVERY_DELAY);
+        let is_healed = || self.faults.borrow().heal_count != heals;
+        let has_healed = self.executor.wait(time, &is_healed).await;
+        *delay = if has_healed { 0 } else { 2 * time };
     }
 
     /// Notes that a message has reached its target, which may acknowledge it at once.
@@ -212,9 +180,7 @@ impl SystemRun {
         message: BoxMessage,
     ) {
         let target = self.subject.graph.target(arrow);
-        if message == BoxMessage::Request
-            && !matches!(target.kind(), BehaviorKind::Store | BehaviorKind::Cache)
-        {
+        if message == BoxMessage::Request && !target.kind().holds_values() {
             self.record(call, RunEvent::Received(arrow, at));
         }
         if let (BoxBehavior::Worker(worker), Some(id)) = (&target.behavior, call.delivery)

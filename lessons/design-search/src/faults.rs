@@ -236,10 +236,8 @@ impl SystemRun {
     }
 
     pub(crate) fn crash_briefly(self: &Rc<Self>, server: BoxServer, call: FlowCall) {
-        self.record(
-            call,
-            RunEvent::Fault(LastingFault::Crash(FaultDomain::Servers(vec![server]))),
-        );
+        let fault = LastingFault::Crash(FaultDomain::Servers(vec![server]));
+        self.record(call, RunEvent::Fault(fault));
         self.crash(server, false);
         let (run, crashes) = (Rc::clone(self), self.faults.borrow().crash_count(server));
         self.spawn(async move {
@@ -272,28 +270,20 @@ impl SystemRun {
         faults.are_known = true;
         faults.has_moved_users = millis(regions.failover) <= FAILOVER_MAX;
         let is_healthy = |&region: &usize| {
+            let mut machines = self.subject.machines().filter(|it| it.region == region);
             faults.isolated != Some(FaultDomain::Region(region))
-                && self
-                    .subject
-                    .machines()
-                    .any(|it| it.region == region && faults.is_up(it))
+                && machines.any(|it| faults.is_up(it))
         };
-        if let Some(region) = (faults.active_region..regions.count)
-            .find(is_healthy)
-            .filter(|_| faults.has_moved_users)
-        {
+        let healthy = (faults.active_region..regions.count).find(is_healthy);
+        if let Some(region) = healthy.filter(|_| faults.has_moved_users) {
             faults.active_region = region;
         }
     }
 
     pub(crate) fn heal(&self) {
         let mut faults = self.faults.borrow_mut();
-        let down: Vec<_> = faults
-            .down
-            .iter()
-            .copied()
-            .filter(|it| Some(it.region) != faults.lost_region)
-            .collect();
+        let mut down = faults.down.clone();
+        down.retain(|it| Some(it.region) != faults.lost_region);
         if faults.isolated.take().is_some() | faults.cut_arrow.take().is_some() || !down.is_empty()
         {
             self.record_general(RunEvent::Healed);

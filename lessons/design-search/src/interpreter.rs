@@ -141,10 +141,8 @@ impl SystemRun {
         message: BoxMessage,
     ) -> LocalFuture<'a, CallResult> {
         Box::pin(async move {
-            let (index, target) = (
-                self.subject.graph.arrows[arrow].to,
-                self.subject.graph.target(arrow),
-            );
+            let index = self.subject.graph.arrows[arrow].to;
+            let target = self.subject.graph.target(arrow);
             let steps = &self.subject.graph.operations[call.operation].flows[index];
             call.is_idempotent |= target.common.idempotent;
             call.delivery = None;
@@ -182,42 +180,22 @@ impl SystemRun {
         call: FlowCall,
     ) -> LocalFuture<'a, CallResult> {
         Box::pin(async move {
-            let (leases, mut reply, mut counts) = (
-                self.take_write_leases(at, steps, call).await,
-                CallReply::default(),
-                Vec::new(),
-            );
+            let leases = self.take_write_leases(at, steps, call).await;
+            let mut reply = CallReply::default();
+            let mut counts = Vec::new();
+            let forward = |arrow, call| self.exchange(at, arrow, None, call, BoxMessage::Request);
             for step in steps {
                 let result = match step {
-                    FlowStep::Call(arrow) => {
-                        self.exchange(at, *arrow, None, call, BoxMessage::Request)
-                            .await
-                    }
+                    FlowStep::Call(arrow) => forward(*arrow, call).await,
                     FlowStep::Choose(arrows) => {
-                        let next = FlowCall {
-                            route: call.route / arrows.len(),
-                            ..call
-                        };
-                        self.exchange(
-                            at,
-                            self.choose_arrow(at, arrows, call),
-                            None,
-                            next,
-                            BoxMessage::Request,
-                        )
-                        .await
+                        let arrow = self.choose_arrow(at, arrows, call);
+                        let route = call.route / arrows.len();
+                        forward(arrow, FlowCall { route, ..call }).await
                     }
                     FlowStep::Parallel(steps) => {
-                        let results = join_all(
-                            steps
-                                .chunks(1)
-                                .map(|it| self.take_steps(at, it, call))
-                                .collect(),
-                        )
-                        .await;
-                        results
-                            .into_iter()
-                            .try_fold(reply, |all, it| Ok(all.merge(it?)))
+                        let branches = steps.chunks(1).map(|it| self.take_steps(at, it, call));
+                        let mut results = join_all(branches.collect()).await.into_iter();
+                        results.try_fold(reply, |all, it| Ok(all.merge(it?)))
                     }
                     FlowStep::Send(arrow) => {
                         Ok(self.send_without_waiting(at, *arrow, None, call, BoxMessage::Request))
@@ -227,11 +205,8 @@ impl SystemRun {
                     }
                     FlowStep::UpdateCache(arrow, sets) => {
                         let lease = leases.iter().find(|it| it.0 == *arrow).map(|it| it.1);
-                        let is_safe = !reply.is_repeat
-                            || !self
-                                .subject
-                                .layers
-                                .contains(&self.subject.graph.arrows[*arrow].to);
+                        let cache = self.subject.graph.arrows[*arrow].to;
+                        let is_safe = !reply.is_repeat || !self.subject.layers.contains(&cache);
                         let message = if *sets && is_safe {
                             BoxMessage::Set(lease)
                         } else {
@@ -248,40 +223,24 @@ impl SystemRun {
                     FlowStep::Admit(overflow) => {
                         match (self.admit(at, &counts, call).await, overflow) {
                             (Err(CallFailure::Rejected), Some(queue)) => {
-                                return self
-                                    .exchange(
-                                        at,
-                                        *queue,
-                                        None,
-                                        FlowCall {
-                                            is_async: true,
-                                            ..call
-                                        },
-                                        BoxMessage::Request,
-                                    )
-                                    .await;
+                                let mut queued = call;
+                                queued.is_async = true;
+                                return forward(*queue, queued).await;
                             }
                             (result, _) => result,
                         }
                     }
                     FlowStep::Deliver(step) => {
-                        self.deliver_later(
-                            at,
-                            step,
-                            arrows_of_steps(core::slice::from_ref(step))[0],
-                            call,
-                        );
+                        let arrow = arrows_of_steps(core::slice::from_ref(step))[0];
+                        self.deliver_later(at, step, arrow, call);
                         continue;
                     }
                 };
                 // A box that is running answers with an error, whatever happened to the box behind it.
-                reply = reply.merge(result.map_err(|it| {
-                    if it == CallFailure::Down {
-                        CallFailure::Unanswered
-                    } else {
-                        it
-                    }
-                })?);
+                if result == Err(CallFailure::Down) {
+                    return Err(CallFailure::Unanswered);
+                }
+                reply = reply.merge(result?);
             }
             Ok(reply)
         })
@@ -291,20 +250,13 @@ impl SystemRun {
     fn choose_arrow(&self, at: BoxServer, arrows: &[ArrowIndex], call: FlowCall) -> ArrowIndex {
         let start = call.route % arrows.len();
         let rank = |arrow: &&ArrowIndex| {
-            let (server, faults) = (
-                self.pick_server(at, self.subject.graph.arrows[**arrow].to, call.lane),
-                self.faults.borrow(),
-            );
-            (
-                !(faults.is_up(server) && faults.are_connected(at, server)),
-                server.region != at.region,
-            )
+            let server = self.pick_server(at, self.subject.graph.arrows[**arrow].to, call.lane);
+            let faults = self.faults.borrow();
+            let is_reachable = faults.is_up(server) && faults.are_connected(at, server);
+            (!is_reachable, server.region != at.region)
         };
-        *arrows[start..]
-            .iter()
-            .chain(&arrows[..start])
-            .min_by_key(rank)
-            .unwrap_or(&arrows[start])
+        let rotated = arrows[start..].iter().chain(&arrows[..start]);
+        *rotated.min_by_key(rank).unwrap_or(&arrows[start])
     }
 
     pub(crate) fn send_without_waiting(
@@ -312,16 +264,11 @@ impl SystemRun {
         at: BoxServer,
         arrow: ArrowIndex,
         to: Option<BoxServer>,
-        call: FlowCall,
+        mut call: FlowCall,
         message: BoxMessage,
     ) -> CallReply {
-        let (run, call) = (
-            Rc::clone(self),
-            FlowCall {
-                is_async: true,
-                ..call
-            },
-        );
+        let run = Rc::clone(self);
+        call.is_async = true;
         self.spawn(async move {
             let work = async {
                 run.executor.sleep(crate::deliveries::ASYNC_LAG).await;
@@ -346,14 +293,10 @@ impl SystemRun {
             count = Ok(self.increment_count(at));
         } else if counters.is_empty() {
             // Without a box for the count, a majority of the limiter's own servers keeps it.
-            let keeper = self
-                .subject
-                .peers(at)
-                .next()
-                .filter(|_| self.has_majority(at));
-            count = keeper
-                .map(|it| self.increment_count(it))
-                .ok_or(CallFailure::Unanswered);
+            count = match self.subject.peers(at).next() {
+                Some(keeper) if self.has_majority(at) => Ok(self.increment_count(keeper)),
+                _ => Err(CallFailure::Unanswered),
+            };
         } else {
             for &arrow in counters {
                 let reply = self
@@ -382,10 +325,8 @@ impl SystemRun {
 
     /// Records the effect of a message whose path ends here, such as an email that a worker sends.
     fn consume(&self, at: BoxServer, call: FlowCall) {
-        let Some(write) = call
-            .write
-            .filter(|_| call.is_async || self.subject.kind(at) == BehaviorKind::Queue)
-        else {
+        let has_effect = call.is_async || self.subject.kind(at) == BehaviorKind::Queue;
+        let Some(write) = call.write.filter(|_| has_effect) else {
             return;
         };
         let mut history = self.history.borrow_mut();

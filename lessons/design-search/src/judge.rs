@@ -1,14 +1,15 @@
 //! Checks a run's history and stored state against a claim.
 
-use kvorum_design::internal::{
-    ArrowIndex, AvailableTo, BoxIndex, StoreArchitecture, SystemGuarantee,
-};
+use kvorum_design::internal::SystemGuarantee::*;
+use kvorum_design::internal::{ArrowIndex, AvailableTo, BoxIndex, StoreArchitecture};
 
 use crate::executor::{Millis, millis};
 use crate::interpreter::{KeyValue, KeyWrite, SCALED_LIMIT, WriteEffect};
 use crate::linearizability::is_linearizable;
 use crate::run::{SeenRequest, SystemHistory};
 use crate::subject::SearchSubject;
+
+use ClaimViolation::*;
 
 /// The way in which a run contradicts a claim.
 #[derive(Clone, Copy, Debug)]
@@ -37,7 +38,6 @@ pub(crate) enum ClaimViolation {
 impl ClaimViolation {
     /// Returns the request whose response shows the violation, unless only the stored state does.
     pub(crate) fn witness(&self) -> Option<SeenRequest> {
-        use ClaimViolation::*;
         match *self {
             Stale(it, _) | Inconsistent(it, _) | Outlived(it, _) | Regressed(it, _) => Some(it),
             Failed(it) | AcceptedByMinority(it) | SecondWinner(it) => Some(it),
@@ -81,49 +81,30 @@ pub(crate) fn judge(
     history: &SystemHistory,
 ) -> Result<bool, Box<ClaimViolation>> {
     let requests = || history.requests.iter().copied();
-    let writes = requests()
-        .filter_map(|it| Some((it.call.write?, it)))
-        .collect();
+    let (claim, operations) = (&subject.claim, &subject.graph.operations);
+    let reads = requests().filter(|it| it.call.write.is_none() && it.succeeded_at().is_some());
     let judge = HistoryJudge {
         subject,
         history,
-        writes,
-        reads: requests()
-            .filter(|it| {
-                it.call.write.is_none()
-                    && it.succeeded_at().is_some()
-                    && subject
-                        .claim
-                        .is_about(&subject.graph.operations, it.call.operation)
-            })
-            .collect(),
+        writes: Vec::from_iter(requests().filter_map(|it| Some((it.call.write?, it)))),
+        reads: Vec::from_iter(reads.filter(|it| claim.is_about(operations, it.call.operation))),
     };
-    let has_write = judge.acknowledged().next().is_some();
-    let has_read = |gap| {
-        judge
-            .acknowledged()
-            .any(|(_, write)| judge.reads.iter().any(|it| write.precedes(it, gap)))
-    };
+    let writes = || judge.acknowledged();
+    let (has_write, has_state) = (writes().next().is_some(), !history.finals.is_empty());
+    let has_read =
+        |gap| writes().any(|(_, write)| judge.reads.iter().any(|it| write.precedes(it, gap)));
     let (violation, is_tested) = match subject.claim.guarantee {
-        SystemGuarantee::Durable => (judge.find_lost_write(false), has_write),
-        SystemGuarantee::AtLeastOnce => (judge.find_lost_write(true), has_write),
-        SystemGuarantee::ExactlyOnce => (
-            judge
-                .find_repeated_write()
-                .or_else(|| judge.find_lost_write(true)),
-            has_write,
-        ),
-        SystemGuarantee::Ordered => (
-            judge.find_reordered_write(),
-            has_write && !history.finals.is_empty(),
-        ),
-        SystemGuarantee::StoresAgree | SystemGuarantee::EventuallyConsistent => (
-            judge.find_disagreement(),
-            has_write && !history.finals.is_empty(),
-        ),
-        SystemGuarantee::ReadYourWrites => (judge.find_stale_read(0, true), has_read(0)),
-        SystemGuarantee::MonotonicReads => (judge.find_session_regression(), has_read(0)),
-        SystemGuarantee::Linearizable => {
+        Durable => (judge.find_lost_write(false), has_write),
+        AtLeastOnce => (judge.find_lost_write(true), has_write),
+        ExactlyOnce => {
+            let repeated = judge.find_repeated_write();
+            (repeated.or_else(|| judge.find_lost_write(true)), has_write)
+        }
+        Ordered => (judge.find_reordered_write(), has_write && has_state),
+        StoresAgree | EventuallyConsistent => (judge.find_disagreement(), has_write && has_state),
+        ReadYourWrites => (judge.find_stale_read(0, true), has_read(0)),
+        MonotonicReads => (judge.find_session_regression(), has_read(0)),
+        Linearizable => {
             let is_linearizable = is_linearizable(&judge.writes, &judge.reads);
             let broken = || {
                 (is_linearizable == Some(false))
@@ -135,60 +116,39 @@ pub(crate) fn judge(
                 .or_else(|| judge.find_unseen_value());
             (violation, has_read(0) && is_linearizable.is_some())
         }
-        SystemGuarantee::Fresh(seconds) => {
+        Fresh(seconds) => {
             let gap = millis(seconds);
-            (
-                judge
-                    .find_stale_read(gap, false)
-                    .or_else(|| judge.find_changing_reads(gap)),
-                has_read(gap),
-            )
+            let stale = judge.find_stale_read(gap, false);
+            let violation = stale.or_else(|| judge.find_changing_reads(gap));
+            (violation, has_read(gap))
         }
-        SystemGuarantee::StaysDeleted => (
+        StaysDeleted => (
             judge.find_undone_delete(),
-            judge
-                .acknowledged()
-                .any(|it| it.0.effect == WriteEffect::Delete)
-                && !history.finals.is_empty(),
+            has_state && writes().any(|it| it.0.effect == WriteEffect::Delete),
         ),
-        SystemGuarantee::Expires(seconds) => (
+        Expires(seconds) => (
             judge.find_outlived_value(millis(seconds)),
             has_read(millis(seconds)),
         ),
-        SystemGuarantee::Available(served) => {
+        Available(served) => {
             let mut covered =
                 requests().filter(|it| served == AvailableTo::BothSides || !it.is_isolated);
-            (
-                covered
-                    .clone()
-                    .find(|it| it.succeeded_at().is_none())
-                    .map(ClaimViolation::Failed)
-                    .or(history.stalled.map(ClaimViolation::Stalled)),
-                covered.next().is_some(),
-            )
+            let failed = covered.clone().find(|it| it.succeeded_at().is_none());
+            let violation = failed.map(Failed).or(history.stalled.map(Stalled));
+            (violation, covered.next().is_some())
         }
-        SystemGuarantee::MinorityRejects => (
-            judge
-                .acknowledged()
-                .find(|it| it.1.is_isolated)
-                .map(|it| ClaimViolation::AcceptedByMinority(it.1)),
+        MinorityRejects => (
+            writes().find_map(|(_, it)| it.is_isolated.then_some(AcceptedByMinority(it))),
             requests().any(|it| it.is_isolated),
         ),
-        SystemGuarantee::OneWinner => (
-            judge
-                .acknowledged()
-                .filter(|it| !history.fenced.contains(&it.0.number))
-                .nth(1)
-                .map(|it| ClaimViolation::SecondWinner(it.1)),
-            has_write,
-        ),
-        SystemGuarantee::Limited(times) => {
+        OneWinner => {
+            let mut winners = writes().filter(|it| !history.fenced.contains(&it.0.number));
+            (winners.nth(1).map(|it| SecondWinner(it.1)), has_write)
+        }
+        Limited(times) => {
             let admitted = history.admitted.len();
-            (
-                (admitted as f64 > times * SCALED_LIMIT as f64)
-                    .then_some(ClaimViolation::OverLimit(admitted)),
-                admitted > 0,
-            )
+            let is_over = admitted as f64 > times * SCALED_LIMIT as f64;
+            (is_over.then_some(OverLimit(admitted)), admitted > 0)
         }
         // Scripts and the load run measure the other guarantees.
         _ => (None, false),
@@ -204,18 +164,11 @@ fn find_first_impossible_read(
     let count =
         (1..=reads.len()).find(|&it| is_linearizable(writes, &reads[..it]) == Some(false))?;
     let (read, earlier) = reads[..count].split_last()?;
-    let repeated = writes.iter().find(|it| it.0.count_in(read.value()) > 1);
-    Some(
-        match (
-            repeated,
-            earlier.iter().rfind(|it| it.value() != read.value()),
-        ) {
-            (Some((write, _)), _) => {
-                ClaimViolation::Inconsistent(*read, read.value() - write.apply(0).ok()?)
-            }
-            (None, other) => ClaimViolation::Regressed(*read, other.map_or(0, SeenRequest::value)),
-        },
-    )
+    if let Some((repeated, _)) = writes.iter().find(|it| it.0.count_in(read.value()) > 1) {
+        return Some(Inconsistent(*read, read.value() - repeated.apply(0).ok()?));
+    }
+    let other = earlier.iter().rfind(|it| it.value() != read.value());
+    Some(Regressed(*read, other.map_or(0, SeenRequest::value)))
 }
 
 impl HistoryJudge<'_> {
@@ -237,13 +190,9 @@ impl HistoryJudge<'_> {
 
     /// If a box got the write that it kept after it got `write`, returns whether that happened in the background.
     fn overtaking(&self, write: KeyWrite, (index, value): (BoxIndex, KeyValue)) -> Option<bool> {
-        let applied = self
-            .history
-            .applied
-            .iter()
-            .filter(|it| it.0 == index && !self.subject.counts)
-            .map(|it| it.1);
-        let mut later = applied.skip_while(|it| it.write != Some(write));
+        let applied = self.history.applied.iter();
+        let own = applied.filter(|it| it.0 == index && !self.subject.counts);
+        let mut later = own.map(|it| it.1).skip_while(|it| it.write != Some(write));
         later
             .find(|it| it.write.is_some_and(|it| it.count_in(value) > 0))
             .map(|it| it.is_async)
@@ -265,7 +214,7 @@ impl HistoryJudge<'_> {
                 .filter(|it| !self.is_only_behind_a_store(it.0));
             let first = finals.iter().copied().find(lacks);
             (keepers.all(lacks) || needs_every_box && first.is_some())
-                .then_some(ClaimViolation::Lost(write.0, first))
+                .then_some(Lost(write.0, first))
         })
     }
 
@@ -288,7 +237,7 @@ impl HistoryJudge<'_> {
     fn find_repeated_write(&self) -> Option<ClaimViolation> {
         self.history.finals.iter().find_map(|&(index, value)| {
             let (write, _) = self.writes.iter().find(|it| it.0.count_in(value) > 1)?;
-            Some(ClaimViolation::Repeated(*write, index, value))
+            Some(Repeated(*write, index, value))
         })
     }
 
@@ -298,15 +247,9 @@ impl HistoryJudge<'_> {
             let store = self.subject.graph.boxes[index]
                 .as_store()
                 .filter(|it| !it.is_in_memory);
-            let uses_timestamps = store
-                .is_some_and(|it| it.architecture == StoreArchitecture::Leaderless)
-                || self
-                    .history
-                    .finals
-                    .iter()
-                    .filter(|it| it.0 == index)
-                    .count()
-                    > 1;
+            let regions = self.history.finals.iter().filter(|it| it.0 == index);
+            let uses_timestamps = regions.count() > 1
+                || store.is_some_and(|it| it.architecture == StoreArchitecture::Leaderless);
             let was_given = |write| self.history.stored.contains(&(index, write));
             let is_replaced = |it: &(KeyWrite, SeenRequest)| {
                 self.overtaking(it.0, (index, value)).is_some()
@@ -315,42 +258,34 @@ impl HistoryJudge<'_> {
             let (write, _) = self
                 .acknowledged()
                 .find(|it| !self.reflects(value, *it) && is_replaced(it))?;
-            Some(ClaimViolation::Reordered(write, index, value))
+            Some(Reordered(write, index, value))
         })
     }
 
-    fn last_reads(&self) -> impl Iterator<Item = SeenRequest> {
+    fn reads_since(&self, time: Millis) -> impl Iterator<Item = SeenRequest> {
         self.reads
             .iter()
             .copied()
-            .filter(|it| self.history.expired_at.is_some_and(|time| it.start >= time))
+            .filter(move |it| it.start >= time)
+    }
+
+    fn last_reads(&self) -> impl Iterator<Item = SeenRequest> {
+        let expired_at = self.history.expired_at.into_iter();
+        expired_at.flat_map(|time| self.reads_since(time))
     }
 
     fn find_disagreement(&self) -> Option<ClaimViolation> {
         // Adding a member to a set twice is the same as adding it once.
         let is_set = self.subject.graph.operations[self.subject.source.operation].effect
             == kvorum_design::internal::OperationEffect::Add;
-        let differ = |a, b| {
-            a != b
-                && (!is_set
-                    || self
-                        .writes
-                        .iter()
-                        .any(|it| (it.0.count_in(a) > 0) != (it.0.count_in(b) > 0)))
-        };
+        let members = |value| self.writes.iter().map(move |it| it.0.count_in(value) > 0);
         let first = *self.history.finals.first()?;
-        let other = self
-            .history
-            .finals
-            .iter()
-            .find(|it| differ(it.1, first.1))
-            .map(|it| ClaimViolation::Diverged([first, *it]));
-        other.or_else(|| {
-            Some(ClaimViolation::Inconsistent(
-                self.last_reads().find(|it| differ(it.value(), first.1))?,
-                first.1,
-            ))
-        })
+        let differs = |value| value != first.1 && (!is_set || members(value).ne(members(first.1)));
+        if let Some(other) = self.history.finals.iter().find(|it| differs(it.1)) {
+            return Some(Diverged([first, *other]));
+        }
+        let read = self.last_reads().find(|it| differs(it.value()))?;
+        Some(Inconsistent(read, first.1))
     }
 
     fn find_stale_read(&self, gap: Millis, only_own: bool) -> Option<ClaimViolation> {
@@ -358,32 +293,21 @@ impl HistoryJudge<'_> {
             let mut due = self.acknowledged().filter(|(_, write)| {
                 write.precedes(read, gap) && (!only_own || write.has_same_user(read))
             });
-            Some(ClaimViolation::Stale(
-                *read,
-                due.rfind(|it| !self.reflects(read.value(), *it))?.1,
-            ))
+            let (_, missed) = due.rfind(|it| !self.reflects(read.value(), *it))?;
+            Some(Stale(*read, missed))
         })
     }
 
     /// Finds a user who reads a value after one that replaced it.
     fn find_session_regression(&self) -> Option<ClaimViolation> {
         // One user's reads may be stale, so for them any write can take effect late.
-        let pending = Vec::from_iter(
-            self.writes
-                .iter()
-                .map(|it| (it.0, SeenRequest { end: None, ..it.1 })),
-        );
+        let mut pending = self.writes.clone();
+        pending.iter_mut().for_each(|(_, it)| it.end = None);
         self.reads.iter().enumerate().find_map(|(index, read)| {
-            let own = Vec::from_iter(
-                self.reads[..=index]
-                    .iter()
-                    .copied()
-                    .filter(|it| it.has_same_user(read)),
-            );
-            let changed = Vec::from_iter(
-                own.iter()
-                    .filter(|it| it.precedes(read, 0) && it.value() != read.value()),
-            );
+            let mut own = self.reads[..=index].to_vec();
+            own.retain(|it| it.has_same_user(read));
+            let earlier = own.iter().filter(|it| it.precedes(read, 0));
+            let changed = Vec::from_iter(earlier.filter(|it| it.value() != read.value()));
             let is_newer = |seen: &&&SeenRequest| {
                 self.writes
                     .iter()
@@ -396,7 +320,7 @@ impl HistoryJudge<'_> {
                 .iter()
                 .find(is_newer)
                 .or_else(|| changed.last().filter(|_| has_no_order()))?;
-            Some(ClaimViolation::Regressed(*read, newer.value()))
+            Some(Regressed(*read, newer.value()))
         })
     }
 
@@ -406,14 +330,9 @@ impl HistoryJudge<'_> {
         let stored = finals
             .iter()
             .find(|it| self.subject.graph.boxes[it.0].as_store().is_some())?;
-        let mut late = self
-            .reads
-            .iter()
-            .filter(|it| it.start >= self.history.settled_at);
-        Some(ClaimViolation::Inconsistent(
-            *late.find(|read| finals.iter().all(|it| it.1 != read.value()))?,
-            stored.1,
-        ))
+        let mut late = self.reads_since(self.history.settled_at);
+        let read = late.find(|read| finals.iter().all(|it| it.1 != read.value()))?;
+        Some(Inconsistent(read, stored.1))
     }
 
     /// Either of two concurrent writes may win, but once both are over, every read has to agree on the winner.
@@ -422,23 +341,16 @@ impl HistoryJudge<'_> {
             !self.subject.counts && self.writes.iter().all(|it| it.1.precedes(read, gap))
         });
         let first = late.next()?.value();
-        Some(ClaimViolation::Inconsistent(
-            *late.find(|it| it.value() != first)?,
-            first,
-        ))
+        Some(Inconsistent(*late.find(|it| it.value() != first)?, first))
     }
 
     fn find_undone_delete(&self) -> Option<ClaimViolation> {
         let delete = self
             .acknowledged()
             .find(|it| it.0.effect == WriteEffect::Delete)?;
-        if let Some(kept) = self
-            .history
-            .finals
-            .iter()
-            .find(|it| !self.reflects(it.1, delete))
-        {
-            return Some(ClaimViolation::Lost(delete.0, Some(*kept)));
+        let finals = &self.history.finals;
+        if let Some(kept) = finals.iter().find(|it| !self.reflects(it.1, delete)) {
+            return Some(Lost(delete.0, Some(*kept)));
         }
         // A cache may serve the old value until its TTL passes, unless the same path has already shown it as deleted.
         let path =
@@ -448,17 +360,10 @@ impl HistoryJudge<'_> {
                 .iter()
                 .any(|it| it.value() == 0 && it.precedes(read, 0) && path(it) == path(read))
         };
-        let settled = self
-            .reads
-            .iter()
-            .copied()
-            .filter(|it| it.start >= self.history.settled_at && was_gone(it));
-        Some(ClaimViolation::Stale(
-            settled
-                .chain(self.last_reads())
-                .find(|it| !self.reflects(it.value(), delete))?,
-            delete.1,
-        ))
+        let settled = self.reads_since(self.history.settled_at).filter(was_gone);
+        let mut reads = settled.chain(self.last_reads());
+        let read = reads.find(|it| !self.reflects(it.value(), delete))?;
+        Some(Stale(read, delete.1))
     }
 
     fn find_outlived_value(&self, gap: Millis) -> Option<ClaimViolation> {
@@ -466,7 +371,7 @@ impl HistoryJudge<'_> {
             let (_, write) = self
                 .acknowledged()
                 .find(|it| it.0.count_in(read.value()) > 0 && it.1.precedes(read, gap))?;
-            Some(ClaimViolation::Outlived(*read, write))
+            Some(Outlived(*read, write))
         })
     }
 }

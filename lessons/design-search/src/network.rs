@@ -8,6 +8,7 @@ use kvorum_design::internal::{
 };
 
 use crate::executor::{FOREVER, LocalFuture, Millis, millis};
+use crate::faults::MessageFault::*;
 use crate::faults::{FAILOVER_MAX, LATENESS_MAX, MessageFault, MessageLeg};
 use crate::interpreter::{BoxMessage, CallFailure, CallResult, FlowCall};
 use crate::run::SystemRun;
@@ -43,10 +44,8 @@ impl SystemRun {
     fn serving_region(&self, from: BoxServer, index: BoxIndex) -> usize {
         let (graph, faults) = (&self.subject.graph, self.faults.borrow());
         let is_standby = |it: BoxIndex| {
-            graph.regions_of(it).len() > 1
-                && graph.boxes[it]
-                    .as_store()
-                    .is_some_and(|it| it.layout == StoreLayout::Standby)
+            let layout = graph.boxes[it].as_store().map(|it| it.layout);
+            graph.regions_of(it).len() > 1 && layout == Some(StoreLayout::Standby)
         };
         let follows_store = self.subject.kind(from) == BehaviorKind::Client
             && (0..graph.boxes.len()).any(is_standby);
@@ -73,11 +72,8 @@ impl SystemRun {
     /// Returns the server that gets a call. Callers avoid servers that are down or cut off, if their health checks allow.
     pub(crate) fn pick_server(&self, from: BoxServer, index: BoxIndex, lane: usize) -> BoxServer {
         let (subject, region) = (&self.subject, self.serving_region(from, index));
-        let servers: Vec<_> = subject.servers[index]
-            .iter()
-            .copied()
-            .filter(|it| it.region == region || subject.spans_regions(index))
-            .collect();
+        let mut servers = subject.servers[index].clone();
+        servers.retain(|it| it.region == region || subject.spans_regions(index));
         // A cache inside the caller has no server of its own.
         let Some(&first) = servers.first() else {
             return from;
@@ -95,16 +91,17 @@ impl SystemRun {
             _ => false,
         };
         let mut steps = subject.graph.operations[subject.source.operation].flows[from.index].iter();
-        let is_blind = is_slow(from.index) || !is_cache && steps.any(|it| matches!(it, FlowStep::Resolve(arrow) if is_slow(subject.graph.arrows[*arrow].to)));
+        let resolves_slowly = |step: &FlowStep| match *step {
+            FlowStep::Resolve(arrow) => is_slow(subject.graph.arrows[arrow].to),
+            _ => false,
+        };
+        let is_blind = is_slow(from.index) || !is_cache && steps.any(resolves_slowly);
         let faults = self.faults.borrow();
         let is_usable = |it: &&BoxServer| {
             is_blind || faults.is_up(**it) && (is_cache || faults.are_connected(from, **it))
         };
-        *servers[start..]
-            .iter()
-            .chain(&servers[..start])
-            .find(is_usable)
-            .unwrap_or(&servers[start])
+        let mut rotated = servers[start..].iter().chain(&servers[..start]);
+        *rotated.find(is_usable).unwrap_or(&servers[start])
     }
 
     /// Sends a message along an arrow, with the arrow's retries, and returns the last result.
@@ -146,52 +143,37 @@ impl SystemRun {
         call: FlowCall,
         message: BoxMessage,
     ) -> CallResult {
-        let occurrence = self
-            .sites
-            .borrow()
-            .iter()
-            .filter(|it| (it.request, it.arrow) == (call.request, arrow))
-            .count();
+        let is_same = |it: &&MessageSite| (it.request, it.arrow) == (call.request, arrow);
+        let occurrence = self.sites.borrow().iter().filter(is_same).count();
         let site = MessageSite {
             request: call.request,
             arrow,
             occurrence,
         };
         self.sites.borrow_mut().push(site);
-        let fault = self
-            .plan
-            .traps
-            .iter()
-            .find(|it| it.0 == site)
-            .map(|it| it.1);
+        let trap = self.plan.traps.iter().find(|it| it.0 == site);
         // A cache inside the caller has no network that could fail.
-        let fault = fault.filter(|it| {
-            from != to || !matches!(it, MessageFault::Late { .. } | MessageFault::Lose(_))
-        });
-        if let Some(
-            fault @ (MessageFault::Late { .. }
-            | MessageFault::Pause
-            | MessageFault::SlowReplication),
-        ) = fault
-        {
+        let can_strike = |it: &MessageFault| from != to || !matches!(it, Late { .. } | Lose(_));
+        let fault = trap.map(|it| it.1).filter(can_strike);
+        if let Some(fault @ (Late { .. } | Pause | SlowReplication)) = fault {
             self.record(call, RunEvent::Struck(arrow, message, fault));
         }
-        if fault == Some(MessageFault::Pause) {
+        if fault == Some(Pause) {
             self.executor.sleep(DELIVERY_TIMEOUT + LATENESS_MAX).await;
         }
-        if fault == Some(MessageFault::CrashSender) {
+        if fault == Some(CrashSender) {
             self.crash_briefly(from, call);
             self.executor.sleep(FOREVER).await;
         }
         let (run, reply) = (Rc::clone(self), Rc::new(Cell::new(None)));
         let sender = Rc::clone(&reply);
         let timeout = match fault {
-            Some(MessageFault::Late { is_reset: true, .. }) => LOCAL_DELAY,
+            Some(Late { is_reset: true, .. }) => LOCAL_DELAY,
             _ => self.subject.timeout(arrow),
         };
         // The target's work is a separate task, because it continues if the caller gives up or crashes.
         self.spawn(async move {
-            if let Some(MessageFault::Late { by, .. }) = fault {
+            if let Some(Late { by, .. }) = fault {
                 let backoff = millis(run.subject.graph.arrows[arrow].call.backoff);
                 run.executor.sleep(timeout + backoff + by).await;
             }
@@ -200,7 +182,7 @@ impl SystemRun {
         if !self.executor.wait(timeout, &|| reply.get().is_some()).await {
             self.record(call, RunEvent::TimedOut(arrow));
         }
-        if fault == Some(MessageFault::CrashCaller) {
+        if fault == Some(CrashCaller) {
             self.crash_briefly(from, call);
             self.executor.sleep(FOREVER).await;
         }
@@ -218,26 +200,19 @@ impl SystemRun {
         fault: Option<MessageFault>,
     ) -> Option<CallResult> {
         let travel = async |leg: MessageLeg| {
-            if let Some(fault @ MessageFault::Delay(delayed, time)) = fault
+            if let Some(fault @ Delay(delayed, time)) = fault
                 && delayed == leg
             {
                 self.record(call, RunEvent::Struck(arrow, message, fault));
                 self.stall(call);
                 self.executor.sleep(time).await;
             }
-            self.executor
-                .sleep(if from.region == to.region {
-                    LOCAL_DELAY
-                } else {
-                    REGION_DELAY
-                })
-                .await;
+            let is_local = from.region == to.region;
+            let delay = if is_local { LOCAL_DELAY } else { REGION_DELAY };
+            self.executor.sleep(delay).await;
             let faults = self.faults.borrow();
-            if fault == Some(MessageFault::Lose(leg)) {
-                self.record(
-                    call,
-                    RunEvent::Struck(arrow, message, MessageFault::Lose(leg)),
-                );
+            if fault == Some(Lose(leg)) {
+                self.record(call, RunEvent::Struck(arrow, message, Lose(leg)));
                 return None;
             }
             let is_lost = faults.cut_arrow == Some(arrow)
@@ -254,8 +229,7 @@ impl SystemRun {
         }
         // The caller learns at once that one connection broke. A timeout would also expire those of its own callers, and
         // hide what it does next.
-        let lost =
-            matches!(fault, Some(MessageFault::Lose(_))).then_some(Err(CallFailure::Unanswered));
+        let lost = matches!(fault, Some(Lose(_))).then_some(Err(CallFailure::Unanswered));
         if travel(MessageLeg::Request).await.is_none() {
             return lost;
         }
@@ -264,7 +238,7 @@ impl SystemRun {
             return Some(Err(CallFailure::Down));
         }
         self.receive(arrow, to, call, message);
-        if fault == Some(MessageFault::CrashTarget) {
+        if fault == Some(CrashTarget) {
             self.crash_briefly(to, call);
             return Some(Err(CallFailure::Down));
         }
@@ -286,24 +260,15 @@ impl SystemRun {
         work: LocalFuture<'_, CallResult>,
     ) -> CallResult {
         let crashes = self.faults.borrow().crash_count(server);
-        let result = self
-            .executor
-            .unless(
-                &|| self.faults.borrow().crash_count(server) != crashes,
-                work,
-            )
-            .await;
+        let has_crashed = || self.faults.borrow().crash_count(server) != crashes;
+        let result = self.executor.unless(&has_crashed, work).await;
         result.unwrap_or(Err(CallFailure::Down))
     }
 
     /// Returns whether a server is up, and can reach a majority of its cluster.
     pub(crate) fn has_majority(&self, server: BoxServer) -> bool {
         let (faults, peers) = (self.faults.borrow(), self.subject.peers(server));
-        faults.is_up(server)
-            && 2 * peers
-                .clone()
-                .filter(|&it| faults.is_up(it) && faults.are_connected(server, it))
-                .count()
-                > peers.count()
+        let is_reachable = |&it: &BoxServer| faults.is_up(it) && faults.are_connected(server, it);
+        faults.is_up(server) && 2 * peers.clone().filter(is_reachable).count() > peers.count()
     }
 }

@@ -4,7 +4,8 @@ use core::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex, SystemGuarantee};
+use kvorum_design::internal::SystemGuarantee::{Available, ExactlyOnce, StaysDeleted};
+use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex};
 
 use crate::caches::CachedCopies;
 use crate::deliveries::{ASYNC_LAG, QueuedMessage};
@@ -66,11 +67,8 @@ pub(crate) struct SystemHistory {
 impl SystemHistory {
     /// Returns whether a box recognizes a write by its idempotency key.
     pub(crate) fn is_repeat(&self, index: BoxIndex, call: FlowCall) -> bool {
-        call.is_idempotent
-            && self
-                .applied
-                .iter()
-                .any(|it| it.0 == index && it.1.write == call.write)
+        let mut applied = self.applied.iter();
+        call.is_idempotent && applied.any(|it| it.0 == index && it.1.write == call.write)
     }
 }
 
@@ -102,25 +100,18 @@ pub(crate) fn run_plan(
     plan: &RunPlan,
     is_recorded: bool,
 ) -> Result<SystemHistory, String> {
-    let firsts = subject.machines().filter(|it| it.slot == 0);
-    let stores = firsts.filter_map(|it| {
-        Some(StoreCluster::start(
-            subject,
-            it,
-            subject.graph.boxes[it.index].as_store()?,
-            plan.seed,
-            is_recorded,
-        ))
-    });
+    let mut stores = Vec::new();
+    for first in subject.machines().filter(|it| it.slot == 0) {
+        if let Some(options) = subject.graph.boxes[first.index].as_store() {
+            let cluster = StoreCluster::start(subject, first, options, plan.seed, is_recorded);
+            stores.push(cluster.map_err(|it| it.to_string())?);
+        }
+    }
     let run = Rc::new(SystemRun {
         subject: Rc::clone(subject),
         plan: plan.clone(),
         is_recorded,
-        stores: RefCell::new(
-            stores
-                .collect::<Result<_, _>>()
-                .map_err(|it| it.to_string())?,
-        ),
+        stores: RefCell::new(stores),
         executor: TaskExecutor::default(),
         faults: RefCell::default(),
         caches: RefCell::default(),
@@ -142,25 +133,26 @@ pub(crate) fn run_plan(
             break;
         };
         let now = run.executor.now.get();
-        let next = run
-            .stores
-            .borrow()
-            .iter()
-            .filter_map(|it| it.next_visit(now))
-            .fold(deadline, Millis::min);
-        run.stores
-            .borrow_mut()
-            .iter_mut()
-            .for_each(|it| run.check_engine(it.advance(now, next - now)));
+        let mut stores = run.stores.borrow_mut();
+        let visits = stores.iter().filter_map(|it| it.next_visit(now));
+        let next = visits.fold(deadline, Millis::min);
+        for store in stores.iter_mut() {
+            run.check_engine(store.advance(now, next - now));
+        }
+        drop(stores);
         run.executor.now.set(next);
         run.publish_changes();
     }
     run.executor.stop();
     let scripts = run.stores.take().into_iter().map(StoreCluster::into_script);
     run.history.borrow_mut().scripts = scripts.collect();
+    run.history.borrow_mut().sites = run.sites.take();
     match run.error.take() {
-        None if run.is_finished.get() => Ok(SystemHistory { sites: run.sites.take(), ..run.history.take() }),
-        error => Err(error.unwrap_or_else(|| format!("it needed more than {MESSAGES_MAX} messages or {TICKS_MAX} steps; use fewer layers of retries"))),
+        Some(error) => Err(error),
+        None if run.is_finished.get() => Ok(run.history.take()),
+        None => Err(format!(
+            "it needed more than {MESSAGES_MAX} messages or {TICKS_MAX} steps; use fewer layers of retries"
+        )),
     }
 }
 
@@ -182,17 +174,13 @@ impl SystemRun {
     }
 
     pub(crate) fn record(&self, call: FlowCall, event: RunEvent) {
-        self.history
-            .borrow_mut()
-            .events
-            .push((self.executor.now.get(), Some(call), event));
+        let entry = (self.executor.now.get(), Some(call), event);
+        self.history.borrow_mut().events.push(entry);
     }
 
     pub(crate) fn record_general(&self, event: RunEvent) {
-        self.history
-            .borrow_mut()
-            .events
-            .push((self.executor.now.get(), None, event));
+        let entry = (self.executor.now.get(), None, event);
+        self.history.borrow_mut().events.push(entry);
     }
 
     pub(crate) fn check_engine(&self, result: kvorum::Result<()>) {
@@ -202,59 +190,45 @@ impl SystemRun {
     }
 
     async fn follow_plan(self: Rc<Self>) {
+        use PlanAction::*;
+        let (graph, layers) = (&self.subject.graph, &self.subject.layers);
         let mut overlaps = false;
         for action in &self.plan.actions {
-            let is_overlap = matches!(action, PlanAction::Overlap(_));
+            let is_overlap = matches!(action, Overlap(_));
             // Only a request, a fault or an eviction can overlap. Shrinking can leave an overlap before another step.
-            let can_overlap = matches!(
-                action,
-                PlanAction::Send(_)
-                    | PlanAction::Inject(_)
-                    | PlanAction::Evict(_)
-                    | PlanAction::Heal
-            );
+            let can_overlap = matches!(action, Send(_) | Inject(_) | Evict(_) | Heal);
             if !(core::mem::replace(&mut overlaps, is_overlap) && can_overlap || is_overlap) {
                 self.wait_for_requests().await;
             }
             match action {
-                PlanAction::Overlap(time) => self.executor.sleep(*time).await,
-                PlanAction::Send(call) => self.spawn(Rc::clone(&self).send_request(*call)),
-                PlanAction::Inject(fault) => self.inject(fault).await,
-                PlanAction::FailOver => self.fail_over().await,
-                PlanAction::Heal => self.heal(),
-                PlanAction::Drain => {
-                    self.executor
-                        .wait(DRAIN_MAX, &|| {
-                            self.task_count.get() == 0 && self.are_stores_idle()
-                        })
-                        .await;
+                Overlap(time) => self.executor.sleep(*time).await,
+                Send(call) => self.spawn(Rc::clone(&self).send_request(*call)),
+                Inject(fault) => self.inject(fault).await,
+                FailOver => self.fail_over().await,
+                Heal => self.heal(),
+                Drain => {
+                    let is_idle = || self.task_count.get() == 0 && self.are_stores_idle();
+                    self.executor.wait(DRAIN_MAX, &is_idle).await;
                     self.history.borrow_mut().settled_at = self.executor.now.get();
                 }
-                PlanAction::Begin => self.record_general(RunEvent::Began),
-                PlanAction::Evict(count) => {
+                Begin => self.record_general(RunEvent::Began),
+                Evict(count) => {
                     // A write-behind cache keeps a value until the store has it.
-                    for &layer in self
-                        .subject
-                        .layers
-                        .iter()
-                        .take(*count)
-                        .filter(|&&it| !self.holds_messages(it))
-                    {
+                    let nearest = layers.iter().take(*count);
+                    for &layer in nearest.filter(|&&it| !self.holds_messages(it)) {
                         self.record_general(RunEvent::Evicted(layer));
-                        self.caches
-                            .borrow_mut()
-                            .entries
-                            .retain(|key, _| key.0 != layer);
+                        let mut caches = self.caches.borrow_mut();
+                        caches.entries.retain(|key, _| key.0 != layer);
                     }
                 }
-                PlanAction::Reach(index) => {
+                Reach(index) => {
                     self.executor
                         .wait(FAILOVER_MAX, &|| self.holds_messages(*index))
                         .await;
                     // The box before this one gets its acknowledgment.
                     self.executor.sleep(ASYNC_LAG * 3 / 4).await;
                 }
-                PlanAction::Arrive(index) => {
+                Arrive(index) => {
                     let has_arrived = || {
                         let history = self.history.borrow();
                         let last = history.requests.iter().rev().find_map(|it| it.call.write);
@@ -264,38 +238,26 @@ impl SystemRun {
                     // The acknowledgment gets back to the box that has kept the write.
                     self.executor.sleep(ASYNC_LAG * 3 / 4).await;
                 }
-                PlanAction::AfterWrite(time) => {
-                    let last = self
-                        .history
-                        .borrow()
-                        .requests
-                        .iter()
-                        .filter_map(|it| it.call.write.and(it.end))
-                        .map(|it| it.0)
-                        .max();
-                    self.executor
-                        .sleep((last.unwrap_or(0) + time).saturating_sub(self.executor.now.get()))
-                        .await;
+                AfterWrite(time) => {
+                    let write_end = |it: &SeenRequest| Some(it.call.write.and(it.end)?.0);
+                    let last = self.history.borrow().requests.iter().map(write_end).max();
+                    let deadline = last.flatten().unwrap_or(0) + time;
+                    let remaining = deadline.saturating_sub(self.executor.now.get());
+                    self.executor.sleep(remaining).await;
                 }
-                PlanAction::Expire => {
-                    let ttls = self
-                        .subject
-                        .layers
-                        .iter()
-                        .filter_map(|&it| self.subject.graph.boxes[it].as_cache())
-                        .map(|it| millis(it.ttl));
-                    self.executor
-                        .sleep(ttls.filter(|it| *it < FOREVER).sum())
-                        .await;
+                Expire => {
+                    let caches = layers.iter().filter_map(|&it| graph.boxes[it].as_cache());
+                    let ttls = caches.map(|it| millis(it.ttl)).filter(|it| *it < FOREVER);
+                    self.executor.sleep(ttls.sum()).await;
                     self.history.borrow_mut().expired_at = Some(self.executor.now.get());
                 }
-                PlanAction::AwaitConsumers => {
+                AwaitConsumers => {
                     self.executor
                         .wait(FAILOVER_MAX, &|| self.waiting_subscription().is_none())
                         .await;
                     self.history.borrow_mut().stalled = self.waiting_subscription();
                 }
-                PlanAction::Inspect => self.read_final_values().await,
+                Inspect => self.read_final_values().await,
             }
         }
         self.stalled.take();
@@ -308,26 +270,17 @@ impl SystemRun {
         self.executor.sleep(1).await;
         let is_over =
             |it: &SeenRequest| it.end.is_some() || self.stalled.borrow().contains(&it.call.request);
-        self.executor
-            .wait(FOREVER, &|| {
-                self.history.borrow().requests.iter().all(is_over)
-            })
-            .await;
+        let are_over = || self.history.borrow().requests.iter().all(is_over);
+        self.executor.wait(FOREVER, &are_over).await;
         self.executor.sleep(1).await;
     }
 
     async fn send_request(self: Rc<Self>, mut call: FlowCall) {
         call.is_idempotent = self.subject.graph.boxes[call.user.index].common.idempotent;
-        let (position, steps) = (
-            self.history.borrow().requests.len(),
-            &self.subject.graph.operations[call.operation].flows[call.user.index],
-        );
-        let is_isolated = self
-            .faults
-            .borrow()
-            .isolated
-            .as_ref()
-            .is_some_and(|it| it.contains(call.user));
+        let position = self.history.borrow().requests.len();
+        let steps = &self.subject.graph.operations[call.operation].flows[call.user.index];
+        let is_isolated =
+            matches!(&self.faults.borrow().isolated, Some(side) if side.contains(call.user));
         self.history.borrow_mut().requests.push(SeenRequest {
             call,
             start: self.executor.now.get(),
@@ -336,12 +289,7 @@ impl SystemRun {
         });
         self.record(call, RunEvent::Started);
         let mut result = self.take_steps(call.user, steps, call).await;
-        if result.is_err()
-            && matches!(
-                self.subject.claim.guarantee,
-                SystemGuarantee::Available(_) | SystemGuarantee::ExactlyOnce
-            )
-        {
+        if result.is_err() && matches!(self.subject.claim.guarantee, Available(_) | ExactlyOnce) {
             self.executor.sleep(USER_RETRY_DELAY).await;
             self.record(call, RunEvent::Started);
             // The retry of a write can reach another server, which hasn't seen the first attempt.
@@ -356,21 +304,13 @@ impl SystemRun {
 
     async fn read_final_values(&self) {
         let (subject, lost_region) = (&self.subject, self.faults.borrow().lost_region);
-        let mut holders = RequestRoute::new(&subject.graph, subject.source, self.plan.route)
-            .holders()
-            .to_vec();
+        let graph = &subject.graph;
+        let holders_of = |source, route| RequestRoute::new(graph, source, route).holders().to_vec();
+        let mut holders = holders_of(subject.source, self.plan.route);
         // A delete has to reach every store that another operation has written the item to.
-        for &rival in subject
-            .rivals
-            .iter()
-            .filter(|_| subject.claim.guarantee == SystemGuarantee::StaysDeleted)
-        {
-            holders.extend(
-                RequestRoute::new(&subject.graph, rival, 0)
-                    .holders()
-                    .iter()
-                    .filter(|&&it| subject.graph.boxes[it].as_store().is_some()),
-            );
+        if subject.claim.guarantee == StaysDeleted {
+            let others = subject.rivals.iter().flat_map(|&it| holders_of(it, 0));
+            holders.extend(others.filter(|&it| graph.boxes[it].as_store().is_some()));
         }
         for index in holders {
             let mut values = Vec::new();
@@ -380,21 +320,15 @@ impl SystemRun {
                         it.slot == 0 && subject.peers(**it).any(|it| Some(it.region) != lost_region)
                     };
                     for &first in subject.servers[index].iter().filter(survives) {
-                        values.push(
-                            self.final_store_value(first)
-                                .await
-                                .unwrap_or_else(|| self.value_of_unreadable_store(index)),
-                        );
+                        let value = self.final_store_value(first).await;
+                        values.push(value.unwrap_or_else(|| self.value_of_unreadable_store(index)));
                     }
                 }
-                BehaviorKind::Cache => values.extend(
-                    self.caches
-                        .borrow()
-                        .entries
-                        .iter()
-                        .filter(|it| it.0.0 == index)
-                        .filter_map(|it| it.1.value),
-                ),
+                BehaviorKind::Cache => {
+                    let caches = self.caches.borrow();
+                    let copies = caches.entries.iter().filter(|it| it.0.0 == index);
+                    values.extend(copies.filter_map(|it| it.1.value));
+                }
                 kind => {
                     let history = self.history.borrow();
                     let kept = history.consumed.iter().filter(|it| {
@@ -405,27 +339,19 @@ impl SystemRun {
                 }
             }
             values.resize(values.len().max(1), 0);
-            self.history
-                .borrow_mut()
-                .finals
-                .extend(values.into_iter().map(|it| (index, it)));
+            let finals = values.into_iter().map(|it| (index, it));
+            self.history.borrow_mut().finals.extend(finals);
         }
     }
 
     /// A store that has lost too many replicas has lost the key. Any other store must be readable after the faults.
     fn value_of_unreadable_store(&self, index: BoxIndex) -> KeyValue {
         let store = &self.subject.graph.boxes[index];
-        if self
-            .faults
-            .borrow()
-            .wiped
-            .iter()
-            .all(|it| it.index != index)
-            && store.as_store().is_some_and(|it| !it.is_in_memory)
-        {
-            self.error
-                .borrow_mut()
-                .get_or_insert(format!("{} didn't recover after the faults", store.name()));
+        let faults = self.faults.borrow();
+        let has_disks = faults.wiped.iter().all(|it| it.index != index);
+        if has_disks && store.as_store().is_some_and(|it| !it.is_in_memory) {
+            let error = format!("{} didn't recover after the faults", store.name());
+            self.error.borrow_mut().get_or_insert(error);
         }
         0
     }

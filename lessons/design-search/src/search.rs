@@ -125,12 +125,8 @@ impl ClaimSearch<'_> {
 
     fn test_subject(&mut self, subject: &Rc<SearchSubject>, subject_count: u32) -> Option<()> {
         let (graph, guarantee) = (&subject.graph, subject.claim.guarantee);
-        if let Some(opaque) = subject
-            .arrows
-            .iter()
-            .map(|&it| graph.target(it))
-            .find(|it| it.preset.is_opaque)
-        {
+        let mut targets = subject.arrows.iter().map(|&it| graph.target(it));
+        if let Some(opaque) = targets.find(|it| it.preset.is_opaque) {
             self.doubt(&format!(
                 "Kvorum doesn't know what the box \"{}\" does to the data. Give that box a kind.",
                 opaque.name()
@@ -175,15 +171,8 @@ impl ClaimSearch<'_> {
         plans.extend(planner.fault_plans());
         plans.dedup();
         // A late message, a pause or a wrong clock is rarer than an outage, so it makes a less convincing counterexample.
-        plans.sort_by_cached_key(|it| {
-            (
-                it.faults().len(),
-                matches!(
-                    it.worst_fault(),
-                    FaultClass::Late | FaultClass::Pause | FaultClass::Clock
-                ),
-            )
-        });
+        let rare = [FaultClass::Late, FaultClass::Pause, FaultClass::Clock];
+        plans.sort_by_cached_key(|it| (it.faults().len(), rare.contains(&it.worst_fault())));
         for plan in &plans {
             if self.finding.runs >= SWEEP_RUNS_MAX {
                 self.doubt(&format!("The search needs more than {SWEEP_RUNS_MAX} runs. Make the claim about one operation."));
@@ -232,11 +221,9 @@ impl ClaimSearch<'_> {
             Ok(true) => *self.finding.faults.entry(plan.worst_fault()).or_default() += 1,
             Ok(false) => {}
             Err(_) => {
-                let is_shrunk = matches!(self.stage, SearchStage::Replay(_));
-                let plan = if is_shrunk {
-                    plan.clone()
-                } else {
-                    shrink(subject, plan.clone())
+                let plan = match self.stage {
+                    SearchStage::Replay(_) => plan.clone(),
+                    _ => shrink(subject, plan.clone()),
                 };
                 self.finding.counterexample = Some(describe(subject, plan));
                 return None;
@@ -247,9 +234,7 @@ impl ClaimSearch<'_> {
 }
 
 fn is_covered(subject: &SearchSubject, plan: &RunPlan) -> bool {
-    let SystemClaim {
-        guarantee, scope, ..
-    } = subject.claim;
+    let (guarantee, scope) = (subject.claim.guarantee, subject.claim.scope);
     let destroys = plan
         .lasting_faults()
         .any(|it| matches!(it, LastingFault::Destroy(_)));
@@ -298,11 +283,9 @@ fn shrink(subject: &Rc<SearchSubject>, mut plan: RunPlan) -> RunPlan {
             };
             try_change(&mut plan, &|it| {
                 it.actions.drain(start..=index);
-                it.optional_actions -= if index < it.optional_actions {
-                    index + 1 - start
-                } else {
-                    0
-                };
+                if index < it.optional_actions {
+                    it.optional_actions -= index + 1 - start;
+                }
             });
         }
         if plan == before {
@@ -317,13 +300,8 @@ fn describe(subject: &Rc<SearchSubject>, plan: RunPlan) -> SystemCounterexample 
     let violation = judge(subject, &history).expect_err(SAME_RESULT);
     let (steps, script) = tell_story(subject, &history, &violation);
     let captions = |kind| {
-        Vec::from_iter(
-            steps
-                .iter()
-                .filter(|it| it.kind == kind)
-                .map(|it| it.caption.as_str()),
-        )
-        .join(" ")
+        let matching = steps.iter().filter(|it| it.kind == kind);
+        Vec::from_iter(matching.map(|it| it.caption.as_str())).join(" ")
     };
     SystemCounterexample {
         fault: plan.worst_fault(),

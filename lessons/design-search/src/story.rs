@@ -85,25 +85,17 @@ pub(crate) fn tell_story(
     violation: &ClaimViolation,
 ) -> (Vec<StoryStep>, ReplayScript) {
     let teller = Storyteller { subject, history };
-    let (witness, (boxes, conclusion)) =
-        (violation.witness(), teller.describe_violation(violation));
+    let (witness, boxes) = (violation.witness(), teller.boxes_of_violation(violation));
+    let conclusion = teller.describe_violation(violation);
     let end = witness.and_then(|it| it.end).map_or(Millis::MAX, |it| it.0);
-    let events: Vec<_> = history
-        .events
-        .iter()
-        .skip_while(|it| !matches!(it.2, RunEvent::Began))
-        .filter(|it| it.0 <= end)
-        .collect();
+    let events = history.events.iter();
+    let events = events.skip_while(|it| !matches!(it.2, RunEvent::Began));
+    let events = Vec::from_iter(events.filter(|it| it.0 <= end));
+    let graph = &subject.graph;
     let mut store = 0;
     let mut step = |time: Millis, kind, place, caption, event: Option<&RunEvent>| {
         let (is_arrow, boxes) = match place {
-            StoryPlace::Arrow(arrow) => (
-                true,
-                vec![
-                    subject.graph.arrows[arrow].from,
-                    subject.graph.arrows[arrow].to,
-                ],
-            ),
+            StoryPlace::Arrow(it) => (true, vec![graph.arrows[it].from, graph.arrows[it].to]),
             StoryPlace::Boxes(boxes) => (false, boxes),
         };
         let seconds = time.saturating_sub(events.first().map_or(0, |it| it.0)) as f64 / 1e3;
@@ -112,47 +104,30 @@ pub(crate) fn tell_story(
             inside: teller.position_in(store, time, end),
             seconds,
             kind,
-            boxes: boxes
-                .into_iter()
-                .map(|it| subject.graph.boxes[it].id.clone())
-                .collect(),
+            boxes: boxes.iter().map(|&it| graph.boxes[it].id.clone()).collect(),
             is_arrow,
             caption,
         }
     };
     let mut steps: Vec<StoryStep> = Vec::new();
     for (time, call, event) in &events {
-        let is_fault = matches!(event, RunEvent::Fault(_) | RunEvent::Struck(..));
+        let kind = match event {
+            RunEvent::Fault(_) | RunEvent::Struck(..) => StoryKind::Fault,
+            _ => StoryKind::Step,
+        };
         let is_idle = matches!(event, RunEvent::FailedOver)
             && steps.iter().all(|it| it.kind != StoryKind::Fault);
         let told = teller
             .describe_general(*time, event)
             .or_else(|| teller.describe(call.as_ref()?, event))
             .filter(|_| !is_idle);
-        steps.extend(told.map(|(place, caption)| {
-            step(
-                *time,
-                if is_fault {
-                    StoryKind::Fault
-                } else {
-                    StoryKind::Step
-                },
-                place,
-                caption,
-                Some(event),
-            )
-        }));
+        steps.extend(told.map(|(place, caption)| step(*time, kind, place, caption, Some(event))));
     }
     steps.dedup_by(|a, b| a.caption == b.caption);
     // The conclusion repeats what the last read returned.
     steps.pop_if(|it| conclusion.starts_with(it.caption.trim_end_matches('.')));
-    steps.push(step(
-        events.last().map_or(0, |it| it.0),
-        StoryKind::Violation,
-        StoryPlace::Boxes(boxes),
-        conclusion,
-        None,
-    ));
+    let (time, place) = (events.last().map_or(0, |it| it.0), StoryPlace::Boxes(boxes));
+    steps.push(step(time, StoryKind::Violation, place, conclusion, None));
     let mut sent = BTreeSet::new();
     for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
         inside
@@ -243,11 +218,8 @@ impl Storyteller<'_> {
 
     /// Numbers the writes that remain after shrinking from 1.
     fn rank(&self, number: u64) -> usize {
-        self.history
-            .requests
-            .iter()
-            .filter(|it| it.call.write.is_some_and(|it| it.number <= number))
-            .count()
+        let writes = self.history.requests.iter().filter_map(|it| it.call.write);
+        writes.filter(|it| it.number <= number).count()
     }
 
     fn value(&self, value: KeyValue) -> String {
@@ -278,27 +250,16 @@ impl Storyteller<'_> {
         let general = |text: &str| Some((StoryPlace::Boxes(Vec::new()), text.to_owned()));
         match event {
             RunEvent::Began => {
-                let first = self
-                    .history
-                    .requests
-                    .first()
-                    .filter(|it| it.start < time)?
-                    .call
-                    .write?;
-                general(&format!(
-                    "An earlier write has given the key {}.",
-                    self.value(first.apply(0).ok()?)
-                ))
+                let first = self.history.requests.first().filter(|it| it.start < time)?;
+                let value = self.value(first.call.write?.apply(0).ok()?);
+                general(&format!("An earlier write has given the key {value}."))
             }
             RunEvent::FailedOver => general("The system has time to fail over."),
-            RunEvent::Elected(server) => Some((
-                StoryPlace::Boxes(vec![server.index]),
-                format!(
-                    "{} becomes the {}.",
-                    self.server(*server),
-                    self.leader_title(*server)
-                ),
-            )),
+            RunEvent::Elected(server) => {
+                let (name, title) = (self.server(*server), self.leader_title(*server));
+                let caption = format!("{name} becomes the {title}.");
+                Some((StoryPlace::Boxes(vec![server.index]), caption))
+            }
             RunEvent::Healed => general("The fault ends."),
             RunEvent::Evicted(cache) if self.subject.claim.guarantee.needs_reads() => Some((
                 StoryPlace::Boxes(vec![*cache]),
@@ -331,20 +292,13 @@ impl Storyteller<'_> {
     fn describe_fault(&self, time: Millis, fault: &LastingFault) -> (StoryPlace, String) {
         let (domain, verb) = match fault {
             LastingFault::CutArrow(arrow) => {
-                return (
-                    StoryPlace::Arrow(*arrow),
-                    format!("The link {} fails.", self.subject.graph.arrow_name(*arrow)),
-                );
+                let caption = format!("The link {} fails.", self.subject.graph.arrow_name(*arrow));
+                return (StoryPlace::Arrow(*arrow), caption);
             }
             LastingFault::Skew(server) => {
-                return (
-                    StoryPlace::Boxes(vec![server.index]),
-                    format!(
-                        "The clock of {} is {} seconds ahead.",
-                        self.server(*server),
-                        SKEW / 1_000
-                    ),
-                );
+                let (name, seconds) = (self.server(*server), SKEW / 1_000);
+                let caption = format!("The clock of {name} is {seconds} seconds ahead.");
+                return (StoryPlace::Boxes(vec![server.index]), caption);
             }
             LastingFault::Crash(domain @ FaultDomain::Servers(_)) => (domain, "crashes"),
             LastingFault::Crash(domain) => (domain, "loses power"),
@@ -366,11 +320,9 @@ impl Storyteller<'_> {
             LastingFault::Isolate(domain) => (domain, "is cut off by a network partition"),
         };
         let name = match domain {
-            FaultDomain::Servers(servers) => servers
-                .iter()
-                .map(|&it| self.server(it))
-                .collect::<Vec<_>>()
-                .join(" and "),
+            FaultDomain::Servers(servers) => {
+                Vec::from_iter(servers.iter().map(|&it| self.server(it))).join(" and ")
+            }
             FaultDomain::Zone(zone) => format!("Zone {}", zone + 1),
             FaultDomain::Region(_) if self.subject.graph.regions.count == 1 => {
                 "The design's only region".to_owned()
@@ -378,120 +330,81 @@ impl Storyteller<'_> {
             FaultDomain::Region(region) => format!("Region {}", region + 1),
             FaultDomain::Everything => "Every machine".to_owned(),
         };
-        let mut boxes: Vec<BoxIndex> = self
-            .subject
-            .machines()
-            .filter(|&it| domain.contains(it))
-            .map(|it| it.index)
-            .collect();
+        let struck = || self.subject.machines().filter(|&it| domain.contains(it));
+        let mut boxes = Vec::from_iter(struck().map(|it| it.index));
         boxes.dedup();
         let mut caption = format!("{name} {verb}.");
-        for leader in self.subject.machines().filter(|&it| {
-            *domain != FaultDomain::Everything && domain.contains(it) && self.is_leader(it, time)
-        }) {
-            caption += &format!(
-                " {} was the {}.",
-                self.server(leader),
-                self.leader_title(leader)
-            );
+        let is_partial = *domain != FaultDomain::Everything;
+        for leader in struck().filter(|&it| is_partial && self.is_leader(it, time)) {
+            let (name, title) = (self.server(leader), self.leader_title(leader));
+            caption += &format!(" {name} was the {title}.");
         }
         (StoryPlace::Boxes(boxes), caption)
     }
 
     fn describe(&self, call: &FlowCall, event: &RunEvent) -> Option<(StoryPlace, String)> {
+        use RunEvent::{Finished, Limited, Replicated, Started};
         let (request, user) = (self.request(call), self.server(call.user));
-        let operation = &self.subject.graph.operations[call.operation].name;
+        let operation = &self.subject.graph.operations[call.operation];
+        let by_user = |action: String| (call.user, format!("{user} {action}."));
         let (at, caption) = match *event {
-            RunEvent::Started if call.write.is_none() => {
-                (call.user, format!("{user} starts a read ({operation})."))
+            Started => by_user(match call.write {
+                None => format!("starts a read ({})", operation.name),
+                // A test of a delete also sends the item's earlier values along the delete's path.
+                Some(write) if !operation.stores_data() && write.effect != WriteEffect::Delete => {
+                    format!("sends {request}")
+                }
+                Some(_) => format!("sends {request} ({})", operation.name),
+            }),
+            Finished(result) => by_user(match result {
+                Err(_) => format!("gets an error for {request}"),
+                Ok(_) if call.write.is_some() => {
+                    format!("receives an acknowledgment for {request}")
+                }
+                Ok(reply) => format!("reads {}", self.value(reply.value.unwrap_or(0))),
+            }),
+            Replicated(to) => {
+                let (store, region) = (self.name(to.index), to.region + 1);
+                (to, format!("{store} copies {request} to region {region}."))
             }
-            // A test of a delete also sends the item's earlier values along the delete's path.
-            RunEvent::Started
-                if !self.subject.graph.operations[call.operation].stores_data()
-                    && call
-                        .write
-                        .is_some_and(|it| it.effect != WriteEffect::Delete) =>
-            {
-                (call.user, format!("{user} sends {request}."))
-            }
-            RunEvent::Started => (call.user, format!("{user} sends {request} ({operation}).")),
-            RunEvent::Finished(Err(_)) => {
-                (call.user, format!("{user} gets an error for {request}."))
-            }
-            RunEvent::Finished(Ok(_)) if call.write.is_some() => (
-                call.user,
-                format!("{user} receives an acknowledgment for {request}."),
-            ),
-            RunEvent::Finished(Ok(reply)) => (
-                call.user,
-                format!("{user} reads {}.", self.value(reply.value.unwrap_or(0))),
-            ),
-            RunEvent::Replicated(to) => (
-                to,
-                format!(
-                    "{} copies {request} to region {}.",
-                    self.name(to.index),
-                    to.region + 1
-                ),
-            ),
-            RunEvent::Limited(at, count, is_admitted) => {
+            Limited(at, count, is_admitted) => {
                 let count = count.map_or("can't get the count".to_owned(), |it| {
                     format!("counts request {it}")
                 });
-                (
-                    at,
-                    format!(
-                        "{} {count}, and {} it.",
-                        self.server(at),
-                        if is_admitted { "admits" } else { "rejects" }
-                    ),
-                )
+                let verb = if is_admitted { "admits" } else { "rejects" };
+                (at, format!("{} {count}, and {verb} it.", self.server(at)))
             }
-            _ => {
-                return self
-                    .describe_on_arrow(call, event)
-                    .map(|(arrow, caption)| (StoryPlace::Arrow(arrow), caption));
-            }
+            _ => return self.describe_on_arrow(call, event),
         };
         Some((StoryPlace::Boxes(vec![at.index]), caption))
     }
 
-    fn describe_on_arrow(&self, call: &FlowCall, event: &RunEvent) -> Option<(ArrowIndex, String)> {
-        let (graph, request) = (&self.subject.graph, self.request(call));
-        let (from, to) = (
-            |arrow| graph.source(arrow).name(),
-            |arrow| graph.target(arrow).name(),
-        );
-        let in_transit = |arrow, message, leg| match message {
-            _ if leg == MessageLeg::Reply => {
-                format!("The reply from {} to {}", to(arrow), from(arrow))
-            }
-            BoxMessage::Fill(value, _) => format!(
-                "The fill of {} with {}",
-                to(arrow),
-                self.value(value.unwrap_or(0))
-            ),
-            BoxMessage::Invalidate => {
-                format!("The invalidation from {} to {}", from(arrow), to(arrow))
-            }
-            _ => format!(
-                "On its way from {} to {}, {request}",
-                from(arrow),
-                to(arrow)
-            ),
+    fn describe_on_arrow(&self, call: &FlowCall, event: &RunEvent) -> Option<(StoryPlace, String)> {
+        use RunEvent::*;
+        let arrow = match *event {
+            Received(it, _) | Stored(it, ..) | Cached(it, ..) | Struck(it, ..) | Lost(it, ..) => it,
+            AcknowledgedFirst(it) | Redelivered(it) | Dropped(it) => it,
+            TimedOut(it) | FoundDown(it) => it,
+            _ => return None,
         };
-        Some(match *event {
-            RunEvent::Received(arrow, at) => {
-                (arrow, format!("{} receives {request}.", self.server(at)))
+        let (graph, request) = (&self.subject.graph, self.request(call));
+        let (from, to) = (graph.source(arrow).name(), graph.target(arrow).name());
+        let in_transit = |message, leg| match message {
+            _ if leg == MessageLeg::Reply => format!("The reply from {to} to {from}"),
+            BoxMessage::Fill(value, _) => {
+                format!("The fill of {to} with {}", self.value(value.unwrap_or(0)))
             }
-            RunEvent::Stored(arrow, at, result) => {
+            BoxMessage::Invalidate => format!("The invalidation from {from} to {to}"),
+            _ => format!("On its way from {from} to {to}, {request}"),
+        };
+        let caption = match *event {
+            Received(_, at) => format!("{} receives {request}.", self.server(at)),
+            Stored(_, at, result) => {
                 let action = match result {
-                    Ok(reply) if call.write.is_none() => format!(
-                        "returns {}",
-                        reply
-                            .value
-                            .map_or("other data".to_owned(), |it| self.value(it))
-                    ),
+                    Ok(reply) if call.write.is_none() => match reply.value {
+                        Some(value) => format!("returns {}", self.value(value)),
+                        None => "returns other data".to_owned(),
+                    },
                     Ok(_) if self.subject.splits_value(at.index) => format!(
                         "stores {request} in part {} of the split key",
                         call.write.map_or(0, part_of) + 1
@@ -500,226 +413,134 @@ impl Storyteller<'_> {
                     Err(CallFailure::Rejected) => format!("rejects {request}"),
                     Err(_) => format!("can't reach enough replicas for {request}"),
                 };
-                (arrow, format!("{} {action}.", self.server(at)))
+                format!("{} {action}.", self.server(at))
             }
-            RunEvent::Cached(arrow, at, message, value) => {
-                let action = match (message, value) {
-                    (BoxMessage::Lookup, _) if call.write.is_some() => {
-                        "grants the writer a lease".to_owned()
-                    }
-                    (BoxMessage::Lookup, Some(value)) => {
-                        format!("has a hit, and returns {}", self.value(value))
-                    }
-                    (BoxMessage::Lookup, None) => "has a miss".to_owned(),
-                    (BoxMessage::Fill(offered, _), _) if offered != value => {
+            Cached(_, at, message, value) => {
+                use BoxMessage::{Fill, Lookup};
+                let action = match (message, value.map(|it| self.value(it))) {
+                    (Lookup, _) if call.write.is_some() => "grants the writer a lease".to_owned(),
+                    (Lookup, Some(value)) => format!("has a hit, and returns {value}"),
+                    (Lookup, None) => "has a miss".to_owned(),
+                    (Fill(offered, _), _) if offered != value => {
                         "rejects the fill, because a write has revoked its lease".to_owned()
                     }
-                    (BoxMessage::Fill(..), value) => {
-                        format!("is filled with {}", self.value(value?))
-                    }
-                    (_, Some(value)) => format!("stores {}", self.value(value)),
+                    (Fill(..), value) => format!("is filled with {}", value?),
+                    (_, Some(value)) => format!("stores {value}"),
                     (_, None) => "removes the key".to_owned(),
                 };
-                let owner = if at.index == graph.arrows[arrow].to {
-                    String::new()
-                } else {
-                    format!("{} in ", to(arrow))
-                };
-                (arrow, format!("{owner}{} {action}.", self.server(at)))
+                match at.index == graph.arrows[arrow].to {
+                    true => format!("{} {action}.", self.server(at)),
+                    false => format!("{to} in {} {action}.", self.server(at)),
+                }
             }
-            RunEvent::AcknowledgedFirst(arrow) => (
-                arrow,
-                format!(
-                    "{} acknowledges {request} before processing it, so {} won't send it again.",
-                    to(arrow),
-                    from(arrow)
+            AcknowledgedFirst(_) => format!(
+                "{to} acknowledges {request} before processing it, so {from} won't send it again."
+            ),
+            Redelivered(_) => {
+                format!("{from} has no acknowledgment for {request}, so it delivers it again.")
+            }
+            Dropped(_) => {
+                format!("{from} loses {request}, which it will no longer pass on to {to}.")
+            }
+            Lost(_, message, leg) | Struck(_, message, MessageFault::Lose(leg)) => {
+                format!("{} is lost.", in_transit(message, leg))
+            }
+            Struck(_, message, fault) => match fault {
+                MessageFault::Delay(leg, _) => format!("{} is delayed.", in_transit(message, leg)),
+                MessageFault::Pause => format!("{from} pauses before it sends {request} to {to}."),
+                MessageFault::SlowReplication => format!("{to} is slow to replicate {request}."),
+                _ => format!(
+                    "{} is delayed until {from} has given up.",
+                    in_transit(message, MessageLeg::Request)
                 ),
-            ),
-            RunEvent::Redelivered(arrow) => (
-                arrow,
-                format!(
-                    "{} has no acknowledgment for {request}, so it delivers it again.",
-                    from(arrow)
-                ),
-            ),
-            RunEvent::Dropped(arrow) => (
-                arrow,
-                format!(
-                    "{} loses {request}, which it will no longer pass on to {}.",
-                    from(arrow),
-                    to(arrow)
-                ),
-            ),
-            RunEvent::Lost(arrow, message, leg)
-            | RunEvent::Struck(arrow, message, MessageFault::Lose(leg)) => (
-                arrow,
-                format!("{} is lost.", in_transit(arrow, message, leg)),
-            ),
-            RunEvent::Struck(arrow, message, fault) => (
-                arrow,
-                match fault {
-                    MessageFault::Delay(leg, _) => {
-                        format!("{} is delayed.", in_transit(arrow, message, leg))
-                    }
-                    MessageFault::Pause => format!(
-                        "{} pauses before it sends {request} to {}.",
-                        from(arrow),
-                        to(arrow)
-                    ),
-                    MessageFault::SlowReplication => {
-                        format!("{} is slow to replicate {request}.", to(arrow))
-                    }
-                    _ => format!(
-                        "{} is delayed until {} has given up.",
-                        in_transit(arrow, message, MessageLeg::Request),
-                        from(arrow)
-                    ),
-                },
-            ),
-            RunEvent::TimedOut(arrow) => (
-                arrow,
-                format!(
-                    "The call from {} to {} gets no reply.",
-                    from(arrow),
-                    to(arrow)
-                ),
-            ),
-            RunEvent::FoundDown(arrow) => (
-                arrow,
-                format!(
-                    "The call to {} finds no server that it can reach.",
-                    to(arrow)
-                ),
-            ),
+            },
+            TimedOut(_) => format!("The call from {from} to {to} gets no reply."),
+            FoundDown(_) => format!("The call to {to} finds no server that it can reach."),
             _ => return None,
-        })
+        };
+        Some((StoryPlace::Arrow(arrow), caption))
     }
 
-    /// Returns the boxes concerned and a sentence.
-    fn describe_violation(&self, violation: &ClaimViolation) -> (Vec<BoxIndex>, String) {
-        let seen = |request: SeenRequest, text: &str| {
-            (
-                vec![request.call.user.index],
-                format!("{} {text}.", self.server(request.call.user)),
-            )
-        };
+    fn boxes_of_violation(&self, violation: &ClaimViolation) -> Vec<BoxIndex> {
+        use ClaimViolation::*;
+        match *violation {
+            Lost(_, Some((it, _))) | Repeated(_, it, _) | Reordered(_, it, _) => vec![it],
+            Diverged([a, b]) if a.0 == b.0 => vec![a.0],
+            Diverged([a, b]) => vec![a.0, b.0],
+            Stalled(arrow) => vec![self.subject.graph.arrows[arrow].to],
+            OverLimit(_) => self.subject.graph.boxes_of_kind(BehaviorKind::Limiter),
+            _ => Vec::from_iter(violation.witness().map(|it| it.call.user.index)),
+        }
+    }
+
+    fn describe_violation(&self, violation: &ClaimViolation) -> String {
+        use ClaimViolation::*;
+        let witness = violation.witness();
+        let user = witness.map_or(String::new(), |it| self.server(it.call.user));
+        let seen = self.value(witness.map_or(0, |it| it.value()));
         let age = |read: SeenRequest, write: SeenRequest| {
             format_time(read.start - write.succeeded_at().unwrap_or(0))
         };
-        let holds = |(index, value): (BoxIndex, KeyValue)| {
-            format!("{} has {}", self.name(index), self.value(value))
-        };
+        let holds = |(index, value)| format!("{} has {}", self.name(index), self.value(value));
         match *violation {
-            ClaimViolation::Lost(write, None) => (
-                Vec::new(),
-                format!(
-                    "No box stores {}, although it was acknowledged.",
-                    self.write(write)
-                ),
+            Lost(write, None) => format!(
+                "No box stores {}, although it was acknowledged.",
+                self.write(write)
             ),
-            ClaimViolation::Lost(write, Some(kept)) => (
-                vec![kept.0],
-                format!(
-                    "In the end, {}, so it lacks {}, which was acknowledged.",
-                    holds(kept),
-                    self.write(write)
-                ),
-            ),
-            ClaimViolation::Repeated(write, index, value) => (
-                vec![index],
-                format!(
-                    "In the end, {} has applied {} {}.",
-                    self.name(index),
-                    self.write(write),
-                    match write.count_in(value) {
-                        2 => "twice".to_owned(),
-                        count => format!("{count} times"),
-                    }
-                ),
-            ),
-            ClaimViolation::Reordered(write, index, value) => (
-                vec![index],
-                format!(
-                    "In the end, {}, although {} was sent after that was acknowledged.",
-                    holds((index, value)),
-                    self.write(write)
-                ),
-            ),
-            ClaimViolation::Diverged([a, b]) if a.0 == b.0 => (
-                vec![a.0],
-                format!(
-                    "In the end, {} in one region, but {} in another.",
-                    holds(a),
-                    self.value(b.1)
-                ),
-            ),
-            ClaimViolation::Diverged([a, b]) => (
-                vec![a.0, b.0],
-                format!(
-                    "In the end, {}, but {}, and nothing repairs that.",
-                    holds(a),
-                    holds(b)
-                ),
-            ),
-            ClaimViolation::Stale(read, write) => seen(
-                read,
-                &format!(
-                    "reads {}, although {} was acknowledged {} earlier",
-                    self.value(read.value()),
-                    self.request(&write.call),
-                    age(read, write)
-                ),
-            ),
-            ClaimViolation::Inconsistent(read, value) => seen(
-                read,
-                &format!(
-                    "reads {} instead of {}, although no write is in progress",
-                    self.value(read.value()),
-                    self.value(value)
-                ),
-            ),
-            ClaimViolation::Outlived(read, write) => seen(
-                read,
-                &format!(
-                    "still reads {}, {} after it was written",
-                    self.value(read.value()),
-                    age(read, write)
-                ),
-            ),
-            ClaimViolation::Regressed(read, value) => seen(
-                read,
-                &format!(
-                    "reads {}, although an earlier read returned {}",
-                    self.value(read.value()),
-                    self.value(value)
-                ),
-            ),
-            ClaimViolation::Stalled(arrow) => (
-                vec![self.subject.graph.arrows[arrow].to],
-                format!(
-                    "The messages along {} wait for as long as the outage lasts.",
-                    self.subject.graph.arrow_name(arrow)
-                ),
-            ),
-            ClaimViolation::Failed(request) => seen(
-                request,
-                &format!(
-                    "gets an error for {}, even after the failover and a retry",
-                    self.subject.graph.operations[request.call.operation].name
-                ),
-            ),
-            ClaimViolation::AcceptedByMinority(request) => seen(
-                request,
-                "writes successfully on the minority side of the network partition",
-            ),
-            ClaimViolation::SecondWinner(request) => {
-                seen(request, "gets a lock that was already granted")
+            Lost(write, Some(kept)) => {
+                let (kept, write) = (holds(kept), self.write(write));
+                format!("In the end, {kept}, so it lacks {write}, which was acknowledged.")
             }
-            ClaimViolation::OverLimit(count) => (
-                self.subject.graph.boxes_of_kind(BehaviorKind::Limiter),
-                format!(
-                    "With the limit scaled down to {SCALED_LIMIT} requests per window, {count} get through."
-                ),
+            Repeated(write, index, value) => {
+                let (name, repeated) = (self.name(index), self.write(write));
+                match write.count_in(value) {
+                    2 => format!("In the end, {name} has applied {repeated} twice."),
+                    count => format!("In the end, {name} has applied {repeated} {count} times."),
+                }
+            }
+            Reordered(write, index, value) => format!(
+                "In the end, {}, although {} was sent after that was acknowledged.",
+                holds((index, value)),
+                self.write(write)
+            ),
+            Diverged([a, b]) if a.0 == b.0 => {
+                let (first, second) = (holds(a), self.value(b.1));
+                format!("In the end, {first} in one region, but {second} in another.")
+            }
+            Diverged(pair) => {
+                let [first, second] = pair.map(holds);
+                format!("In the end, {first}, but {second}, and nothing repairs that.")
+            }
+            Stale(read, write) => {
+                let (missed, age) = (self.request(&write.call), age(read, write));
+                format!("{user} reads {seen}, although {missed} was acknowledged {age} earlier.")
+            }
+            Inconsistent(_, value) => format!(
+                "{user} reads {seen} instead of {}, although no write is in progress.",
+                self.value(value)
+            ),
+            Outlived(read, write) => format!(
+                "{user} still reads {seen}, {} after it was written.",
+                age(read, write)
+            ),
+            Regressed(_, value) => format!(
+                "{user} reads {seen}, although an earlier read returned {}.",
+                self.value(value)
+            ),
+            Stalled(arrow) => format!(
+                "The messages along {} wait for as long as the outage lasts.",
+                self.subject.graph.arrow_name(arrow)
+            ),
+            Failed(request) => format!(
+                "{user} gets an error for {}, even after the failover and a retry.",
+                self.subject.graph.operations[request.call.operation].name
+            ),
+            AcceptedByMinority(_) => {
+                format!("{user} writes successfully on the minority side of the network partition.")
+            }
+            SecondWinner(_) => format!("{user} gets a lock that was already granted."),
+            OverLimit(count) => format!(
+                "With the limit scaled down to {SCALED_LIMIT} requests per window, {count} get through."
             ),
         }
     }

@@ -1,8 +1,9 @@
 //! What one series of runs tests: a claim, one client's operation, and the reads that should see it.
 
+use kvorum_design::internal::SystemGuarantee::*;
 use kvorum_design::internal::{
     ArrowIndex, AvailableTo, BehaviorKind, BoxIndex, DesignGraph, FlowStep, OperationEffect,
-    ReplicaLevel, StoreArchitecture, StoreLayout, SystemClaim, SystemGuarantee, arrows_of_steps,
+    ReplicaLevel, StoreArchitecture, StoreLayout, SystemClaim, arrows_of_steps,
 };
 
 use crate::executor::{Millis, millis};
@@ -17,6 +18,17 @@ const ROUTES_MAX: usize = 64;
 pub(crate) struct RequestSource {
     pub(crate) client: BoxIndex,
     pub(crate) operation: usize,
+}
+
+impl RequestSource {
+    fn all(graph: &DesignGraph, operation: usize) -> impl Iterator<Item = Self> {
+        let clients = graph.operations[operation].clients.iter();
+        clients.map(move |&(client, _)| Self { client, operation })
+    }
+
+    pub(crate) fn arrows(&self, graph: &DesignGraph) -> Vec<ArrowIndex> {
+        graph.arrows_used(self.operation, &[self.client])
+    }
 }
 
 pub(crate) struct SearchSubject {
@@ -69,11 +81,7 @@ impl RequestRoute {
             let (arrow, number, is_async) = match step {
                 FlowStep::Call(arrow) => (*arrow, number, is_async),
                 FlowStep::Send(arrow) => (*arrow, number, true),
-                FlowStep::Choose(arrows) => (
-                    arrows[number % arrows.len()],
-                    number / arrows.len(),
-                    is_async,
-                ),
+                FlowStep::Choose(all) => (all[number % all.len()], number / all.len(), is_async),
                 _ => {
                     match step {
                         FlowStep::Parallel(steps) => {
@@ -121,13 +129,11 @@ impl RequestRoute {
 
 /// Returns the numbers of some routes that together follow every arrow of a source, or `None` if there are too many.
 pub(crate) fn covering_routes(graph: &DesignGraph, source: RequestSource) -> Option<Vec<usize>> {
-    let mut missing = graph.arrows_used(source.operation, &[source.client]);
-    let is_choice = |step: &FlowStep, arrow| matches!(step, FlowStep::Choose(arrows) if arrows.contains(&arrow));
-    missing.retain(|&it| {
-        any_step(
-            &graph.operations[source.operation].flows[graph.arrows[it].from],
-            &|step| is_choice(step, it),
-        )
+    let mut missing = source.arrows(graph);
+    let flows = &graph.operations[source.operation].flows;
+    missing.retain(|arrow| {
+        let is_choice = |it: &FlowStep| matches!(it, FlowStep::Choose(all) if all.contains(arrow));
+        any_step(&flows[graph.arrows[*arrow].from], &is_choice)
     });
     let mut routes = Vec::new();
     for number in 0..ROUTES_MAX {
@@ -152,41 +158,22 @@ fn any_step(steps: &[FlowStep], matches: &dyn Fn(&FlowStep) -> bool) -> bool {
 impl SearchSubject {
     /// Returns one subject for each client and operation that the claim is about.
     pub(crate) fn all(graph: &DesignGraph, claim: &SystemClaim, rules: &FaultRules) -> Vec<Self> {
-        let operations = graph.operations.iter().enumerate();
-        let all: Vec<_> = operations
-            .flat_map(|(operation, it)| {
-                it.clients.iter().map(move |it| RequestSource {
-                    client: it.0,
-                    operation,
-                })
-            })
-            .collect();
+        let operations = 0..graph.operations.len();
+        let all = Vec::from_iter(operations.flat_map(|it| RequestSource::all(graph, it)));
         let effect = |it: &RequestSource| graph.operations[it.operation].effect;
         let is_named = |it: &RequestSource| claim.is_about(&graph.operations, it.operation);
-        let targets = |it: &RequestSource| {
-            Vec::from_iter(
-                graph
-                    .arrows_used(it.operation, &[it.client])
-                    .into_iter()
-                    .map(|it| graph.arrows[it].to),
-            )
-        };
-        let (mut readers, mut sources): (Vec<_>, Vec<_>) = all
-            .iter()
-            .copied()
-            .filter(is_named)
-            .partition(|it| effect(it) == OperationEffect::Read);
-        if matches!(
-            claim.guarantee,
-            SystemGuarantee::Available(_) | SystemGuarantee::Limited(_)
-        ) {
-            sources = all.iter().copied().filter(is_named).collect();
+        let targets = |it: &RequestSource| graph.targets(it.operation, &[it.client]);
+        let named = || all.iter().copied().filter(is_named);
+        let (mut readers, mut sources): (Vec<_>, Vec<_>) =
+            named().partition(|it| effect(it) == OperationEffect::Read);
+        if matches!(claim.guarantee, Available(_) | Limited(_)) {
+            sources = named().collect();
         }
         prefer(&mut sources, &|it| match claim.guarantee {
-            SystemGuarantee::StaysDeleted => effect(it) == OperationEffect::Delete,
-            SystemGuarantee::OneWinner => effect(it) == OperationEffect::Take,
+            StaysDeleted => effect(it) == OperationEffect::Delete,
+            OneWinner => effect(it) == OperationEffect::Take,
             // If a limiter guards an operation, no client may send that operation around it.
-            SystemGuarantee::Limited(_) => all
+            Limited(_) => all
                 .iter()
                 .filter(|other| other.operation == it.operation)
                 .flat_map(targets)
@@ -196,13 +183,8 @@ impl SearchSubject {
         readers.retain(|_| claim.guarantee.needs_reads());
         let shares_data = |reader: &RequestSource, source: &RequestSource| {
             let written = targets(source);
-            targets(reader).iter().any(|it| {
-                written.contains(it)
-                    && matches!(
-                        graph.boxes[*it].kind(),
-                        BehaviorKind::Store | BehaviorKind::Cache
-                    )
-            })
+            let mut read = targets(reader).into_iter();
+            read.any(|it| written.contains(&it) && graph.boxes[it].kind().holds_values())
         };
         let is_only_about_reads = claim.guarantee.is_read_consistency();
         prefer(&mut sources, &|source| {
@@ -224,31 +206,20 @@ impl SearchSubject {
             };
             readers.splice(..0, all.iter().copied().filter(fills));
             let needs_same_stores = is_only_about_reads
-                || matches!(
-                    claim.guarantee,
-                    SystemGuarantee::StoresAgree | SystemGuarantee::EventuallyConsistent
-                );
+                || matches!(claim.guarantee, StoresAgree | EventuallyConsistent);
             let overwrites = |it: &RequestSource| match claim.guarantee {
-                SystemGuarantee::OneWinner => effect(it) == effect(&source),
-                SystemGuarantee::StaysDeleted => effect(it) != OperationEffect::Read,
-                guarantee if needs_same_stores || guarantee == SystemGuarantee::Ordered => {
+                OneWinner => effect(it) == effect(&source),
+                StaysDeleted => effect(it) != OperationEffect::Read,
+                guarantee if needs_same_stores || guarantee == Ordered => {
                     is_named(it)
                         && matches!(effect(it), OperationEffect::Put | OperationEffect::Delete)
                 }
                 _ => false,
             };
             let holders = |it: RequestSource| RequestRoute::new(graph, it, 0).destinations;
-            let covers = |it: &RequestSource| {
-                holders(source)
-                    .iter()
-                    .all(|index| holders(*it).contains(index))
-            };
-            let is_related = |it: &RequestSource| {
-                if needs_same_stores {
-                    covers(it)
-                } else {
-                    claim.guarantee == SystemGuarantee::OneWinner || shares_data(it, &source)
-                }
+            let is_related = |it: &RequestSource| match needs_same_stores {
+                true => holders(source).iter().all(|own| holders(*it).contains(own)),
+                false => claim.guarantee == OneWinner || shares_data(it, &source),
             };
             let rivals = all.iter().copied().filter(|it| {
                 overwrites(it)
@@ -270,61 +241,29 @@ impl SearchSubject {
         rivals: Vec<RequestSource>,
     ) -> Self {
         let graph = &without_unobserved_deliveries(graph, claim, source, &readers);
-        let mut arrows = graph.arrows_used(source.operation, &[source.client]);
-        arrows.extend(
-            rivals
-                .iter()
-                .flat_map(|it| graph.arrows_used(it.operation, &[it.client])),
-        );
+        let mut arrows = source.arrows(graph);
+        arrows.extend(rivals.iter().flat_map(|it| it.arrows(graph)));
         let is_written = (0..graph.boxes.len())
             .map(|index| arrows.iter().any(|&it| graph.arrows[it].to == index))
             .collect();
-        arrows.extend(
-            readers
-                .iter()
-                .flat_map(|it| graph.arrows_used(it.operation, &[it.client])),
-        );
+        arrows.extend(readers.iter().flat_map(|it| it.arrows(graph)));
         arrows.sort_unstable();
         arrows.dedup();
         let mut layers = Vec::new();
-        for (operation, read) in graph
-            .operations
-            .iter()
-            .enumerate()
-            .filter(|it| it.1.is_read())
-        {
-            for reader in read.clients.iter().map(|it| RequestSource {
-                client: it.0,
-                operation,
-            }) {
-                for layer in covering_routes(graph, reader)
-                    .into_iter()
-                    .flatten()
-                    .flat_map(|it| RequestRoute::new(graph, reader, it).layers)
-                {
+        for reader in graph.reads().flat_map(|it| RequestSource::all(graph, it)) {
+            for route in covering_routes(graph, reader).unwrap_or_default() {
+                for layer in RequestRoute::new(graph, reader, route).layers {
                     layers.extend((!layers.contains(&layer)).then_some(layer));
                 }
             }
         }
         let counts = match claim.guarantee {
-            SystemGuarantee::AtLeastOnce | SystemGuarantee::ExactlyOnce => true,
-            SystemGuarantee::Ordered
-            | SystemGuarantee::StaysDeleted
-            | SystemGuarantee::OneWinner
-            | SystemGuarantee::Expires(_) => false,
-            SystemGuarantee::Available(_)
-            | SystemGuarantee::MinorityRejects
-            | SystemGuarantee::Limited(_) => false,
-            _ => matches!(
-                graph.operations[source.operation].effect,
-                OperationEffect::Count | OperationEffect::Add
-            ),
+            AtLeastOnce | ExactlyOnce => true,
+            Ordered | StaysDeleted | OneWinner | Expires(_) => false,
+            Available(_) | MinorityRejects | Limited(_) => false,
+            _ => graph.operations[source.operation].accumulates(),
         };
-        let zones = arrows
-            .iter()
-            .map(|&it| graph.target(it).zones().end)
-            .max()
-            .unwrap_or(1);
+        let zones = arrows.iter().map(|&it| graph.target(it).zones().end).max();
         let mut subject = Self {
             graph: graph.clone(),
             claim: claim.clone(),
@@ -337,7 +276,7 @@ impl SearchSubject {
             servers: Vec::new(),
             is_written,
             layers,
-            zones,
+            zones: zones.unwrap_or(1),
         };
         subject.servers = (0..graph.boxes.len())
             .map(|it| subject.place_servers(it))
@@ -348,10 +287,9 @@ impl SearchSubject {
     /// Scales a box down to the fewest servers with which it behaves as the whole box would.
     fn place_servers(&self, index: BoxIndex) -> Vec<BoxServer> {
         let (graph, each) = (&self.graph, &self.graph.boxes[index]);
-        let is_used = self
-            .arrows
-            .iter()
-            .any(|&it| graph.arrows[it].from == index || graph.arrows[it].to == index);
+        let arrows = || self.arrows.iter().copied();
+        let is_used =
+            arrows().any(|it| graph.arrows[it].from == index || graph.arrows[it].to == index);
         if !is_used || each.as_cache().is_some_and(|it| it.is_local) {
             return Vec::new();
         }
@@ -362,27 +300,16 @@ impl SearchSubject {
             (BehaviorKind::Client, _) if each.common.zone.is_none() => {
                 (zones, nodes, enough) = (0..self.zones, usize::MAX, self.zones.max(3))
             }
-            (BehaviorKind::Limiter, SystemGuarantee::Limited(times)) => {
-                enough = enough.max(times as usize + 1)
-            }
+            (BehaviorKind::Limiter, Limited(times)) => enough = enough.max(times as usize + 1),
             _ => {}
         }
         if let Some(store) = each.as_store() {
-            let levels = self
-                .arrows
-                .iter()
-                .filter(|&&it| graph.arrows[it].to == index)
-                .map(|&it| graph.level(it, self.source.operation));
-            let quorum = levels
-                .map(|it| {
-                    if let Some(ReplicaLevel::Count(count)) = it {
-                        count
-                    } else {
-                        1
-                    }
-                })
-                .max()
-                .unwrap_or(1);
+            let replicas_needed = |arrow| match graph.level(arrow, self.source.operation) {
+                Some(ReplicaLevel::Count(count)) => count,
+                _ => 1,
+            };
+            let inputs = arrows().filter(|&it| graph.arrows[it].to == index);
+            let quorum = inputs.map(replicas_needed).max().unwrap_or(1);
             enough = enough.max(store.replication);
             if store.sloppy {
                 // An isolated zone, or a side without replicas, needs enough fallback nodes.
@@ -403,11 +330,9 @@ impl SearchSubject {
                 };
                 return (0..store.replication).map(server).collect();
             }
-            enough = enough.next_multiple_of(if enough > store.replication {
-                zones.len()
-            } else {
-                1
-            });
+            if enough > store.replication {
+                enough = enough.next_multiple_of(zones.len());
+            }
         }
         let zones = &zones;
         regions
@@ -426,21 +351,15 @@ impl SearchSubject {
     pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
         let (graph, [a, b]) = (&self.graph, [self, other].map(|it| it.source.operation));
         let shape = |it: &Self| {
-            (
-                it.source.client,
-                it.ends_with_delete(),
-                it.takes(),
-                it.counts
-                    .then_some(graph.operations[it.source.operation].effect),
-                graph.operations[it.source.operation].is_read(),
-            )
+            let operation = &graph.operations[it.source.operation];
+            let counted = it.counts.then_some(operation.effect);
+            let effect = (it.ends_with_delete(), it.takes(), counted);
+            (it.source.client, effect, operation.is_read())
         };
+        let has_same_level = |&it: &ArrowIndex| graph.level_name(it, a) == graph.level_name(it, b);
         shape(self) == shape(other)
             && graph.operations[a].flows == graph.operations[b].flows
-            && self
-                .arrows
-                .iter()
-                .all(|&it| graph.level_name(it, a) == graph.level_name(it, b))
+            && self.arrows.iter().all(has_same_level)
     }
 
     /// Returns whether a store splits the tested value over several keys. The parts of a count or a set need no order, so
@@ -458,41 +377,28 @@ impl SearchSubject {
 
     /// Returns whether the writes succeed only if the key has no value.
     pub(crate) fn takes(&self) -> bool {
-        self.claim.guarantee == SystemGuarantee::OneWinner
-            || self.keeps_effect(OperationEffect::Take)
+        self.claim.guarantee == OneWinner || self.keeps_effect(OperationEffect::Take)
     }
 
     /// Returns whether the tested operation has this effect in a run. Claims about order and agreement need plain puts.
     fn keeps_effect(&self, effect: OperationEffect) -> bool {
         let guarantee = self.claim.guarantee;
         self.graph.operations[self.source.operation].effect == effect
-            && (guarantee == SystemGuarantee::Durable || guarantee.is_read_consistency())
+            && (guarantee == Durable || guarantee.is_read_consistency())
     }
 
     /// Returns whether a run's last write is a delete. The writes before it then create the item.
     pub(crate) fn ends_with_delete(&self) -> bool {
-        self.claim.guarantee == SystemGuarantee::StaysDeleted
-            || self.keeps_effect(OperationEffect::Delete)
+        self.claim.guarantee == StaysDeleted || self.keeps_effect(OperationEffect::Delete)
     }
 
     /// Returns whether a zone has most of the nodes of every store, so that it isn't the minority if it is cut off.
     pub(crate) fn has_most_replicas(&self, zone: usize) -> bool {
-        let mut stores = self
-            .servers
-            .iter()
-            .filter(|it| {
-                it.first()
-                    .is_some_and(|&it| self.kind(it) == BehaviorKind::Store)
-            })
-            .peekable();
-        stores.peek().is_some()
-            && stores.all(|all| {
-                2 * all
-                    .iter()
-                    .filter(|it| (it.region, it.zone) == (0, zone))
-                    .count()
-                    > all.len()
-            })
+        let mut stores = self.graph.boxes_of_kind(BehaviorKind::Store);
+        stores.retain(|&it| !self.servers[it].is_empty());
+        let is_inside = |it: &&BoxServer| (it.region, it.zone) == (0, zone);
+        let has_most = |all: &[BoxServer]| 2 * all.iter().filter(is_inside).count() > all.len();
+        !stores.is_empty() && stores.iter().all(|&it| has_most(&self.servers[it]))
     }
 
     /// Returns whether a store may compare timestamps to order the tested writes.
@@ -506,11 +412,8 @@ impl SearchSubject {
     /// Returns how long a caller waits. A run's messages are slower than real ones, so a timeout has a minimum here, and
     /// the load run judges latency.
     pub(crate) fn timeout(&self, arrow: ArrowIndex) -> Millis {
-        let least = if self.graph.regions.count > 1 {
-            400
-        } else {
-            100
-        };
+        let has_regions = self.graph.regions.count > 1;
+        let least = if has_regions { 400 } else { 100 };
         match self.graph.source(arrow).kind() {
             BehaviorKind::Queue | BehaviorKind::Store => DELIVERY_TIMEOUT,
             _ => millis(self.graph.arrows[arrow].call.timeout).max(least),
@@ -543,11 +446,8 @@ impl SearchSubject {
 
     /// Returns every server that can fail.
     pub(crate) fn machines(&self) -> impl Iterator<Item = BoxServer> {
-        self.servers
-            .iter()
-            .flatten()
-            .copied()
-            .filter(|&it| self.kind(it) != BehaviorKind::Client)
+        let servers = self.servers.iter().flatten().copied();
+        servers.filter(|&it| self.kind(it) != BehaviorKind::Client)
     }
 }
 
@@ -560,31 +460,19 @@ fn without_unobserved_deliveries(
     readers: &[RequestSource],
 ) -> DesignGraph {
     let (mut pruned, guarantee) = (graph.clone(), claim.guarantee);
-    let needs_consumers =
-        guarantee == SystemGuarantee::Available(AvailableTo::MajorityAndConsumers);
+    let needs_consumers = guarantee == Available(AvailableTo::MajorityAndConsumers);
     if guarantee.is_read_consistency() || guarantee.is_about_responses() && !needs_consumers {
-        let targets = |arrows: Vec<ArrowIndex>| {
-            Vec::from_iter(arrows.into_iter().map(|it| graph.arrows[it].to))
-        };
-        let read: Vec<BoxIndex> = readers
-            .iter()
-            .flat_map(|it| targets(graph.arrows_used(it.operation, &[it.client])))
-            .collect();
+        let target = |arrow: ArrowIndex| graph.arrows[arrow].to;
+        let read = Vec::from_iter(readers.iter().flat_map(|it| it.arrows(graph)).map(target));
         let is_observed = |step: &FlowStep| {
-            let first = targets(arrows_of_steps(core::slice::from_ref(step)));
-            targets(graph.arrows_used(source.operation, &first))
-                .iter()
-                .chain(&first)
-                .any(|it| read.contains(it))
+            let arrows = arrows_of_steps(core::slice::from_ref(step));
+            let first = Vec::from_iter(arrows.into_iter().map(target));
+            let later = graph.targets(source.operation, &first);
+            later.iter().chain(&first).any(|it| read.contains(it))
         };
-        for (each, steps) in graph
-            .boxes
-            .iter()
-            .zip(&mut pruned.operations[source.operation].flows)
-        {
-            steps.retain(|it| {
-                !matches!(each.kind(), BehaviorKind::Queue | BehaviorKind::Store) || is_observed(it)
-            });
+        let flows = &mut pruned.operations[source.operation].flows;
+        for (each, steps) in graph.boxes.iter().zip(flows) {
+            steps.retain(|it| !each.kind().has_log() || is_observed(it));
         }
     }
     pruned

@@ -88,6 +88,20 @@ impl GraphOperation {
     }
 }
 
+impl BehaviorKind {
+    /// Returns whether a read can get a value from such a box.
+    #[must_use]
+    pub fn holds_values(self) -> bool {
+        matches!(self, Self::Store | Self::Cache)
+    }
+
+    /// Returns whether such a box delivers its writes to consumers from a replicated log.
+    #[must_use]
+    pub fn has_log(self) -> bool {
+        matches!(self, Self::Queue | Self::Store)
+    }
+}
+
 impl GraphBox {
     #[must_use]
     pub fn kind(&self) -> BehaviorKind {
@@ -174,13 +188,29 @@ impl DesignGraph {
         used
     }
 
+    /// Returns the target of each arrow that an operation can follow from `start`.
+    #[must_use]
+    pub fn targets(&self, operation: usize, start: &[BoxIndex]) -> Vec<BoxIndex> {
+        let arrows = self.arrows_used(operation, start);
+        arrows.iter().map(|&it| self.arrows[it].to).collect()
+    }
+
+    /// Returns the positions of the operations that read.
+    pub fn reads(&self) -> impl Iterator<Item = usize> {
+        (0..self.operations.len()).filter(|&it| self.operations[it].is_read())
+    }
+
+    #[must_use]
+    pub fn reaches(&self, operation: usize, index: BoxIndex) -> bool {
+        self.reached_boxes(operation).contains(&index)
+    }
+
     /// Returns the boxes that an operation's requests and messages can reach.
     #[must_use]
     pub fn reached_boxes(&self, operation: usize) -> Vec<BoxIndex> {
         let clients = Vec::from_iter(self.operations[operation].clients.iter().map(|it| it.0));
         let mut reached = Vec::new();
-        for arrow in self.arrows_used(operation, &clients) {
-            let target = self.arrows[arrow].to;
+        for target in self.targets(operation, &clients) {
             reached.extend((!reached.contains(&target)).then_some(target));
         }
         reached
