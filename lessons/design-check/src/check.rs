@@ -65,22 +65,13 @@ pub fn check(
         }
         _ => parts.test_guarantee(claim),
     }
-    let nothing = || {
-        CheckResult::untested(
-            "The operations in this claim don't reach a store. Draw an arrow for them.",
-        )
-    };
-    let mut result = parts
-        .result
-        .unwrap_or_else(nothing)
-        .unless_doubtful(find_doubt(graph, claim, context));
+    let reason = "The operations in this claim don't reach a store. Draw an arrow for them.";
+    let result = parts.result.unwrap_or(CheckResult::untested(reason));
+    let mut result = result.unless_doubtful(find_doubt(graph, claim, context));
     let applies = |it: &&FaultClass| it.threatens(claim.guarantee) && it.row().scope <= claim.scope;
     for waived in context.rules.waived.iter().filter(applies) {
-        result.summary += &format!(
-            " The fault '{}' is waived here: {}",
-            waived.row().id,
-            waived.row().description
-        );
+        let (id, description) = (waived.row().id, waived.row().description);
+        result.summary += &format!(" The fault '{id}' is waived here: {description}");
     }
     if claim.guarantee == Linearizable
         && result.status == Fell
@@ -110,11 +101,8 @@ pub fn stores_with_service(graph: &DesignGraph, service: ServiceClaim) -> Vec<Bo
         Vec::from_iter((0..graph.boxes.len()).filter(|it| provides(*it) && is_written(it)));
     // Large values can have their own store, but the other services are about the data in the main one.
     let needs_main = stores.is_empty() || service != ServiceClaim::NeverTorn;
-    stores.extend(
-        graph
-            .main_store()
-            .filter(|it| needs_main && !stores.contains(it)),
-    );
+    let main = graph.main_store().filter(|it| !stores.contains(it));
+    stores.extend(main.filter(|_| needs_main));
     stores
 }
 
@@ -135,50 +123,37 @@ fn find_doubt(
     if is_canceled() {
         return Some("The search was canceled.".to_owned());
     }
-    if let Some(unsent) = claim
-        .operations
-        .iter()
-        .map(|&it| &graph.operations[it])
-        .find(|it| it.clients.is_empty())
-    {
-        return Some(format!(
-            "No client sends {}. Draw an arrow for it.",
-            unsent.name
-        ));
+    let mut named = claim.operations.iter().map(|&it| &graph.operations[it]);
+    if let Some(name) = named.find(|it| it.clients.is_empty()).map(|it| &it.name) {
+        return Some(format!("No client sends {name}. Draw an arrow for it."));
     }
-    sent_operations(graph, claim)
-        .into_iter()
-        .find_map(|operation| {
-            let reached = Vec::from_iter(
-                graph
-                    .reached_boxes(operation)
-                    .into_iter()
-                    .map(|it| &graph.boxes[it]),
-            );
-            if let Some((each, setting)) = reached.iter().find_map(|it| Some((it, unmodeled_setting(graph, it, claim)?))) {
-            return Some(format!("The setting {setting} of {} could break this claim, but the search doesn't model it. Remove it to test the rest of the design.", each.name()));
+    for operation in sent_operations(graph, claim) {
+        let indexes = graph.reached_boxes(operation);
+        let reached = || indexes.iter().map(|&it| &graph.boxes[it]);
+        let unmodeled =
+            reached().find_map(|it| Some((it.name(), unmodeled_setting(graph, it, claim)?)));
+        if let Some((name, setting)) = unmodeled {
+            return Some(format!(
+                "The setting {setting} of {name} could break this claim, but the search doesn't model it. \
+                 Remove it to test the rest of the design."
+            ));
         }
         // The search knows which boxes matter to its own claims.
-            let opaque = reached
-                .iter()
-                .find(|it| it.preset.is_opaque && searched_claim(graph, claim, context).is_none());
-            let lacks_data = matches!(claim.guarantee, Available(_) | Latency(_))
-                && !reached
-                    .iter()
-                    .any(|it| matches!(it.kind(), Store | Cache | Queue));
-            match opaque {
-                Some(each) => Some(format!(
-                    "This claim depends on the box \"{}\", whose behavior Kvorum doesn't know.",
-                    each.name()
-                )),
-                None => lacks_data.then(|| {
-                    format!(
-                        "No {} request reaches a store, a cache or a queue. Draw an arrow to one.",
-                        graph.operations[operation].name
-                    )
-                }),
-            }
-        })
+        let opaque = reached().find(|it| it.preset.is_opaque).map(GraphBox::name);
+        if let Some(name) = opaque.filter(|_| searched_claim(graph, claim, context).is_none()) {
+            return Some(format!(
+                "This claim depends on the box \"{name}\", whose behavior Kvorum doesn't know."
+            ));
+        }
+        let has_data = reached().any(|it| matches!(it.kind(), Store | Cache | Queue));
+        if !has_data && matches!(claim.guarantee, Available(_) | Latency(_)) {
+            return Some(format!(
+                "No {} request reaches a store, a cache or a queue. Draw an arrow to one.",
+                graph.operations[operation].name
+            ));
+        }
+    }
+    None
 }
 
 /// Returns a setting of a box that could break a claim, although the runs for that claim ignore it.
@@ -187,42 +162,22 @@ fn unmodeled_setting(
     each: &GraphBox,
     claim: &SystemClaim,
 ) -> Option<&'static str> {
-    let (guarantee, is_about_data) = (
-        claim.guarantee,
-        FaultClass::Delay.threatens(claim.guarantee),
-    );
-    let has_consumer = graph
-        .arrows
-        .iter()
-        .any(|it| graph.boxes[it.from].id == each.id);
-    Some(match &each.behavior {
-        BoxBehavior::Cache(it)
-            if is_about_data
-                && it.capacity < graph.workload.keys
-                && graph.main_store().is_none() =>
-        {
-            "capacity"
+    let guarantee = claim.guarantee;
+    let is_about_data = FaultClass::Delay.threatens(claim.guarantee);
+    let has_consumer = (0..graph.arrows.len()).any(|it| graph.source(it).id == each.id);
+    if let Some(cache) = each.as_cache() {
+        if is_about_data && cache.capacity < graph.workload.keys && graph.main_store().is_none() {
+            return Some("capacity");
         }
-        BoxBehavior::Cache(it)
-            if it.hot_copies > 1 && matches!(guarantee, Linearizable | MonotonicReads) =>
-        {
-            "hotcopies"
-        }
-        BoxBehavior::Store(it)
-            if it.refresh > 0.0 && guarantee == Service(ServiceClaim::IndexIsFresh) =>
-        {
-            "refresh"
-        }
-        BoxBehavior::Store(it)
-            if it.retention < RETENTION_SECONDS_MIN
-                && has_consumer
-                && is_about_data
-                && claim.scope > ClaimScope::Healthy =>
-        {
-            "stream.retention"
-        }
-        _ => return None,
-    })
+        let needs_order = matches!(guarantee, Linearizable | MonotonicReads);
+        return (cache.hot_copies > 1 && needs_order).then_some("hotcopies");
+    }
+    let store = each.as_store()?;
+    if store.refresh > 0.0 && guarantee == Service(ServiceClaim::IndexIsFresh) {
+        return Some("refresh");
+    }
+    let needs_stream = has_consumer && is_about_data && claim.scope > ClaimScope::Healthy;
+    (needs_stream && store.retention < RETENTION_SECONDS_MIN).then_some("stream.retention")
 }
 
 /// Returns what the search of the whole design has to show for a claim, if it has a part in it.
@@ -263,12 +218,7 @@ impl CheckParts<'_, '_> {
         if self.result.as_ref().is_none_or(|it| it.status != Fell)
             && let Some(next) = part(self.progress)
         {
-            self.result = self
-                .result
-                .take()
-                .into_iter()
-                .chain([next])
-                .reduce(CheckResult::and);
+            self.result = Some(next.after(self.result.take()));
         }
     }
 
@@ -276,37 +226,21 @@ impl CheckParts<'_, '_> {
         let (graph, context) = (self.graph, self.context);
         let searched = searched_claim(graph, claim, context);
         // A script may have nothing to check where the search does, for example if its fault rejects every write.
-        let input = (
-            &graph.drawing,
-            claim,
-            CheckContext {
-                catalog: None,
-                effort: CheckEffort::Provisional,
-                ..context.clone()
-            },
-        );
+        let mut scripted = context.clone();
+        (scripted.catalog, scripted.effort) = (None, CheckEffort::Provisional);
+        let input = (&graph.drawing, claim, scripted);
         self.add(|progress| {
             RECENT_SCRIPTS.reuse_or(&input, &context.effort, progress, |it| {
                 run_fault_scripts(graph, claim, context, searched.is_none(), it)
             })
         });
         self.add(|progress| search(graph, searched.as_ref()?, context, progress));
-        let writes = Vec::from_iter(
-            sent_operations(graph, claim)
-                .into_iter()
-                .filter(|&it| !graph.operations[it].is_read()),
-        );
-        for (index, each) in graph
-            .boxes
-            .iter()
-            .enumerate()
-            .filter(|_| searched.is_some() && claim.scope > ClaimScope::Healthy)
-        {
-            let Some(store) = each.as_store().filter(|_| {
-                writes
-                    .iter()
-                    .any(|&it| graph.reached_boxes(it).contains(&index))
-            }) else {
+        let mut writes = sent_operations(graph, claim);
+        writes.retain(|&it| !graph.operations[it].is_read());
+        let has_faults = searched.is_some() && claim.scope > ClaimScope::Healthy;
+        for (index, each) in graph.boxes.iter().enumerate().filter(|_| has_faults) {
+            let is_written = || writes.iter().any(|&it| graph.reaches(it, index));
+            let Some(store) = each.as_store().filter(|_| is_written()) else {
                 continue;
             };
             let (service, reason) = match claim.guarantee {
@@ -321,17 +255,9 @@ impl CheckParts<'_, '_> {
                 _ => continue,
             };
             self.add(|progress| {
-                let result = run_service_scripts(
-                    &ScriptedStore::new(graph, index, context.data),
-                    service,
-                    claim,
-                    context,
-                    progress,
-                )?;
-                Some(CheckResult {
-                    summary: format!("{reason} {}", result.summary),
-                    ..result
-                })
+                let store = ScriptedStore::new(graph, index, context.data);
+                let result = run_service_scripts(&store, service, claim, context, progress)?;
+                Some(result.with_reason(reason))
             });
         }
         if !matches!(&context.effort, CheckEffort::Replay(run) if *run != RefutingRun::Load) {
@@ -342,13 +268,8 @@ impl CheckParts<'_, '_> {
     fn test_service(&mut self, index: BoxIndex, claim: &SystemClaim, service: ServiceClaim) {
         let (graph, context) = (self.graph, self.context);
         self.add(|progress| {
-            run_service_scripts(
-                &ScriptedStore::new(graph, index, context.data),
-                service,
-                claim,
-                context,
-                progress,
-            )
+            let store = ScriptedStore::new(graph, index, context.data);
+            run_service_scripts(&store, service, claim, context, progress)
         });
         // A service talks to its store directly, and relies on it to keep its writes.
         let mut store = graph.drawing.boxes[index].clone();
@@ -367,13 +288,7 @@ impl CheckParts<'_, '_> {
         self.add(|progress| match alone.read() {
             Ok(alone) => search(&alone, &durable, context, progress)
                 .filter(|it| it.status != Held)
-                .map(|it| CheckResult {
-                    summary: format!(
-                        "This service relies on the store to keep its writes. {}",
-                        it.summary
-                    ),
-                    ..it
-                }),
+                .map(|it| it.with_reason("This service relies on the store to keep its writes.")),
             Err(error) => Some(CheckResult::untested(&error.message)),
         });
     }
@@ -387,17 +302,13 @@ fn search(
     progress: &mut dyn FnMut(),
 ) -> Option<CheckResult> {
     let mut run = |stage| {
-        RECENT_SEARCHES.reuse_or(
-            &(&graph.drawing, claim, &context.rules, &stage),
-            &context.effort,
-            progress,
-            |progress| {
-                search_system(graph, claim, &context.rules, &stage, &mut || {
-                    progress();
-                    !is_canceled()
-                })
-            },
-        )
+        let input = (&graph.drawing, claim, &context.rules, &stage);
+        RECENT_SEARCHES.reuse_or(&input, &context.effort, progress, |progress| {
+            search_system(graph, claim, &context.rules, &stage, &mut || {
+                progress();
+                !is_canceled()
+            })
+        })
     };
     let mut found = match &context.effort {
         CheckEffort::Replay(RefutingRun::Plan(plan)) => run(SearchStage::Replay(plan.clone())),
@@ -416,19 +327,12 @@ fn search(
         if random.runs > 0 {
             notes = format!(" {} of them were random.", random.runs);
         }
-        (found.counterexample, found.doubt, found.runs) = (
-            random.counterexample,
-            found.doubt.or(random.doubt),
-            found.runs + random.runs,
-        );
+        found.counterexample = random.counterexample;
+        found.doubt = found.doubt.or(random.doubt);
+        found.runs += random.runs;
     }
-    let mut groups = Vec::from_iter(
-        found
-            .faults
-            .keys()
-            .filter(|it| **it != FaultClass::Quiet)
-            .map(|it| it.row().group),
-    );
+    let faults = found.faults.keys().filter(|it| **it != FaultClass::Quiet);
+    let mut groups = Vec::from_iter(faults.map(|it| it.row().group));
     groups.dedup();
     let tried = if groups.is_empty() {
         "without failures".to_owned()
@@ -448,15 +352,9 @@ fn assumption(
     claim: &SystemClaim,
     context: &CheckContext<'_>,
 ) -> &'static str {
-    let has_ttl = graph
-        .boxes
-        .iter()
-        .filter_map(|it| it.as_store())
-        .any(|it| it.ttl.is_finite());
-    let has_batches = graph
-        .boxes
-        .iter()
-        .any(|it| matches!(&it.behavior, BoxBehavior::Worker(it) if it.batch > 1.0));
+    let behaviors = || graph.boxes.iter().map(|it| &it.behavior);
+    let has_ttl = behaviors().any(|it| matches!(it, BoxBehavior::Store(it) if it.ttl.is_finite()));
+    let has_batches = behaviors().any(|it| matches!(it, BoxBehavior::Worker(it) if it.batch > 1.0));
     match claim.guarantee {
         Available(_) if context.catalog.is_none() => {
             " These runs send only a few requests, so they don't judge capacity."

@@ -49,7 +49,9 @@ fn read_variable() -> Result<u32, String> {
         return Ok(RANDOM_RUNS);
     };
     let runs = text.to_str().and_then(|it| it.trim().parse().ok());
-    runs.filter(|it| (1..=RANDOM_RUNS_MAX).contains(it)).ok_or_else(|| format!("{VARIABLE} is {text:?}; set it to a whole number from 1 to {RANDOM_RUNS_MAX}, or unset it"))
+    let valid = runs.filter(|it| (1..=RANDOM_RUNS_MAX).contains(it));
+    let advice = format!("set it to a whole number from 1 to {RANDOM_RUNS_MAX}, or unset it");
+    valid.ok_or_else(|| format!("{VARIABLE} is {text:?}; {advice}"))
 }
 
 pub fn check_random_runs_variable() -> Result<(), String> {

@@ -61,6 +61,20 @@ pub struct CheckResult {
 }
 
 impl CheckResult {
+    /// Combines this result with that of any earlier runs.
+    pub(crate) fn after(self, earlier: Option<Self>) -> Self {
+        match earlier {
+            Some(earlier) => earlier.and(self),
+            None => self,
+        }
+    }
+
+    /// Starts the summary with the reason why these runs matter to the claim.
+    pub(crate) fn with_reason(mut self, reason: &str) -> Self {
+        self.summary = format!("{reason} {}", self.summary);
+        self
+    }
+
     #[must_use]
     pub fn untested(summary: &str) -> Self {
         Self {

@@ -121,29 +121,17 @@ pub(super) fn candidates(
     if let Some(claim) = claim.filter(|_| !is_about_load) {
         let mut edits = edits_for_claim(claim.guarantee);
         // These rows only correct a service. A claim that needs one has its own edit, which turns it on.
-        let is_offered = |text: &str| {
-            text.split_once('.').is_none_or(|(service, _)| {
-                graph
-                    .boxes
-                    .iter()
-                    .any(|it| it.settings.contains_key(service))
-            })
-        };
+        let is_set = |name: &str| graph.boxes.iter().any(|it| it.settings.contains_key(name));
+        let is_offered = |text: &str| text.split_once('.').is_none_or(|it| is_set(it.0));
         let accumulates = graph.operations.iter().any(|it| it.accumulates());
         let usual = SETTING_EDITS.iter().filter(|it| {
             is_offered(it.1)
                 && (accumulates || !matches!(it.1, "conflict=counter" | "conflict=orset"))
         });
         edits.extend(usual.map(|it| (it.0, it.1.to_owned())));
-        if matches!(
-            claim.guarantee,
-            Available(_) | Latency(_) | EvenLoad(_) | FewVersions(_)
-        ) {
-            edits.extend(
-                RELAXING_EDITS
-                    .iter()
-                    .map(|&it| (&[Store][..], it.to_owned())),
-            );
+        if let Available(_) | Latency(_) | EvenLoad(_) | FewVersions(_) = claim.guarantee {
+            let stores: &[BehaviorKind] = &[Store];
+            edits.extend(RELAXING_EDITS.iter().map(|&it| (stores, it.to_owned())));
         }
         for (kinds, text) in edits {
             let edit = parse_edit(&text);
@@ -152,20 +140,13 @@ pub(super) fn candidates(
                     && (it.kind() != Client || kinds.len() == 1)
                     && apply(written, graph, &[it], &edit) != *written
             }));
-            drawings.extend(
-                all.chunks(1)
-                    .chain((all.len() > 1).then_some(&all[..]))
-                    .map(|it| apply(written, graph, it, &edit)),
-            );
+            let groups = all.chunks(1).chain((all.len() > 1).then_some(&all[..]));
+            drawings.extend(groups.map(|it| apply(written, graph, it, &edit)));
         }
         drawings.extend(reroute(written, graph));
     }
-    if let Some(main) = graph.main_store() {
-        drawings.extend(
-            hints
-                .iter()
-                .map(|it| apply(written, graph, &[&graph.boxes[main]], it)),
-        );
+    if let Some(main) = graph.main_store().map(|it| &graph.boxes[it]) {
+        drawings.extend(hints.iter().map(|it| apply(written, graph, &[main], it)));
     }
     drawings
 }
@@ -195,13 +176,7 @@ fn apply(
             let listed = name
                 .strip_prefix("levels.")
                 .and_then(|it| graph.select_operations(it).ok());
-            let reads = listed.map(|it| {
-                graph
-                    .operations
-                    .iter()
-                    .zip(it)
-                    .any(|(operation, is_named)| is_named && operation.is_read())
-            });
+            let reads = listed.map(|is_named| graph.reads().any(|it| is_named[it]));
             let name = reads.map_or(name, |it| if it { "read" } else { "write" });
             architecture.is_some() && is_protocol(name)
                 || reads.is_some() && edit.contains_key(name)
@@ -216,17 +191,11 @@ fn apply(
             each.as_store().map_or(0, |it| it.replication),
         ];
         for (name, value) in edit {
-            let default = each
-                .kind()
-                .tables()
-                .into_iter()
-                .flatten()
-                .find(|it| it.name == name && !name.contains('.'))
-                .map(|it| it.default);
-            let current = drawn
-                .settings
-                .get(name)
-                .or(find_preset(&drawn.kind).and_then(|it| it.settings.get(name)));
+            let mut specs = each.kind().tables().into_iter().flatten();
+            let spec = specs.find(|it| it.name == name && !name.contains('.'));
+            let default = spec.map(|it| it.default);
+            let preset = find_preset(&drawn.kind).and_then(|it| it.settings.get(name));
+            let current = drawn.settings.get(name).or(preset);
             let is_met = match COUNTS.iter().position(|it| it == name) {
                 Some(index) => value.parse().is_ok_and(|it: usize| counts[index] >= it),
                 None => current.map(String::as_str).or(default) == Some(value),
@@ -257,12 +226,9 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
             continue;
         }
         let mut drawing = written.clone();
-        drawings.extend(
-            drawing.arrows[position]
-                .settings
-                .remove("async")
-                .map(|_| drawing.clone()),
-        );
+        if drawing.arrows[position].settings.remove("async").is_some() {
+            drawings.push(drawing.clone());
+        }
         drawing.arrows.remove(position);
         let writes = || (0..graph.operations.len()).filter(|&it| !graph.operations[it].is_read());
         let stores_from = |start| {
@@ -280,14 +246,9 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
                 let named = ["operations", "label"]
                     .into_iter()
                     .find_map(|it| graph.select_operations(arrow.settings.get(it)?).ok());
-                let reads = Vec::from_iter(
-                    graph
-                        .operations
-                        .iter()
-                        .zip(named.unwrap_or_default())
-                        .filter(|it| it.1 && it.0.is_read())
-                        .map(|it| it.0.name.as_str()),
-                );
+                let is_named = |&read: &usize| named.as_ref().is_some_and(|it| it[read]);
+                let reads = graph.reads().filter(is_named);
+                let reads = Vec::from_iter(reads.map(|it| graph.operations[it].name.as_str()));
                 if !reads.is_empty() {
                     drawing.add_arrow(&arrow.from, &arrow.to, &[("operations", &reads.join(", "))]);
                 }
@@ -312,12 +273,8 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
 pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
     let mut edits: Vec<(String, Vec<String>)> = Vec::new();
     let mut compare = |place: String, before: &WrittenSettings, after: &WrittenSettings| {
-        let set = Vec::from_iter(
-            after
-                .iter()
-                .filter(|it| before.get(it.0) != Some(it.1))
-                .map(|(name, value)| format!("{name} = \"{value}\"")),
-        );
+        let changed = after.iter().filter(|it| before.get(it.0) != Some(it.1));
+        let set = Vec::from_iter(changed.map(|(name, value)| format!("{name} = \"{value}\"")));
         let removed = Vec::from_iter(before.keys().filter(|it| !after.contains_key(*it)).cloned());
         for (verb, list, preposition) in [("set", set, "on"), ("remove", removed, "from")]
             .into_iter()
@@ -339,41 +296,26 @@ pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
     };
     for (before, after) in old.boxes.iter().zip(&new.boxes) {
         let [old, new] = [before, after].map(|it| {
-            WrittenSettings::from_iter(
-                it.settings
-                    .clone()
-                    .into_iter()
-                    .chain([("kind".to_owned(), it.kind.clone())]),
-            )
+            let mut settings = it.settings.clone();
+            settings.insert("kind".to_owned(), it.kind.clone());
+            settings
         });
         compare(name(&before.id), &old, &new);
     }
     let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
-    let (mut added, mut rerouted) = (
-        Vec::from_iter(new.arrows.iter().filter(|it| !old.arrows.contains(it))),
-        Vec::new(),
-    );
+    let mut added = Vec::from_iter(new.arrows.iter().filter(|it| !old.arrows.contains(it)));
+    let mut rerouted = Vec::new();
     for before in old.arrows.iter().filter(|it| !new.arrows.contains(it)) {
-        match added
-            .iter()
-            .position(|it| (&it.from, &it.to) == (&before.from, &before.to))
-        {
-            Some(index) => compare(
-                title(before),
-                &before.settings,
-                &added.remove(index).settings,
-            ),
+        let is_same = |it: &mut &DrawnArrow| it.from == before.from && it.to == before.to;
+        match added.extract_if(.., is_same).next() {
+            Some(after) => compare(title(before), &before.settings, &after.settings),
             None => rerouted.push(format!("remove {}", title(before))),
         }
     }
-    rerouted.extend(
-        added
-            .into_iter()
-            .map(|arrow| match arrow.settings.get("operations") {
-                Some(operations) => format!("add {} for {operations}", title(arrow)),
-                None => format!("add {} (change data capture)", title(arrow)),
-            }),
-    );
+    rerouted.extend(added.iter().map(|it| match it.settings.get("operations") {
+        Some(operations) => format!("add {} for {operations}", title(it)),
+        None => format!("add {} (change data capture)", title(it)),
+    }));
     let settings = edits
         .into_iter()
         .map(|(edit, places)| format!("{edit} {}", join_with_and(&places)));

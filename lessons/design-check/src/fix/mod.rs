@@ -39,6 +39,12 @@ pub trait FixableDesign: Sized {
         effort: CheckEffort,
         progress: &mut dyn FnMut(),
     ) -> CheckResult;
+
+    /// Returns whether a goal passes a provisional check.
+    fn seems_met(&self, goal: usize, progress: &mut dyn FnMut()) -> bool {
+        let result = self.check_goal(goal, CheckEffort::Provisional, progress);
+        result.status == Held
+    }
 }
 
 pub struct DesignFix<D> {
@@ -72,13 +78,9 @@ pub fn find_fix<D: FixableDesign>(
     let (mut known, mut fixes) = (vec![design.drawing().clone()], Vec::<DesignFix<D>>::new());
     'search: while let Some((current, refuting, depth)) = failing.pop_front() {
         let current = current.as_ref().unwrap_or(design);
-        for drawing in edits::candidates(
-            current.drawing(),
-            current.graph(),
-            design.claim(goal),
-            hints,
-            refuting == RefutingRun::Load,
-        ) {
+        let (written, graph) = (current.drawing(), current.graph());
+        let is_about_load = refuting == RefutingRun::Load;
+        for drawing in edits::candidates(written, graph, design.claim(goal), hints, is_about_load) {
             if search.runs >= RUNS_MAX || is_canceled() || fixes.len() == ALTERNATIVES_MAX {
                 break 'search;
             }
@@ -88,11 +90,8 @@ pub fn find_fix<D: FixableDesign>(
             else {
                 continue;
             };
-            if search
-                .check(&edited, CheckEffort::Replay(refuting.clone()))
-                .status
-                == Fell
-            {
+            let replay = CheckEffort::Replay(refuting.clone());
+            if search.check(&edited, replay).status == Fell {
                 continue;
             }
             known.push(edited.drawing().clone());
@@ -102,44 +101,23 @@ pub fn find_fix<D: FixableDesign>(
                 if result.status == Held {
                     result =
                         edited.check_goal(goal, CheckEffort::Full { runs, seed }, search.progress);
-                    search.runs += if result.status == Held {
-                        0
-                    } else {
-                        result.runs
-                    };
+                    if result.status != Held {
+                        search.runs += result.runs;
+                    }
                 }
             }
             if result.status == Held {
-                let mut status = |design: &D, goal| {
-                    design
-                        .check_goal(goal, CheckEffort::Provisional, search.progress)
-                        .status
-                };
-                let broken = Vec::from_iter((0..design.goal_count()).filter(|&it| {
-                    it != goal && status(&edited, it) != Held && status(design, it) == Held
-                }));
+                let mut meets = |design: &D, goal| design.seems_met(goal, search.progress);
+                let mut broken = Vec::from_iter(0..design.goal_count());
+                broken.retain(|&it| it != goal && !meets(&edited, it) && meets(design, it));
                 let fix = DesignFix {
                     design: edited,
                     runs: result.runs,
                     broken,
                 };
                 // Two settings are a smaller change than moving an arrow.
-                if fix.broken.is_empty()
-                    && (depth > 0
-                        || fix
-                            .design
-                            .graph()
-                            .drawing
-                            .arrows
-                            .iter()
-                            .map(|it| (&it.from, &it.to))
-                            .eq(design
-                                .graph()
-                                .drawing
-                                .arrows
-                                .iter()
-                                .map(|it| (&it.from, &it.to))))
-                {
+                let keeps_arrows = arrow_ends(fix.design.graph()).eq(arrow_ends(design.graph()));
+                if fix.broken.is_empty() && (depth > 0 || keeps_arrows) {
                     return Some(fix);
                 }
                 fixes.push(fix);
@@ -152,6 +130,10 @@ pub fn find_fix<D: FixableDesign>(
         }
     }
     fixes.into_iter().min_by_key(|it| it.broken.len())
+}
+
+fn arrow_ends(graph: &DesignGraph) -> impl Iterator<Item = (&String, &String)> {
+    graph.drawing.arrows.iter().map(|it| (&it.from, &it.to))
 }
 
 /// Returns a design that also meets the `required` goals, if it doesn't yet and one of the `hints` achieves that.

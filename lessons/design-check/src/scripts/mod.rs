@@ -56,43 +56,33 @@ pub(crate) fn run_fault_scripts(
     progress: &mut dyn FnMut(),
 ) -> Option<CheckResult> {
     let mut tally = ScriptTally::default();
-    let refuted = for_each_run(
-        graph,
-        claim,
-        context,
-        &mut |index, check, refuting, result| {
-            progress();
-            let name = graph.boxes[index].name();
-            let cause = || match check.guarantee {
-                Expires(_) if check.guarantee != claim.guarantee => {
-                    format!("a cache can keep what {name} returns here until after the deadline")
-                }
-                Expires(_) | Retained(_) => {
-                    format!("the TTL of {name} decides how long a value lasts")
-                }
-                EvenLoad(_) => format!("{name} keeps a hot item on too few nodes"),
-                OneWinner
-                    if context.data.is_some_and(|it| it.lease.is_some())
-                        && graph.boxes[index].as_store().is_some_and(|it| !it.fencing) =>
-                {
-                    format!(
-                        "nothing fences a lease's earlier holder, and {}",
-                        describe_replication(graph, index, &check.operations())
-                    )
-                }
-                _ => describe_replication(graph, index, &check.operations()),
-            };
-            tally.add(result, refuting).map(|it| (it, cause()))
-        },
-    );
-    match refuted {
-        Some((result, cause)) => Some(diagnose(
-            result,
-            claim,
-            &format!(" In this design, {cause}."),
-        )),
-        None => tally.finish(is_needed, false),
-    }
+    let mut visit = |index: BoxIndex, check: ScriptCheck, refuting, result| {
+        progress();
+        let name = graph.boxes[index].name();
+        let cause = || match check.guarantee {
+            Expires(_) if check.guarantee != claim.guarantee => {
+                format!("a cache can keep what {name} returns here until after the deadline")
+            }
+            Expires(_) | Retained(_) => {
+                format!("the TTL of {name} decides how long a value lasts")
+            }
+            EvenLoad(_) => format!("{name} keeps a hot item on too few nodes"),
+            OneWinner
+                if context.data.is_some_and(|it| it.lease.is_some())
+                    && graph.boxes[index].as_store().is_some_and(|it| !it.fencing) =>
+            {
+                format!(
+                    "nothing fences a lease's earlier holder, and {}",
+                    describe_replication(graph, index, &check.operations())
+                )
+            }
+            _ => describe_replication(graph, index, &check.operations()),
+        };
+        let result = tally.add(result, refuting)?;
+        let cause = format!(" In this design, {}.", cause());
+        Some(diagnose(result, claim, &cause))
+    };
+    for_each_run(graph, claim, context, &mut visit).or_else(|| tally.finish(is_needed, false))
 }
 
 /// Returns the first error in the scripts that test a claim, which is a bug in a fault file or in this crate.
@@ -126,17 +116,11 @@ fn for_each_run<T>(
         let faults = faults_for_store(graph, index, claim, context);
         // Caches can be filled at the last moment, so the store has that much less time. If its own TTL already exceeds
         // that, the search tells the better story.
-        let reads = (0..graph.operations.len())
-            .filter(|&it| graph.operations[it].is_read() && claim.is_about(&graph.operations, it));
-        let cached = reads
-            .map(|it| {
-                graph
-                    .reached_boxes(it)
-                    .iter()
-                    .filter_map(|&it| Some(graph.boxes[it].as_cache()?.ttl))
-                    .sum()
-            })
-            .fold(0.0, f64::max);
+        let is_claimed = |&read: &usize| claim.is_about(&graph.operations, read);
+        let ttl = |index: BoxIndex| Some(graph.boxes[index].as_cache()?.ttl);
+        let total_ttl = |read| graph.reached_boxes(read).into_iter().filter_map(ttl).sum();
+        let reads = graph.reads().filter(is_claimed);
+        let cached = reads.map(total_ttl).fold(0.0, f64::max);
         let claim = &match claim.guarantee {
             Expires(limit) if store.options.ttl + cached <= limit => {
                 claim.with_guarantee(Expires(limit - cached))
@@ -154,12 +138,8 @@ fn for_each_run<T>(
                         seed: spec.seed,
                     };
                     if is_wanted(context, &refuting)
-                        && let Some(found) = visit(
-                            index,
-                            check,
-                            refuting,
-                            check.run(&store, fault, spec, &claim.text),
-                        )
+                        && let result = check.run(&store, fault, spec, &claim.text)
+                        && let Some(found) = visit(index, check, refuting, result)
                     {
                         return Some(found);
                     }
@@ -207,33 +187,20 @@ fn faults_for_store<'a>(
         .iter()
         .filter(|id| context.faults.iter().all(|it| it.id != **id))
         .map(|it| -> &InterviewFault { built_in_fault(it) });
-    Vec::from_iter(
-        context
-            .faults
-            .iter()
-            .chain(added)
-            .filter(|it| is_in_scope(it, claim, context)),
-    )
+    let all = context.faults.iter().chain(added);
+    all.filter(|it| is_in_scope(it, claim, context)).collect()
 }
 
 /// Returns whether a counterexample in this store alone is also one for the whole design.
 fn decides(graph: &DesignGraph, store: BoxIndex, check: ScriptCheck) -> bool {
     let (mut stores, operations) = (graph.boxes_of_kind(BehaviorKind::Store), check.operations());
-    stores.retain(|store| {
-        operations
-            .iter()
-            .all(|&it| graph.reached_boxes(it).contains(store))
-    });
+    stores.retain(|&store| operations.iter().all(|&it| graph.reaches(it, store)));
     let is_direct = |store| {
-        operations
-            .iter()
-            .map(|&it| &graph.operations[it])
-            .all(|operation| {
-                operation
-                    .clients
-                    .iter()
-                    .any(|it| waits_for(graph, &operation.flows, &operation.flows[it.0], store))
-            })
+        operations.iter().all(|&it| {
+            let flows = &graph.operations[it].flows;
+            let mut clients = graph.operations[it].clients.iter();
+            clients.any(|it| waits_for(graph, flows, &flows[it.0], store))
+        })
     };
     stores.contains(&store)
         && match check.guarantee {
@@ -295,11 +262,8 @@ pub(crate) fn run_service_scripts(
         {
             progress();
             if let Some(result) = tally.add(plan.run(store, service, seed, &claim.text), refuting) {
-                return Some(diagnose(
-                    result,
-                    &claim.with_guarantee(Service(service)),
-                    "",
-                ));
+                let claim = claim.with_guarantee(Service(service));
+                return Some(diagnose(result, &claim, ""));
             }
         }
     }
@@ -334,15 +298,9 @@ impl ScriptTally {
         self.runs += 1;
         match result {
             RunResult::Failed(run) => {
-                let all = self
-                    .passed
-                    .take()
-                    .into_iter()
-                    .chain([CheckResult::from_run(run, Some(refuting))]);
-                return all.reduce(CheckResult::and).map(|it| CheckResult {
-                    runs: self.runs,
-                    ..it
-                });
+                let mut all = CheckResult::from_run(run, Some(refuting)).after(self.passed.take());
+                all.runs = self.runs;
+                return Some(all);
             }
             RunResult::Passed { run, degraded } => {
                 // The most instructive passing run has a visible fault that the clients noticed.
@@ -350,12 +308,7 @@ impl ScriptTally {
                 if let Some(passed) = self.passed.as_mut().filter(|_| interest > self.interest) {
                     (passed.example, self.interest) = (None, interest);
                 }
-                self.passed = self
-                    .passed
-                    .take()
-                    .into_iter()
-                    .chain([CheckResult::from_run(run, None)])
-                    .reduce(CheckResult::and);
+                self.passed = Some(CheckResult::from_run(run, None).after(self.passed.take()));
             }
             RunResult::Inconclusive(why) => self.inconclusive = Some(why),
             RunResult::Broken(_) => self.broken += 1,
@@ -367,18 +320,15 @@ impl ScriptTally {
         let Self { runs, broken, .. } = self;
         let result = match (self.passed, self.inconclusive) {
             _ if broken > 0 => CheckResult::untested(&format!(
-                "The simulator couldn't finish {broken} of {runs} runs, so this claim isn't judged. That is a bug in Kvorum, and says nothing about your design."
+                "The simulator couldn't finish {broken} of {runs} runs, so this claim isn't judged. \
+                 That is a bug in Kvorum, and says nothing about your design."
             )),
             (Some(_), Some(why)) if needs_every_run => CheckResult::untested(&why),
             (Some(passed), _) => CheckResult {
-                summary: format!(
-                    "The store passed {} of its own.",
-                    if passed.runs == 1 {
-                        "one run".to_owned()
-                    } else {
-                        format!("{} runs", passed.runs)
-                    }
-                ),
+                summary: match passed.runs {
+                    1 => "The store passed one run of its own.".to_owned(),
+                    count => format!("The store passed {count} runs of its own."),
+                },
                 ..passed
             },
             (None, why) => CheckResult::untested(&format!(

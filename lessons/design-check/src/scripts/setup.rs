@@ -67,30 +67,18 @@ impl RunSetup {
             let _ = write!(line, " {name}={value}");
         };
         let store = &design.options;
-        let choice = |is_set: bool, word: &str| {
-            if is_set {
-                word.to_owned()
-            } else {
-                String::new()
-            }
-        };
+        let choice = |is_set: bool, word: &str| if is_set { word } else { "" }.to_owned();
+        let tokens = store.virtual_nodes.unwrap_or(16);
+        let ttl = choice(store.ttl.is_finite(), &format_seconds(store.ttl));
         for (name, value, usual) in [
             ("zones", design.zones.to_string(), "1"),
             ("replication", store.replication.to_string(), "3"),
             ("placement", store.placement.clone(), "ring"),
-            (
-                "tokens",
-                store.virtual_nodes.unwrap_or(16).to_string(),
-                "16",
-            ),
+            ("tokens", tokens.to_string(), "16"),
             ("conflict", design.conflict().to_owned(), "siblings"),
             ("sloppy", choice(store.sloppy, "on"), ""),
             ("minreplicas", store.min_replicas.to_string(), "0"),
-            (
-                "ttl",
-                choice(store.ttl.is_finite(), &format_seconds(store.ttl)),
-                "",
-            ),
+            ("ttl", ttl, ""),
             ("purge", choice(store.purges_by_age, "grace"), ""),
             ("grace", format_seconds(store.grace), "1m"),
         ] {

@@ -114,15 +114,12 @@ impl<'a> ScriptedStore<'a> {
                     .unwrap_or(ReplicaLevel::Serial)
             };
             let names = inputs(operation).filter_map(|it| graph.level_name(it, operation));
-            let name = names
-                .min_by_key(|it| {
-                    if let ReplicaLevel::Count(count) = parse(it) {
-                        count
-                    } else {
-                        usize::MAX
-                    }
-                })
-                .unwrap_or("default");
+            let strength = |level| match level {
+                ReplicaLevel::Count(count) => count,
+                _ => usize::MAX,
+            };
+            let weakest = names.min_by_key(|it| strength(parse(it)));
+            let name = weakest.unwrap_or("default");
             match parse(name) {
                 ReplicaLevel::Count(1) if is_read && uses_paxos => "local_serial".to_owned(),
                 ReplicaLevel::Count(_) if is_read && has_leaders => "replica".to_owned(),
@@ -139,21 +136,15 @@ impl<'a> ScriptedStore<'a> {
             }
         };
         let leads_here = |from| {
-            from == index
-                || all
-                    .clone()
-                    .flat_map(|it| graph.arrows_used(it, &[from]))
-                    .any(|it| graph.arrows[it].to == index)
+            let mut reached = all.clone().flat_map(|it| graph.targets(it, &[from]));
+            from == index || reached.any(|it| it == index)
         };
         let nodes = each.machines.nodes.max(options.replication);
         Self {
             nodes,
             zones: each.zones().len().min(nodes),
-            is_idempotent: graph
-                .boxes
-                .iter()
-                .enumerate()
-                .any(|(from, it)| it.common.idempotent && leads_here(from)),
+            is_idempotent: (0..graph.boxes.len())
+                .any(|it| graph.boxes[it].common.idempotent && leads_here(it)),
             data: data.unwrap_or(&PLAIN_DATA),
             operations: graph.operations.clone(),
             levels: all.clone().map(level).collect(),
