@@ -74,28 +74,26 @@ fn zone_outage_prediction(design: &Design, write: &ClientOperation) -> Option<De
         write.name
     );
     let fault = fault::built_in_fault("zone");
-    let run_specs = plan_runs_per_victim(
-        victim_count(&design.scripted_store().ok()?, fault),
-        ContactNodeChoice::Peer,
-    );
-    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
-        fixture.check_availability(fixture.operation(&write.name), &|_, client| {
-            client == Client::Near
-        })
-    });
+    let victims = victim_count(&design.scripted_store().ok()?, fault);
+    let run_specs = plan_runs_per_victim(victims, ContactNodeChoice::Peer);
+    let check = |it: &mut DesignFixture<'_>| check_near_client(it, write);
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &check);
     let choices = [
         "Yes, whichever zone it is",
         "It depends on which zone it is",
         "No, whichever zone it is",
     ];
     let answer = survey.frequency_choice_index();
-    survey.into_prediction(
-        "zone",
-        question,
-        &choices,
-        answer,
-        &describe_write_rule(design, write),
-    )
+    let rule = describe_write_rule(design, write);
+    survey.into_prediction("zone", question, &choices, answer, &rule)
+}
+
+fn check_near_client(
+    fixture: &mut DesignFixture<'_>,
+    write: &ClientOperation,
+) -> Result<RunOutput, ScriptError> {
+    let write = fixture.operation(&write.name);
+    fixture.check_availability(write, &|_, client| client == Client::Near)
 }
 
 fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
@@ -107,29 +105,19 @@ fn isolation_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
         "A long network partition cuts off {what}. Do {} requests succeed for a client that can reach only that side?",
         write.name
     );
-    let run_specs = plan_runs_per_victim(
-        design.number("replication") as usize,
-        ContactNodeChoice::Victim,
-    );
+    let victims = design.number("replication") as usize;
+    let run_specs = plan_runs_per_victim(victims, ContactNodeChoice::Victim);
     let fault = fault::built_in_fault("cut");
-    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &|fixture| {
-        fixture.check_availability(fixture.operation(&write.name), &|_, client| {
-            client == Client::Near
-        })
-    });
+    let check = |it: &mut DesignFixture<'_>| check_near_client(it, write);
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &check);
     let choices = [
         "Yes, whichever replica is cut off",
         "It depends on which replica is cut off",
         "No, whichever replica is cut off",
     ];
     let answer = survey.frequency_choice_index();
-    survey.into_prediction(
-        "isolated",
-        question,
-        &choices,
-        answer,
-        &describe_write_rule(design, write),
-    )
+    let rule = describe_write_rule(design, write);
+    survey.into_prediction("isolated", question, &choices, answer, &rule)
 }
 
 fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
@@ -157,13 +145,8 @@ fn data_loss_prediction(design: &Design, write: &ClientOperation) -> Option<Desi
     });
     let choices = ["Yes, it can be lost", "No, another node always has it"];
     let answer = usize::from(survey.failed.is_none());
-    survey.into_prediction(
-        "loss",
-        question,
-        &choices,
-        answer,
-        &describe_write_rule(design, write),
-    )
+    let rule = describe_write_rule(design, write);
+    survey.into_prediction("loss", question, &choices, answer, &rule)
 }
 
 fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPrediction> {
@@ -181,11 +164,8 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
     for fault in faults.into_iter().map(fault::built_in_fault) {
         let run_specs = RunSpec::plan_runs(&design.scripted_store().ok()?, fault, FaultTiming::ALL);
         survey.add_runs(design, fault, run_specs, &question, &|fixture| {
-            fixture.check_read_sees_write(
-                fixture.operation(&read.name),
-                fixture.operation(&write.name),
-                Duration::ZERO,
-            )
+            let [read, write] = [read, write].map(|it| fixture.operation(&it.name));
+            fixture.check_read_sees_write(read, write, Duration::ZERO)
         });
     }
     let choices = [
@@ -198,11 +178,7 @@ fn stale_read_prediction(design: &Design, write: &ClientOperation) -> Option<Des
         (None, Some(_)) => 1,
         (None, None) => 2,
     };
-    let rule = format!(
-        "{} {}",
-        describe_write_rule(design, write),
-        describe_read_rule(design, read)
-    );
+    let rule = describe_write_rule(design, write) + " " + &describe_read_rule(design, read);
     survey.into_prediction("stale", question, &choices, answer, &rule)
 }
 
@@ -231,19 +207,11 @@ fn race_prediction(design: &Design, write: &ClientOperation) -> Option<DesignPre
     );
     let fault = fault::built_in_fault("quiet");
     let run_specs = RunSpec::plan_runs(&design.scripted_store().ok()?, fault, FaultTiming::ALL);
-    let survey =
-        PredictionRunResults::from_runs(
-            design,
-            fault,
-            run_specs,
-            &question,
-            &|fixture| match write.kind {
-                OperationKind::Take => {
-                    fixture.check_race_has_one_winner(fixture.operation(&write.name))
-                }
-                _ => fixture.check_all_writes_survive(fixture.operation(&write.name)),
-            },
-        );
+    let check = |fixture: &mut DesignFixture<'_>| match write.kind {
+        OperationKind::Take => fixture.check_race_has_one_winner(fixture.operation(&write.name)),
+        _ => fixture.check_all_writes_survive(fixture.operation(&write.name)),
+    };
+    let survey = PredictionRunResults::from_runs(design, fault, run_specs, &question, &check);
     let rule = match design.architecture() {
         _ if design.uses_leaderless_consensus() => {
             "The key's replicas agree on one write at a time.".to_owned()
@@ -269,10 +237,8 @@ fn plan_runs_per_victim(victims: usize, spot: ContactNodeChoice) -> Vec<RunSpec>
 
 /// States what a write has to wait for in this design.
 fn describe_write_rule(design: &Design, write: &ClientOperation) -> String {
-    let (needed, copies) = (
-        design.replicas_needed_for_operation(write),
-        design.number("replication"),
-    );
+    let needed = design.replicas_needed_for_operation(write);
+    let copies = design.number("replication");
     let zones = match design.number("zones") {
         1 => "one zone".to_owned(),
         zones => format!("{zones} zones"),

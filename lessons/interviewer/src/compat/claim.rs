@@ -121,25 +121,13 @@ const FORMS: &[ClaimTemplate] = &[
 
 /// Returns the kinds of operation that can fill the given placeholder.
 fn kinds_for_placeholder(place: &str) -> &'static [OperationKind] {
+    use OperationKind::{Add, Count, Delete, Put, Read, Take};
     match place {
-        "{write}" => &[
-            OperationKind::Put,
-            OperationKind::Add,
-            OperationKind::Delete,
-            OperationKind::Count,
-            OperationKind::Take,
-        ],
-        "{read}" => &[OperationKind::Read],
-        "{take}" => &[OperationKind::Take],
-        "{count}" => &[OperationKind::Count],
-        "{operation}" => &[
-            OperationKind::Read,
-            OperationKind::Put,
-            OperationKind::Add,
-            OperationKind::Delete,
-            OperationKind::Count,
-            OperationKind::Take,
-        ],
+        "{write}" => &[Put, Add, Delete, Count, Take],
+        "{read}" => &[Read],
+        "{take}" => &[Take],
+        "{count}" => &[Count],
+        "{operation}" => &[Read, Put, Add, Delete, Count, Take],
         _ => &[],
     }
 }
@@ -251,16 +239,10 @@ pub(crate) fn parse_for_scenario(
         claim.scope == ClaimScope::Always
             && parsed.is_ok_and(|it| it.1 == wording && it.0.operations == claim.operations)
     };
-    let released = released_claims(scenario, &claim)
-        .into_iter()
-        .take(1)
-        .find(is_same);
-    Ok((
-        released
-            .as_ref()
-            .map_or(claim, |it| it.to_system_claim(scenario)),
-        released,
-    ))
+    Ok(match released_claims(scenario, &claim).into_iter().next() {
+        Some(first) if is_same(&first) => (first.to_system_claim(scenario), Some(first)),
+        _ => (claim, None),
+    })
 }
 
 /// Returns the claims about single operations that a claim includes, within its scope.
@@ -268,14 +250,10 @@ pub(crate) fn released_claims(scenario: &Scenario, claim: &SystemClaim) -> Vec<C
     use SystemGuarantee::*;
     let (operations, time) = (graph_operations(scenario), Duration::from_secs_f64);
     let each = |place, make: &dyn Fn(String) -> Vec<Claim>| {
-        let fitting = scenario
-            .operations
-            .iter()
-            .zip(0..operations.len())
-            .filter(|it| {
-                kinds_for_placeholder(place).contains(&it.0.kind)
-                    && claim.is_about(&operations, it.1)
-            });
+        let fitting = scenario.operations.iter().zip(0..operations.len());
+        let fitting = fitting.filter(|(it, index)| {
+            kinds_for_placeholder(place).contains(&it.kind) && claim.is_about(&operations, *index)
+        });
         Vec::from_iter(fitting.flat_map(|it| make(it.0.name.clone())))
     };
     let shows = |within| {
@@ -328,15 +306,8 @@ pub fn claim_choices(scenario: &Scenario) -> Vec<(String, &'static str)> {
     let fitting = FORMS.iter().filter(|form| form.applies_to(scenario));
     let mut said: Vec<(String, &str)> = Vec::new();
     for form in fitting {
-        let words = form.sentence.split(' ').map(|word| match word {
-            "{time}" => "10ms".to_owned(),
-            "{number}" => "2".to_owned(),
-            place if place.starts_with('{') => {
-                operation_names_for_placeholder(scenario, place).join("|")
-            }
-            word => word.to_owned(),
-        });
-        let words: Vec<String> = words.collect();
+        let words = form.sentence.split(' ');
+        let words = Vec::from_iter(words.map(|it| expand_word(scenario, it).join("|")));
         // Skip a claim if the scenario has no operation for one of its placeholders.
         if !words.contains(&String::new()) {
             said.push((words.join(" "), form.about));
@@ -358,12 +329,7 @@ pub fn sentences(scenario: &Scenario) -> Vec<String> {
 fn expand_template(scenario: &Scenario, sentence: &str) -> Vec<String> {
     let mut made = vec![String::new()];
     for word in sentence.split(' ') {
-        let words: Vec<&str> = match word {
-            "{time}" => vec!["10ms"],
-            "{number}" => vec!["2"],
-            place if place.starts_with('{') => operation_names_for_placeholder(scenario, place),
-            word => vec![word],
-        };
+        let words = expand_word(scenario, word);
         let longer = |begun: &String| {
             let blank = if begun.is_empty() { "" } else { " " };
             let with = |word: &&str| format!("{begun}{blank}{word}");
@@ -374,11 +340,16 @@ fn expand_template(scenario: &Scenario, sentence: &str) -> Vec<String> {
     made
 }
 
-/// Returns the names of the scenario's operations that can fill the given placeholder.
-fn operation_names_for_placeholder<'a>(scenario: &'a Scenario, place: &str) -> Vec<&'a str> {
-    let fits = |known: &&ClientOperation| kinds_for_placeholder(place).contains(&known.kind);
+/// Returns the operations or the example value that can fill a placeholder. Any other word stands for itself.
+fn expand_word<'a>(scenario: &'a Scenario, word: &'a str) -> Vec<&'a str> {
+    let fits = |known: &&ClientOperation| kinds_for_placeholder(word).contains(&known.kind);
     let fitting = scenario.operations.iter().filter(fits);
-    fitting.map(|known| known.name.as_str()).collect()
+    match word {
+        "{time}" => vec!["10ms"],
+        "{number}" => vec!["2"],
+        _ if word.starts_with('{') => fitting.map(|known| known.name.as_str()).collect(),
+        _ => vec![word],
+    }
 }
 
 impl fmt::Display for Claim {

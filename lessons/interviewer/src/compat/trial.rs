@@ -72,11 +72,8 @@ fn claim_outcome(design: &Design, claim: &Claim, finding: ClaimFinding) -> Claim
         let id = run.fault.trim_start_matches(SYSTEM_FAULT_PREFIX);
         // These faults have no script, so the result gets only their ID and description.
         static UNSCRIPTED: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
-            Vec::from_iter(
-                FAULT_TABLE
-                    .iter()
-                    .map(|it| parse_fault(it.id, it.description)),
-            )
+            let rows = FAULT_TABLE.iter();
+            rows.map(|it| parse_fault(it.id, it.description)).collect()
         });
         scenario
             .fault(id)

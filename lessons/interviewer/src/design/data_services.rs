@@ -28,15 +28,11 @@ pub(crate) const DECIDING_SETTINGS: [&str; 4] = [
 
 pub(crate) fn service_claim(service: ServiceClaim) -> SystemClaim {
     let guarantee = SystemGuarantee::Service(service);
-    let time = if let ServiceClaim::Delivered(outage) = service {
-        outage
-    } else {
-        0.0
-    };
-    SystemClaim::new(
-        &guarantee.wording().sentences[0].replace("TIME", &format_seconds(time)),
-        guarantee,
-    )
+    let mut text = guarantee.wording().sentences[0].to_owned();
+    if let ServiceClaim::Delivered(outage) = service {
+        text = text.replace("TIME", &format_seconds(outage));
+    }
+    SystemClaim::new(&text, guarantee)
 }
 
 /// Returns one claim of each kind, after its service. A service's first claim is its usual one.

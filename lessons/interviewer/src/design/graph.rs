@@ -25,11 +25,8 @@ pub(crate) fn add_operations(drawing: &mut DesignDrawing, scenario: &Scenario) {
             OperationKind::Count => "count",
             OperationKind::Take => "take",
         };
-        let weight = if usual.contains(&Some(operation)) {
-            "1"
-        } else {
-            "0"
-        };
+        let is_usual = usual.contains(&Some(operation));
+        let weight = if is_usual { "1" } else { "0" };
         drawing.add_operation(&operation.name, &[("kind", kind), ("weight", weight)]);
     }
 }
@@ -120,11 +117,8 @@ impl Design {
                 }
             }
             for operation in &self.scenario.operations {
-                let usual = if operation.kind == OperationKind::Read {
-                    "read"
-                } else {
-                    "write"
-                };
+                let is_read = operation.kind == OperationKind::Read;
+                let usual = if is_read { "read" } else { "write" };
                 let level = match self.level(&operation.name) {
                     level if level.contains('_') || level == "any" => level.to_owned(),
                     _ => system::load_model_consistency_level(self, operation),
@@ -167,13 +161,8 @@ impl Design {
                 .retain(|name, _| Some(index) != main || name != "keys" && name != "size");
         }
         for arrow in graph.arrows.iter().filter(|it| it.options.fan_out < 1.0) {
-            let onward =
-                (0..graph.operations.len()).flat_map(|it| graph.arrows_used(it, &[arrow.to]));
-            if onward
-                .map(|it| graph.arrows[it].to)
-                .chain([arrow.to])
-                .any(|it| Some(it) == main)
-            {
+            let onward = (0..graph.operations.len()).flat_map(|it| graph.targets(it, &[arrow.to]));
+            if onward.chain([arrow.to]).any(|it| Some(it) == main) {
                 drawing.arrows[arrow.drawn].settings.remove("fanout");
             }
         }
@@ -245,13 +234,11 @@ impl Design {
         let mut other = self.clone();
         let mut changes = Vec::new();
         for (old, new) in before.boxes.iter().zip(&after.boxes) {
-            let changed = new
-                .settings
-                .iter()
-                .filter(|(name, value)| old.settings.get(*name) != Some(*value));
-            changes.extend(
-                changed.map(|(name, value)| (new.id.as_str(), name.as_str(), value.as_str())),
-            );
+            for (name, value) in &new.settings {
+                if old.settings.get(name) != Some(value) {
+                    changes.push((new.id.as_str(), name.as_str(), value.as_str()));
+                }
+            }
             let removes_ttl = old.settings.contains_key("ttl") && !new.settings.contains_key("ttl");
             changes.extend(removes_ttl.then_some((new.id.as_str(), "ttl", "")));
         }
@@ -264,13 +251,10 @@ impl Design {
             match (id, name) {
                 ("client", "idempotent") => other = other.with_setting("retries", "token")?,
                 ("store", "read" | "write") => {
-                    for operation in self
-                        .scenario
-                        .operations
-                        .iter()
-                        .filter(|it| (it.kind == OperationKind::Read) == (name == "read"))
-                    {
-                        other = other.with_consistency_level(&operation.name, value)?;
+                    for operation in &self.scenario.operations {
+                        if (operation.kind == OperationKind::Read) == (name == "read") {
+                            other = other.with_consistency_level(&operation.name, value)?;
+                        }
                     }
                 }
                 ("store", _) if name.contains('.') => other.set_in_section(name, value)?,

@@ -69,12 +69,8 @@ impl Design {
             )
         })?;
         for (index, operation) in graph.operations.iter().enumerate() {
-            if !graph.reached_boxes(index).iter().any(|&it| {
-                matches!(
-                    graph.boxes[it].kind(),
-                    BehaviorKind::Store | BehaviorKind::Cache
-                )
-            }) {
+            let mut reached = graph.reached_boxes(index).into_iter();
+            if !reached.any(|it| graph.boxes[it].kind().holds_values()) {
                 return Err(DrawingError::new(format!(
                     "the scenario's operation '{}' reaches no store or cache; draw an arrow for it",
                     operation.name
@@ -82,7 +78,7 @@ impl Design {
             }
         }
         for store in graph.boxes_of_kind(BehaviorKind::Store) {
-            if (0..graph.operations.len()).any(|it| graph.reached_boxes(it).contains(&store)) {
+            if (0..graph.operations.len()).any(|it| graph.reaches(it, store)) {
                 let checked = self.project_store(graph, store).check_compatibility();
                 checked.map_err(|(_, message)| {
                     DrawingError::at_box(&graph.boxes[store].id, &message)
@@ -104,6 +100,7 @@ impl Design {
         let scripted = ScriptedStore::new(graph, index, None);
         let (store, nodes) = (&scripted.options, scripted.nodes);
         other.settings = [("architecture", store.architecture.word().to_owned())].into();
+        let word_if = |is_set: bool, word: &str| is_set.then(|| word.to_owned());
         for (name, value) in [
             ("nodes", Some(nodes.to_string())),
             ("zones", Some(scripted.zones.to_string())),
@@ -111,17 +108,11 @@ impl Design {
             ("partitions", Some(store.partitions.to_string())),
             ("minreplicas", Some(store.min_replicas.to_string())),
             ("conflict", store.conflict.clone()),
-            ("sloppy", store.sloppy.then(|| "on".to_owned())),
+            ("sloppy", word_if(store.sloppy, "on")),
             ("tokens", store.virtual_nodes.map(|it| it.to_string())),
             ("ttl", format_seconds(store.ttl)),
-            (
-                "durability",
-                store.is_in_memory.then(|| "memory".to_owned()),
-            ),
-            (
-                "retries",
-                scripted.is_idempotent.then(|| "token".to_owned()),
-            ),
+            ("durability", word_if(store.is_in_memory, "memory")),
+            ("retries", word_if(scripted.is_idempotent, "token")),
         ] {
             if let Some(value) =
                 value.filter(|_| setting::find(name).is_some_and(|it| other.uses_setting(it)))
@@ -152,28 +143,17 @@ impl Design {
     /// If several client boxes read, returns the name of each with a design in which the others only write. It leaves out a
     /// client that shares a cache with another reader, because that reader could fill it with a stale value.
     pub(crate) fn with_each_reader_alone(&self) -> Vec<(String, Self)> {
-        let Some(graph) = self
-            .graph_file
-            .as_ref()
-            .and_then(|_| self.to_graph(Catalog::built_in()).ok())
-        else {
+        let graph = self
+            .is_graph_file()
+            .then(|| self.to_graph(Catalog::built_in()));
+        let Some(Ok(graph)) = graph else {
             return Vec::new();
         };
-        let reads = || {
-            graph
-                .operations
-                .iter()
-                .enumerate()
-                .filter(|it| it.1.is_read())
-        };
-        let readers = BTreeSet::from_iter(reads().flat_map(|it| &it.1.clients).map(|it| it.0));
+        let clients = graph.reads().flat_map(|it| &graph.operations[it].clients);
+        let readers = BTreeSet::from_iter(clients.map(|it| it.0));
         let caches = |client: usize| {
-            let arrows = reads().flat_map(|it| graph.arrows_used(it.0, &[client]));
-            BTreeSet::from_iter(
-                arrows
-                    .map(|it| graph.arrows[it].to)
-                    .filter(|&it| graph.boxes[it].as_cache().is_some()),
-            )
+            let reached = graph.reads().flat_map(|it| graph.targets(it, &[client]));
+            BTreeSet::from_iter(reached.filter(|&it| graph.boxes[it].as_cache().is_some()))
         };
         let alone = |&reader: &usize| {
             let mut drawing = graph.drawing.clone();
@@ -184,10 +164,8 @@ impl Design {
                     .operations
                     .iter()
                     .filter(|it| !it.is_read() && it.clients.iter().any(|it| it.0 == other));
-                let (writes, index) = (
-                    Vec::from_iter(sent.map(|it| it.name.as_str())),
-                    drawing.box_index(id)?,
-                );
+                let writes = Vec::from_iter(sent.map(|it| it.name.as_str()));
+                let index = drawing.box_index(id)?;
                 if writes.is_empty() {
                     drawing.boxes.remove(index);
                     drawing.arrows.retain(|it| it.from != *id && it.to != *id);

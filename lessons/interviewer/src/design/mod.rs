@@ -253,33 +253,25 @@ impl Design {
         if self.architecture().has_leaders() || level.contains(char::is_whitespace) {
             return self.check_leader_consistency_level(operation, level);
         }
-        if reads && self.splits_item_across_keys() && level.contains('_') {
-            return Err(format!(
-                "{} = {level}: an item that is split across keys is read with a scan, which can't use a per-zone \
-                 level; choose another level, or set split = 1",
-                operation.name
-            ));
-        }
-        match (self.uses_leaderless_consensus(), is_serial) {
-            (true, true) if reads || level == "serial" => Ok(()),
-            (true, _) if reads => Err(format!(
-                "{} = {level}: with conflict = \"cas\", reads must use serial or local_serial",
-                operation.name
-            )),
-            (true, _) => Err(format!(
-                "{} = {level}: with conflict = \"cas\", every write goes through consensus; use serial, or remove \
-                 this line",
-                operation.name
-            )),
-            (false, true) => Err(format!(
-                "{} = {level}: this level works only with conflict = \"cas\"; use a number, quorum or all",
-                operation.name
-            )),
+        let advice = match (self.uses_leaderless_consensus(), is_serial) {
+            _ if reads && self.splits_item_across_keys() && level.contains('_') => {
+                "an item that is split across keys is read with a scan, which can't use a per-zone \
+                 level; choose another level, or set split = 1"
+            }
+            (true, true) if reads || level == "serial" => return Ok(()),
+            (true, _) if reads => "with conflict = \"cas\", reads must use serial or local_serial",
+            (true, _) => {
+                "with conflict = \"cas\", every write goes through consensus; use serial, or remove this line"
+            }
+            (false, true) => {
+                "this level works only with conflict = \"cas\"; use a number, quorum or all"
+            }
             (false, false) => {
                 let what = if reads { "read" } else { "write" };
-                setting::validate_script_line(&format!("{line} {what}={level}"))
+                return setting::validate_script_line(&format!("{line} {what}={level}"));
             }
-        }
+        };
+        Err(format!("{} = {level}: {advice}", operation.name))
     }
 
     fn check_leader_consistency_level(
@@ -314,14 +306,8 @@ impl Design {
                 ),
             ),
         };
-        match is_valid {
-            true => Ok(()),
-            false => Err(format!(
-                "{} = {}: {advice}",
-                operation.name,
-                toml_value(level)
-            )),
-        }
+        let message = format!("{} = {}: {advice}", operation.name, toml_value(level));
+        is_valid.then_some(()).ok_or(message)
     }
 }
 

@@ -224,14 +224,8 @@ impl DesignReader<'_> {
                 }
                 false => {
                     let names = SETTINGS.iter().map(|setting| setting.name);
-                    unknown_name_message(
-                        "setting",
-                        name,
-                        &names
-                            .chain(PARTS)
-                            .chain(system::load_model_keys())
-                            .collect::<Vec<_>>(),
-                    )
+                    let names = Vec::from_iter(names.chain(PARTS).chain(system::load_model_keys()));
+                    unknown_name_message("setting", name, &names)
                 }
             };
             return self.add_problem(span, message);

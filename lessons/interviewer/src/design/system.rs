@@ -31,16 +31,9 @@ pub(super) fn keys_with_line_numbers(text: &str) -> Vec<(String, usize)> {
     let mut lines = Vec::new();
     for (name, value) in table.iter() {
         lines.push((name.get_ref().to_string(), line(name.span().start)));
-        for (key, _) in value
-            .get_ref()
-            .as_table()
-            .into_iter()
-            .flat_map(|it| it.iter())
-        {
-            lines.push((
-                format!("{}.{}", name.get_ref(), key.get_ref()),
-                line(key.span().start),
-            ));
+        for (key, _) in value.get_ref().as_table().into_iter().flatten() {
+            let path = format!("{}.{}", name.get_ref(), key.get_ref());
+            lines.push((path, line(key.span().start)));
         }
     }
     lines
@@ -48,12 +41,8 @@ pub(super) fn keys_with_line_numbers(text: &str) -> Vec<(String, usize)> {
 
 /// Returns the 1-based line that sets `name`, if there is one.
 pub(super) fn find_setting_line_number(text: &str, name: &str) -> Option<usize> {
-    Some(
-        keys_with_line_numbers(text)
-            .into_iter()
-            .find(|(key, _)| key == name)?
-            .1,
-    )
+    let mut keys = keys_with_line_numbers(text).into_iter();
+    keys.find_map(|(key, line)| (key == name).then_some(line))
 }
 
 /// Returns the load model's settings for a scenario's load.

@@ -20,6 +20,10 @@ pub(crate) enum DesignGoal<'a> {
 }
 
 impl DesignGoal<'_> {
+    fn is_required(&self) -> bool {
+        matches!(self, Self::Required(_))
+    }
+
     pub(super) fn name(&self) -> &str {
         match self {
             Self::Claimed(claim) => &claim.text,
@@ -36,14 +40,9 @@ pub(crate) fn scenario_context(scenario: &Scenario) -> CheckContext<'_> {
         forbids_expiry: scenario.settings.iter().all(|it| it != "ttl"),
         ..CheckContext::default()
     };
-    context.rules.waived.extend(
-        scenario
-            .requirements
-            .waived
-            .iter()
-            .filter(|it| scenario.fault(it).is_none())
-            .filter_map(|it| FaultClass::named(it)),
-    );
+    let waived = scenario.requirements.waived.iter();
+    let unscripted = waived.filter(|it| scenario.fault(it).is_none());
+    context.rules.waived = unscripted.filter_map(|it| FaultClass::named(it)).collect();
     context
 }
 
@@ -93,12 +92,8 @@ impl<'a> DesignUnderTest<'a> {
         goal: usize,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> ClaimFinding {
-        self.check_goal(
-            goal,
-            CheckEffort::default(),
-            &mut count_runs(self.goals[goal].name(), false, progress),
-        )
-        .into()
+        let count = &mut count_runs(self.goals[goal].name(), false, progress);
+        self.check_goal(goal, CheckEffort::default(), count).into()
     }
 
     pub(crate) fn test_and_fix(
@@ -121,13 +116,8 @@ impl<'a> DesignUnderTest<'a> {
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<VerifiedCure> {
         let older = self.design.as_ref().filter(|it| !it.is_graph_file());
-        let has_requirements = older.is_some_and(Design::is_store_only)
-            && self
-                .goals
-                .iter()
-                .any(|it| matches!(it, DesignGoal::Required(_)));
         let hints = older
-            .filter(|_| has_requirements)
+            .filter(|it| it.is_store_only() && self.goals.iter().any(DesignGoal::is_required))
             .map(Design::reference_settings)
             .unwrap_or_default();
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
@@ -135,23 +125,13 @@ impl<'a> DesignUnderTest<'a> {
         // The fix of an older file meets the other requirements too. The load checks go first, because they are quick.
         let is_kept = |&it: &usize| {
             it == goal
-                || matches!(self.goals[it], DesignGoal::Required(_))
-                || !hints.is_empty()
-                    && !fix.broken.contains(&it)
-                    && self
-                        .check_goal(it, CheckEffort::Provisional, &mut || {})
-                        .status
-                        == ClaimStatus::Held
+                || self.goals[it].is_required()
+                || !hints.is_empty() && !fix.broken.contains(&it) && self.seems_met(it, &mut || {})
         };
         let kept = Vec::from_iter((0..self.goals.len()).rev().filter(is_kept));
         let complete = complete_fix(&fix.design, &kept, &hints, progress);
         if let Some(complete) = &complete {
-            fix.broken.retain(|&it| {
-                complete
-                    .check_goal(it, CheckEffort::Provisional, progress)
-                    .status
-                    != ClaimStatus::Held
-            });
+            fix.broken.retain(|&it| !complete.seems_met(it, progress));
         }
         let (before, after) = (self.drawing(), fix.design.drawing());
         let (mut text, mut changes) = match older.zip(fix.design.design.as_ref()) {
@@ -164,28 +144,19 @@ impl<'a> DesignUnderTest<'a> {
                 cure_edits(before, after),
             ),
         };
-        let mut broken = Vec::from_iter(fix.broken.iter().map(|&it| &self.goals[it]));
-        broken.retain(|own| {
-            matches!(own, DesignGoal::Required(_))
-                || fix
-                    .broken
-                    .iter()
-                    .filter(|&&it| self.goals[it].name() == own.name())
-                    .count()
-                    == 1
-        });
-        broken.sort_by_key(|it| matches!(it, DesignGoal::Claimed(_)));
+        let all = || fix.broken.iter().map(|&it| &self.goals[it]);
+        let is_unique = |name: &str| all().filter(|it| it.name() == name).count() == 1;
+        let mut broken =
+            Vec::from_iter(all().filter(|it| it.is_required() || is_unique(it.name())));
+        broken.sort_by_key(|it| !it.is_required());
         if let Some(first) = broken.first() {
             let names = Vec::from_iter(broken.iter().map(|goal| match goal {
                 DesignGoal::Claimed(claim) => format!("\"{}\"", claim.text),
                 DesignGoal::Required(check) => format!("the requirement \"{}\"", check.name()),
             }));
-            text += &format!(
-                " But then {} {}.",
-                join_with_and(&names),
-                if names.len() == 1 { "fails" } else { "fail" }
-            );
-            changes.retain(|_| matches!(first, DesignGoal::Claimed(_)));
+            let verb = if names.len() == 1 { "fails" } else { "fail" };
+            text += &format!(" But then {} {verb}.", join_with_and(&names));
+            changes.retain(|_| !first.is_required());
         }
         Some(VerifiedCure {
             text,
@@ -207,12 +178,10 @@ impl FixableDesign for DesignUnderTest<'_> {
 
     fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
         let catalog = self.catalog.unwrap_or(Catalog::built_in());
-        let design = self
-            .design
-            .as_ref()
-            .map(|it| it.with_graph_changes(self.drawing(), drawing).ok_or(()))
-            .transpose()
-            .ok()?;
+        let design = match &self.design {
+            Some(design) => Some(design.with_graph_changes(self.drawing(), drawing)?),
+            None => None,
+        };
         let graph = design
             .as_ref()
             .map_or_else(|| drawing.read(), |it| it.to_graph(catalog))
@@ -251,19 +220,11 @@ impl FixableDesign for DesignUnderTest<'_> {
                 progress,
             ),
             DesignGoal::Claimed(claim) => {
-                let context = design
+                let mut context = design
                     .map(|it| scenario_context(it.scenario))
                     .unwrap_or_default();
-                let result = check(
-                    &self.graph,
-                    claim,
-                    &CheckContext {
-                        effort,
-                        catalog: self.catalog,
-                        ..context
-                    },
-                    progress,
-                );
+                (context.effort, context.catalog) = (effort, self.catalog);
+                let result = check(&self.graph, claim, &context, progress);
                 result.unless_doubtful(design.and_then(Design::free_form_untested_reason))
             }
         }

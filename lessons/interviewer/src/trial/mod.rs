@@ -23,13 +23,8 @@ use crate::scenario::{OperationKind, Scenario};
 /// Searches for a counterexample to each claim, and for a fix (a "cure") for each claim that fails. It calls `progress`
 /// after every simulator run.
 pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
-    test_claims_and_requirements(
-        design,
-        &Requirements::new(design.scenario, 0),
-        false,
-        &[],
-        progress,
-    )
+    let requirements = Requirements::new(design.scenario, 0);
+    test_claims_and_requirements(design, &requirements, false, &[], progress)
 }
 
 /// Like [`search`], but the design's claims are followed by every check of `requirements` that it doesn't claim.
@@ -104,12 +99,10 @@ pub fn cure_requirements(
     let Ok(subject) = DesignUnderTest::new(design, &goals) else {
         return;
     };
-    for (index, finding) in findings
-        .iter_mut()
-        .enumerate()
-        .filter(|it| it.1.status == ClaimStatus::Fell)
-    {
-        finding.cure = subject.fix(index, progress);
+    for (index, finding) in findings.iter_mut().enumerate() {
+        if finding.status == ClaimStatus::Fell {
+            finding.cure = subject.fix(index, progress);
+        }
     }
 }
 
@@ -129,27 +122,19 @@ pub(crate) fn test_claims_and_requirements(
     let mut goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
     let claimed = goals.len();
     for check in requirements.checks() {
-        match goals
-            .iter_mut()
-            .find(|it| reports_requirements && it.name() == check.name())
-        {
-            Some(same) => *same = DesignGoal::Required(check),
-            None => goals.push(DesignGoal::Required(check)),
+        match goals.iter_mut().find(|it| it.name() == check.name()) {
+            Some(same) if reports_requirements => *same = DesignGoal::Required(check),
+            _ => goals.push(DesignGoal::Required(check)),
         }
     }
     let (subject, mut claims) = (DesignUnderTest::new(design, &goals), Vec::new());
-    for (index, goal) in goals
-        .iter()
-        .enumerate()
-        .filter(|it| reports_requirements || it.0 < claimed)
-    {
-        claims.push(
-            match (&subject, known.iter().find(|it| it.claim == goal.name())) {
-                (Err(reason), _) => untested(goal, reason),
-                (_, Some(known)) if known.status != ClaimStatus::Fell => known.clone(),
-                (Ok(subject), _) => subject.test_and_fix(index, count),
-            },
-        );
+    for index in (0..goals.len()).filter(|&it| reports_requirements || it < claimed) {
+        let known = known.iter().find(|it| it.claim == goals[index].name());
+        claims.push(match (&subject, known) {
+            (Err(reason), _) => untested(&goals[index], reason),
+            (_, Some(known)) if known.status != ClaimStatus::Fell => known.clone(),
+            (Ok(subject), _) => subject.test_and_fix(index, count),
+        });
     }
     DesignFindings {
         claims,
@@ -163,35 +148,28 @@ pub(crate) fn test_claims_and_requirements(
 #[must_use]
 pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
     let graph = design.to_graph(Catalog::built_in()).ok()?;
-    find_script_error(
-        &graph,
-        &claim.to_system_claim(design.scenario),
-        &scenario_context(design.scenario),
-    )
+    let claim = claim.to_system_claim(design.scenario);
+    find_script_error(&graph, &claim, &scenario_context(design.scenario))
 }
 
 /// Sends each operation once under a fault, and returns any error in the script.
 pub(crate) fn rehearse_fault(design: &Design, fault: &InterviewFault) -> Option<ScriptError> {
     let store = design.scripted_store().ok()?;
-    design
-        .scenario
-        .operations
-        .iter()
-        .enumerate()
-        .find_map(|(operation, each)| {
-            // Only a run that looks for a lost write goes on to end the fault.
-            let guarantee = match each.kind {
-                OperationKind::Read => SystemGuarantee::Available(AvailableTo::BothSides),
-                _ => SystemGuarantee::Durable,
-            };
-            ScriptCheck {
-                guarantee,
-                operation,
-                read: None,
-            }
-            .run(&store, fault, RunSpec::PLAIN, &each.name)
-            .into_error()
-        })
+    let mut operations = design.scenario.operations.iter().enumerate();
+    operations.find_map(|(operation, each)| {
+        // Only a run that looks for a lost write goes on to end the fault.
+        let guarantee = match each.kind {
+            OperationKind::Read => SystemGuarantee::Available(AvailableTo::BothSides),
+            _ => SystemGuarantee::Durable,
+        };
+        ScriptCheck {
+            guarantee,
+            operation,
+            read: None,
+        }
+        .run(&store, fault, RunSpec::PLAIN, &each.name)
+        .into_error()
+    })
 }
 
 /// Returns the claims that the prompt requires but the design doesn't make.
@@ -203,12 +181,12 @@ pub fn unclaimed(design: &Design) -> Vec<Claim> {
 pub(crate) fn missing_claims(scenario: &Scenario, design: &Design) -> Vec<Claim> {
     let must = scenario.must.iter();
     let must = must.filter_map(|claim| Claim::read(scenario, claim).ok());
-    must.filter(|claim| {
-        !design
-            .all_claims()
-            .any(|made| includes_claim(design.scenario, &made, claim))
-    })
-    .collect()
+    let made = Vec::from_iter(design.all_claims());
+    let is_made = |claim: &Claim| {
+        made.iter()
+            .any(|it| includes_claim(design.scenario, it, claim))
+    };
+    must.filter(|claim| !is_made(claim)).collect()
 }
 
 /// One row in the comparison of two designs.

@@ -46,10 +46,8 @@ fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<Value, Boar
     let runs_unconverted = is_converted && RunnableDesign::parse(text, Catalog::built_in()).is_ok();
     problems.extend(interview.and_then(|it| find_interview_problem(it, &file)));
 
-    let (graph, sketch) = (
-        runnable.as_ref().map(RunnableDesign::graph),
-        GraphSketch::new(&document),
-    );
+    let graph = runnable.as_ref().map(RunnableDesign::graph);
+    let sketch = GraphSketch::new(&document);
     let runs_as: BTreeMap<_, _> = sketch
         .boxes
         .iter()
@@ -84,22 +82,14 @@ fn claim_choices_json(scenario: Option<&Scenario>, text: &str, written: &[&str])
     let choice = |sentence: &str, about: &str| json!({ "sentence": sentence, "about": about, "required": false });
     let own = scenario.map(|it| form::list_claims(it, text, written));
     let mut choices = Vec::from_iter(own.iter().flatten().map(|it| json!(it)));
-    let general = usual_claims().map(|(sentence, about)| choice(&sentence, about));
-    for each in general {
-        match choices
-            .iter_mut()
-            .find(|it| it["sentence"] == each["sentence"])
-        {
-            Some(known) => known["about"] = each["about"].clone(),
-            None => choices.push(each),
+    for (sentence, about) in usual_claims() {
+        match choices.iter_mut().find(|it| it["sentence"] == sentence) {
+            Some(known) => known["about"] = about.into(),
+            None => choices.push(choice(&sentence, about)),
         }
     }
-    choices.extend(scenario.is_none().then(|| {
-        choice(
-            LATENCY_CLAIM,
-            "In the load run, 99% of the requests finish within this time.",
-        )
-    }));
+    let about = "In the load run, 99% of the requests finish within this time.";
+    choices.extend(scenario.is_none().then(|| choice(LATENCY_CLAIM, about)));
     choices
 }
 
@@ -118,20 +108,13 @@ pub(super) fn claims_json(scenario: Option<&Scenario>, written: &[&str]) -> Valu
             "required": is_required, "chosen": is_chosen, "untested": null,
         }));
     };
-    for required in scenario
-        .iter()
-        .flat_map(|it| &it.must)
-        .map(|it| normalize(it))
-    {
+    for required in scenario.iter().flat_map(|it| &it.must) {
+        let required = normalize(required);
         let own = unlisted
             .extract_if(.., |it| normalize(it) == required)
             .next();
-        add(
-            own.unwrap_or(&required),
-            "The scenario requires this.",
-            true,
-            own.is_some(),
-        );
+        let about = "The scenario requires this.";
+        add(own.unwrap_or(&required), about, true, own.is_some());
     }
     for (usual, about) in usual_claims() {
         let is_variant =
