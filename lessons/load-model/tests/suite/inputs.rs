@@ -2,7 +2,7 @@
 
 use kvorum::base::rng::Rng;
 use kvorum_estimator::Catalog;
-use kvorum_load_model::{SETTINGS, SystemDesign};
+use kvorum_load_model::{SETTINGS, SystemDesign, ValueRange};
 
 use crate::{design, run};
 
