@@ -69,7 +69,8 @@ fn a_report_has_the_reading_a_backlog_and_the_steps_of_a_counterexample() {
     let report: Value = serde_json::from_str(&json).unwrap();
     assert_eq!(report["load"]["overall"]["error_ratio"], 0.0);
     let example = &report["claims"][0]["example"];
-    assert_eq!(example["script"], "");
+    let replay = kvorum::script::run("", example["script"].as_str().unwrap(), &Default::default());
+    assert!(!replay.unwrap().passed());
     assert_eq!(
         example["steps"].as_array().unwrap().last().unwrap()["kind"],
         "violation"

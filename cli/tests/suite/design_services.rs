@@ -164,7 +164,7 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
         "kv",
         FRESH,
         &format!("conflict = 'register'\nretries = 'token'\n{retries}"),
-        Some("has given up on"),
+        Some("orders writes by the clocks"),
     );
 }
 

@@ -14,8 +14,8 @@ use kvorum_design_search::internal::{
 };
 use kvorum_estimator::Catalog;
 
-use crate::compat::finding::ClaimStatus::{Fell, Held};
 use crate::effort::{CheckEffort, is_canceled};
+use crate::finding::ClaimStatus::{Fell, Held};
 use crate::scripts::{Data, InterviewFault, ScriptedStore, run_fault_scripts, run_service_scripts};
 use crate::verdict::{CheckResult, RefutingRun};
 

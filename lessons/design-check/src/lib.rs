@@ -19,9 +19,11 @@
 mod check;
 mod compat;
 mod effort;
+mod finding;
 mod fix;
 mod load;
 mod scripts;
+mod steps;
 mod verdict;
 
 /// The interface for Kvorum's other crates. It can change in any release.
@@ -30,11 +32,11 @@ pub mod internal {
     pub use kvorum_design_search::internal::{FAULT_TABLE, FaultClass, FaultRules, join_with_and};
 
     pub use crate::check::{CheckContext, check, stores_with_service};
-    pub use crate::compat::finding::*;
-    pub use crate::compat::steps::*;
     pub use crate::effort::*;
+    pub use crate::finding::*;
     pub use crate::fix::{DesignFix, FixableDesign, complete_fix, describe_edits, find_fix};
     pub use crate::load::{LOAD_FAULT_PREFIX, REJECTED_RATIO_MAX, judge_latency, judge_load_run};
     pub use crate::scripts::*;
+    pub use crate::steps::*;
     pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
 }

@@ -6,7 +6,7 @@ use kvorum_load_model::internal::{is_spike, run_or_reuse};
 use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
 
 use crate::check::sent_operations;
-use crate::compat::finding::{ClaimStatus, ExampleRun, FaultFootprint};
+use crate::finding::{ClaimStatus, ExampleRun, FaultFootprint};
 use crate::scripts::format_seconds;
 use crate::verdict::{CheckResult, RefutingRun};
 

@@ -3,8 +3,8 @@
 use kvorum_design_search::internal::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
 use serde::{Deserialize, Serialize};
 
-use crate::compat::finding::ClaimStatus::{self, Fell, Held, Untested};
-use crate::compat::finding::{ExampleRun, FaultFootprint, FaultTally};
+use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
+use crate::finding::{ExampleRun, FaultFootprint, FaultTally};
 
 /// How the fault id of a run of the whole design starts.
 pub const SYSTEM_FAULT_PREFIX: &str = "system-";

@@ -146,6 +146,8 @@ pub(crate) struct ActiveFaults {
     pub(crate) cut_arrow: Option<ArrowIndex>,
     lagging: Vec<BoxServer>,
     pub(crate) skewed: Option<BoxServer>,
+    pub(crate) failed_region: Option<usize>,
+    /// The failed region, if it never returns.
     pub(crate) lost_region: Option<usize>,
     /// The region that serves everyone, if the others are standbys.
     pub(crate) active_region: usize,
@@ -189,8 +191,10 @@ impl SystemRun {
                     .machines()
                     .filter(|&it| domain.contains(it))
                     .for_each(|it| self.crash(it, erases));
-                if let LastingFault::Destroy(FaultDomain::Region(region)) = fault {
-                    self.faults.borrow_mut().lost_region = Some(*region);
+                if let FaultDomain::Region(region) = *domain {
+                    let mut faults = self.faults.borrow_mut();
+                    faults.failed_region = Some(region);
+                    faults.lost_region = erases.then_some(region).or(faults.lost_region);
                 }
             }
             LastingFault::Isolate(domain) => {
@@ -289,6 +293,7 @@ impl SystemRun {
             self.record_general(RunEvent::Healed);
         }
         faults.heal_count += 1;
+        faults.failed_region = None;
         faults.are_known = false;
         self.set_replica_lag(&core::mem::take(&mut faults.lagging), false);
         drop(faults);

@@ -65,6 +65,8 @@ impl SystemRun {
         [preferred]
             .into_iter()
             .chain(graph.regions_of(index))
+            // A standby serves nobody until it is promoted, while a replaced primary may not know that it was.
+            .filter(|&it| !is_standby(index) || it <= faults.active_region)
             .find(seems_up)
             .unwrap_or(graph.regions_of(index).start)
     }
@@ -73,7 +75,10 @@ impl SystemRun {
     pub(crate) fn pick_server(&self, from: BoxServer, index: BoxIndex, lane: usize) -> BoxServer {
         let (subject, region) = (&self.subject, self.serving_region(from, index));
         let mut servers = subject.servers[index].clone();
-        servers.retain(|it| it.region == region || subject.spans_regions(index));
+        let faults = self.faults.borrow();
+        // Users keep calling a region that is down until the failover moves them.
+        let is_stranded = faults.failed_region == Some(from.region) && !faults.has_moved_users;
+        servers.retain(|it| it.region == region || subject.spans_regions(index) && !is_stranded);
         // A cache inside the caller has no server of its own.
         let Some(&first) = servers.first() else {
             return from;
@@ -84,9 +89,8 @@ impl SystemRun {
         let is_slow = |index: BoxIndex| match &subject.graph.boxes[index].behavior {
             // A caller keeps a dead address until its next refresh, while an error makes it fetch a partition map at once.
             BoxBehavior::Balancer(it) => {
-                2 * millis(it.health_check)
-                    + millis(it.refresh) * u64::from(it.role == BalancerRole::Dns)
-                    > FAILOVER_MAX
+                2 * millis(it.health_check) > FAILOVER_MAX
+                    || it.role == BalancerRole::Dns && millis(it.refresh) > FAILOVER_MAX
             }
             _ => false,
         };
@@ -96,7 +100,6 @@ impl SystemRun {
             _ => false,
         };
         let is_blind = is_slow(from.index) || !is_cache && steps.any(resolves_slowly);
-        let faults = self.faults.borrow();
         let is_usable = |it: &&BoxServer| {
             is_blind || faults.is_up(**it) && (is_cache || faults.are_connected(from, **it))
         };

@@ -124,13 +124,8 @@ fn conflict_policy(
         _ if uses_paxos => "cas",
         // These increments only trace the deliveries of puts, which don't read the value first.
         _ if subject.counts && !operation.accumulates() => "counter",
-        _ if is_set_of_keys(subject, store) => {
-            if subject.counts {
-                "counter"
-            } else {
-                "siblings"
-            }
-        }
+        _ if is_set_of_keys(subject, store) && subject.counts => "counter",
+        _ if is_set_of_keys(subject, store) => "siblings",
         Some(name @ ("lww" | "lww-wall" | "cas")) if is_chosen || !subject.counts => name,
         Some("register") => "lww",
         Some("siblings") if !is_set => "siblings",

@@ -136,7 +136,7 @@ fn a_short_ttl_does_not_hide_a_lost_write() {
     assert!(findings.claims[0].explanation().contains("its TTL ran out"));
     assert_eq!(
         findings.claims[0].cure.as_ref().unwrap().text,
-        "The claim passes with architecture = \"raft\" and no ttl. The other requirements also need nodes = 57."
+        "The claim passes with no ttl. The other requirements also need nodes = 57."
     );
 }
 

@@ -1,7 +1,4 @@
-//! The released forms of a result, which the interviewer exports. They can't gain fields.
-
-pub(crate) mod finding;
-pub(crate) mod steps;
+//! Items that exist only for programs that were written against an earlier release.
 
 use crate::scripts::InterviewFault;
 

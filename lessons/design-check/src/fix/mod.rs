@@ -12,8 +12,8 @@ use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim, WrittenSe
 
 pub use edits::describe_edits;
 
-use crate::compat::finding::ClaimStatus::{Fell, Held};
 use crate::effort::{CheckEffort, is_canceled};
+use crate::finding::ClaimStatus::{Fell, Held};
 use crate::verdict::{CheckResult, RefutingRun};
 
 /// The most edits in one fix, and the most runs to spend on finding it, apart from the final verification.

@@ -15,7 +15,7 @@ use super::retention;
 use super::run_spec::{FaultTiming, RunSpec};
 use super::setup::RunNeeds;
 use super::store::ScriptedStore;
-use crate::compat::finding::ExampleRun;
+use crate::finding::ExampleRun;
 
 /// The shortest TTL with which a value certainly outlives a run that looks for a lost write.
 const LOSS_TTL_MIN: Duration = Duration::from_secs(600);

@@ -8,7 +8,7 @@ use kvorum::script::ScriptError;
 use super::fault::format_duration;
 use super::fixture::{Client, DesignFixture};
 use super::run_spec::FaultTiming;
-use crate::compat::finding::FaultFootprint;
+use crate::finding::FaultFootprint;
 
 /// The placeholder in a fault's script for the time that the cluster gets to fail over or recover.
 const FAILOVER: &str = "{failover}";

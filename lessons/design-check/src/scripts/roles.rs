@@ -9,7 +9,7 @@ use super::fault::InterviewFault;
 use super::run_spec::{ContactNodeChoice, RunSpec};
 use super::setup::operation_for_default_consistency;
 use super::store::ScriptedStore;
-use crate::compat::finding::SimulatedNode;
+use crate::finding::SimulatedNode;
 
 /// The nodes that fill the placeholders in a fault's script, for one run.
 ///

@@ -1,7 +1,6 @@
 //! Items that exist only for programs that were written against an earlier release.
 
 pub(crate) mod aliases;
-pub(crate) mod claim;
 pub(crate) mod keywords;
 pub mod run;
 pub(crate) mod sentence;

@@ -3,7 +3,7 @@
 use kvorum_design::internal::{ClaimScope, SystemClaim};
 
 use super::{Claim, Design};
-use crate::compat::claim::{parse_for_scenario, released_claims};
+use crate::design::claim::{parse_for_scenario, released_claims};
 use crate::scenario::Scenario;
 
 /// Parses a claim about a scenario's operations.

@@ -3,6 +3,7 @@
 mod any_claim;
 mod architecture;
 pub mod board;
+pub(crate) mod claim;
 mod data_services;
 mod edit;
 mod graph;
@@ -35,7 +36,7 @@ use kvorum_estimator::Inputs;
 use super::scenario::{ClientOperation, OperationKind, Scenario};
 
 pub use crate::compat::aliases::design::{fitting, span};
-pub use crate::compat::claim::{Claim, claim_choices, sentences};
+pub use crate::design::claim::{Claim, claim_choices, sentences};
 
 /// The highest replication factor that a design may use.
 const COPIES_MAX: u32 = 9;

@@ -7,8 +7,8 @@ use serde::Deserialize;
 
 use super::SheetFact;
 use super::figures::format_count;
-use crate::compat::claim::released_claims;
 use crate::design::Claim;
+use crate::design::claim::released_claims;
 use crate::requirements::{RequirementTest, Requirements, scenario_twists};
 use crate::scenario::Scenario;
 
