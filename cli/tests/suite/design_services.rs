@@ -1,7 +1,6 @@
 //! Claims about designs with regions, routing and a retry policy get the result that theory predicts.
 
 use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::scenario;
 use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
 
 const KEPT: &str = "no acknowledged put is lost";
@@ -171,15 +170,15 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
 #[test]
 fn the_runs_for_every_part_are_valid_scripts_in_every_scenario() {
     let parts = "[balancer]\n[client]\nretries = 1\n[regions]\ncount = 3\ndesign = 'LAYOUT'";
-    let samples = scenario::all().iter().flat_map(|it| &it.designs);
-    let samples = samples.filter(|it| !it.text.contains("[boxes]"));
+    let older = include_str!("../../../lessons/tests/fixtures/older-designs.toml");
+    let samples = older.split("'''").skip(1).step_by(2);
     // Seven shares no factor with the number of layouts, so the short run still tries each one.
     let step = std::env::var_os("EXHAUSTIVE").map_or(7, |_| 1);
     for (index, sample) in samples.enumerate().step_by(step) {
-        let is_raft = Design::read(sample.text).unwrap().setting("architecture") == "raft";
+        let is_raft = Design::read(sample).unwrap().setting("architecture") == "raft";
         let layouts = ["standby", "active-active", "consensus"];
         let layout = layouts[index % if is_raft { 3 } else { 2 }];
-        let text = format!("{}\n{}", sample.text, parts.replace("LAYOUT", layout));
+        let text = format!("{sample}\n{}", parts.replace("LAYOUT", layout));
         let design = Design::read(&text).unwrap();
         for claim in &design.claims {
             assert_eq!(trial::script_error(&design, claim), None, "{claim}\n{text}");

@@ -58,7 +58,7 @@ pub fn predictions(design: &Design) -> Vec<DesignPrediction> {
     ];
     let asked = questions.iter().filter_map(|ask| ask(design, write));
     let mut asked: Vec<DesignPrediction> = asked.collect();
-    if !design.is_store_only() {
+    if !design.is_store_only() && !design.is_plain_graph() {
         for prediction in &mut asked {
             prediction
                 .question

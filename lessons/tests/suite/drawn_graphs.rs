@@ -113,8 +113,10 @@ fn requests_follow_the_drawn_arrows_before_and_after_conversion() {
 fn a_converted_reference_design_keeps_its_reading_and_is_ready_for_its_interview() {
     for scenario in scenario::all() {
         for sample in &scenario.designs {
-            let before = call(sample.text, json!({ "scenario": scenario.id }));
-            let after = convert(sample.text, Some(&scenario.id));
+            let text =
+                crate::older_designs::older_text(&scenario.id, &sample.id).unwrap_or(sample.text);
+            let before = call(text, json!({ "scenario": scenario.id }));
+            let after = convert(text, Some(&scenario.id));
             assert_eq!(after["problems"], json!([]), "{}", text_of(&after));
             assert_eq!(after["reading"], before["reading"], "{}", text_of(&after));
         }

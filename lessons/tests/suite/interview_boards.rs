@@ -2,10 +2,13 @@
 //! `SEED=N` replays one.
 
 use kvorum::base::rng::Rng;
-use kvorum_lessons::interview::design::{Design, board, template};
+use kvorum_lessons::interview::design::{Design, SETTINGS, board, template};
 use kvorum_lessons::interview::drawing;
+use kvorum_lessons::interview::requirements::reference_design;
 use kvorum_lessons::interview::scenario;
 use serde_json::{Value, json};
+
+use crate::older_designs::OLDER_DESIGNS;
 
 const KINDS: [&str; 9] = [
     "client",
@@ -128,12 +131,8 @@ fn a_new_board_is_empty_and_says_what_to_draw_first() {
 #[test]
 fn every_reference_design_survives_a_round_trip() {
     for scenario in scenario::all() {
-        let samples = scenario
-            .designs
-            .iter()
-            .filter(|it| !crate::interview_sample_designs::is_graph(it))
-            .map(|it| it.text.to_owned());
-        for text in samples.chain([template(scenario)]) {
+        let older = OLDER_DESIGNS.get(&scenario.id).into_iter().flatten();
+        for text in older.map(|it| it.1.text.clone()) {
             let design = Design::read(&text).unwrap();
             let first = view(&scenario.id, &text);
             assert_eq!((text_of(&first), &first["problems"]), (&*text, &json!([])));
@@ -160,6 +159,39 @@ fn every_reference_design_survives_a_round_trip() {
             assert_eq!(call(&scenario.id, written, edits), second);
         }
     }
+}
+
+#[test]
+fn the_older_editor_can_edit_the_graphs_that_replaced_older_files() {
+    let templates = scenario::all().iter().map(template);
+    let references =
+        ["cart", "likes", "locks"].map(|id| reference_design(scenario::find(id).unwrap(), 0));
+    for text in templates.chain(references) {
+        let design = Design::read(&text).unwrap();
+        let first = view(&design.scenario.id, &text);
+        assert_eq!((text_of(&first), &first["problems"]), (&*text, &json!([])));
+        assert_eq!(count(&first, "replica"), design.number("replication"));
+        assert!(first["sketch"].is_object());
+
+        let edits = json!({ "board": first["board"], "set": { "nodes": "30" } });
+        let second = call(&design.scenario.id, &text, edits);
+        assert_eq!(second["problems"], json!([]));
+        let edited = Design::read(text_of(&second)).unwrap();
+        assert_eq!(
+            (edited.number("nodes"), &edited.claims),
+            (30, &design.claims)
+        );
+        for it in SETTINGS.iter().filter(|it| it.name != "nodes") {
+            assert_eq!(edited.setting(it.name), design.setting(it.name), "{text}");
+        }
+        for it in &design.scenario.operations {
+            assert_eq!(edited.level(&it.name), design.level(&it.name), "{text}");
+        }
+    }
+    // An edit must not drop a setting that the conversion doesn't carry over.
+    let text = template(scenario::find("kv").unwrap()) + "hotsplit = 4";
+    let request = json!({ "scenario": "kv", "text": text, "set": { "nodes": "30" } });
+    assert!(board::call(&request).unwrap_err().contains("[boxes]"));
 }
 
 #[test]

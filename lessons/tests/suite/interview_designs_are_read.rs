@@ -31,6 +31,18 @@ fn every_scenario_template_parses_unmodified() {
 }
 
 #[test]
+fn the_template_has_the_settings_that_a_scenario_gives() {
+    let read_file = crate::interview_model_answers::read_file;
+    let mut scenario = scenario::Scenario::read("kv", &read_file).unwrap();
+    for (name, value) in [("ttl", "24h"), ("tokens", "4"), ("retries", "token")] {
+        scenario.settings.push(name.to_owned());
+        scenario.given.insert(name.to_owned(), value.to_owned());
+    }
+    let text = template(&scenario);
+    Design::read_for(Box::leak(Box::new(scenario)), &text).unwrap();
+}
+
+#[test]
 fn all_design_errors_are_reported_together_with_line_numbers() {
     let found = problems(
         "scenario = \"cart\"\nclaims = [\"no add is refuse\", \"p99 pay under 5ms\"]\nreplicaton = 3\nconflict = \"newest\"\n\

@@ -11,6 +11,7 @@ use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
 use serde::Deserialize;
 
 use crate::interview_model_answers::{read_file, read_model};
+use crate::older_designs::OLDER_DESIGNS;
 
 /// Single changes to a reference design, each with the requirement that it breaks in theory.
 #[rustfmt::skip]
@@ -183,8 +184,10 @@ fn revised_samples(id: &str, sample: &str) -> Vec<String> {
     let mut texts = vec![design.to_string()];
     for revision in revisions {
         // A leaderless store's quorums and conflict policy don't carry over to another architecture.
-        if revision.contains_key("architecture") {
-            design.retain(|name, _| !["conflict", "levels"].contains(&name));
+        let changes = revision.get("boxes").and_then(|it| it.get("store"));
+        if changes.is_some_and(|it| it.get("architecture").is_some()) {
+            let store = design["boxes"]["store"].as_table_mut().unwrap();
+            store.retain(|name, _| !["conflict", "read", "write", "levels"].contains(&name));
         }
         merge(&mut design, revision);
         texts.push(design.to_string());
@@ -198,15 +201,21 @@ pub(crate) fn is_exhaustive() -> bool {
         .any(|it| std::env::var_os(it).is_some())
 }
 
-/// Returns the store of a scenario's reference design after some twists, with the settings in `change`.
+/// Returns the store of a scenario's reference design in the older format, after some twists and with the settings in `change`.
 pub(crate) fn changed_reference(id: &str, twists: usize, change: &str) -> Design {
-    let text = match STORE_SAMPLES.iter().find(|it| it.0 == id) {
-        Some((_, sample)) => revised_samples(id, sample).remove(twists),
-        None => reference_design(scenario::find(id).unwrap(), twists),
-    };
-    let mut table: toml::Table = toml::from_str(&text).unwrap();
+    let mut table = older_reference(id, twists);
     merge(&mut table, toml::from_str(change).unwrap());
     read(&table.to_string())
+}
+
+pub(crate) fn older_reference(id: &str, twists: usize) -> toml::Table {
+    let sample = STORE_SAMPLES.iter().find(|it| it.0 == id);
+    let older = &OLDER_DESIGNS[id][sample.map_or("reference", |it| it.1)];
+    let mut table: toml::Table = toml::from_str(&older.text).unwrap();
+    for revision in &older.revisions[..twists] {
+        merge(&mut table, revision.clone());
+    }
+    table
 }
 
 /// Asserts a requirement's result, and that its explanation contains `words`. Replays a run of the simulator.

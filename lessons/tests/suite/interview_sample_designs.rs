@@ -12,11 +12,12 @@ use kvorum_lessons::interview::design::{
     Design, DesignArchitecture, sentences, setting_table, toml_value,
 };
 use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::requirements::{Requirements, reference_design};
+use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
 use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
 use kvorum_lessons::interview::trial::{self, ClaimOutcome, ClaimStatus, VerifiedCure};
 
 use crate::interview_requirements::is_exhaustive;
+use crate::older_designs::older_text;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
 /// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
@@ -47,9 +48,9 @@ fn scenarios() -> &'static [Scenario] {
     &READ
 }
 
-/// Returns whether a sample has boxes and arrows. `interview_whole_systems` runs those.
-pub(crate) fn is_graph(sample: &Sample) -> bool {
-    sample.text.contains("[boxes]")
+/// Returns whether a sample has more than clients and a store. `interview_whole_systems` runs those.
+pub(crate) fn is_whole_system(sample: &Sample) -> bool {
+    !sample.text.contains(r#"arrows = ["users -> store"]"#)
 }
 
 fn is_asked(variable: &str, id: &str) -> bool {
@@ -59,6 +60,10 @@ fn is_asked(variable: &str, id: &str) -> bool {
 fn read(scenario: &'static Scenario, sample: &Sample) -> Design {
     let read = Design::read_for(scenario, sample.text);
     read.unwrap_or_else(|wrong| panic!("{}/{}: {wrong:#?}", scenario.id, sample.id))
+}
+
+fn read_older(scenario: &'static Scenario, id: &str) -> Design {
+    Design::read_for(scenario, older_text(&scenario.id, id).unwrap()).unwrap()
 }
 
 /// Formats a claim's outcome for a test failure message.
@@ -79,11 +84,18 @@ fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
         .map(|must| format!("{name} does not claim '{must}'"))
         .collect();
     for claim in &design.claims {
-        let outcome = trial::try_claim(&design, claim);
         let fall = sample
             .falls
             .iter()
             .find(|fall| fall.claim == claim.to_string());
+        // A load run has no script to replay.
+        if let Some(fall) = fall.filter(|it| it.under.starts_with(LOAD_FAULT_PREFIX)) {
+            let finding = trial::search_claim(&design, claim, &mut |_| {});
+            assert_eq!(finding.status, ClaimStatus::Fell, "{name}: {claim}");
+            assert_eq!(finding.example.unwrap().fault, fall.under, "{name}");
+            continue;
+        }
+        let outcome = trial::try_claim(&design, claim);
         let is_as_said = match fall {
             Some(fall) => !outcome.held && outcome.under.id == fall.under,
             None => outcome.held,
@@ -136,7 +148,7 @@ fn sample_designs_pass_and_fail_as_documented() {
         for sample in scenario
             .designs
             .iter()
-            .filter(|known| is_asked("DESIGN", &known.id) && !is_graph(known))
+            .filter(|known| is_asked("DESIGN", &known.id) && !is_whole_system(known))
         {
             sound += usize::from(sample.falls.is_empty());
             if runs_all || !sample.falls.is_empty() || sound % SOUND_ONE_IN == 0 {
@@ -145,6 +157,33 @@ fn sample_designs_pass_and_fail_as_documented() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn samples_in_the_older_format_fail_as_documented() {
+    for scenario in scenarios().iter().filter(|it| is_asked("SCENARIO", &it.id)) {
+        let has_older = |it: &&Sample| older_text(&scenario.id, &it.id).is_some();
+        for sample in scenario.designs.iter().filter(has_older) {
+            let design = read_older(scenario, &sample.id);
+            // An older file that describes only a store has no load run.
+            for fall in sample
+                .falls
+                .iter()
+                .filter(|it| !it.under.starts_with(LOAD_FAULT_PREFIX))
+            {
+                let claim = design.claims.iter().find(|it| it.to_string() == fall.claim);
+                let outcome = trial::try_claim(&design, claim.unwrap());
+                let is_as_said = !outcome.held && outcome.under.id == fall.under;
+                assert!(
+                    is_as_said,
+                    "{}/{}: {}",
+                    scenario.id,
+                    sample.id,
+                    told(&outcome)
+                );
+            }
+        }
+    }
 }
 
 #[test]
@@ -158,7 +197,7 @@ fn each_scenario_has_distinct_valid_designs_flawed_designs_and_a_partition() {
         let sound: Vec<Design> = sound.map(|sample| read(scenario, sample)).collect();
         let reference = Design::read_for(scenario, &reference_design(scenario, 0)).unwrap();
         assert!(
-            sound.len() >= 2 || scenario.designs.iter().all(is_graph),
+            sound.len() >= 2 || scenario.designs.iter().all(is_whole_system),
             "{id}"
         );
         assert_ne!(&sound[0], sound.get(1).unwrap_or(&reference), "{id}");
@@ -260,11 +299,13 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
                 .iter()
                 .map(move |sample| (scenario, sample))
         })
-        .filter(|(_, sample)| {
-            !sample.falls.is_empty() && !is_graph(sample) && is_asked("DESIGN", &sample.id)
+        .filter(|(scenario, sample)| {
+            !sample.falls.is_empty()
+                && older_text(&scenario.id, &sample.id).is_some()
+                && is_asked("DESIGN", &sample.id)
         });
     for (scenario, sample) in flawed.step_by(if is_full { 1 } else { CURED_ONE_IN }) {
-        let findings = trial::search(&read(scenario, sample), &mut |_| {});
+        let findings = trial::search(&read_older(scenario, &sample.id), &mut |_| {});
         for fallen in findings
             .claims
             .iter()
@@ -284,7 +325,7 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
                 assert!(cure.breaks.as_deref().is_some_and(is_required), "{name}");
                 continue;
             }
-            let text = edited(sample.text, cure);
+            let text = edited(older_text(&scenario.id, &sample.id).unwrap(), cure);
             let cured = Design::read_for(scenario, &text)
                 .unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{text}"));
             for (claim, before) in cured.claims.iter().zip(&findings.claims) {
@@ -340,20 +381,13 @@ fn a_fixed_design_is_compared_with_its_previous_version() {
         .iter()
         .find(|known| known.id == "likes")
         .unwrap();
-    let sample = |id: &str| {
-        scenario
-            .designs
-            .iter()
-            .find(|sample| sample.id == id)
-            .unwrap()
-    };
     let run = |design: &Design| {
         let mut told = 0;
         let trial = trial::run(scenario, design, &mut |_| told += 1);
         assert_eq!(told, design.claims.len());
         trial
     };
-    let before = run(&read(scenario, sample("retried")));
+    let before = run(&read_older(scenario, "retried"));
     let fallen = before.claims.iter().find(|outcome| !outcome.held).unwrap();
     let mended = fallen.would_hold.as_deref();
     assert_eq!(
@@ -362,7 +396,7 @@ fn a_fixed_design_is_compared_with_its_previous_version() {
             "The claim passes with retries = \"token\". The other requirements also need nodes = 21."
         )
     );
-    let after = run(&read(scenario, sample("counter")));
+    let after = run(&read_older(scenario, "counter"));
     let rows = after.compare(&before);
     println!("{rows:#?}");
     let row = rows

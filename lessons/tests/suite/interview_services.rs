@@ -3,14 +3,16 @@
 use kvorum_lessons::interview::design::{Design, board};
 use kvorum_lessons::interview::measure;
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::requirements::{reference_design, scenario_twists};
+use kvorum_lessons::interview::requirements::scenario_twists;
 use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_lessons::interview::transcript::{Claimed, Entry, Event};
 use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
 use kvorum_lessons::interview::trial::{ClaimFinding, test_claim_at_index};
 use serde_json::json;
 
-use crate::interview_requirements::{assert_requirement, changed_reference, findings};
+use crate::interview_requirements::{
+    assert_requirement, changed_reference, findings, older_reference,
+};
 
 const ATOMIC: &str = "a transaction changes all of its keys or none";
 const DELIVERED: &str = "a consumer gets every change after 1h offline";
@@ -196,7 +198,7 @@ fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
         session
             .say(0, "I'd keep one replica in each of three regions.")
             .unwrap();
-        let text = reference_design(session.scenario, 2);
+        let text = older_reference(&session.scenario.id, 2).to_string();
         let claims = session.scenario.must.iter().map(|claim| Claimed {
             claim: claim.clone(),
             held: true,
@@ -227,7 +229,8 @@ fn only_a_new_interview_gets_the_third_twist_whose_claim_is_required_and_cured()
     session
         .say(now_ms, "I'd write one key and then the other.")
         .unwrap();
-    let text = reference_design(session.scenario, 2)
+    let text = older_reference(&session.scenario.id, 2)
+        .to_string()
         .replace("claims = [", &format!("claims = ['{ATOMIC}', "));
     session.submit_design(now_ms, Some(&text)).unwrap();
     session.run_design(&|| now_ms, &mut |_| {}).unwrap();

@@ -7,7 +7,7 @@ use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held, Untested};
 use serde_json::json;
 
 use crate::interview_requirements::{assert_requirement, merge, scenarios};
-use crate::interview_sample_designs::is_graph;
+use crate::interview_sample_designs::is_whole_system;
 
 fn changed_system(id: &str, change: &str) -> Design {
     let text = reference_design(scenario::find(id).unwrap(), 0);
@@ -20,7 +20,7 @@ fn changed_system(id: &str, change: &str) -> Design {
 fn flawed_systems_fail_the_requirement_that_their_scenario_names() {
     for scenario in scenarios() {
         let required = Requirements::new(scenario, 0);
-        for sample in scenario.designs.iter().filter(|it| is_graph(it)) {
+        for sample in scenario.designs.iter().filter(|it| is_whole_system(it)) {
             for fall in &sample.falls {
                 let check = required.checks().iter().find(|it| it.name() == fall.claim);
                 let finding = check

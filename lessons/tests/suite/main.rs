@@ -17,6 +17,7 @@ mod interview_whole_systems;
 mod interviews_are_scored;
 mod learners_tests_run;
 mod object_arguments;
+mod older_designs;
 mod reading_times_fit;
 mod record_arguments;
 mod shrunk_cases_are_true;

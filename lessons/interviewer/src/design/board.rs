@@ -57,7 +57,7 @@ enum BoardMode {
     Sandbox,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 struct BoardRequest {
     #[serde(default)]
     scenario: String,
@@ -112,8 +112,8 @@ impl BoardProblem {
 /// The request has a `scenario` and the file's `text`, which is empty for a new board. Its optional edits are `board`
 /// (all boxes and arrows), `set` (settings by name) and `claims`. The reply has the new `text`, whether the design is
 /// `ready` to run, the `problems` if it isn't, and the `board`, `shapes`, `fields` and `claims` to display.
-/// Those edits apply to files that describe one store. The page edits graph files, with requests that have an `action`
-/// and can change in any release.
+/// Those edits apply to files that describe one store, and they turn a graph of only a client and a store into such a file.
+/// The page edits graph files, with requests that have an `action` and can change in any release.
 ///
 /// Outside an interview, the request has `sandbox` in place of `scenario`. It is `"edit"` for the call above, `"load"` to
 /// run the load model, `{"claim": INDEX}` to check one claim, or `"examples"` to list the reference designs.
@@ -127,6 +127,26 @@ pub fn call(request: &Value) -> Result<Value, String> {
         return editor::handle_call(&editor::EditorRequest::deserialize(request).map_err(invalid)?);
     }
     let request = BoardRequest::deserialize(request).map_err(invalid)?;
+    let is_for_editor = matches!(request.sandbox, None | Some(sandbox::SandboxCall::Edit));
+    let Some(text) = convert::to_older_file(&request.text).filter(|_| is_for_editor) else {
+        return handle_older_call(request);
+    };
+    let mut reply = handle_older_call(BoardRequest {
+        text,
+        ..request.clone()
+    })?;
+    // Only an edit changes the file's format. Until then, the reply describes it as a graph too.
+    if !request.has_edits()
+        && let Value::Object(graph) = handle_older_call(request)?
+    {
+        for (key, value) in graph.into_iter().filter(|it| it.0 != "claims") {
+            reply[key] = value;
+        }
+    }
+    Ok(reply)
+}
+
+fn handle_older_call(request: BoardRequest) -> Result<Value, String> {
     if let Some(call) = request.sandbox {
         return sandbox::handle_call(call, request);
     }

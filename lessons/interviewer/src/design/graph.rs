@@ -198,6 +198,23 @@ impl Design {
             && !self.sections.iter().any(has_values)
     }
 
+    /// Returns whether a graph file has only a client and a store, which the design's settings and levels fully describe.
+    pub(crate) fn is_plain_graph(&self) -> bool {
+        let is_plain = |name: &String| match name.as_str() {
+            "read" | "write" | "vnodes" | "idempotent" => true,
+            name => {
+                name.starts_with("levels.") || name != "retries" && setting::find(name).is_some()
+            }
+        };
+        self.graph_file.as_ref().is_some_and(|file| {
+            let kinds = Vec::from_iter(file.boxes.iter().map(|it| it.kind.as_str()));
+            matches!(kinds[..], ["client", "store"] | ["store", "client"])
+                && file.boxes.iter().all(|it| it.settings.keys().all(is_plain))
+                && file.arrows.iter().all(|it| it.settings.is_empty())
+                && file.regions.is_empty()
+        })
+    }
+
     /// Returns the main store, for a run of that store alone.
     pub(crate) fn scripted_store(&self) -> Result<ScriptedStore<'static>, String> {
         let alone = (!self.is_graph_file()).then(|| self.with_store_only());

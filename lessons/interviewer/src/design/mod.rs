@@ -33,6 +33,7 @@ use kvorum::script::nearest;
 use kvorum_design::internal::{DesignDrawing, SystemClaim};
 use kvorum_estimator::Inputs;
 
+use super::fault::parse_duration;
 use super::scenario::{ClientOperation, OperationKind, Scenario};
 
 pub use crate::compat::aliases::design::{fitting, span};
@@ -202,7 +203,10 @@ impl Design {
             return Err(("conflict".to_owned(), message));
         }
         for (name, given) in &self.scenario.given {
-            if self.setting(name) != given {
+            // A graph spells a time in its largest unit, such as `1d` for `24h`.
+            let [own, required] =
+                [self.setting(name), given].map(|it| parse_duration(it).ok_or(it));
+            if own != required {
                 let message = format!(
                     "{name} = {}: this scenario requires {given}",
                     toml_value(self.setting(name))

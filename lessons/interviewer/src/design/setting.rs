@@ -18,7 +18,7 @@ pub struct DesignSetting {
     pub name: &'static str,
     /// The default value.
     pub usual: &'static str,
-    /// A short description, which is shown in the design template.
+    /// A short description, which is shown in forms.
     pub about: &'static str,
     /// The allowed values. This is empty for the settings that the engine validates.
     pub among: &'static [&'static str],

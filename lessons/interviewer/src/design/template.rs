@@ -1,108 +1,79 @@
 //! Generates the design file that a candidate fills in.
 
-use core::fmt::Write;
+use kvorum_design::internal::{BehaviorKind, OptionRange};
 
-use super::setting::toml_value;
-use super::{
-    DesignArchitecture, DesignSetting, SETTINGS, claim_choices, compatible_conflict_policies,
-};
+use super::{SETTINGS, claim_choices, compatible_conflict_policies, service_examples, toml_value};
 use crate::scenario::Scenario;
 
-/// The column at which end-of-line comments start.
-const COMMENT_COLUMN: usize = 28;
-
-const LEVELS_HELP: &str = "
-# Consistency levels. Remove the # from a line to set one.
-#   leaderless: how many replicas must respond (a number, quorum or all)
-#   raft and primary reads: leader (the default), replica, or lease (raft only)
-#   primary writes: copies before the acknowledgment (1 by default, 2 or all)
-[levels]
-";
+/// The width of a terminal, in columns.
+const COLUMNS_MAX: usize = 80;
 
 /// Returns the design template for a scenario. It is valid and lists the claims that the prompt requires, but it
 /// describes a single copy of the data, so the candidate has to do the designing.
 #[must_use]
 pub fn template(scenario: &Scenario) -> String {
+    let given = |name: &str| scenario.given.get(name).map(String::as_str);
+    let (title, id, claims) = (&scenario.title, &scenario.id, &scenario.must);
+    let is_idempotent = given("retries") == Some("token");
     let mut text = format!(
-        "# {}.\n# The simulator tests each claim against the interviewer's failures.\nscenario = \"{}\"\n\n",
-        scenario.title, scenario.id
+        r#"# {title}.
+scenario = "{id}"
+
+# The guarantees that your design makes. More are listed at the end of the file.
+claims = {claims:#?}
+arrows = ["users -> store"]
+
+[boxes]
+# An idempotent client sends an idempotency key with each write.
+users = {{ kind = "client", idempotent = {is_idempotent} }}
+
+# This is a single copy of the data. Turn it into your design.
+# Remove the # in front of a setting to change it.
+[boxes.store]
+"#
     );
-    text.push_str(
-        "# The guarantees that your design makes. More are listed at the end of the file.\nclaims = [\n",
-    );
-    for claim in &scenario.must {
-        let _ = writeln!(text, "  \"{claim}\",");
+    let specs = BehaviorKind::Store.tables().concat();
+    let shown = SETTINGS
+        .iter()
+        .filter(|it| it.applies_to_scenario(scenario));
+    for name in shown.map(|it| it.name).chain(["read", "write"]) {
+        let key = if name == "tokens" { "vnodes" } else { name };
+        let Some(spec) = specs.iter().find(|it| it.name == key) else {
+            continue;
+        };
+        let (mark, value) = match (given(name), name) {
+            (Some(value), _) => ("", value),
+            (_, "nodes" | "zones") => ("", given("zones").unwrap_or("1")),
+            (_, "replication") => ("", "1"),
+            (_, "architecture") => ("", spec.default),
+            _ => ("# ", spec.default),
+        };
+        let list = |words: &[&str]| format!("{} Use one of: {}.", spec.help, words.join(", "));
+        let help = match spec.range {
+            _ if name == "conflict" => list(compatible_conflict_policies(scenario)),
+            OptionRange::Choice(words) if spec.default != "off" => list(words),
+            _ => spec.help.to_owned(),
+        };
+        text += &with_help(&format!("{mark}{key} = {}", toml_value(value)), &help);
     }
-    text.push_str("]\n\n# This is a single copy of the data. Turn it into your design.\n");
-    let shown = || {
-        SETTINGS
-            .iter()
-            .filter(|it| it.applies_to_scenario(scenario))
-    };
-    let everywhere = |it: &&DesignSetting| {
-        let mut all = DesignArchitecture::ALL.into_iter();
-        all.all(|architecture| it.applies_to(architecture))
-    };
-    for setting in shown().filter(everywhere) {
-        push_setting_line(&mut text, scenario, setting, setting.name != "ttl");
+    text += "\n# An operation can have its own consistency level.\n";
+    for it in &scenario.operations {
+        text += &with_help(&format!("# levels.{} = \"quorum\"", it.name), &it.about);
     }
-    for (architecture, heading) in [
-        (DesignArchitecture::Leaderless, "leaderless"),
-        (DesignArchitecture::Primary, "raft or primary"),
-    ] {
-        let _ = writeln!(
-            text,
-            "\n# Only for {heading}. Remove the # from a line to set it."
-        );
-        for setting in shown().filter(|it| !everywhere(it) && it.applies_to(architecture)) {
-            push_setting_line(&mut text, scenario, setting, false);
-            if setting.name == "conflict" {
-                let _ = writeln!(
-                    text,
-                    "#   one of: {}",
-                    compatible_conflict_policies(scenario).join(", ")
-                );
-            }
-        }
-    }
-    text.push_str(LEVELS_HELP);
-    for operation in &scenario.operations {
-        let line = format!("# {} = \"quorum\"", operation.name);
-        push_line_with_comment(&mut text, &line, &operation.about);
-    }
-    text.push_str("\n# Available claims and their meanings. Where you see a|b, pick one word.\n");
+    text += "\n# Available claims and their meanings. Where you see a|b, pick one word.\n";
     for (sentence, about) in claim_choices(scenario) {
-        let _ = writeln!(text, "#   {sentence}\n#       {about}");
+        text += &with_help(&format!("#   {sentence}"), about);
     }
-    text.push_str(
-        "\n# With Raft, each of these sections adds a service, which allows another claim.\n",
-    );
-    for (section, claim) in super::service_examples() {
-        let _ = writeln!(text, "#   [{section}]: {}", claim.text);
+    text += "\n# With Raft, each of these settings adds a service, which allows another claim.\n";
+    for (service, claim) in service_examples() {
+        text += &format!("#   {service} = true: {}\n", claim.text);
     }
     text
 }
 
-/// Appends a setting's line, which is commented out unless `is_set`.
-fn push_setting_line(
-    text: &mut String,
-    scenario: &Scenario,
-    setting: &DesignSetting,
-    is_set: bool,
-) {
-    let given = |name: &str| scenario.given.get(name).map(String::as_str);
-    let value = given(setting.name).unwrap_or(match setting.name {
-        "nodes" => given("zones").unwrap_or("1"),
-        "replication" => "1",
-        "ttl" => "1d",
-        _ => setting.usual,
-    });
-    let is_set = is_set || given(setting.name).is_some();
-    let mark = if is_set { "" } else { "# " };
-    let line = format!("{mark}{} = {}", setting.name, toml_value(value));
-    push_line_with_comment(text, &line, setting.about);
-}
-
-fn push_line_with_comment(text: &mut String, line: &str, about: &str) {
-    let _ = writeln!(text, "{:COMMENT_COLUMN$}# {about}", format!("{line} "));
+/// Returns a line, followed by its help as an indented comment.
+fn with_help(line: &str, help: &str) -> String {
+    let indent = "#       ";
+    let help = textwrap::fill(help, COLUMNS_MAX - indent.len());
+    format!("{line}\n{}\n", textwrap::indent(&help, indent))
 }

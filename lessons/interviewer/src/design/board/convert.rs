@@ -62,6 +62,24 @@ pub(super) fn to_graph_file(text: &str, mode: BoardMode) -> Result<String, Strin
     Ok(file.text())
 }
 
+/// Rewrites a graph of only a client and a store, such as the template, in the format that released programs can edit.
+pub(super) fn to_older_file(text: &str) -> Option<String> {
+    DesignDrawing::is_graph_file(text).then_some(())?;
+    let mut file = BoardFile::parse(text, BoardMode::Sandbox).ok()?;
+    let design = Design::read(text).ok().filter(Design::is_plain_graph)?;
+    file.document
+        .retain(|key, _| !matches!(key, "arrows" | "boxes"));
+    for (name, value) in &design.settings {
+        file.set_setting(name, Some(value));
+    }
+    for (name, level) in &design.levels {
+        if level != design.default_consistency_level(name) {
+            file.set_setting(&format!("levels.{name}"), Some(level));
+        }
+    }
+    Some(file.text()).filter(|it| Design::read(it).is_ok())
+}
+
 /// Returns the drawing's notes, and a note for each label that the graph has no place for.
 fn leftover_notes(board: &BoardGraph, drawing: &DesignDrawing) -> Vec<DrawnNote> {
     let mut notes = Vec::new();
