@@ -8,6 +8,7 @@ mod cluster_piped;
 mod cluster_terminal;
 mod coding_round;
 mod command;
+mod design_callers;
 mod design_command;
 mod design_gallery;
 mod design_graphs;

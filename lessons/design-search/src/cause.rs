@@ -179,14 +179,38 @@ fn find_cause(
             Some(index)
         }
         _ => events.iter().rev().find_map(|it| match it.2 {
+            RunEvent::Cached(..)
+                if events
+                    .iter()
+                    .any(|it| is_witness(it.1) && matches!(it.2, RunEvent::Stored(..))) =>
+            {
+                None
+            }
             RunEvent::Stored(_, at, _) | RunEvent::Cached(_, at, ..) if is_witness(it.1) => {
                 Some(at.index)
             }
             _ => None,
         }),
     };
-    by_event.or_else(|| {
-        let holder = holder?;
+    let by_cache = || {
+        find(&|call, event| match (event, violation) {
+            (RunEvent::FoundDown(arrow), Failed(_)) if is_witness(call) && holder.is_none() => {
+                Some(alone(*arrow))
+            }
+            (RunEvent::Cached(arrow, _, BoxMessage::Lookup, Some(_)), Regressed(..)) => {
+                Some(format!(
+                    "{} can show a write before every read of the store does",
+                    to(*arrow)
+                ))
+            }
+            _ => None,
+        })
+    };
+    by_event.or_else(by_cache).or_else(|| {
+        let Some(holder) = holder else {
+let cause = "the request needs a majority of some box's servers, and the isolated side has none";
+return matches!(violation, Failed(it) if it.is_isolated).then(|| cause.to_owned());
+};
         let is_background = history
             .applied
             .iter()
@@ -231,6 +255,7 @@ fn find_cause(
                 describe_replication(
                     graph,
                     holder,
+                    subject.claim.guarantee,
                     &Vec::from_iter(
                         read.filter(|it| *it != subject.source.operation)
                             .into_iter()
@@ -244,7 +269,12 @@ fn find_cause(
 
 /// States the rules by which a store serves some operations, as a clause. It is the cause of a violation inside a store.
 #[must_use]
-pub fn describe_replication(graph: &DesignGraph, index: BoxIndex, operations: &[usize]) -> String {
+pub fn describe_replication(
+    graph: &DesignGraph,
+    index: BoxIndex,
+    guarantee: SystemGuarantee,
+    operations: &[usize],
+) -> String {
     let (each, mut rules) = (&graph.boxes[index], Vec::new());
     let store = each.as_store().expect("the caller has chosen a store");
     for &operation in operations {
@@ -281,10 +311,6 @@ pub fn describe_replication(graph: &DesignGraph, index: BoxIndex, operations: &[
         ),
         (store.purges_by_age, "purges tombstones by their age"),
         (
-            each.zones().len() < 3 && store.replication > 1,
-            "is in fewer than three zones",
-        ),
-        (
             graph.regions_of(index).len() > 1 && store.layout.word() != "consensus",
             "replicates asynchronously between regions",
         ),
@@ -297,7 +323,12 @@ pub fn describe_replication(graph: &DesignGraph, index: BoxIndex, operations: &[
             "replaces its primary without consensus on the log",
         ),
     ];
-    rules.extend(traits.iter().filter(|it| it.0).map(|it| it.1.to_owned()));
+    if each.zones().len() < 3 && store.replication > 1 {
+        rules.push("is in fewer than three zones".to_owned());
+    }
+    if !matches!(guarantee, SystemGuarantee::Available(_)) {
+        rules.extend(traits.iter().filter(|it| it.0).map(|it| it.1.to_owned()));
+    }
     format!("{} {}", each.name(), join_with_and(&rules))
 }
 

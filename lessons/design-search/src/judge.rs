@@ -192,7 +192,19 @@ impl HistoryJudge<'_> {
     fn overtaking(&self, write: KeyWrite, (index, value): (BoxIndex, KeyValue)) -> Option<bool> {
         let applied = self.history.applied.iter();
         let own = applied.filter(|it| it.0 == index && !self.subject.counts);
-        let mut later = own.map(|it| it.1).skip_while(|it| it.write != Some(write));
+        // A write that arrived first can still commit second.
+        let stored = &self.history.stored;
+        let earlier = stored
+            .iter()
+            .position(|it| *it == (index, write))
+            .map(|it| &stored[..it]);
+        let commits_later = earlier.is_some_and(|all| {
+            all.iter()
+                .all(|it| it.0 != index || it.1.count_in(value) == 0)
+        });
+        let mut later = own
+            .map(|it| it.1)
+            .skip_while(|it| it.write != Some(write) && !commits_later);
         later
             .find(|it| it.write.is_some_and(|it| it.count_in(value) > 0))
             .map(|it| it.is_async)

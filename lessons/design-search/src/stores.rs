@@ -237,9 +237,12 @@ impl StoreCluster {
             engine.run_for(Duration::from_millis(CATCH_UP))?;
         }
         if store.is_in_memory {
-            servers
-                .iter()
-                .try_for_each(|&it| engine.disk(node_id(it), DiskFault::Lie))?;
+            for node in engine.nodes() {
+                engine.record_as_line(
+                    || format!("disk {node} lie"),
+                    |it| it.disk(node, DiskFault::Lie),
+                )?;
+            }
         }
         Ok(Self {
             engine,
@@ -351,8 +354,9 @@ impl StoreCluster {
     }
 
     /// Returns the writes that were committed since the last call. With leaders, they come in the order of the commit log,
-    /// without any value that was replaced in the meantime. In a leaderless store, each replica has its own log.
-    fn take_changes(&mut self) -> Vec<SubmittedWrite> {
+    /// without any value that was replaced in the meantime. In a leaderless store, each replica has its own log,
+    /// which waits while the replica's zone is `isolated`.
+    fn take_changes(&mut self, isolated: Option<&FaultDomain>) -> Vec<SubmittedWrite> {
         let (mut changes, sources) = (
             Vec::new(),
             match self.engine.mode().has_leaders() {
@@ -361,7 +365,12 @@ impl StoreCluster {
                 false => self.engine.nodes(),
             },
         );
+        let isolated =
+            isolated.filter(|it| matches!(it, FaultDomain::Zone(_)) && sources.len() > 1);
         for (log, node) in sources.into_iter().enumerate() {
+            if isolated.is_some_and(|it| it.contains(self.servers[log])) {
+                continue;
+            }
             let Some(value) = self
                 .peek(node)
                 .filter(|it| Some(it) != self.seen[log].last())
@@ -470,10 +479,12 @@ impl SystemRun {
     pub(crate) fn restart_store_node(&self, server: BoxServer) {
         self.check_engine(self.forget_memory(server));
         self.disturb(server, &|engine, node| {
-            if engine.is_up(node) {
-                Ok(())
-            } else {
-                engine.restart(node)
+            match (!engine.is_up(node)).then(|| engine.restart(node)) {
+                // What is left of a store in memory may be unreadable, and then the node starts empty.
+                Some(Err(_)) if self.store_options(server).is_in_memory => {
+                    engine.wipe(node).and_then(|()| engine.restart(node))
+                }
+                result => result.unwrap_or(Ok(())),
             }
         });
     }
@@ -488,7 +499,11 @@ impl SystemRun {
             return;
         }
         self.disturb(server, &|engine, node| {
-            engine.clock(node, ClockFault::Ahead(Duration::from_millis(SKEW)))
+            let ahead = ClockFault::Ahead(Duration::from_millis(SKEW));
+            engine.record_as_line(
+                || format!("clock {node} +{SKEW}ms"),
+                |it| it.clock(node, ahead),
+            )
         });
     }
 
@@ -906,7 +921,7 @@ impl SystemRun {
             }
             changes.extend(
                 cluster
-                    .take_changes()
+                    .take_changes(self.faults.borrow().isolated.as_ref())
                     .into_iter()
                     .map(|it| (cluster.servers[0], it)),
             );

@@ -148,6 +148,11 @@ pub(super) fn candidates(
     if let Some(main) = graph.main_store().map(|it| &graph.boxes[it]) {
         drawings.extend(hints.iter().map(|it| apply(written, graph, &[main], it)));
     }
+    if claim.is_none() {
+        let clients = Vec::from_iter(graph.boxes.iter().filter(|it| it.kind() == Client));
+        let with_key = |it| apply(&it, graph, &clients, &parse_edit("idempotent=on"));
+        drawings.extend(drawings.clone().into_iter().map(with_key));
+    }
     drawings
 }
 

@@ -1,107 +1,11 @@
-//! Checks relations between verdicts on generated designs, for which nobody has written down the answers. `FULL=1` tries
-//! 200 designs, and `SEED=` tries one.
+//! Checks relations between verdicts on generated designs, for which nobody has written down the answers.
 
-use kvorum::base::rng::Rng;
-use kvorum_design::internal::{CLAIM_WORDINGS, DesignGraph, SystemClaim};
+use kvorum_design::internal::{CLAIM_WORDINGS, SystemClaim};
 use kvorum_design_check::internal::ClaimStatus::{Fell, Held, Untested};
 use kvorum_design_check::internal::{CheckContext, CheckEffort, RANDOM_RUNS};
 
-use crate::{design_with, explain, search, search_in};
-
-/// In each of these, a claim implies the next one.
-const CHAINS: &[&[&str]] = &[
-    &["linearizable", "no stale reads", "read-your-writes"],
-    &[
-        "linearizable",
-        "monotonic reads",
-        "monotonic reads, without failures",
-    ],
-    &[
-        "no stale reads",
-        "at most 5s stale",
-        "at most 2m stale, even with a zone down",
-    ],
-    &[
-        "no stale reads, even with a zone down",
-        "at most 1m stale, without failures",
-    ],
-    &["exactly once", "at least once"],
-    &["eventually consistent", "stores agree"],
-    &["durable", "durable, even with a zone down"],
-    &["ordered", "ordered, without failures"],
-    &[
-        "a deleted item stays deleted",
-        "a deleted item stays deleted, without failures",
-    ],
-    &["always available", "highly available"],
-    &["no single point of failure", "highly available"],
-];
-const STORE: &str = "(kind = 'raft'|kind = 'raft', read = 'lease'|kind = 'raft', read = 'replica'|kind = 'raft', versioned = true|kind = 'sql'\
-    |kind = 'sql', write = 'all'|kind = 'store'|kind = 'store', read = 1|kind = 'cassandra'|kind = 'dynamodb'|kind = 'redis-cluster')";
-const CACHE: &str = "cache = { leases = (true|false), ttl = '(off|2s|30s)', policy = '(aside|through)', timeout = '(300ms|1s)' }";
-const WORKER: &str = "worker = { idempotent = (true|false), retries = (0|2) }";
-
-pub(crate) fn seeds() -> Vec<u64> {
-    match std::env::var("SEED") {
-        Ok(seeds) => seeds
-            .split(',')
-            .map(|it| it.parse().expect("SEED must be a number"))
-            .collect(),
-        Err(_) => Vec::from_iter(0..std::env::var_os("FULL").map_or(12, |_| 200)),
-    }
-}
-
-/// Takes one alternative of each `(a|b)`.
-fn choose(rng: &mut Rng, pattern: &str) -> String {
-    let Some((before, rest)) = pattern.split_once('(') else {
-        return pattern.to_owned();
-    };
-    let (choices, after) = rest.split_once(')').expect("a choice must end");
-    let choices = Vec::from_iter(choices.split('|'));
-    format!(
-        "{before}{}{}",
-        choices[rng.index(choices.len())],
-        choose(rng, after)
-    )
-}
-
-fn generate(seed: u64) -> (DesignGraph, &'static [&'static str], String) {
-    let rng = &mut Rng::from_seed(seed);
-    let shapes = [
-        ("api -> db", String::new()),
-        ("api -> db; api -> cache", CACHE.to_owned()),
-        ("api -> cache -> db", CACHE.to_owned()),
-        (
-            "api -> (queue|sqs) -> worker -> db; api -> db",
-            WORKER.to_owned(),
-        ),
-        (
-            "api -> db -> worker -> copy",
-            format!("{WORKER}, copy = {{ {STORE} }}"),
-        ),
-        (
-            "api -> db -> worker -> cache; api -> cache",
-            format!("{WORKER}, {CACHE}"),
-        ),
-        (
-            "api -> db; api -> copy: put",
-            format!("copy = {{ {STORE} }}"),
-        ),
-    ];
-    let (arrows, boxes) = &shapes[rng.index(shapes.len())];
-    let arrows = choose(rng, &format!("users -> (|balancer -> ){arrows}"));
-    let boxes = choose(
-        rng,
-        &format!(
-            "users = {{ idempotent = (true|false) }}, api = {{ retries = (0|0|1), timeout = '(500ms|1s)' }}, db = {{ {STORE} }}, {boxes}"
-        ),
-    );
-    (
-        design_with(&arrows, &boxes, ""),
-        CHAINS[rng.index(CHAINS.len())],
-        format!("SEED={seed}: {arrows} / {boxes}"),
-    )
-}
+use crate::generator::{generate, seeds};
+use crate::{explain, search, search_in};
 
 #[test]
 fn a_stronger_claim_never_holds_where_a_weaker_one_fails() {
@@ -173,4 +77,26 @@ fn a_larger_budget_changes_few_verdicts() {
         }
     }
     assert!(changed * 100 <= held, "{changed} of {held}");
+}
+
+/// These need a skewed clock and a store in memory in their scripts, a write that commits late, and a damaged disk.
+#[test]
+fn rare_runs_are_judged_and_replay() {
+    let context = CheckContext {
+        effort: CheckEffort::Full {
+            runs: RANDOM_RUNS,
+            seed: 0,
+        },
+        ..CheckContext::default()
+    };
+    for (seed, claim, status) in [
+        (17, "no stale reads", Fell),
+        (147, "no stale reads, even with a zone down", Fell),
+        (51, "durable, even with a zone down", Held),
+        (112, "ordered", Held),
+    ] {
+        let result = search_in(&generate(seed).0, claim, &context);
+        assert_eq!(result.status, status, "{seed}: {}", explain(&result));
+        crate::store_scripts::check_store_scripts(&result);
+    }
 }

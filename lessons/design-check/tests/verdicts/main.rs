@@ -3,6 +3,7 @@
 mod box_rules;
 mod claims;
 mod generated;
+mod generator;
 mod mistakes;
 mod pairs;
 mod predictions;
@@ -11,38 +12,13 @@ mod settings;
 mod store_rules;
 mod store_scripts;
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
+use generator::design_with;
+use kvorum_design::internal::{DesignGraph, SystemClaim};
 use kvorum_design_check::internal::{CheckContext, CheckResult, check};
 
 /// Builds a design from arrows that are separated by semicolons. A box without an entry has its ID as its kind.
 fn design(arrows: &str, boxes: &str) -> DesignGraph {
     design_with(arrows, boxes, "")
-}
-
-fn design_with(arrows: &str, boxes: &str, other_lines: &str) -> DesignGraph {
-    let quote = |it: &str| {
-        if it.contains('{') {
-            it.to_owned()
-        } else {
-            format!("{it:?}")
-        }
-    };
-    let text = format!(
-        "arrows = [{}]\nboxes = {{ {boxes} }}\n{other_lines}",
-        Vec::from_iter(arrows.split(';').map(quote)).join(", ")
-    );
-    let mut drawing = DesignDrawing::parse(&text).expect("the text must be TOML");
-    for id in drawing
-        .arrows
-        .clone()
-        .into_iter()
-        .flat_map(|it| [it.from, it.to])
-    {
-        if drawing.box_index(&id).is_none() {
-            drawing.add_box(&id, &id, &[]);
-        }
-    }
-    drawing.read().expect(&text)
 }
 
 fn search(graph: &DesignGraph, claim: &str) -> CheckResult {
