@@ -112,3 +112,13 @@ fn an_empty_or_malformed_design_gets_an_actionable_error() {
         assert!(found[0].to_string().contains(part), "{text}: {found:?}");
     }
 }
+
+#[test]
+fn a_problem_in_a_box_has_the_line_of_its_setting() {
+    let start =
+        "scenario = 'kv'\narrows = ['client -> store']\n[boxes.client]\n[boxes.store]\nnodes = 3\n";
+    for setting in ["zones = 'x'", "zonez = 3"] {
+        let problems = Design::read(&format!("{start}{setting}")).unwrap_err();
+        assert_eq!(problems[0].line, 6, "{problems:?}");
+    }
+}

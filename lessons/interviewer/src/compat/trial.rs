@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use kvorum_design_check::internal::{
-    FAULT_TABLE, SYSTEM_FAULT_PREFIX, parse_fault, runnable_script,
+    FAULT_TABLE, LOAD_FAULT_PREFIX, SYSTEM_FAULT_PREFIX, parse_fault, runnable_script,
 };
 
 use crate::cost::Cost;
@@ -70,10 +70,16 @@ fn claim_outcome(design: &Design, claim: &Claim, finding: ClaimFinding) -> Claim
     let run = finding.example.as_ref();
     let under = run.and_then(|run| {
         let id = run.fault.trim_start_matches(SYSTEM_FAULT_PREFIX);
+        let id = if id.starts_with(LOAD_FAULT_PREFIX) {
+            "load"
+        } else {
+            id
+        };
         // These faults have no script, so the result gets only their ID and description.
         static UNSCRIPTED: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
-            let rows = FAULT_TABLE.iter();
-            rows.map(|it| parse_fault(it.id, it.description)).collect()
+            let rows = FAULT_TABLE.iter().map(|it| (it.id, it.description));
+            let rows = rows.chain([("load", "The design runs at its full load.")]);
+            rows.map(|it| parse_fault(it.0, it.1)).collect()
         });
         scenario
             .fault(id)
@@ -105,7 +111,9 @@ impl Trial {
             match outcome {
                 None => "not claimed".to_owned(),
                 Some(outcome) if outcome.held => "passes".to_owned(),
-                Some(outcome) if outcome.script.is_empty() => "untested".to_owned(),
+                Some(outcome) if outcome.script.is_empty() && outcome.under.id != "load" => {
+                    "untested".to_owned()
+                }
                 Some(outcome) => format!("fails: {}", outcome.under.id),
             }
         };

@@ -100,7 +100,12 @@ impl DesignReader<'_> {
             return read
                 .map_err(|error| {
                     let line = error.box_id.and_then(|id| {
-                        system::find_setting_line_number(self.text, &format!("boxes.{id}"))
+                        // The message starts with the box, and then names the setting.
+                        let words = error.message.split([' ', '\'']).skip(3);
+                        let mut keys = words
+                            .map(|it| format!("boxes.{id}.{it}"))
+                            .chain([format!("boxes.{id}")]);
+                        keys.find_map(|it| system::find_setting_line_number(self.text, &it))
                     });
                     self.problems.push(Problem {
                         line: line.unwrap_or(1),

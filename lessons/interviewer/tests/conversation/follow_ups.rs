@@ -178,7 +178,19 @@ fn every_question_is_asked_about_some_valid_design() {
             scenario.id
         );
         unasked = &unasked - &asked(scenario, Level::Staff, &DesignSituation::default());
+        let other = scenario::all()
+            .iter()
+            .find(|other| other.id != scenario.id)
+            .unwrap();
+        let shared: BTreeSet<&str> = follow_up::all(other).map(|ask| ask.id.as_str()).collect();
+        // A shared question has to come up in only one scenario.
+        unasked.retain(|it| {
+            !shared.contains(it) || shared_unasked.as_ref().is_none_or(|all| all.contains(it))
+        });
         for design in &designs {
+            if unasked.is_empty() {
+                break;
+            }
             for (fell, fell_before) in [(falls.clone(), false), (vec![], false), (vec![], true)] {
                 let situation = DesignSituation {
                     design: Some(design),
@@ -189,11 +201,7 @@ fn every_question_is_asked_about_some_valid_design() {
                 unasked = &unasked - &asked(scenario, Level::Staff, &situation);
             }
         }
-        let other = scenario::all()
-            .iter()
-            .find(|other| other.id != scenario.id)
-            .unwrap();
-        let shared: BTreeSet<&str> = follow_up::all(other).map(|ask| ask.id.as_str()).collect();
+
         assert_eq!(&unasked - &shared, BTreeSet::new(), "{}", scenario.id);
         shared_unasked = Some(shared_unasked.map_or(unasked.clone(), |before| &before & &unasked));
     }
