@@ -198,15 +198,15 @@ impl HistoryJudge<'_> {
             .iter()
             .position(|it| *it == (index, write))
             .map(|it| &stored[..it]);
-        let commits_later = earlier.is_some_and(|all| {
-            all.iter()
-                .all(|it| it.0 != index || it.1.count_in(value) == 0)
-        });
+        let is_kept = |it: KeyWrite| it.count_in(value) > 0;
+        let attempts = own.clone().filter(|it| it.1.write.is_some_and(is_kept));
+        let finished = earlier.map(|all| all.iter().filter(|it| it.0 == index && is_kept(it.1)));
+        let commits_later = finished.is_some_and(|it| it.count() < attempts.count());
         let mut later = own
             .map(|it| it.1)
             .skip_while(|it| it.write != Some(write) && !commits_later);
         later
-            .find(|it| it.write.is_some_and(|it| it.count_in(value) > 0))
+            .find(|it| it.write.is_some_and(is_kept))
             .map(|it| it.is_async)
     }
 

@@ -79,7 +79,7 @@ fn a_larger_budget_changes_few_verdicts() {
     assert!(changed * 100 <= held, "{changed} of {held}");
 }
 
-/// These need a skewed clock and a store in memory in their scripts, a write that commits late, and a damaged disk.
+/// These need a skewed clock, a store in memory, a late commit, two reads during a write, a quick restart or a damaged disk.
 #[test]
 fn rare_runs_are_judged_and_replay() {
     let context = CheckContext {
@@ -92,7 +92,9 @@ fn rare_runs_are_judged_and_replay() {
     for (seed, claim, status) in [
         (17, "no stale reads", Fell),
         (147, "no stale reads, even with a zone down", Fell),
-        (51, "durable, even with a zone down", Held),
+        (51, "durable", Held),
+        (57, "monotonic reads, without failures", Fell),
+        (75, "at most 2m stale, even with a zone down", Fell),
         (112, "ordered", Held),
     ] {
         let result = search_in(&generate(seed).0, claim, &context);

@@ -41,7 +41,9 @@ impl RunPlanner<'_> {
         let mut rng = Rng::from_seed(seed);
         let scope = pick(
             &mut rng,
-            &[Healthy, Healthy, Outages, Always, Always, Always],
+            &[
+                Healthy, Healthy, Healthy, Outages, Outages, Always, Always, Always,
+            ],
         );
         let generator = PlanGenerator {
             planner: Self {
@@ -51,8 +53,8 @@ impl RunPlanner<'_> {
             scope,
             senders: self.senders(self.subject.source),
             faults: Vec::new(),
-            overlap: pick(&mut rng, &[0.0, 0.3, 0.7]),
-            eviction: pick(&mut rng, &[0.0, 0.3, 0.8]),
+            overlap: pick(&mut rng, &[0.0, 0.3, 0.7, 1.0]),
+            eviction: pick(&mut rng, &[0.0, 0.4, 1.0]),
             rng,
         };
         (scope <= self.subject.claim.scope).then(|| generator.generate())
@@ -68,7 +70,7 @@ impl<'a> PlanGenerator<'a> {
         self.choose_lasting_faults();
         let (subject, mut builder) = (self.planner.subject, self.planner.plan());
         let start = builder.plan.actions.len();
-        if self.rng.chance(0.3) {
+        if self.rng.chance(0.5) {
             // One user sends everything, through different servers.
             let user = pick(&mut self.rng, &self.senders).user;
             self.senders.iter_mut().for_each(|it| it.user = user);
@@ -82,6 +84,9 @@ impl<'a> PlanGenerator<'a> {
                 false => builder.write(sender),
             };
             builder = self.add_steps(builder);
+        }
+        while !self.faults.is_empty() {
+            builder = self.add_fault(builder);
         }
         self.add_message_faults(&mut builder.plan, start);
         builder.plan.optional_actions = builder.plan.actions.len();
@@ -137,10 +142,7 @@ impl<'a> PlanGenerator<'a> {
                 .lasting_faults()
                 .any(|it| it.class() != FaultClass::Lag);
             builder = match self.rng.below(10) {
-                0..4 if !self.faults.is_empty() => {
-                    let fault = self.faults.remove(0);
-                    self.maybe_overlap(builder).inject(&fault)
-                }
+                0..4 if !self.faults.is_empty() => self.add_fault(builder),
                 4 if has_outage => builder.then(PlanAction::FailOver),
                 5 if builder.plan.lasting_faults().next().is_some() => {
                     self.maybe_overlap(builder).heal()
@@ -150,6 +152,16 @@ impl<'a> PlanGenerator<'a> {
             };
         }
         builder
+    }
+
+    /// Starts the next lasting fault. Some end before anything can notice them.
+    fn add_fault(&mut self, builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
+        let fault = self.faults.remove(0);
+        let builder = self.maybe_overlap(builder).inject(&fault);
+        match fault.class() != FaultClass::Lag && self.rng.chance(0.3) {
+            true => builder.heal(),
+            false => builder,
+        }
     }
 
     fn add_read(&mut self, mut builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
@@ -175,9 +187,10 @@ impl<'a> PlanGenerator<'a> {
     }
 
     fn maybe_overlap(&mut self, builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
-        // A message takes a millisecond, so these times fall anywhere within an undisturbed request.
+        // A message takes a millisecond, so the next step starts within an undisturbed request, or soon after it.
+        let span = pick(&mut self.rng, &[12, 30]);
         match self.rng.chance(self.overlap) {
-            true => builder.then(PlanAction::Overlap(self.rng.below(12))),
+            true => builder.then(PlanAction::Overlap(self.rng.below(span))),
             false => builder,
         }
     }

@@ -41,8 +41,15 @@ pub(super) fn keys_with_line_numbers(text: &str) -> Vec<(String, usize)> {
 
 /// Returns the 1-based line that sets `name`, if there is one.
 pub(super) fn find_setting_line_number(text: &str, name: &str) -> Option<usize> {
-    let mut keys = keys_with_line_numbers(text).into_iter();
-    keys.find_map(|(key, line)| (key == name).then_some(line))
+    let root = DeTable::parse_recoverable(text).0.into_inner();
+    let (mut table, mut rest) = (&root, name);
+    loop {
+        if let Some((key, _)) = table.get_key_value(rest) {
+            return Some(text[..key.span().start].matches('\n').count() + 1);
+        }
+        let (section, inner) = rest.split_once('.')?;
+        (table, rest) = (table.get(section)?.get_ref().as_table()?, inner);
+    }
 }
 
 /// Returns the load model's settings for a scenario's load.
