@@ -215,7 +215,9 @@ return matches!(violation, Failed(it) if it.is_isolated).then(|| cause.to_owned(
             .applied
             .iter()
             .any(|it| it.0 == holder && it.1.is_async);
-        let unordered = subject
+        let plain = history.applied.iter().filter(|it| it.0 == holder && !it.1.is_idempotent);
+let is_repeated = plain.clone().any(|one| plain.clone().filter(|it| it.1.write == one.1.write).count() > 1);
+let unordered = subject
             .arrows
             .iter()
             .map(|&it| graph.source(it))
@@ -235,7 +237,8 @@ return matches!(violation, Failed(it) if it.is_isolated).then(|| cause.to_owned(
                 name(first.0),
                 name(holder)
             ),
-            _ if is_background && (!has_store_fault || matches!(violation, Stale(..))) => format!(
+            _ if is_repeated && !has_store_fault => format!("{} can't tell a repeated write from a new one", name(holder)),
+_ if is_background && (!has_store_fault || matches!(violation, Stale(..))) => format!(
                 "{} gets a write only after the user has the acknowledgment",
                 name(holder)
             ),

@@ -36,7 +36,7 @@ fault_table! {
     Late, "duplicate", Always, "late messages", "A write arrives up to 3 seconds after its sender has given up or retried.";
     Pause, "pause", Always, "pauses", "A worker or a lock's holder pauses until it has been replaced, for at most an hour.";
     Crash, "crash", Outages, "crashes", "A server crashes in the middle of a request, and restarts.";
-    NodeReturns, "node-returns", Outages, "crashes", "A replica serves reads as soon as it returns, before it has caught up.";
+    NodeReturns, "node-returns", Outages, "crashes", "A node returns before the failover, or serves reads before it has caught up.";
     Node, "node", Outages, "crashes", "One server is down.";
     Zone, "zone", Outages, "zone outages", "One zone is down.";
     Arrow, "arrow", Always, "network partitions", "The link between two boxes fails.";

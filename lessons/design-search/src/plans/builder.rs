@@ -249,15 +249,11 @@ impl PlanBuilder<'_> {
     }
 
     pub(super) fn heal(self) -> Self {
-        match self
-            .planner
-            .subject
-            .rules
-            .waived
-            .contains(&FaultClass::NodeReturns)
-        {
-            true => self.then(PlanAction::Heal).then(PlanAction::Drain),
-            false => self.then(PlanAction::Heal),
+        use PlanAction::{Drain, FailOver, Heal};
+        let waived = &self.planner.subject.rules.waived;
+        match waived.contains(&FaultClass::NodeReturns) {
+            true => self.then(FailOver).then(Heal).then(Drain),
+            false => self.then(Heal),
         }
     }
 

@@ -199,7 +199,8 @@ impl<'a> PlanGenerator<'a> {
     fn duration(&mut self, most: Millis) -> Millis {
         let deadlines = Vec::from_iter(self.planner.deadlines().filter(|it| *it < most));
         if !deadlines.is_empty() && self.rng.chance(0.4) {
-            return (pick(&mut self.rng, &deadlines) * pick(&mut self.rng, &[80, 95, 105]) / 100)
+            return (pick(&mut self.rng, &deadlines) * pick(&mut self.rng, &[80, 95, 105, 120])
+                / 100)
                 .min(most);
         }
         let scale = most >> self.rng.below(6);
