@@ -925,6 +925,18 @@ impl SystemRun {
                     .into_iter()
                     .map(|it| (cluster.servers[0], it)),
             );
+            // A delete that leaves a sibling never shows in the value, but it is in the log.
+            let (first, history) = (cluster.servers[0], self.history.borrow());
+            let is_done = |it: KeyWrite| {
+                it.effect == WriteEffect::Delete && history.stored.contains(&(first.index, it))
+            };
+            let is_leaderless = !cluster.engine.mode().has_leaders();
+            for each in cluster.submitted.iter_mut().filter(|it| !it.is_passed_on) {
+                if is_leaderless && each.call.write.is_some_and(is_done) {
+                    each.is_passed_on = true;
+                    changes.push((first, *each));
+                }
+            }
         }
         for (from, SubmittedWrite { call, clock, .. }) in changes {
             for step in &self.subject.graph.operations[call.operation].flows[from.index] {

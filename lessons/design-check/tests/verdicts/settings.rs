@@ -48,7 +48,7 @@ fn assign(drawing: &mut DesignDrawing, assignment: &str) -> &'static OptionSpec 
         (&mut arrow.expect(assignment).settings, tables)
     } else if let Some(index) = drawing.box_index(place) {
         let tables = find_preset(&drawing.boxes[index].kind)
-            .unwrap()
+            .expect("the kind must exist")
             .behavior
             .tables();
         (&mut drawing.boxes[index].settings, tables.to_vec())
@@ -135,7 +135,7 @@ fn load_outcome(graph: &DesignGraph) -> impl PartialEq + use<> {
 }
 
 fn search_outcome(graph: &DesignGraph, claim: &str, runs_max: u32) -> (u64, bool) {
-    let (claim, mut runs) = (SystemClaim::parse(claim, graph).unwrap(), 0..runs_max);
+    let (claim, mut runs) = (SystemClaim::parse(claim, graph).expect(claim), 0..runs_max);
     let (rules, stage) = (FaultRules::default(), SearchStage::Sweep);
     let found = search_system(graph, &claim, &rules, &stage, &mut || runs.next().is_some());
     assert_ne!(found.digest, 0, "a run must finish: {:?}", found.doubt);
