@@ -77,7 +77,8 @@ impl StoreScript {
     }
 
     /// Returns the line of the request or fault that is next at `time`, or else of the last one before `end`.
-    pub(crate) fn line_at(&self, time: Millis, end: Millis) -> usize {
+    /// Of several lines at `time`, it takes one that ends with `suffix`.
+    pub(crate) fn line_at(&self, time: Millis, end: Millis, suffix: &str) -> usize {
         let mut found = 0;
         for (index, (at, line)) in self.lines_until(end).enumerate() {
             found = match line.split_once(' ') {
@@ -92,7 +93,7 @@ impl StoreScript {
                 }
                 _ => index,
             };
-            if *at >= time {
+            if *at > time || *at == time && self.lines[found].1.ends_with(suffix) {
                 break;
             }
         }

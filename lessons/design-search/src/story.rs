@@ -101,7 +101,7 @@ pub(crate) fn tell_story(
         let seconds = time.saturating_sub(events.first().map_or(0, |it| it.0)) as f64 / 1e3;
         store = teller.store_of_step(event, &boxes, store);
         StoryStep {
-            inside: teller.position_in(store, time, end),
+            inside: teller.position_in(store, event, time, end),
             seconds,
             kind,
             boxes: boxes.iter().map(|&it| graph.boxes[it].id.clone()).collect(),
@@ -183,7 +183,17 @@ impl Storyteller<'_> {
         }
     }
 
-    fn position_in(&self, store: usize, time: Millis, end: Millis) -> Option<StorePosition> {
+    fn position_in(
+        &self,
+        store: usize,
+        event: Option<&RunEvent>,
+        time: Millis,
+        end: Millis,
+    ) -> Option<StorePosition> {
+        let via = match event {
+            Some(RunEvent::Stored(_, at, _)) => format!(" via n{}", at.slot + 1),
+            _ => String::new(),
+        };
         let script = self.history.scripts.get(store)?;
         let BoxServer { index, region, .. } = script.servers[0];
         let (boxes, name) = (&self.subject.graph.boxes, self.name(index));
@@ -196,7 +206,7 @@ impl Storyteller<'_> {
                 true => format!("{name} in region {}", region + 1),
                 false => name.to_owned(),
             },
-            line: script.line_at(time, end),
+            line: script.line_at(time, end, &via),
             script: Some(script.text(end, &|it| self.script_value(it))),
         })
     }

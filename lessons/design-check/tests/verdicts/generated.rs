@@ -79,7 +79,7 @@ fn a_larger_budget_changes_few_verdicts() {
     assert!(changed * 100 <= held, "{changed} of {held}");
 }
 
-/// These need a skewed clock, a store in memory, a late commit, two reads during a write, a quick restart or a damaged disk.
+/// Each of these needs an unusual run, such as a quick restart, a late commit, a damaged disk or two simultaneous reads.
 #[test]
 fn rare_runs_are_judged_and_replay() {
     let context = CheckContext {
@@ -96,6 +96,7 @@ fn rare_runs_are_judged_and_replay() {
         (57, "monotonic reads, without failures", Fell),
         (75, "at most 2m stale, even with a zone down", Fell),
         (112, "ordered", Held),
+        (103, "a deleted item stays deleted, without failures", Fell),
     ] {
         let result = search_in(&generate(seed).0, claim, &context);
         assert_eq!(result.status, status, "{seed}: {}", explain(&result));
