@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock};
 use crate::verdict::RefutingRun;
 
 /// The usual and the highest number of random runs for one claim.
-pub const RANDOM_RUNS: u32 = 800;
+pub const RANDOM_RUNS: u32 = 750;
 const RANDOM_RUNS_MAX: u32 = 1_000_000;
 const VARIABLE: &str = "KVORUM_RANDOM_RUNS";
 

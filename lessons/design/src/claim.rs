@@ -44,7 +44,7 @@ pub enum SystemGuarantee {
     Service(ServiceClaim),
 }
 
-/// Who has to be served during an outage.
+/// The users that have to be served during an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AvailableTo {
     Majority,

@@ -96,6 +96,7 @@ fn rare_runs_are_judged_and_replay() {
         (57, "monotonic reads, without failures", Fell),
         (75, "at most 2m stale, even with a zone down", Fell),
         (112, "ordered", Held),
+        (43, "ordered, without failures", Fell),
         (103, "a deleted item stays deleted, without failures", Fell),
     ] {
         let result = search_in(&generate(seed).0, claim, &context);

@@ -195,7 +195,7 @@ impl<'a> PlanGenerator<'a> {
         }
     }
 
-    /// Returns a time just below or above one of the design's deadlines, or else one of any order of magnitude.
+    /// Returns a time just below or above one of the design's deadlines, the longest time, or one of any order of magnitude.
     fn duration(&mut self, most: Millis) -> Millis {
         let deadlines = Vec::from_iter(self.planner.deadlines().filter(|it| *it < most));
         if !deadlines.is_empty() && self.rng.chance(0.4) {
@@ -204,7 +204,8 @@ impl<'a> PlanGenerator<'a> {
                 .min(most);
         }
         let scale = most >> self.rng.below(6);
-        scale - self.rng.below(scale / 2 + 1)
+        let shorter = scale - self.rng.below(scale / 2 + 1);
+        pick(&mut self.rng, &[shorter, shorter, most])
     }
 
     fn add_message_faults(&mut self, plan: &mut RunPlan, start: usize) {
@@ -229,6 +230,12 @@ impl<'a> PlanGenerator<'a> {
                 };
                 sites.extend((0..=usize::from(has_second)).map(site));
             }
+        }
+        if self.rng.chance(0.4) {
+            // Few of the messages change a store, but those do the most harm.
+            sites.retain(|(site, call)| {
+                call.write.is_some() && graph.target(site.arrow).as_store().is_some()
+            });
         }
         let mut delay_left = DELAY_MAX;
         for _ in 0..self.rng.below(MESSAGE_FAULTS_MAX + 1) {
