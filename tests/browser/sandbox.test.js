@@ -140,7 +140,7 @@ onPage(
       trips += await page.locator(".wb-trail path").count();
       await press(page, "Next step");
     }
-    assert.match(story, /Workers #\d crashes/);
+    assert.match(story, /Ingestion API #\d crashes.*User 1 sends increment #2/);
     assert.ok(trips >= 4, "a message follows each arrow");
     assert.equal(await box(page, "cassandra").getAttribute("data-state"), "wrong");
     assert.match(await page.locator(".wb-verdict").innerText(), /The requirement fails/);
@@ -308,7 +308,7 @@ onPage("provisional results come first, and an edit abandons their search", link
   await on.openSettings(page, "client");
   await Promise.all([page.waitForEvent("requestfailed", isFullSearch), press(page, "Add cache")]);
   await page.getByText("Looking for a fix").waitFor();
-  await page.getByText("OK so far").waitFor();
+  await page.getByText("OK so far", { exact: true }).waitFor();
   assert.deepEqual(await verdicts(), ["OK so far", "Now fails"]);
   assert.equal(await page.getByText("Show a fix").count(), 0);
   assert.match(await page.locator(".wb-check").last().innerText(), /This is a stale read/);
@@ -432,9 +432,10 @@ onPage("the cache's stale-fill race plays on the drawing", linkTo(RACY), DESKTOP
 const STANDBY =
   "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\narchitecture = 'raft'\nzones = 3\n[regions]\ncount = 2\ndesign = 'standby'\n";
 
-onPage("a lost region plays on the store's regions", linkTo(STANDBY), DESKTOP, async (page) => {
-  assert.match(await playToTheEnd(page), /A region is destroyed/);
-  assert.match(await page.locator(".wb-close-up").textContent(), /Region 2.*n2/);
+onPage("a lost region plays on the drawing, and leads to that region's store", linkTo(STANDBY), DESKTOP, async (page) => {
+  assert.match(await playToTheEnd(page), /Region 1 is destroyed/);
+  assert.equal(await box(page, "store").getAttribute("data-state"), "wrong");
+  assert.ok(await page.getByText("Look inside store in region 1").isVisible());
 });
 
 const ATOMIC = 'scenario = "kv"\narchitecture = "raft"\nnodes = 60\nzones = 3\n';
@@ -443,7 +444,7 @@ onPage("transactions fail without recovery, play their crash and need Raft", lin
   await configure(page, "store", "transactions", true);
   await configure(page, "store", "transactions.recovery", false);
   await on.addClaims(page, "a transaction changes all of its keys or none");
-  assert.match(await page.locator(".wb-fix").textContent(), /transactions.recovery = true/);
+  assert.match(await page.locator(".wb-fix").textContent(), /transactions.recovery = "on"/);
   assert.deepEqual(await violations(page), []);
   assert.match(await playToTheEnd(page), /but it gave “new; old”/);
   assert.match(await box(page, "store").textContent(), /down/);

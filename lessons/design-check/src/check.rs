@@ -69,9 +69,20 @@ pub fn check(
     let result = parts.result.unwrap_or(CheckResult::untested(reason));
     let mut result = result.unless_doubtful(find_doubt(graph, claim, context));
     let applies = |it: &&FaultClass| it.threatens(claim.guarantee) && it.row().scope <= claim.scope;
-    for waived in context.rules.waived.iter().filter(applies) {
-        let (id, description) = (waived.row().id, waived.row().description);
-        result.summary += &format!(" The fault '{id}' is waived here: {description}");
+    let waived = context.rules.waived.iter().filter(applies);
+    // A failure stands with or without a waiver.
+    match Vec::from_iter(waived.filter(|_| result.status != Fell).map(|it| it.row()))[..] {
+        [] => {}
+        [row] => {
+            result.summary += &format!(
+                " The fault '{}' is waived here: {}",
+                row.id, row.description
+            )
+        }
+        ref rows => {
+            let ids = Vec::from_iter(rows.iter().map(|it| it.id)).join(", ");
+            result.summary += &format!(" These faults are waived here: {ids}.");
+        }
     }
     if claim.guarantee == Linearizable
         && result.status == Fell

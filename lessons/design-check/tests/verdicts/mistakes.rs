@@ -263,7 +263,11 @@ fn one_acknowledgment_does_not_survive_a_lost_disk() {
     let mut context = CheckContext::default();
     context.rules.waived = vec![FaultClass::ZoneDestroyed, FaultClass::IsolatedZoneDestroyed];
     let result = search_in(&graph, "durable", &context);
-    assert!(result.summary.contains("'zone-destroyed' is waived"));
+    let held = search_in(&design("users -> raft", ""), "durable", &context);
+    assert!(
+        held.summary
+            .ends_with("waived here: zone-destroyed, isolated-zone-destroyed.")
+    );
     assert_eq!(result.example.unwrap().fault, "system-disk-loss");
 }
 
