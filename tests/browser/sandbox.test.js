@@ -432,7 +432,7 @@ onPage("the cache's stale-fill race plays on the drawing", linkTo(RACY), DESKTOP
 const STANDBY =
   "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\narchitecture = 'raft'\nzones = 3\n[regions]\ncount = 2\ndesign = 'standby'\n";
 
-onPage("a lost region plays on the drawing, and leads to that region's store", linkTo(STANDBY), DESKTOP, async (page) => {
+onPage("a lost region plays on the drawing, and leads to its store", linkTo(STANDBY), DESKTOP, async (page) => {
   assert.match(await playToTheEnd(page), /Region 1 is destroyed/);
   assert.equal(await box(page, "store").getAttribute("data-state"), "wrong");
   assert.ok(await page.getByText("Look inside store in region 1").isVisible());
