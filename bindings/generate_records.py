@@ -20,9 +20,8 @@ JAVA_FOLDER = ROOT / "bindings/java/src/main/java/dev/kvorum/design"
 SOURCES = [
     "cli/src/args/learner.rs",
     "cli/src/experiment/design_api/records.rs",
-    "lessons/interviewer/src/design/edit.rs",
-    "lessons/interviewer/src/trial/finding.rs",
-    "lessons/interviewer/src/trial/story.rs",
+    "lessons/design-check/src/finding.rs",
+    "lessons/design-check/src/verdict.rs",
     "lessons/load-model/src/cost.rs",
     "lessons/load-model/src/result.rs",
 ]

@@ -24,7 +24,8 @@ function call(request) {
 }
 
 const script = readFileSync(`${site}/data.js`, "utf8");
-call({ call: "data/install", sent: JSON.parse(script.slice(script.indexOf("{"), script.lastIndexOf(";"))) });
+const sent = JSON.parse(script.slice(script.indexOf("{"), script.lastIndexOf(";")));
+call({ call: "data/install", sent, random_runs: Number(process.env.KVORUM_RANDOM_RUNS) || undefined });
 const text = call({ action: "edit", text: readFileSync(file, "utf8") }).run_text;
 const findings = claims.map((claim) => call({ action: "check", text, claim }).finding);
 console.log(JSON.stringify({ load: call({ sandbox: "load", text }).load, claims: findings }));

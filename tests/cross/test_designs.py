@@ -65,14 +65,15 @@ def test_python_has_the_figures_of_the_command(from_python, from_command):
     assert from_python["claims"][1]["counterexample"]["steps"] == from_command["claims"][1]["example"]["steps"]
 
 
-def test_python_judges_a_scenario_as_the_command_does(tmp_path):
-    design = Design().with_scenario("limiter").with_box("users", "client").with_box("magic", "box")
+@pytest.mark.parametrize(("kind", "status"), [("box", "untested"), ("service", "held")])
+def test_python_judges_a_scenario_as_the_command_does(tmp_path, kind, status):
+    design = Design().with_scenario("limiter").with_box("users", "client").with_box("magic", kind)
     design = design.with_box("db", "store", nodes=1, replication=1, zones=1).with_arrows("users", "magic", "db")
     file = tmp_path / "design.toml"
     file.write_text(design.to_toml(), encoding="utf-8")
     findings = json.loads(output(KVORUM, "design", file, "--requirements=1", "--json", exit_code=1))["requirements"]
     verdicts = {"held": "holds", "fell": "fails", "untested": "unknown"}
-    assert {it["status"] for it in findings} == set(verdicts)
+    assert {it["status"] for it in findings} == {"fell", status}
     results = design.check_requirements(twists=1).results
     assert [(it.claim, it.verdict) for it in results] == [(it["claim"], verdicts[it["status"]]) for it in findings]
 
