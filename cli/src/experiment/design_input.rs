@@ -136,7 +136,7 @@ impl DesignInput {
         for guess in &imported.guesses {
             let kind = format!(
                 "{}{}",
-                guess.kind,
+                guess.shown_kind(),
                 if guess.is_confident { "" } else { "?" }
             );
             let text = format!(

@@ -458,11 +458,16 @@ impl FlowPlanner<'_> {
             .copied()
             .rfind(|&it| self.kind(it) == Store)
             .filter(|_| !is_beside && !has_service && !has(&[Queue, Worker]));
-        let state = take(arrows, &|it| {
+        let mut state = take(arrows, &|it| {
             matches!(self.kind(it), Cache | Store)
                 && Some(it) != guarded
                 && (has_service || self.kind(it) == Store || self.flows[self.to(it)].is_empty())
         });
+        // A limiter doesn't count in the box that has its rules.
+        let has_counts = |&it: &ArrowIndex| self.graph.target(it).common.holds != "other";
+        if state.iter().any(has_counts) {
+            state.retain(has_counts);
+        }
         let overflow = arrows
             .iter()
             .position(|&it| has_service && self.kind(it) == Queue)

@@ -4,6 +4,7 @@ use core::cmp::Reverse;
 
 use serde::Serialize;
 
+use super::latency_targets::find_latency_targets;
 use super::sketch::to_one_line;
 use super::words::WORDS;
 use crate::guess::is_form_of;
@@ -39,7 +40,7 @@ const PERIOD_SECONDS: [(&str, f64); 6] = [
     ("year yearly", 31_536_000.0),
 ];
 
-/// Rates are per second.
+/// Rates are per second, and latency targets are in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FigureKind {
@@ -52,6 +53,8 @@ pub enum FigureKind {
     ItemBytes,
     Items,
     Nodes,
+    ReadLatency,
+    WriteLatency,
     Replicas,
     ReadQuorum,
     WriteQuorum,
@@ -94,7 +97,7 @@ fn split_tokens(line: &str) -> (Vec<String>, Vec<usize>) {
     (tokens, offsets)
 }
 
-fn parse_number(token: &str) -> Option<f64> {
+pub(super) fn parse_number(token: &str) -> Option<f64> {
     token
         .parse()
         .ok()
@@ -297,8 +300,10 @@ impl Mention<'_> {
                 .or(rate_kind(label).filter(|_| !has_noun))
                 .or(rate_kind(&Vec::from_iter(plain.cloned())))
                 .unwrap_or(FigureKind::Rate);
-            let is_rate =
-                value >= 10.0 && value / seconds >= 0.1 && !WORDS.subdivisions.is_among(noun);
+            let is_rate = value >= 10.0
+                && value / seconds >= 0.1
+                && !WORDS.subdivisions.is_among(noun)
+                && unit.last().is_none_or(|it| it != "each" && it != "enough");
             return is_rate.then_some((kind, value / seconds));
         }
         if WORDS.items.is_among(&unit[..unit.len().min(2)])
@@ -335,16 +340,37 @@ fn quote_around(line: &str, at: usize) -> String {
 /// Returns the figures by kind. Within a kind, the one that the author most likely designs for comes first.
 pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
     let mut found = Vec::new();
-    for line in text
-        .lines()
-        .filter(|it| it.contains(|it: char| it.is_ascii_digit()))
-    {
+    let (mut is_measured_section, mut is_measured_table) = (false, None);
+    for line in text.lines() {
         let line = to_one_line(
             &line[..line.floor_char_boundary(LINE_BYTES_MAX)]
                 .replace("**", "")
                 .replace('`', ""),
         );
         let ((tokens, offsets), mut at) = (split_tokens(&line), 0);
+        let is_measured = WORDS.measurements.is_among(&tokens);
+        if line.starts_with('#') {
+            is_measured_section = is_measured;
+        }
+        is_measured_table = line
+            .starts_with('|')
+            .then(|| is_measured_table.unwrap_or(is_measured));
+        let is_capacity = is_measured
+            || is_measured_section
+            || is_measured_table == Some(true)
+            || WORDS.capacities.is_among(&tokens);
+        // A line such as "p99 latency > 200ms" describes an alert.
+        for target in find_latency_targets(&tokens)
+            .into_iter()
+            .filter(|_| !is_capacity && !line.trim_start_matches('>').contains('>'))
+        {
+            let figure = StatedFigure {
+                kind: target.kind,
+                value: target.milliseconds,
+                quote: quote_around(&line, offsets[target.at]),
+            };
+            found.push(((target.names_side, false), figure));
+        }
         if WORDS.not_workload.is_among(&tokens) {
             continue;
         }
@@ -362,7 +388,10 @@ pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
                 after: &tokens[at + length..],
             };
             let counts = mention.replica_counts().into_iter().map(|it| (it, value));
-            for (kind, value) in counts.chain(mention.workload()) {
+            let workload = mention
+                .workload()
+                .filter(|it| !is_capacity || it.0 > FigureKind::WriteRate);
+            for (kind, value) in counts.chain(workload) {
                 let near = [mention.label(), mention.unit()].concat();
                 let is_preferred = match kind {
                     FigureKind::Replicas => WORDS.preferred.is_among(&tokens),

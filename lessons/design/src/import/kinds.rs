@@ -1,13 +1,14 @@
 //! Guesses a shape's kind from its label, and then from its outline, its group, its arrows and the note beside it.
 
 use super::sketch::Sketch;
+use super::store_inside::find_store_parts;
 use super::words::WORDS;
 use crate::guess::{deciding_keyword, guess_kind, mentions, split_words};
 use crate::options::BehaviorKind::{self, Cache, Client, Limiter, Service, Store};
 use crate::preset::{BoxPreset, StorePart};
 
 /// The name of a preset, a clause that can follow "because", and whether the evidence is good.
-type KindGuess = (&'static str, String, bool);
+pub(super) type KindGuess = (&'static str, String, bool);
 
 /// Returns whether one letter is missing or extra, or two are swapped.
 #[must_use]
@@ -33,6 +34,15 @@ fn corrected_word(label: &str) -> Option<&'static String> {
 }
 
 impl Sketch {
+    /// Returns a guess for each shape but the groups.
+    pub(super) fn guess_kinds(&self) -> Vec<Option<KindGuess>> {
+        let all = 0..self.shapes.len();
+        let mut guesses =
+            Vec::from_iter(all.map(|it| (!self.is_group(it)).then(|| self.guess(it))));
+        find_store_parts(self, &mut guesses);
+        guesses
+    }
+
     fn group_title(&self, index: usize) -> &str {
         self.shapes[index]
             .parent
@@ -75,7 +85,7 @@ impl Sketch {
             && WORDS.unique_ids.is_among(author_words)
     }
 
-    pub(super) fn guess(&self, index: usize) -> KindGuess {
+    fn guess(&self, index: usize) -> KindGuess {
         let shape = &self.shapes[index];
         let by_text = |text: &str, source: &str, is_own: bool| {
             let keyword = deciding_keyword(text)?;
@@ -172,6 +182,18 @@ impl Sketch {
                     && matches!(&words[..], [who, verb, ..] if suggests(who, Client) && verb.ends_with("ing")) =>
             {
                 ("client", "its label says what a user does")
+            }
+            Service
+                if is_source
+                    && text
+                        .replace(" and ", "&")
+                        .split(['&', '/', '+'])
+                        .any(|it| it.trim_end().ends_with('s') && suggests(it, Client)) =>
+            {
+                (
+                    "client",
+                    "its label includes users, and the arrows start there",
+                )
             }
             Store if words == ["followers"] && !has_leader => {
                 ("store", "nothing leads, so followers are its data")

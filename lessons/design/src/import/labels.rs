@@ -3,9 +3,11 @@
 use super::sketch::excerpt;
 use super::words::WORDS;
 use crate::drawing::{DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings};
-use crate::guess::split_words;
+use crate::guess::{guess_kind, mentions, split_words};
 use crate::homes::{HOLDS_SETTING, suggests_data};
-use crate::options::BehaviorKind::{Balancer, Cache, Client, Queue, Service, Store, Worker};
+use crate::options::BehaviorKind::{
+    Balancer, Cache, Client, Limiter, Queue, Service, Store, Worker,
+};
 use crate::preset::{BoxPreset, StorePart};
 
 /// A larger count of machines in a label is more likely a port or a rate.
@@ -21,6 +23,34 @@ pub(super) fn arrow_label(arrow: &DrawnArrow) -> &str {
 
 fn set(settings: &mut WrittenSettings, name: &str, value: &str) {
     settings.insert(name.to_owned(), value.to_owned());
+}
+
+/// Reads the count in "Cassandra (12 nodes)" or "40 worker nodes". "EC2 instances" and "Tier 2 web servers" have none.
+fn stated_count(name: &str) -> Option<u16> {
+    let are_machines = |word: &str| word.ends_with('s') && WORDS.machines.is_in(word);
+    name.to_lowercase()
+        .replace(", ", "(")
+        .split(['(', ')'])
+        .enumerate()
+        .find_map(|(position, phrase)| {
+            let words = Vec::from_iter(
+                phrase
+                    .split(' ')
+                    .filter(|it| it.contains(char::is_alphanumeric)),
+            );
+            match words[..] {
+                [count, "workers", ..] if position == 0 => count.parse().ok(),
+                [count, kind, noun, ..] if guess_kind(kind).is_some() && are_machines(noun) => {
+                    count.parse().ok()
+                }
+                _ => None,
+            }
+            .or_else(|| {
+                words
+                    .windows(2)
+                    .find_map(|it| it[0].parse().ok().filter(|_| are_machines(it[1])))
+            })
+        })
 }
 
 struct LabelReader<'a> {
@@ -51,9 +81,11 @@ pub(super) fn apply_labels(drawing: &mut DesignDrawing, author_words: &[String])
         reader.divide_operations(index);
     }
     (0..reader.ends.len()).for_each(|it| reader.read_arrow(it));
-    (0..reader.presets.len())
-        .filter_map(|it| reader.connect_replica(it))
-        .collect()
+    (0..reader.ends.len()).for_each(|it| reader.read_forwarding(it));
+    let mut remarks =
+        Vec::from_iter((0..reader.presets.len()).filter_map(|it| reader.connect_replica(it)));
+    remarks.extend(reader.add_missing_client());
+    remarks
 }
 
 impl LabelReader<'_> {
@@ -63,9 +95,14 @@ impl LabelReader<'_> {
     }
 
     fn has_primary(&self, index: usize) -> bool {
-        self.presets[index]
-            .settings
-            .get("architecture")
+        // The primaries of several shards are one store, so the first speaks for all.
+        let is_first = self.presets[..index]
+            .iter()
+            .all(|it| it.part != Some(StorePart::Leader));
+        let stated = self.drawing.boxes[index].settings.get("architecture");
+        stated
+            .filter(|_| is_first)
+            .or(self.presets[index].settings.get("architecture"))
             .is_some_and(|it| it == "primary")
     }
 
@@ -86,11 +123,29 @@ impl LabelReader<'_> {
             .presets
             .iter()
             .all(|it| matches!(it.part, None | Some(StorePart::Detail)));
+        // A part keeps what its label says about the whole store.
+        let named = preset
+            .part
+            .and_then(|_| guess_kind(box_name(&self.drawing.boxes[index])))
+            .unwrap_or(preset);
+        let is_undecided = self
+            .drawing
+            .boxes
+            .iter()
+            .all(|it| !it.settings.contains_key("architecture"));
+        let has_rules = self.has_limiter_rules(index);
         let settings = &mut self.drawing.boxes[index].settings;
-        if is_archive {
+        if preset.part.is_some()
+            && is_undecided
+            && matches!(named.name.as_str(), "raft" | "sql")
+            && preset.part != Some(StorePart::Replica)
+        {
+            set(settings, "architecture", &named.settings["architecture"]);
+        }
+        if is_archive || has_rules {
             set(settings, HOLDS_SETTING, "other");
         }
-        if preset.name == Store.word() && WORDS.in_memory.is_among(&words) {
+        if named.name == Store.word() && WORDS.in_memory.is_among(&words) {
             match WORDS.persistence.is_among(author_words) {
                 true => set(settings, "sstables", "off"),
                 false => set(settings, "durability", "memory"),
@@ -104,15 +159,7 @@ impl LabelReader<'_> {
             && !["managed", "scope"]
                 .iter()
                 .any(|it| preset.settings.contains_key(*it));
-        // The 2 of "EC2 instances" isn't a count.
-        let name = box_name(&self.drawing.boxes[index]).to_lowercase();
-        let spaced = Vec::from_iter(name.split([' ', '(', ')']));
-        let count = spaced.windows(2).find_map(|it| {
-            it[0]
-                .parse::<u16>()
-                .ok()
-                .filter(|_| it[1].ends_with('s') && WORDS.machines.is_in(it[1]))
-        });
+        let count = stated_count(box_name(&self.drawing.boxes[index]));
         if let Some(count) = count.filter(|it| has_machines && (2..=STATED_NODES_MAX).contains(it))
         {
             set(
@@ -122,6 +169,69 @@ impl LabelReader<'_> {
             );
         }
         self.read_cache_policy(index, &words);
+    }
+
+    /// Returns whether a box has a limiter's rules, while another has its counts.
+    fn has_limiter_rules(&self, index: usize) -> bool {
+        let names_rules = |it: usize| {
+            let words = split_words(box_name(&self.drawing.boxes[it]));
+            WORDS.limiter_rules.is_among(&words)
+                && !WORDS.counters.is_among(&words)
+                && !mentions(&words, "count")
+        };
+        let calls = || {
+            self.ends.iter().filter(|it| {
+                self.presets[it.0].behavior == Limiter && self.presets[it.1].behavior.holds_values()
+            })
+        };
+        names_rules(index)
+            && calls()
+                .any(|own| own.1 == index && calls().any(|it| it.0 == own.0 && !names_rules(it.1)))
+    }
+
+    /// A follower that forwards requests to its leader takes writes too, and doesn't answer reads itself.
+    fn read_forwarding(&mut self, index: usize) {
+        let ((follower, leader), label) =
+            (self.ends[index], arrow_label(&self.drawing.arrows[index]));
+        if self.presets[follower].part != Some(StorePart::Replica)
+            || !matches!(self.presets[leader].part, None | Some(StorePart::Leader))
+            || self.presets[leader].behavior != Store
+            || !WORDS.forwards.is_in(label)
+        {
+            return;
+        }
+        let forwards_reads = WORDS.reads.is_in(label) || !WORDS.writes.is_in(label);
+        for (arrow, &(from, to)) in self.drawing.arrows.iter_mut().zip(&self.ends) {
+            if to == follower && self.presets[from].behavior != Store {
+                arrow
+                    .settings
+                    .entry("operations".to_owned())
+                    .or_insert("all".to_owned());
+                if forwards_reads {
+                    set(&mut arrow.settings, "read", "default");
+                }
+            }
+        }
+    }
+
+    /// Adds a client to a drawing that shows nothing but the nodes of a store.
+    fn add_missing_client(&mut self) -> Option<String> {
+        let first = |part| self.presets.iter().position(|it| it.part == Some(part));
+        let entry =
+            self.drawing.boxes[first(StorePart::Leader).or(first(StorePart::Node))?].clone();
+        let id = Client.word();
+        if self.ends.is_empty()
+            || self.presets.iter().any(|it| it.part.is_none())
+            || self.drawing.box_index(id).is_some()
+        {
+            return None;
+        }
+        self.drawing.add_box(id, id, &[]);
+        self.drawing.add_arrow(id, &entry.id, &[]);
+        Some(format!(
+            "Nothing sends requests, so a client was added that calls {}.",
+            excerpt(box_name(&entry))
+        ))
     }
 
     fn read_cache_policy(&mut self, index: usize, words: &[String]) {

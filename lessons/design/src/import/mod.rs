@@ -9,18 +9,21 @@
 //! rest, and `odd_arrows` makes the result run. An export records its whole design, so it skips those steps.
 
 mod annotations;
+mod box_names;
 mod choice;
 mod excalidraw;
 mod figures;
 mod geometry;
 mod kinds;
 mod labels;
+mod latency_targets;
 mod mermaid;
 mod mermaid_export;
 mod mermaid_text;
 mod odd_arrows;
 mod scene;
 mod sketch;
+mod store_inside;
 mod unreadable;
 mod words;
 
@@ -83,6 +86,18 @@ pub struct BoxGuess {
     /// A clause that can follow "because".
     pub reason: String,
     pub is_confident: bool,
+}
+
+impl BoxGuess {
+    /// Returns the clearest name of the kind. A hash ring has the same preset as a write-ahead log.
+    #[must_use]
+    pub fn shown_kind(&self) -> &str {
+        if self.kind == store_inside::DETAIL_KIND {
+            "store-part"
+        } else {
+            &self.kind
+        }
+    }
 }
 
 /// A diagram in a file, which may be a Markdown page.
@@ -187,6 +202,10 @@ pub fn import_diagram(text: &str, diagram: Option<usize>) -> Result<ImportedDesi
         )));
     }
     let (mut candidates, author_text) = parse_diagrams(&text, &sources)?;
+    let total = candidates.len().max(sources.len());
+    if candidates.iter().any(|it| !it.choice.boxes.is_empty()) {
+        candidates.retain(|it| !it.choice.boxes.is_empty());
+    }
     let count = candidates.len();
     let main = (0..count)
         .rev()
@@ -203,10 +222,15 @@ pub fn import_diagram(text: &str, diagram: Option<usize>) -> Result<ImportedDesi
         choice,
         ..
     } = candidates.swap_remove(diagram);
-    if count > 1 || sources.len() > 1 {
+    if total > 1 {
+        let left_out = match total - count {
+            0 => String::new(),
+            others => format!(
+                " Only flowcharts with arrows are offered, which leaves out {others} of them."
+            ),
+        };
         sketch.remarks.push(format!(
-            "The file has {} diagrams, and this one is \"{}\".",
-            count.max(sources.len()),
+            "The file has {total} diagrams, and this one is \"{}\".{left_out}",
             choice.title
         ));
     }

@@ -1,5 +1,7 @@
 //! What both formats have in common: labeled shapes, groups of them, and links. This module makes a design of those.
 
+use super::box_names::bracket_description;
+use super::kinds::KindGuess;
 use super::labels::apply_labels;
 use super::{BoxGuess, too_large};
 use crate::document::{DesignDocument, DrawnNote};
@@ -177,8 +179,11 @@ impl Sketch {
             ));
         }
         let (mut guesses, mut kinds) = (Vec::new(), vec![None; self.shapes.len()]);
-        for &index in &boxes {
-            let drawn = self.make_box(index, &author_words, &mut guesses);
+        for (index, guess) in self.guess_kinds().into_iter().enumerate() {
+            let Some(guess) = guess else {
+                continue;
+            };
+            let drawn = self.make_box(index, guess, &author_words, &mut guesses);
             kinds[index] = find_preset(&drawn.kind).map(|it| it.behavior);
             self.document
                 .layout
@@ -227,6 +232,7 @@ impl Sketch {
     fn make_box(
         &mut self,
         index: usize,
+        guess: KindGuess,
         author_words: &[String],
         guesses: &mut Vec<BoxGuess>,
     ) -> DrawnBox {
@@ -247,8 +253,14 @@ impl Sketch {
                     false,
                 )
             } else {
-                self.guess(index)
+                guess
             };
+            // On a canvas, most line breaks only make a label fit its box.
+            if self.shapes[index].id.is_some()
+                && let Some(name) = bracket_description(&text)
+            {
+                text = name;
+            }
             if text.is_empty() && kind == Client.word() {
                 "Client".clone_into(&mut text);
             }

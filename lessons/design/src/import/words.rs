@@ -72,6 +72,17 @@ pub(super) struct DrawingWords {
     pub(super) not_workload: PhraseList,
     pub(super) subdivisions: PhraseList,
     pub(super) upper_bounds: PhraseList,
+    pub(super) latencies: PhraseList,
+    pub(super) targets: PhraseList,
+    pub(super) beside_targets: PhraseList,
+    pub(super) peers: PhraseList,
+    pub(super) store_details: PhraseList,
+    pub(super) connectors: PhraseList,
+    pub(super) limiter_rules: PhraseList,
+    pub(super) replication: PhraseList,
+    pub(super) forwards: PhraseList,
+    pub(super) measurements: PhraseList,
+    pub(super) capacities: PhraseList,
 }
 
 pub(super) static WORDS: LazyLock<DrawingWords> = LazyLock::new(|| {

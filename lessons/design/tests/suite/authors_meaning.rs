@@ -52,6 +52,8 @@ fn notes_state_figures() {
     for (notes, kind, value) in [
         ("We expect **100k TPS**.", Rate, 1e5),
         ("A URL store for 200 requests per second", Rate, 200.0),
+        ("# Benchmark\n900 QPS\n# Goals\n300 QPS", Rate, 300.0),
+        ("| Tier | Utilization |\n\n| Peak | 300 QPS |", Rate, 300.0),
         ("Peak QPS: 12,000", Rate, 12e3),
         (
             "2k requests/s on average\n6k requests per second at peak",
@@ -92,8 +94,43 @@ fn notes_state_figures() {
         "10^999 QPS",
         "A Redis node can handle 40k QPS",
         "a 56B key space",
+        "We measured 7,200 ops/s on a laptop",
+        "## Benchmarks\n7,200 ops/s",
+        "| Tier | Capacity | Utilization |\n|-|-|-|\n| Broker | 9,000 msgs/sec | 4% |",
+        "Four servers, 500 req/sec each",
+        "At 2M jobs/sec, we would need Kafka",
     ] {
         assert_eq!(with_notes(notes).figures, [], "{notes}");
+    }
+}
+
+#[test]
+fn notes_state_latency_targets() {
+    for (notes, read, write) in [
+        ("read p99 < 40ms", Some(40.0), None),
+        ("Write latency under 0.5 s", None, Some(500.0)),
+        ("Fast (sub-millisecond latency)", Some(1.0), Some(1.0)),
+        ("Goal: 8ms lookups and 30ms writes", Some(8.0), Some(30.0)),
+        ("Latency < 9 ms for get and put", Some(9.0), Some(9.0)),
+        (
+            "Latency < 90ms\nRedirects within 20ms",
+            Some(20.0),
+            Some(90.0),
+        ),
+        ("| Read latency | p50 < 2ms, p99 < 15ms |", Some(15.0), None),
+        ("Read timeout: under 100 ms", None, None),
+        ("Replication lag < 100ms for writes", None, None),
+        ("Redis: read latency < 1ms", None, None),
+        ("p99 latency > 300ms", None, None),
+        ("Writes take 150 ms", None, None),
+    ] {
+        let figures = with_notes(notes).figures;
+        let first = |kind| figures.iter().find(|it| it.kind == kind).map(|it| it.value);
+        assert_eq!(
+            [ReadLatency, WriteLatency].map(first),
+            [read, write],
+            "{notes}"
+        );
     }
 }
 
@@ -150,6 +187,26 @@ fn labels_state_settings() {
         ("x[(In-memory store)] --> WAL", "durability", None),
         ("x[Cassandra (12 nodes)]", "nodes", Some("12")),
         ("x[Redis ID counter] & db", "keys", Some("2")),
+        ("x[🔧 40 Worker Nodes<br>5 jobs each]", "nodes", Some("40")),
+        ("x[Cassandra<br>6 nodes<br>two racks]", "nodes", Some("6")),
+        ("x[Tier 2 web servers]", "nodes", None),
+        ("x[Cassandra (256 virtual nodes)]", "nodes", None),
+        (
+            "x[MySQL Primary<br>All orders<br>Nightly dump]",
+            "label",
+            Some("MySQL Primary (All orders, Nightly dump)"),
+        ),
+        (
+            "x[Rate Limiter<br>Service]",
+            "label",
+            Some("Rate Limiter Service"),
+        ),
+        ("x[Cache<br>Node 1]", "label", Some("Cache Node 1")),
+        (
+            "x[Queue for<br>new orders]",
+            "label",
+            Some("Queue for new orders"),
+        ),
         ("x[EC2 instances]", "nodes", None),
         ("x[Redis] -.->|write-behind| db", "policy", Some("behind")),
         ("x[MySQL] -->|synchronous| Replica", "write", Some("2")),
@@ -172,11 +229,17 @@ fn labels_state_settings() {
 #[test]
 fn surroundings_decide_a_kind() {
     assert_eq!(
+        boxes(&import("x[Customers & apps] --> api"))[2],
+        "x: client"
+    );
+    assert_eq!(
         boxes(&import("x[User submitting a job] --> api"))[2],
         "x: client"
     );
     for (body, kind) in [
         ("x[Gateway +<br>Rate limiter]", "limiter"),
+        ("x[Cache DB]", "cache"),
+        ("x[Users & Billing API]", "service"),
         ("x[Followers]", "store"),
         ("x[chat servcie]", "service"),
         ("x[URL cache service] --> Redis", "service"),
@@ -236,4 +299,96 @@ fn an_unread_format_is_named() {
     for text in ["title = '<svg>'", "graph LR\na[<img src=x>] --> b", "hello"] {
         assert_eq!(unreadable_format(text.as_bytes()), None, "{text}");
     }
+}
+
+#[test]
+fn the_inside_of_a_store_is_one_store() {
+    for (body, architecture) in [
+        (
+            "api --> Ring --> a[Replica A] & b[Replica B]\na --> i[Key index] --> w[WAL]\nb --> j[Key index] --> v[WAL]",
+            "leaderless",
+        ),
+        (
+            "api --> a[Node 1] & b[Node 2]\na --> w[WAL] --> i[(Store 1)]\nb --> v[WAL] --> j[(Store 2)]",
+            "leaderless",
+        ),
+        (
+            "api --> n[Node] --> Replica & Fallback & Snapshots & DATAWAL\nReadRepair --> n",
+            "leaderless",
+        ),
+        (
+            "api --> Leader --> Follower & RaftLog --> Majority --> StateMachine",
+            "raft",
+        ),
+        ("api --> Leader -->|AppendEntries| P1 & P2", "raft"),
+        (
+            "api --> a[Raft node 1] --> b[Raft node 2] & c[Raft node 3]",
+            "raft",
+        ),
+        (
+            "api --> Shard1 & Shard2\nShard1 --> Primary1 --> Replica1\nShard2 --> Primary2 --> Replica2",
+            "primary",
+        ),
+    ] {
+        let graph = graph(body);
+        assert_eq!(graph.boxes.len(), 3, "{body}");
+        assert_eq!(
+            graph.boxes[2].as_store().unwrap().architecture.word(),
+            architecture,
+            "{body}"
+        );
+    }
+    assert_eq!(
+        import("api --> x[Hash ring]").guesses[2].shown_kind(),
+        "store-part"
+    );
+    let shared = import("api --> Node1 & Node2 --> x[Product index]");
+    assert_eq!(boxes(&shared)[4], "x: search");
+    let ring = import_drawing("graph LR\nNode1 --> Node2 --> Node3 --> Node1").unwrap();
+    assert_eq!(ring.problem, None);
+}
+
+#[test]
+fn a_follower_answers_only_what_it_does_not_forward() {
+    for (label, answers_reads) in [("forward", false), ("forward writes", true)] {
+        let graph = graph(&format!(
+            "api --> P1 -->|{label}| Leader -->|replicate| P1 & P2"
+        ));
+        assert!(
+            [0, 1]
+                .iter()
+                .all(|&it| graph.reached_boxes(it).contains(&2)),
+            "{label}"
+        );
+        assert_eq!(
+            graph.arrows[1].options.read_level == "replica",
+            answers_reads,
+            "{label}"
+        );
+    }
+}
+
+#[test]
+fn a_limiter_does_not_count_in_its_rules() {
+    let graph = graph(
+        "api --> l[Rate limiter] --> rules[Policy cache] & counts[Redis] & Backend\nBackend --> db",
+    );
+    let is_reached = |id| {
+        graph
+            .reached_boxes(0)
+            .contains(&graph.find_box(id).unwrap())
+    };
+    assert_eq!(["rules", "counts"].map(is_reached), [false, true]);
+}
+
+#[test]
+fn only_flowcharts_with_arrows_are_offered() {
+    let design =
+        with_notes("```mermaid\nsequenceDiagram\n```\n```mermaid\ngraph LR\nRedis\nKafka\n```");
+    assert_eq!((design.diagrams.len(), design.diagram), (1, 0));
+    assert!(
+        design.remarks[0].contains("has 3 diagrams") && design.remarks[0].contains("leaves out 2"),
+        "{:?}",
+        design.remarks
+    );
 }
