@@ -49,3 +49,26 @@ test("a counterexample lights the node that answers and shows each node's value,
   assert.deepEqual(await checks(page), { "No stale reads": "passed" });
   assert.deepEqual(wrong, []);
 });
+
+const SHARDED_PRIMARY = `claims = ["durable"]
+arrows = ["users -> a -> b", "a -> c"]
+workload = { rate = "1k", duration = "12s" }
+[boxes]
+users = { kind = "client" }
+a = { kind = "sql", label = "Alpha", nodes = 18, partitions = 1024, replication = 3, write = "quorum" }
+b = { kind = "replica", label = "Beta" }
+c = { kind = "replica", label = "Gamma" }
+`;
+
+test("in a store with undrawn nodes, a failover lights the drawn replica that lacks the write", async (context) => {
+  const { page, wrong, close } = await open(linkTo(SHARDED_PRIMARY), { viewport: { width: 1366, height: 650 } });
+  context.after(close);
+  await settle(page);
+  for (const name of ["See why", "Skip to the result"]) await press(page, name);
+  const caption = () => page.locator(".wb-caption").innerText();
+  while (!/becomes the primary/.test(await caption())) await press(page, "Previous step");
+  const [, name] = /^(Beta|Gamma) becomes/.exec(await caption()) ?? [];
+  const lit = await page.locator("[data-kind=store][data-state=active]").allTextContents();
+  assert.match(lit.join("|"), new RegExp(`^${name} [^|]*v1$`));
+  assert.deepEqual(wrong, []);
+});

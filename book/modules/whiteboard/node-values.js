@@ -4,6 +4,27 @@ import { readRecording } from "../open-store/recording.js";
 import { kindOf } from "./kinds.js";
 
 /**
+ * Gives the drawn positions to the key's replicas and their first leader, as `drawn_position` does for the captions.
+ * @param {NodeLook[]} looks @param {Map<number, unknown>} zones @param {boolean} leads @param {number} drawnCount
+ */
+function inDrawnOrder(looks, zones, leads, drawnCount) {
+  const order = looks.toSorted((a, b) => a.node - b.node);
+  /** @param {number} at @param {NodeLook} [look] */
+  const moveTo = (at, look = order[at]) => {
+    order[order.indexOf(look)] = order[at];
+    order[at] = look;
+  };
+  const leader = looks.find((it) => leads && it.state === "leader");
+  moveTo(0, leader);
+  const named = leads ? looks.filter((it) => it.isReplica).length : drawnCount;
+  for (const replica of order.slice(named).filter((it) => it.isReplica)) {
+    const free = order.slice(0, named).filter((it) => !it.isReplica);
+    moveTo(order.indexOf(replica), free.find((it) => zones.get(it.node) === zones.get(replica.node)) ?? free[0]);
+  }
+  return order;
+}
+
+/**
  * Returns a function from a step to the value on each drawn node, by the key of its shape.
  * @param {import("./board.js").BoardParts} board @param {CounterexampleStep[]} steps
  */
@@ -20,12 +41,11 @@ export async function readNodeValues({ design, scene, nameOf }, steps) {
       const recording = readRecording(inside.script, ran);
       /** @param {number} line */
       const looksBefore = (line) => recording.sightAt(recording.placeAfter(line - 1)).nodes;
-      // The engine picks its own first leader. As in the captions, that node is the one that is drawn as the leader.
       const first = design.sketch()?.boxes.find((box) => nodes.some((it) => it.id === box.id && it.node === "1"));
       const kind = kindOf(design.view(), first?.kind ?? "");
       const leads = kind?.preset === "leader" || !kind?.is_part;
-      const leader = (leads && looksBefore(inside.line).find((it) => it.state === "leader")?.node) || 1;
-      const numberOf = (/** @type {number} */ drawn) => (drawn === 1 ? leader : drawn === leader ? 1 : drawn);
+      const order = inDrawnOrder(looksBefore(inside.line), recording.zones, leads, nodes.length);
+      const numberOf = (/** @type {number} */ drawn) => order[drawn - 1]?.node;
       return [{ name: inside.store, nodes, looksBefore, numberOf }];
     }),
   );

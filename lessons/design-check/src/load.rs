@@ -116,11 +116,15 @@ pub(crate) fn test_under_load(
         SystemGuarantee::Available(_) => run(&|_| false, &|it| {
             judge_each(it, &|name, metrics| {
                 let failed = metrics.error_ratio - metrics.limited_ratio;
+                let share = match 100.0 * failed {
+                    ..=0.0 => "none".to_owned(),
+                    ..0.1 => "fewer than 0.1%".to_owned(),
+                    percent => format!("{percent:.1}%"),
+                };
                 (
                     failed <= REJECTED_RATIO_MAX,
                     format!(
-                        "With the design's timeouts, pauses and queue limits, {:.1}% of the {name} requests fail.",
-                        100.0 * failed
+                        "With the design's timeouts, pauses and queue limits, {share} of the {name} requests fail."
                     ),
                 )
             })

@@ -29,6 +29,8 @@ pub struct StorePosition {
 #[derive(Default)]
 pub(crate) struct StoreScript {
     pub(crate) servers: Vec<BoxServer>,
+    /// The slots of the servers that have the key at the start.
+    pub(crate) replicas: Vec<usize>,
     lines: Vec<(Millis, String)>,
 }
 

@@ -247,6 +247,11 @@ impl StoreCluster {
                 )?;
             }
         }
+        let mut script = StoreScript::default();
+        if is_recorded {
+            let owners = engine.owners(parts.keys[0]).into_iter();
+            script.replicas = owners.map(|it| it.0 as usize - 1).collect();
+        }
         Ok(Self {
             engine,
             recovery: if store.sloppy && servers.len() > QUICK_DETECTION_NODES_MAX {
@@ -271,7 +276,7 @@ impl StoreCluster {
             struck_write: None,
             unrefreshed: None,
             timestamp: 0,
-            script: StoreScript::default(),
+            script,
             parts,
             contexts: Default::default(),
             recencies: BTreeMap::new(),

@@ -1,9 +1,12 @@
 //! Turns the typed events of a counterexample into steps on the design's own boxes and arrows.
 
+pub(crate) mod names;
+
 use std::collections::BTreeSet;
 
 use kvorum_design::internal::{
-    ArrowIndex, BehaviorKind, BoxIndex, DrawnNode, ReplicaLevel, StoreArchitecture, SystemGuarantee,
+    ArrowIndex, BehaviorKind, BoxIndex, OperationEffect, ReplicaLevel, StoreArchitecture,
+    SystemGuarantee,
 };
 
 use crate::cause::join_with_and;
@@ -86,7 +89,7 @@ pub(crate) fn tell_story(
     violation: &ClaimViolation,
 ) -> (Vec<StoryStep>, ReplayScript) {
     let teller = Storyteller { subject, history };
-    let (witness, boxes) = (violation.witness(), teller.boxes_of_violation(violation));
+    let (witness, mut boxes) = (violation.witness(), teller.boxes_of_violation(violation));
     let conclusion = teller.describe_violation(violation);
     let end = witness.and_then(|it| it.end).map_or(Millis::MAX, |it| it.0);
     let events = history.events.iter();
@@ -94,7 +97,7 @@ pub(crate) fn tell_story(
     let events = Vec::from_iter(events.filter(|it| it.0 <= end));
     let graph = &subject.graph;
     let mut store = 0;
-    let mut step = |time: Millis, kind, place, caption, event: Option<&RunEvent>| {
+    let mut step = |time: Millis, kind, place, caption, [event, shown]: [Option<&RunEvent>; 2]| {
         let (is_arrow, boxes) = match place {
             // A store and its index are one drawn box.
             StoryPlace::Arrow(it) if graph.source(it).id == graph.target(it).id => {
@@ -105,14 +108,13 @@ pub(crate) fn tell_story(
         };
         let seconds = time.saturating_sub(events.first().map_or(0, |it| it.0)) as f64 / 1e3;
         store = teller.store_of_step(event, &boxes, store);
+        let boxes = teller.drawn_ids(&boxes, shown);
         StoryStep {
             inside: teller.position_in(store, event, time, end),
             seconds,
             kind,
-            boxes: teller
-                .struck_nodes(event)
-                .unwrap_or_else(|| boxes.iter().map(|&it| teller.drawn_id(it, event)).collect()),
-            is_arrow,
+            is_arrow: is_arrow && boxes.len() == 2,
+            boxes,
             caption,
         }
     };
@@ -124,17 +126,42 @@ pub(crate) fn tell_story(
         };
         let is_idle = matches!(event, RunEvent::FailedOver)
             && steps.iter().all(|it| it.kind != StoryKind::Fault);
+        let direct = call.and_then(|it| teller.without_relay(*time, &it, event));
+        let shown = direct.as_ref().unwrap_or(event);
         let told = teller
             .describe_general(*time, event)
-            .or_else(|| teller.describe(call.as_ref()?, event))
+            .or_else(|| teller.describe(*time, call.as_ref()?, shown))
             .filter(|_| !is_idle);
-        steps.extend(told.map(|(place, caption)| step(*time, kind, place, caption, Some(event))));
+        steps.extend(
+            told.map(|(place, caption)| {
+                step(*time, kind, place, caption, [event, shown].map(Some))
+            }),
+        );
     }
     steps.dedup_by(|a, b| a.caption == b.caption);
     // The conclusion repeats what the last read returned.
     steps.pop_if(|it| conclusion.starts_with(it.caption.trim_end_matches('.')));
+    // If only undrawn nodes of a store have answered, the conclusion shows that the store took part.
+    for (_, _, event) in &events {
+        if let RunEvent::Stored(_, at, _) | RunEvent::Cached(_, at, ..) = *event
+            && teller.is_undrawn(at)
+            && !boxes.contains(&at.index)
+            && steps
+                .iter()
+                .flat_map(|it| &it.boxes)
+                .all(|it| graph.find_box(it) != Some(at.index))
+        {
+            boxes.push(at.index);
+        }
+    }
     let (time, place) = (events.last().map_or(0, |it| it.0), StoryPlace::Boxes(boxes));
-    steps.push(step(time, StoryKind::Violation, place, conclusion, None));
+    steps.push(step(
+        time,
+        StoryKind::Violation,
+        place,
+        conclusion,
+        [None; 2],
+    ));
     let mut sent = BTreeSet::new();
     for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
         inside
@@ -219,68 +246,6 @@ impl Storyteller<'_> {
         })
     }
 
-    /// Returns the box that is drawn for a server. The engine picks its own first leader, which is then the drawn one.
-    fn drawn_node(&self, server: BoxServer) -> Option<&DrawnNode> {
-        let (graph, mut events) = (&self.subject.graph, self.history.events.iter());
-        let each = Some(&graph.boxes[server.index])
-            .filter(|_| graph.regions_of(server.index).len() == 1)?;
-        let has_leader = each.drawn_nodes.first()?.leads;
-        let leader = events.find_map(|it| match it.2 {
-            RunEvent::Elected(it) if has_leader && it.index == server.index => Some(it.slot),
-            _ => None,
-        });
-        each.drawn_node(match leader {
-            Some(leader) if leader == server.slot => 0,
-            Some(leader) if server.slot == 0 => leader,
-            _ => server.slot,
-        })
-    }
-
-    /// Returns the ID of a box, or that of its drawn node at which the event happens.
-    fn drawn_id(&self, index: BoxIndex, event: Option<&RunEvent>) -> String {
-        use RunEvent::{Cached, Elected, Replicated, Stored};
-        let node = match event {
-            Some(Stored(_, at, _) | Cached(_, at, ..) | Replicated(at) | Elected(at))
-                if at.index == index =>
-            {
-                self.drawn_node(*at)
-            }
-            _ => None,
-        };
-        node.map_or(&self.subject.graph.boxes[index].id, |it| &it.id)
-            .clone()
-    }
-
-    /// Returns the IDs of the drawn nodes that a fault strikes, if it strikes nothing else.
-    fn struck_nodes(&self, event: Option<&RunEvent>) -> Option<Vec<String>> {
-        use LastingFault::{Crash, Destroy, Isolate};
-        let RunEvent::Fault(Crash(domain) | Destroy(domain) | Isolate(domain)) = event? else {
-            return None;
-        };
-        let struck = self.subject.machines().filter(|&it| domain.contains(it));
-        struck
-            .map(|it| Some(self.drawn_node(it)?.id.clone()))
-            .collect()
-    }
-
-    fn server(&self, server: BoxServer) -> String {
-        if let Some(node) = self.drawn_node(server) {
-            return node.name.clone();
-        }
-        let region = if self.subject.graph.regions.count > 1 {
-            format!(" in region {}", server.region + 1)
-        } else {
-            String::new()
-        };
-        match self.subject.kind(server) {
-            BehaviorKind::Client => format!("User {}{region}", server.slot + 1),
-            _ if self.subject.servers[server.index].len() == 1 => {
-                self.name(server.index).to_owned()
-            }
-            _ => format!("{} #{}{region}", self.name(server.index), server.slot + 1),
-        }
-    }
-
     /// Numbers the writes that remain after shrinking from 1.
     fn rank(&self, number: u64) -> usize {
         let writes = self.history.requests.iter().filter_map(|it| it.call.write);
@@ -311,10 +276,21 @@ impl Storyteller<'_> {
         }
     }
 
+    /// Returns the name of the operation for which the users compete, unless the story is about a lock.
+    fn contested_operation(&self) -> Option<&str> {
+        let operation = &self.subject.graph.operations[self.subject.source.operation];
+        let mut events = self.history.events.iter();
+        let is_lock = operation.effect != OperationEffect::Take
+            || operation.name == "lock"
+            || events.any(|it| matches!(it.2, RunEvent::Fault(LastingFault::LeaseExpiry(_))));
+        (!is_lock).then_some(&operation.name)
+    }
+
     fn write(&self, write: KeyWrite) -> String {
         match write.effect {
             WriteEffect::Take if self.subject.claim.guarantee == SystemGuarantee::OneWinner => {
-                format!("lock request {}", self.rank(write.number))
+                let name = self.contested_operation().unwrap_or("lock");
+                format!("{name} request {}", self.rank(write.number))
             }
             WriteEffect::Put | WriteEffect::Take => self.value(write.number),
             WriteEffect::Increment => self.counted_write(write.number),
@@ -358,28 +334,56 @@ impl Storyteller<'_> {
         }
     }
 
-    fn is_leader(&self, server: BoxServer, time: Millis) -> bool {
-        let mut leaders = self.history.events.iter().filter_map(|it| match it.2 {
+    /// Returns the leaders that a server's cluster has had by `time`, in order.
+    fn leaders_until(&self, server: BoxServer, time: Millis) -> impl Iterator<Item = BoxServer> {
+        self.history.events.iter().filter_map(move |it| match it.2 {
             RunEvent::Elected(leader)
                 if it.0 <= time && self.subject.peers(server).any(|it| it == leader) =>
             {
                 Some(leader)
             }
             _ => None,
-        });
-        self.subject.peers(server).count() > 1 && leaders.next_back() == Some(server)
+        })
     }
 
-    /// Returns whether a server only relays a request, because it never leads and the request needs the leader.
-    fn relays(&self, server: BoxServer, arrow: ArrowIndex, call: &FlowCall) -> bool {
-        let has_led = |server| {
-            let mut events = self.history.events.iter();
-            events.any(|it| matches!(it.2, RunEvent::Elected(leader) if leader == server))
-        };
+    fn is_leader(&self, server: BoxServer, time: Millis) -> bool {
+        self.subject.peers(server).count() > 1
+            && self.leaders_until(server, time).last() == Some(server)
+    }
+
+    fn needs_leader(&self, arrow: ArrowIndex, call: &FlowCall) -> bool {
         let level = self.subject.graph.level(arrow, call.operation);
-        (call.write.is_some() || matches!(level, Some(ReplicaLevel::Leader | ReplicaLevel::Lease)))
-            && !has_led(server)
-            && self.subject.peers(server).any(has_led)
+        call.write.is_some() || matches!(level, Some(ReplicaLevel::Leader | ReplicaLevel::Lease))
+    }
+
+    /// Returns whether a server only relays a request, because it hasn't led yet and the request needs the leader.
+    fn relays(&self, time: Millis, server: BoxServer, arrow: ArrowIndex, call: &FlowCall) -> bool {
+        let leaders = Vec::from_iter(self.leaders_until(server, time));
+        self.needs_leader(arrow, call) && !leaders.is_empty() && !leaders.contains(&server)
+    }
+
+    /// Credits a relayed answer to the drawn leader that gave it. Once that leader has failed, the relay can matter.
+    fn without_relay(&self, time: Millis, call: &FlowCall, event: &RunEvent) -> Option<RunEvent> {
+        use LastingFault::{Crash, Destroy, Isolate};
+        let RunEvent::Stored(arrow, at, result @ (Ok(_) | Err(CallFailure::Rejected))) = *event
+        else {
+            return None;
+        };
+        let [leader] = Vec::from_iter(self.leaders_until(at, time))[..] else {
+            return None;
+        };
+        let has_failed = self
+            .history
+            .events
+            .iter()
+            .any(|(since, _, event)| match event {
+                RunEvent::Fault(Crash(it) | Destroy(it) | Isolate(it)) => {
+                    *since <= time && it.contains(leader)
+                }
+                _ => false,
+            });
+        (self.has_drawn_leader(at.index) && self.needs_leader(arrow, call) && !has_failed)
+            .then_some(RunEvent::Stored(arrow, leader, result))
     }
 
     fn describe_fault(&self, time: Millis, fault: &LastingFault) -> (StoryPlace, String) {
@@ -414,7 +418,7 @@ impl Storyteller<'_> {
         };
         let name = match domain {
             FaultDomain::Servers(servers) => {
-                Vec::from_iter(servers.iter().map(|&it| self.server(it))).join(" and ")
+                join_with_and(&Vec::from_iter(servers.iter().map(|&it| self.server(it))))
             }
             FaultDomain::Zone(zone) => format!("Zone {}", zone + 1),
             FaultDomain::Region(_) if self.subject.graph.regions.count == 1 => {
@@ -435,7 +439,12 @@ impl Storyteller<'_> {
         (StoryPlace::Boxes(boxes), caption)
     }
 
-    fn describe(&self, call: &FlowCall, event: &RunEvent) -> Option<(StoryPlace, String)> {
+    fn describe(
+        &self,
+        time: Millis,
+        call: &FlowCall,
+        event: &RunEvent,
+    ) -> Option<(StoryPlace, String)> {
         use RunEvent::{Finished, Limited, Replicated, Started};
         let (request, user) = (self.request(call), self.server(call.user));
         let operation = &self.subject.graph.operations[call.operation];
@@ -447,7 +456,27 @@ impl Storyteller<'_> {
                 Some(write) if !operation.stores_data() && write.effect != WriteEffect::Delete => {
                     format!("sends {request}")
                 }
-                Some(write) if write.effect == WriteEffect::Increment => format!("sends {request}"),
+                Some(write) if write.effect == WriteEffect::Increment => {
+                    match operation.name.as_str() {
+                        "send"
+                            if self
+                                .subject
+                                .claim
+                                .event
+                                .as_ref()
+                                .is_none_or(|it| it == "send") =>
+                        {
+                            format!("makes {request}")
+                        }
+                        _ => format!("sends {request}"),
+                    }
+                }
+                Some(_)
+                    if self.subject.claim.guarantee == SystemGuarantee::OneWinner
+                        && self.contested_operation() == Some(&operation.name) =>
+                {
+                    format!("sends {request}")
+                }
                 Some(_) => format!("sends {request} ({})", operation.name),
             }),
             Finished(result) => by_user(match result {
@@ -462,18 +491,27 @@ impl Storyteller<'_> {
                 (to, format!("{store} copies {request} to region {region}."))
             }
             Limited(at, count, is_admitted) => {
+                let object = count.map_or("the request", |_| "it");
                 let count = count.map_or("can't get the count".to_owned(), |it| {
                     format!("counts request {it}")
                 });
                 let verb = if is_admitted { "admits" } else { "rejects" };
-                (at, format!("{} {count}, and {verb} it.", self.server(at)))
+                (
+                    at,
+                    format!("{} {count}, and {verb} {object}.", self.server(at)),
+                )
             }
-            _ => return self.describe_on_arrow(call, event),
+            _ => return self.describe_on_arrow(time, call, event),
         };
         Some((StoryPlace::Boxes(vec![at.index]), caption))
     }
 
-    fn describe_on_arrow(&self, call: &FlowCall, event: &RunEvent) -> Option<(StoryPlace, String)> {
+    fn describe_on_arrow(
+        &self,
+        time: Millis,
+        call: &FlowCall,
+        event: &RunEvent,
+    ) -> Option<(StoryPlace, String)> {
         use RunEvent::*;
         let arrow = match *event {
             Received(it, _) | Stored(it, ..) | Cached(it, ..) | Struck(it, ..) | Lost(it, ..) => it,
@@ -506,14 +544,26 @@ impl Storyteller<'_> {
                         "stores {request} in part {} of the split key",
                         call.write.map_or(0, part_of) + 1
                     ),
+                    Ok(_) if call.is_async && graph.source(arrow).as_store().is_some() => {
+                        format!("stores a background copy of {request} from {from}")
+                    }
                     Ok(_) => format!("acknowledges {request}"),
                     Err(CallFailure::Rejected) => format!("rejects {request}"),
                     Err(_) => format!("can't reach enough replicas for {request}"),
                 };
                 let (name, title) = (self.server(at), self.leader_title(at));
                 match result {
-                    Ok(_) | Err(CallFailure::Rejected) if self.relays(at, arrow, call) => {
+                    Ok(_) | Err(CallFailure::Rejected) if self.relays(time, at, arrow, call) => {
                         format!("{name} {action} on behalf of the {title}.")
+                    }
+                    Ok(_)
+                        if self.has_drawn_leader(at.index)
+                            && self.is_leader(at, time)
+                            && !self.needs_leader(arrow, call) =>
+                    {
+                        format!(
+                            "{name}, which shares the reads with its replicas in this model, {action}."
+                        )
                     }
                     _ => format!("{name} {action}."),
                 }
@@ -666,6 +716,11 @@ impl Storyteller<'_> {
             ),
             AcceptedByMinority(_) => {
                 format!("{user} writes successfully on the minority side of the network partition.")
+            }
+            SecondWinner(_) if self.contested_operation().is_some() => {
+                format!(
+                    "{user} succeeds, although another request has already claimed the same key."
+                )
             }
             SecondWinner(_) => format!("{user} gets a lock that was already granted."),
             OverLimit(count) => format!(

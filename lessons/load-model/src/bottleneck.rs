@@ -100,12 +100,12 @@ fn describe(
     }
 }
 
-/// Returns the name of one of a box's machines, such as `store node` or `'api' server`.
-fn machine_name(system: &LoadSystem<'_>, index: BoxIndex) -> String {
+/// Returns the name of one of a box's machines, such as `store node` or `server in 'api'`. `ending` follows the noun.
+fn machine_name(system: &LoadSystem<'_>, index: BoxIndex, ending: &str) -> String {
     let each = &system.graph.boxes[index];
     match MachineTier::of_box(each).machine_name() {
-        noun if noun.split(' ').next() == Some(each.name()) => noun.to_owned(),
-        noun => format!("'{}' {noun}", each.name()),
+        noun if noun.split(' ').next() == Some(each.name()) => format!("{noun}{ending}"),
+        noun => format!("{noun}{ending} in '{}'", each.name()),
     }
 }
 
@@ -149,7 +149,7 @@ fn busiest_machine(
     let (pool, resource, machine) = (
         &system.pools[pool],
         RESOURCES[resource],
-        machine_name(system, index),
+        machine_name(system, index, ""),
     );
     let (each, mean) = (
         &system.graph.boxes[index],
@@ -177,7 +177,7 @@ fn busiest_machine(
             format!("the {machine} with the hottest key")
         }
         true => format!("the busiest {machine}"),
-        false => format!("the {machine}s"),
+        false => format!("the {}", machine_name(system, index, "s")),
     };
     if system.graph.regions.count > 1 {
         place += &format!(" in region {}", pool.location.region + 1);
@@ -378,7 +378,7 @@ fn fullest_node(system: &LoadSystem<'_>, index: BoxIndex) -> Option<Bottleneck> 
     };
     let sizes = format!(
         "{which} {} needs {} and has {}",
-        machine_name(system, index),
+        machine_name(system, index, ""),
         format_quantity(needed, "B"),
         format_quantity(available, "B")
     );

@@ -1,6 +1,7 @@
 //! Tests of the judge, on whole designs.
 
 mod box_rules;
+mod captions;
 mod claims;
 mod generated;
 mod generator;

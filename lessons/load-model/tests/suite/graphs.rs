@@ -328,6 +328,15 @@ fn an_error_names_the_box_and_the_fix() {
 }
 
 #[test]
+fn the_bottleneck_names_its_box_after_the_machines() {
+    let result = run_drawn(
+        "client>api api>raft api.nodes=1 api.zones=1 raft.nodes=30 rate=50k skew=0 duration=5s",
+    );
+    let sentence = result.bottleneck.sentence;
+    assert!(sentence.contains("of the servers in 'api',"), "{sentence}");
+}
+
+#[test]
 fn a_drawn_node_fails_alone() {
     let errors = |target: &str| {
         at(&run_drawn(&format!("client>coordinator coordinator>ring coordinator>node coordinator>storage-node storage-node.nodes=2 \

@@ -33,7 +33,7 @@ use crate::finding::{ExampleRun, FaultFootprint};
 use crate::verdict::{
     CheckResult, CounterexampleStep, RefutingRun, SYSTEM_FAULT_PREFIX, StoreMoment,
 };
-use kvorum_design_search::internal::FaultClass;
+use kvorum_design_search::internal::{FaultClass, server_name_prefix};
 
 pub const SCALE_NOTE: &str = "These runs use a few nodes in one region, and scale sizes and times down: kilobytes stand for gigabytes, and a day takes about a minute.";
 /// The number of seeds in a full check.
@@ -322,7 +322,9 @@ impl RequirementResult {
         let mut steps = Vec::<RequirementStep>::new();
         for (step, moment) in moments() {
             // The picture of an open store names the nodes as a script does.
-            let caption = step.caption.replace(&format!("{} #", moment.store), "n");
+            let caption = step
+                .caption
+                .replace(&server_name_prefix(&moment.store), "n");
             if let Some(last) = steps.last_mut() {
                 if moment.line <= last.first_line {
                     last.caption += &format!(" {caption}");
