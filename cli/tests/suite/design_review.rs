@@ -517,3 +517,179 @@ fn clock_skew_is_no_finding_if_the_timestamps_are_logical() {
         );
     }
 }
+
+#[test]
+fn a_dashed_arrow_is_asynchronous_only_if_its_label_or_an_answer_says_so() {
+    for (label, answer, verdict) in [
+        ("save", "", "unknown"),
+        ("save", "--set API.waits=yes", "holds"),
+        ("save", "--set API.waits=no", "fails"),
+        ("async save", "", "fails"),
+    ] {
+        let drawing = format!("graph LR\nUsers --> API -.->|{label}| Spanner");
+        let options = format!("--rate 100 --path put=Users,API,Spanner --path get=none {answer}");
+        let asked = run_json(&drawing, &format!("--questions {options}"));
+        assert_eq!(
+            field(&asked, "API.waits")["value"] == "no",
+            verdict == "fails"
+        );
+        let review = review("", &drawing, &options);
+        let check = find(&review["checks"], "claim", "durable").unwrap();
+        assert_eq!(check["verdict"], verdict, "{label} {answer}: {check}");
+    }
+    Place::new()
+        .feed(
+            &["design", "-", "--set=API.waits=maybe"],
+            "graph LR\nUsers --> API -.-> Spanner",
+        )
+        .ends_with(2)
+        .complains("yes or no");
+}
+
+#[test]
+fn a_failover_is_blamed_only_if_the_notes_describe_it() {
+    for (notes, is_finding) in [("", false), ("It fails over without consensus.", true)] {
+        let notes = format!("It is sharded, with synchronous replication. {notes}");
+        let review = review(&notes, LINKS, "--problem other --rate 100 --data 3TB");
+        assert_eq!(
+            find(&review["findings"], "text", "without consensus").is_some(),
+            is_finding
+        );
+        assert!(text(&review["description"]).contains("Who chooses the new primary"));
+        assert_ne!(
+            find(&review["checks"], "claim", "durable").unwrap()["verdict"],
+            "holds"
+        );
+    }
+}
+
+#[test]
+fn a_request_that_a_follower_passes_on_is_served_by_the_leader() {
+    let drawing = "graph LR\nUsers --> a[Follower 1]\nl[Raft Leader] --> a & b[Follower 2]";
+    for (path, is_replica_read) in [("Users,a", true), ("Users,a,l", false)] {
+        let asked = run_json(
+            drawing,
+            &format!("--questions --path get={path} --path put=Users,a,l,b"),
+        );
+        let [get, put] = ["path.get", "path.put"]
+            .map(|it| text(&field(&asked, it)["text"]).contains("a replica of"));
+        assert_eq!([get, put], [is_replica_read, false], "{path}");
+    }
+}
+
+#[test]
+fn a_recipient_at_the_end_of_a_path_is_not_another_sender() {
+    let drawing = "graph LR\na[User A] & b[User B] --> API --> Kafka --> Worker --> b";
+    let asked = run_json(
+        drawing,
+        "--questions --path put=a,API,Kafka,Worker,b --path get=none",
+    );
+    assert_eq!(
+        field(&asked, "path.put")["text"],
+        "User A → API → Kafka → Worker → User B"
+    );
+}
+
+#[test]
+fn an_unnamed_database_is_the_only_product_that_the_notes_name() {
+    for (notes, is_mongodb) in [
+        ("Links are in MongoDB.", true),
+        ("It could be MongoDB or Cassandra.", false),
+        ("It is not MongoDB.", false),
+    ] {
+        let design = suggested_design(notes, "graph LR\nUsers --> API --> Database", SMALL_LINKS);
+        assert_eq!(design.contains("\"mongodb\""), is_mongodb, "{design}");
+    }
+}
+
+#[test]
+fn a_store_lacks_a_part_that_its_notes_only_deny_or_plan() {
+    for (notes, is_lacking) in [
+        ("There is no TLS, backup or anti-entropy.", true),
+        ("## Roadmap\n### Soon\n- Merkle trees", true),
+        ("## Roadmap\n- [x] Merkle trees", false),
+        ("## Roadmap\n- TLS\n## Design\n- Merkle trees", false),
+        (
+            "Anti-entropy runs hourly.\n## Roadmap\n- Merkle trees",
+            false,
+        ),
+        ("Without anti-entropy, replicas would drift.", false),
+        (
+            "Hints do not suffice, so anti-entropy runs daily or weekly.",
+            false,
+        ),
+    ] {
+        let design = suggested_design(notes, RING, SMALL_STORE);
+        assert_eq!(
+            design.contains("lacking = \"merkle trees\""),
+            is_lacking,
+            "{notes}"
+        );
+    }
+}
+
+#[test]
+fn checks_use_the_latency_in_the_notes_and_share_their_reasons() {
+    let review = review("Read latency: p99 under 75 ms", LINKS, SMALL_LINKS);
+    assert!(
+        find(
+            &review["checks"],
+            "claim",
+            "redirect requests is under 75ms"
+        )
+        .is_some(),
+        "{}",
+        review["checks"]
+    );
+    let report = text(&review["description"]);
+    assert_eq!(report.matches("has the listed machines").count(), 1);
+    for check in review["checks"].as_array().unwrap() {
+        assert!(report.contains(text(&check["claim"])), "{check}");
+    }
+}
+
+#[test]
+fn a_store_without_files_is_not_asked_about_compaction() {
+    for (notes, is_asked) in [("", false), ("It has a commit log.", true)] {
+        assert_eq!(
+            suggested_design(notes, RING, SMALL_STORE).contains("compaction"),
+            is_asked
+        );
+    }
+}
+
+#[test]
+fn a_path_that_runs_differently_is_not_called_stated() {
+    let drawing = format!("{LINKS}api --> Redis");
+    for (path, is_stated) in [("u,API,Redis,db", true), ("u,API,db,Redis", false)] {
+        let review = review(
+            "Redis has the ranks.",
+            &drawing,
+            &format!("--problem leaderboard --rate 100 --path rank={path}"),
+        );
+        assert_eq!(
+            find(&review["values"], "subject", "Path of rank").unwrap()["is_stated"],
+            is_stated
+        );
+        assert_eq!(
+            review["warnings"].to_string().contains("your exact path"),
+            !is_stated
+        );
+        assert_eq!(find(&review["findings"], "question", "cache miss"), None);
+    }
+}
+
+#[test]
+fn the_size_limit_of_the_model_is_no_finding() {
+    let review = review(
+        "",
+        "graph LR\nUsers --> API --> Cassandra",
+        "--problem other --rate 100 --data 90000TB",
+    );
+    let check = find(&review["checks"], "claim", "stores the data").unwrap();
+    assert_eq!(check["verdict"], "unknown", "{check}");
+    assert!(
+        text(&check["summary"]).contains("more machines than the model"),
+        "{check}"
+    );
+}

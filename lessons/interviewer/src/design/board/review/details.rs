@@ -9,6 +9,7 @@ use kvorum_design::internal::{
 
 use super::draft::ReviewDraft;
 use super::goals::list_goals;
+use super::notes::AuthorNotes;
 use super::paths::{drawn_name, find_drawn_box};
 use super::records::{AnswerChoice, AnswerField};
 use super::rules::{ChoiceRule, rules, running_value};
@@ -39,8 +40,8 @@ const HELPER_KEYS: &str = "1000000";
 
 /// Returns whether a store is the author's own design, as opposed to a product such as CockroachDB.
 fn is_own_design(store: &GraphBox) -> bool {
-    store.preset.name == "store"
-        || store.preset.name == "raft" && store.name().to_lowercase().contains("raft")
+    let (preset, label) = (store.preset.name.as_str(), AuthorNotes::new(store.name()));
+    preset == "store" || preset == "raft" && !label.mention(&rules().words.products[preset])
 }
 
 fn one_setting(name: &str, value: &str) -> WrittenSettings {
@@ -55,7 +56,8 @@ fn is_worth_asking(subject: &ReviewSubject<'_>, rule: &ChoiceRule, index: BoxInd
         .settings
         .get(&rule.setting)
         .is_some_and(|it| it != AUTO_NODES);
-    (is_main || graph.boxes[index].as_store().is_none())
+    rule.suits(problem_of(&subject.drawing))
+        && (is_main || graph.boxes[index].as_store().is_none())
         && (is_chosen
             || rule.is_risky_in(&graph.boxes[index])
             || is_main && subject.problem().is_store)
@@ -108,10 +110,35 @@ impl ReviewDraft<'_> {
         let open = rules().probe.iter().filter(|it| {
             it.problems.contains(&problem)
                 && it.kinds.iter().all(|it| kinds.contains(&it.as_str()))
+                && it.lacks.iter().all(|it| !kinds.contains(&it.as_str()))
                 && it.when.iter().all(|it| self.notes.count_affirmed(it) > 0)
                 && !self.notes.mention(&it.unless)
         });
         subject.set_list(PROBES, open.map(|it| &it.id));
+    }
+
+    /// Returns a sketch's only database and its kind, if its label names no product and the notes name just one.
+    fn find_noted_product(&self) -> Option<(String, String)> {
+        let subject = self
+            .subject()
+            .ok()
+            .filter(|it| self.sketch().is_some() && !it.problem().is_store)?;
+        let stores = Vec::from_iter(
+            subject
+                .graph
+                .boxes
+                .iter()
+                .filter(|it| it.as_store().is_some()),
+        );
+        let products = rules().words.products.iter();
+        let named = Vec::from_iter(products.filter(|it| self.notes.count_affirmed(it.1) > 0));
+        let ([store], [(kind, _)]) = (&stores[..], &named[..]) else {
+            return None;
+        };
+        let is_generic = store.preset.name == "store"
+            && store.parts.is_empty()
+            && !AuthorNotes::new(store.name()).mention(&rules().words.products["store"]);
+        (is_generic && *kind != "store").then(|| (store.id.clone(), (*kind).clone()))
     }
 
     /// Applies the answers about kinds. A box of no known kind is assumed to be a service, since nothing could hold otherwise.
@@ -126,6 +153,7 @@ impl ReviewDraft<'_> {
         );
         let (is_sketch, mut given, mut fields) =
             (self.sketch().is_some(), BTreeMap::new(), Vec::new());
+        let products = BTreeMap::from_iter(self.find_noted_product());
         let drawing = &mut self.document.drawing;
         for (key, kind) in self.answers.clone() {
             if let Some(name) = key.strip_suffix(".kind") {
@@ -143,6 +171,7 @@ impl ReviewDraft<'_> {
             let (key, is_stated) = (format!("{}.kind", drawn.id), given.contains_key(&index));
             let kind = match given.remove(&index) {
                 Some(kind) => kind,
+                None if products.contains_key(&drawn.id) => products[&drawn.id].clone(),
                 None if is_sketch && find_preset(&drawn.kind).is_some_and(|it| it.is_opaque) => {
                     "service".to_owned()
                 }
@@ -305,13 +334,23 @@ impl ReviewDraft<'_> {
                 subject.suggest(store, &one_setting(name, &value.to_string()), true);
             }
         }
-        let is_lacking =
-            |it: &&ChoiceRule| self.notes.mention(&it.lacking_words) || self.notes.lack(&it.parts);
+        let is_lacking = |it: &&ChoiceRule| {
+            self.notes.mention(&it.lacking_words)
+                || self.notes.lack(&it.parts)
+                || self.notes.only_deny(&it.names) && !self.notes.mention(&it.included_in)
+        };
         let unmentioned = rules().choice.iter().filter(|it| {
             is_lacking(it)
                 || !it.parts.iter().any(|it| mentions(it)) && !self.notes.mention(&it.safe_words)
         });
-        subject.set_list(UNMENTIONED, unmentioned.filter_map(|it| it.parts.first()));
+        let absent = Vec::from_iter(unmentioned.clone().filter_map(|it| it.parts.first()));
+        // A store without files has no use for compaction, for example.
+        let needed = unmentioned.filter(|it| {
+            is_lacking(it)
+                || it.builds_on.is_empty()
+                || it.builds_on.iter().any(|it| !absent.contains(&it))
+        });
+        subject.set_list(UNMENTIONED, needed.filter_map(|it| it.parts.first()));
         subject.set_list(
             LACKING,
             rules()
@@ -335,7 +374,7 @@ impl ReviewDraft<'_> {
         let remedies = rules()
             .choice
             .iter()
-            .flat_map(|it| it.remedies.iter().chain(&it.doubts))
+            .flat_map(|it| it.remedies.iter().chain(&it.doubts).chain(&it.evidence))
             .chain(
                 rules()
                     .harm
@@ -381,11 +420,11 @@ impl ReviewDraft<'_> {
                 subject.suggest(index, &one_setting("keys", HELPER_KEYS), false);
             }
 
-            for rule in rules()
-                .choice
-                .iter()
-                .filter(|it| used.contains(&index) && it.applies_to(each))
-            {
+            for rule in rules().choice.iter().filter(|it| {
+                used.contains(&index)
+                    && it.applies_to(each)
+                    && it.suits(problem_of(&self.document.drawing))
+            }) {
                 let [risky, safe] =
                     [&rule.risky_words, &rule.safe_words].map(|it| self.notes.count_affirmed(it));
                 let is_named = rule

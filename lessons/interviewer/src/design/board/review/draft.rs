@@ -9,8 +9,8 @@ use super::notes::AuthorNotes;
 use super::records::{AnswerChoice, AnswerField, ReviewAnswers};
 use super::rules::{OTHER_PROBLEM, problem_rule, rules};
 use super::subject::{
-    ASSUMED, LACKING, NOTED_NODES, PROBES, PROBLEM, REMEDIES, ReviewSubject, SOURCE, UNMENTIONED,
-    is_assumed, mark_value, problem_of,
+    ALTERED, ASSUMED, LACKING, LATENCY_TARGETS, NOTED_NODES, PROBES, PROBLEM, REMEDIES,
+    ReviewSubject, SOURCE, UNMENTIONED, is_assumed, mark_value, problem_of,
 };
 use crate::design::add_operations;
 use crate::design::board::{BoardMode, convert};
@@ -154,6 +154,7 @@ impl<'a> ReviewDraft<'a> {
         };
         let is_known = |name: &&String| {
             [
+                ALTERED,
                 LACKING,
                 NOTED_NODES,
                 PROBES,
@@ -164,6 +165,7 @@ impl<'a> ReviewDraft<'a> {
                 "diagram",
             ]
             .contains(&name.as_str())
+                || LATENCY_TARGETS.contains(&name.as_str())
                 || name.starts_with(ASSUMED)
         };
         if let Some(name) = document.drawing.review.keys().find(|it| !is_known(it)) {

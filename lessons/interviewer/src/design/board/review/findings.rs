@@ -17,7 +17,10 @@ use kvorum_load_model::internal::run_or_reuse;
 use super::goals::{FailingDesign, ReviewGoal};
 use super::records::ReviewFinding;
 use super::rules::{ChoiceRule, HarmRule, rules, running_value};
-use super::subject::{LACKING, REMEDIES, ReviewSubject, box_name, capitalize, states_workload};
+use super::subject::{
+    LACKING, REMEDIES, ReviewSubject, box_name, capitalize, problem_of, remove_repeats,
+    states_workload,
+};
 
 /// The most choices that one fix reverses.
 const REVERSED_CHOICES_MAX: usize = 3;
@@ -73,7 +76,7 @@ fn find_cause<'a>(
         .iter()
         .filter(|it| it.harms.contains(&goal.harm().1.id))
     {
-        if subject.problem().keeps.contains(&rule.setting) {
+        if !rule.suits(problem_of(&subject.drawing)) {
             continue;
         }
         if let Some(&index) = subject.used_boxes().iter().find(|&&it| {
@@ -308,7 +311,7 @@ impl<'a> GoalOutcome<'a> {
             let Some(reversed) = reversed else { break };
             let next = Self::new(&reversed, self.goal.clone(), progress);
             if next.result.status == Held {
-                advice.dedup();
+                remove_repeats(&mut advice);
                 return (advice, Some(reversed), true);
             }
             cause = next.cause;
@@ -384,6 +387,9 @@ impl<'a> GoalOutcome<'a> {
 
     /// Words a failure as a question, for when the evidence isn't enough for a finding.
     pub(super) fn to_question(&self) -> String {
+        if self.lacks_evidence() {
+            return format!("{} {}", self.question(), self.advice());
+        }
         match self
             .assumption()
             .filter(|_| self.goal.claim().is_none() || self.is_disputed() || !self.is_doubtful())
@@ -398,14 +404,21 @@ impl<'a> GoalOutcome<'a> {
         }
     }
 
-    /// Returns whether the notes may already address an assumed cause.
+    /// Returns whether a sketch's failure is due to a default that most real systems don't share, and that no note suggests.
+    fn lacks_evidence(&self) -> bool {
+        self.subject.is_sketch()
+            && self.choice(false).is_some()
+            && self.cause.as_ref().is_some_and(|cause| {
+                let evidence = &cause.rule.evidence;
+                !evidence.is_empty() && !evidence.iter().any(|it| self.subject.lists(REMEDIES, it))
+            })
+    }
+
+    /// Returns whether the notes may already address an assumed cause, or give no reason to assume it.
     pub(super) fn is_disputed(&self) -> bool {
-        self.choice(false).is_some()
-            && self
-                .cause
-                .iter()
-                .flat_map(|it| &it.rule.doubts)
-                .any(|it| self.subject.lists(REMEDIES, it))
+        let mut doubts = self.cause.iter().flat_map(|it| &it.rule.doubts);
+        self.lacks_evidence()
+            || self.choice(false).is_some() && doubts.any(|it| self.subject.lists(REMEDIES, it))
     }
 
     /// Returns whether a sketch's failure may be due to the review's own guesses: its load, or settings that no choice names.
@@ -535,10 +548,13 @@ impl<'a> GoalOutcome<'a> {
         let fixed = fixed?;
         let added = fixed.drawing.boxes.iter().skip(subject.drawing.boxes.len());
         let added = added.map(|it| format!("add a {} named {}", it.kind, it.id));
-        let edits = Vec::from_iter(
-            added.chain([describe_edits(&subject.graph.drawing, &fixed.graph.drawing)]),
-        )
-        .join(", and ");
+        let mut edited = fixed.graph.drawing.clone();
+        // The arrows to a store's drawn nodes merge differently for each architecture, which is no edit of the user's.
+        if fixed.drawing.arrows == subject.drawing.arrows {
+            edited.arrows.clone_from(&subject.graph.drawing.arrows);
+        }
+        let edits = Vec::from_iter(added.chain([describe_edits(&subject.graph.drawing, &edited)]))
+            .join(", and ");
         fix.push(match holds {
             true => format!("The check passes if you {edits}."),
             false => {
@@ -546,8 +562,10 @@ impl<'a> GoalOutcome<'a> {
             }
         });
         if !self.is_omission && !matches!(self.goal, ReviewGoal::Redelivery(_)) {
+            // A sketch's capacity rests on assumed machines, so it is no evidence of a price.
             let broken = held
                 .iter()
+                .filter(|it| !subject.is_sketch() || !matches!(it, ReviewGoal::Peak))
                 .find(|it| it.check(&fixed, CheckEffort::Provisional, progress).status == Fell);
             fix.extend(
                 broken.map(|it| format!("The price is that \"{}\" then fails.", it.name(&fixed))),
@@ -573,7 +591,7 @@ impl<'a> GoalOutcome<'a> {
                 format_count(subject.graph.workload.rate)
             ),
             Some(SystemGuarantee::Store(_)) => {
-                "This runs on a test cluster, whose nodes aren't the drawn ones. ".to_owned()
+                "This runs on a test cluster, whose nodes aren't the drawn ones. The run ends as follows. ".to_owned()
             }
             _ => String::new(),
         };

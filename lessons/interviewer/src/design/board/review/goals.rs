@@ -11,7 +11,7 @@ use kvorum_load_model::LoadResult;
 use kvorum_load_model::internal::size_primaries;
 
 use super::rules::{HarmRule, rules};
-use super::subject::{ReviewSubject, problem_of};
+use super::subject::{LATENCY_TARGETS, ReviewSubject, problem_of};
 use crate::requirements::Requirements;
 use crate::scenario;
 use crate::trial::scenario_context;
@@ -29,6 +29,28 @@ pub(super) enum ReviewGoal {
     Peak,
     /// What the hot key is, and its fraction of the requests.
     HotKey([String; 2]),
+}
+
+/// Gives a claim about one operation's latency the target from the author's notes, if they have one.
+fn with_noted_latency(
+    subject: &ReviewSubject<'_>,
+    claim: SystemClaim,
+) -> Result<SystemClaim, String> {
+    let (SystemGuarantee::Latency(_), &[index]) = (claim.guarantee, &claim.operations[..]) else {
+        return Ok(claim);
+    };
+    let operation = &subject.graph.operations[index];
+    match subject
+        .drawing
+        .review
+        .get(LATENCY_TARGETS[usize::from(operation.is_read())])
+    {
+        Some(target) => SystemClaim::parse(
+            &format!("p99 {} under {target}", operation.name),
+            &subject.graph,
+        ),
+        None => Ok(claim),
+    }
 }
 
 /// Returns the design's own claims, and the requirements of its problem that are about the operations that it has.
@@ -59,6 +81,9 @@ pub(super) fn list_goals(subject: &ReviewSubject<'_>) -> Result<Vec<ReviewGoal>,
                     .main_store()
                     .is_none_or(|it| graph.boxes[it].machines.nodes > 1)
         });
+        let claim = claim
+            .map(|it| with_noted_latency(subject, it))
+            .transpose()?;
         goals.extend(claim.map(|mut claim| {
             // The review's load run has no outage, so it can't say more about a latency.
             if let SystemGuarantee::Latency(_) = claim.guarantee {

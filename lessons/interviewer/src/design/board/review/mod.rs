@@ -20,14 +20,17 @@ mod report;
 mod rules;
 mod shapes;
 mod subject;
+mod text;
 mod traffic;
+mod waits;
 
 use kvorum_design::internal::ImportedDesign;
 use kvorum_estimator::Catalog;
 
 use draft::ReviewDraft;
 pub use records::*;
-pub use report::{ReportLine, review_design};
+pub use report::review_design;
+pub use text::ReportLine;
 
 /// Returns the questions about a drawing or a design file, and the import if it was a drawing.
 ///
@@ -43,6 +46,8 @@ pub fn ask_about_design(
     let mut details = draft.ask_kinds()?;
     draft.suggest_cache_replicas();
     let paths = draft.ask_paths(&mut details)?;
+    details.extend(draft.ask_waits()?);
+    draft.record_latency_targets();
     let traffic = draft.ask_traffic()?;
     details.extend(draft.ask_settings()?);
     let questions = [

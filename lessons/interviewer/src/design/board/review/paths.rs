@@ -3,7 +3,7 @@
 //! A path lists boxes in the order in which a request reaches them. Each is called by the nearest earlier box that has an
 //! arrow to it, so "api, cache, db" can mean a cache beside the API or in front of the database, as it is drawn.
 
-use kvorum_design::internal::BehaviorKind::{Cache, Client, Queue, Store};
+use kvorum_design::internal::BehaviorKind::{Cache, Client, Limiter, Queue, Store};
 use kvorum_design::internal::{
     BoxIndex, DataRole, DesignDrawing, DesignGraph, DrawnArrow, DrawnBox, FlowStep, HOLDS_SETTING,
     NO_OPERATIONS, StorePart, arrows_of_steps, find_preset,
@@ -11,7 +11,7 @@ use kvorum_design::internal::{
 
 use super::draft::{ReviewDraft, main_operations};
 use super::records::{AnswerChoice, AnswerField};
-use super::subject::{is_assumed, mark_value, problem_of};
+use super::subject::{ALTERED, is_assumed, mark_value, problem_of};
 use crate::scenario;
 
 /// The ID of a client that the drawing lacks, as the design's reader names it.
@@ -104,7 +104,9 @@ pub(super) fn describe_path(graph: &DesignGraph, operation: usize) -> String {
         }
         let nodes = Vec::from_iter(target.drawn_nodes.iter().map(|it| it.name.as_str()));
         let name = match target.name() {
-            name if options.read_level == "replica" => format!("a replica of {name}"),
+            name if options.read_level == "replica" && graph.operations[operation].is_read() => {
+                format!("a replica of {name}")
+            }
             name if target.common.label.is_empty() && !nodes.is_empty() => {
                 format!("{name} ({})", nodes.join(", "))
             }
@@ -160,6 +162,13 @@ impl PathReader<'_> {
         self.are_one(first, second) && self.is_read_replica(first) == self.is_read_replica(second)
     }
 
+    fn leads(&self, id: &str) -> bool {
+        let boxes = self.graph.iter().flat_map(|it| &it.boxes);
+        boxes
+            .flat_map(|it| &it.drawn_nodes)
+            .any(|it| it.id == id && it.leads)
+    }
+
     fn is_read_replica(&self, id: &str) -> bool {
         let has_leader = self
             .graph
@@ -207,10 +216,35 @@ impl PathReader<'_> {
             .collect()
     }
 
+    /// Returns whether the runs reach the same caches, queues and stores as these calls do, in the same order.
+    fn follows(&self, name: &str, calls: &[PathCall]) -> bool {
+        let [wanted, actual] = [calls, &self.current_calls(name)].map(|calls| {
+            let mut targets = Vec::new();
+            for [_, to] in calls
+                .iter()
+                .filter(|it| matches!(self.kind(&it[1]), Store | Cache | Queue))
+            {
+                let index = self.graph.and_then(|it| it.find_box(to));
+                targets.extend(index.filter(|it| !targets.contains(it)));
+            }
+            targets
+        });
+        wanted == actual
+    }
+
     fn current_path(&self, name: &str) -> String {
         let mut ids = Vec::new();
         for id in self.current_calls(name).concat() {
             ids.extend((self.preset(&id).is_some() && !ids.contains(&id)).then_some(id));
+        }
+        // A further sender goes before the boxes that it calls, because a client at the end is a recipient.
+        let senders = ids
+            .iter()
+            .rev()
+            .take_while(|it| self.kind(it) == Client)
+            .count();
+        if let Some(rest) = ids.get_mut(1..).filter(|it| senders <= it.len()) {
+            rest.rotate_right(senders);
         }
         if ids.is_empty() {
             NO_OPERATIONS.to_owned()
@@ -266,11 +300,18 @@ impl PathReader<'_> {
                 !self.kind(it).holds_values()
                     || self.kind(it) == Store && !self.kind(to).holds_values()
             }));
-            calls.extend(caller.map(|from| [from.to_owned(), to.to_owned()]));
+            // A follower that passes a request on to its leader doesn't answer it.
+            let leader = ids
+                .get(position + 1)
+                .filter(|it| self.is_read_replica(to) && self.are_one(it, to) && self.leads(it));
+            calls.extend(caller.map(|from| [from, leader.unwrap_or(&to)].map(str::to_owned)));
         }
+        // A client at the end of a path is its recipient.
+        let last = ids.iter().rposition(|it| self.kind(it) != Client);
+        let senders = &ids[..last.map_or(0, |it| it + 1)];
         // Servers that are drawn side by side all make the calls that one of them makes.
         for [from, to] in calls.clone() {
-            let twins = ids.iter().filter(|&&it| {
+            let twins = senders.iter().filter(|&&it| {
                 !self.are_one(it, &from) && self.kind(it) == self.kind(&from) && is_drawn(it, &to)
             });
             let callers_of = |id: &str| {
@@ -362,9 +403,17 @@ impl PathReader<'_> {
             .filter(|drawn| calls.iter().any(|it| it.contains(&drawn.id)))
         {
             drawn.settings.remove("operations");
+            // A limiter can read its rules from one box, and keep its count in another.
+            let has_rules = calls.iter().any(|[from, to]| {
+                *to == drawn.id
+                    && self.kind(from) == Limiter
+                    && calls.iter().any(|it| {
+                        it[0] == *from && it[1] != *to && self.kind(&it[1]).holds_values()
+                    })
+            });
             drawn
                 .settings
-                .retain(|name, value| name != HOLDS_SETTING || value != "other");
+                .retain(|name, value| has_rules || name != HOLDS_SETTING || value != "other");
             if self
                 .preset(&drawn.id)
                 .is_some_and(|it| it.settings.contains_key("operations"))
@@ -459,9 +508,17 @@ impl ReviewDraft<'_> {
             graph: after.as_ref().map(|it| &it.graph),
         };
         let described = scenario::find(problem_of(&drawing)).map_or(&[][..], |it| &it.operations);
-        let mut fields = Vec::new();
-        for (position, (&(name, _), is_stated)) in paths.iter().zip(stated).enumerate() {
+        let (mut fields, mut altered) = (Vec::new(), Vec::new());
+        for (position, (&(name, ref calls), is_stated)) in paths.iter().zip(stated).enumerate() {
             let (key, path) = (format!("path.{name}"), reader.current_path(name));
+            let is_altered = is_stated && !reader.follows(name, calls);
+            altered.extend(is_altered.then_some(name));
+            let is_stated = is_stated && !is_altered;
+            let remark = if is_altered {
+                " (the closest path that Kvorum can run)"
+            } else {
+                ""
+            };
             mark_value(&mut self.document.drawing, &key, &path, is_stated);
             let label = described
                 .iter()
@@ -477,9 +534,15 @@ impl ReviewDraft<'_> {
                 .map(|it| describe_path(it, position))
                 .filter(|it| !it.is_empty());
             fields.push(AnswerField {
-                text: text.unwrap_or("No path is drawn.".to_owned()),
+                text: text.unwrap_or("No path is drawn.".to_owned()) + remark,
                 ..AnswerField::new(&key, &label, &path, is_stated, boxes)
             });
+        }
+        if !altered.is_empty() {
+            self.document
+                .drawing
+                .review
+                .insert(ALTERED.to_owned(), altered.join(", "));
         }
         let ids = Vec::from_iter(fields.iter().flat_map(|it| it.value.split(',')));
         kinds.retain(|field| {

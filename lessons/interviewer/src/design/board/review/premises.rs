@@ -15,7 +15,7 @@ impl GoalOutcome<'_> {
         let (graph, used) = (&subject.graph, subject.used_boxes());
         let (guarantee, mut clauses) = (self.goal.claim().map(|it| it.guarantee), Vec::new());
         if self.is_load_run() {
-            return Some("it has the listed machines".to_owned());
+            return Some("the design has the listed machines".to_owned());
         }
         if matches!(guarantee, Some(SystemGuarantee::Store(_)))
             && !graph.boxes[graph.main_store()?].is_open()
@@ -56,6 +56,10 @@ impl GoalOutcome<'_> {
         if clauses.is_empty() && subject.is_sketch() && guessed.is_some() {
             clauses.push(subject.fill("{box} replicates with the listed settings", guessed));
         }
+        if clauses.is_empty() && subject.is_sketch() && subject.problem().is_store {
+            clauses.extend(harm.store_premise.clone());
+        }
+        clauses.extend(subject.assumed_waits().filter(|_| harm.premise.is_none()));
         clauses.extend(self.find_trusted_queue().map(|queue| {
             subject.fill(
                 "{box} keeps each {item} on several disks until it is processed",

@@ -3,7 +3,7 @@
 use kvorum_design::internal::{
     BehaviorKind, BoxIndex, DesignDocument, GraphBox, format_bytes, format_count,
 };
-use kvorum_design_check::internal::{CheckResult, ClaimStatus, caption_with_wait, join_with_and};
+use kvorum_design_check::internal::{CheckResult, ClaimStatus, join_with_and};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
 use kvorum_load_model::internal::{choose_hardware, run_or_reuse};
@@ -15,23 +15,15 @@ use super::paths::{describe_path, is_reordered};
 use super::records::{ClaimVerdict, DesignReview, ReviewCheck, ReviewValue};
 use super::rules::{rules, running_value};
 use super::subject::{
-    ASSUMED, LACKING, NOTED_NODES, PROBES, PROBLEM, ReviewSubject, box_name, is_assumed,
-    problem_of, states_workload,
+    ALTERED, ASSUMED, LACKING, LATENCY_TARGETS, NOTED_NODES, PROBES, PROBLEM, ReviewSubject,
+    box_name, is_assumed, problem_of, remove_repeats, states_workload,
 };
+use super::text::{ReportLine, describe_verdicts};
 use super::traffic::format_percent;
 
 const FINDINGS_MAX: usize = 3;
 /// The most questions about gaps that no run can show.
 const PROBES_MAX: usize = 3;
-
-/// One paragraph of a report.
-#[derive(Clone, Debug)]
-pub enum ReportLine {
-    /// The title of a section.
-    Title(&'static str),
-    /// A lead with its indentation, the text after it, and the verdict that gives the lead its color.
-    Item(String, String, Option<ClaimVerdict>),
-}
 
 impl From<ClaimStatus> for ClaimVerdict {
     fn from(status: ClaimStatus) -> Self {
@@ -100,11 +92,19 @@ pub fn review_design(
             );
         }
     }
+    let busiest = subject.graph.find_box(&load.bottleneck.id);
+    let is_too_large = busiest.is_some_and(|it| is_at_size_limit(&load, &subject.graph.boxes[it]));
     for each in &mut outcomes {
         if let Some(remedy) = each.noted_remedy() {
             each.result = CheckResult::untested(&format!(
                 "This depends on what your notes say about \"{remedy}\", which the runs don't model."
             ));
+        } else if is_too_large
+            && matches!(each.goal, ReviewGoal::Peak)
+            && each.result.status == ClaimStatus::Fell
+        {
+            each.result =
+                CheckResult::untested("This load takes more machines than the model runs.");
         } else if each.is_doubtful() {
             if each.is_disputed()
                 || !each.is_load_run() && questions.is_empty()
@@ -112,8 +112,9 @@ pub fn review_design(
             {
                 questions.push(each.to_question());
             }
-            each.result =
-                CheckResult::untested("It fails with the assumed values, which may not be yours.");
+            each.result = CheckResult::untested(
+                "The runs fail with the assumed values, which may not be yours.",
+            );
         }
     }
     outcomes.sort_by_key(|it| {
@@ -150,7 +151,7 @@ pub fn review_design(
             .iter()
             .all(|it| !question.starts_with(&it.question))
     });
-    questions.dedup();
+    remove_repeats(&mut questions);
     warnings.extend(
         questions
             .iter()
@@ -202,23 +203,6 @@ pub fn review_design(
     Ok(review)
 }
 
-fn describe_verdicts(checks: &[ReviewCheck]) -> String {
-    let count = |verdict| checks.iter().filter(|it| it.verdict == verdict).count();
-    let (all, lead) = (
-        checks.len(),
-        "With the stated and assumed values, the design",
-    );
-    match (count(ClaimVerdict::Fails), count(ClaimVerdict::Unknown)) {
-        (failed, 0) => format!("{lead} passes {} of {all} checks.", all - failed),
-        (0, open) => format!(
-            "Kvorum can't settle {open} of the {all} checks from this design, and has confirmed no failure."
-        ),
-        (failed, open) => format!(
-            "The design fails {failed} of {all} checks, with any assumption named beside the check. Kvorum can't settle {open} of the others."
-        ),
-    }
-}
-
 /// Returns the worst failures that have different causes.
 fn distinct_failures<'a, 'b>(failed: &[&'a GoalOutcome<'b>]) -> Vec<&'a GoalOutcome<'b>> {
     let mut chosen = Vec::<&GoalOutcome<'_>>::new();
@@ -243,6 +227,12 @@ fn count_machines(load: &LoadResult, each: &GraphBox) -> usize {
         .iter()
         .find(|it| it.id == each.id)
         .map_or(each.machines.nodes, |it| it.machines)
+}
+
+/// Returns whether a box that sizes itself has run into the model's limit, which is no limit of the design.
+fn is_at_size_limit(load: &LoadResult, each: &GraphBox) -> bool {
+    let room = each.node_range.as_ref().filter(|it| it.start() < it.end());
+    room.is_some_and(|it| count_machines(load, each) + each.zones().len() > *it.end())
 }
 
 /// Asks about the number of nodes in the author's notes, if the stated load takes more of the assumed machines.
@@ -301,13 +291,19 @@ fn list_warnings(subject: &ReviewSubject<'_>) -> Vec<String> {
             operation.name
         ));
     }
-    for (_, operation) in graph
-        .operations
-        .iter()
-        .enumerate()
-        .filter(|it| is_reordered(graph, it.0))
-    {
-        warnings.push(format!("The runs update a cache after the other writes, so they don't test your order of the steps in {} requests.", operation.name));
+    for (position, operation) in graph.operations.iter().enumerate() {
+        let name = &operation.name;
+        if subject.lists(ALTERED, name)
+            && subject
+                .drawing
+                .review
+                .contains_key(&format!("{ASSUMED}path.{name}"))
+        {
+            let path = describe_path(graph, position);
+            warnings.push(format!("Kvorum can't run your exact path for {name} requests, so the results are for this one: {path}."));
+        } else if is_reordered(graph, position) {
+            warnings.push(format!("The runs update a cache after the other writes, so they don't test your order of the steps in {name} requests."));
+        }
     }
     let mut unused = Vec::new();
     for each in graph
@@ -393,21 +389,14 @@ fn box_values(
             .then(|| (format!("kind = {}", drawn.kind), false)),
     );
     if subject.is_unbilled(index) {
-        return vec![(
-            "not a separate tier that you run, so it isn't billed".to_owned(),
-            false,
-        )];
+        return vec![("it isn't billed as a separate tier".to_owned(), false)];
     }
     if let Ok(Some(hardware)) = choose_hardware(each, subject.catalog) {
         let count = count_machines(load, each);
-        let sizing = if each
-            .node_range
-            .as_ref()
-            .is_some_and(|it| it.start() < it.end())
-        {
-            " (sized for the load)"
-        } else {
-            ""
+        let sizing = match each.node_range.as_ref().filter(|it| it.start() < it.end()) {
+            Some(_) if is_at_size_limit(load, each) => " (the most that the model runs)",
+            Some(_) => " (sized for the load)",
+            None => "",
         };
         values.push((
             format!("nodes = {count}{sizing}"),
@@ -583,6 +572,15 @@ fn list_values(
     }
     add(
         None,
+        "Dashed arrows",
+        &Vec::from_iter(subject.assumed_waits().map(|it| (it, false))),
+    );
+    let targets = LATENCY_TARGETS
+        .iter()
+        .filter_map(|&name| Some((format!("{name} under {}", drawing.review.get(name)?), false)));
+    add(None, "Targets from your notes", &Vec::from_iter(targets));
+    add(
+        None,
         "Everything else",
         &[(
             "the problem's usual requirements, and each setting's default".to_owned(),
@@ -590,88 +588,4 @@ fn list_values(
         )],
     );
     values
-}
-
-impl DesignReview {
-    /// Returns the report's paragraphs, with the findings, verdicts and warnings first.
-    #[must_use]
-    pub fn lines(&self) -> Vec<ReportLine> {
-        let item =
-            |lead: &str, text: &str| ReportLine::Item(lead.to_owned(), text.to_owned(), None);
-        let (mut findings, mut replays) = (Vec::new(), Vec::new());
-        for (number, finding) in (1..).zip(&self.findings) {
-            findings.push(ReportLine::Item(
-                format!("  {number}. "),
-                finding.text.clone(),
-                Some(ClaimVerdict::Fails),
-            ));
-            findings.extend([
-                item("     ", &format!("Fix: {}", finding.fix)),
-                item(
-                    "     ",
-                    &format!("An interviewer would ask: {}", finding.question),
-                ),
-            ]);
-            replays.push(item(&format!("  {number}. "), &finding.why));
-            replays.extend(
-                (0..finding.steps.len())
-                    .map(|it| item("     - ", &caption_with_wait(&finding.steps, it))),
-            );
-        }
-        let checks = self.checks.iter().map(|it| {
-            let condition = it
-                .assumption
-                .as_ref()
-                .map(|it| format!(", if {it}"))
-                .unwrap_or_default();
-            let (word, rest) = match it.verdict {
-                ClaimVerdict::Holds => ("holds", condition),
-                ClaimVerdict::Fails => ("fails", condition),
-                ClaimVerdict::Unknown if it.assumption.is_some() => (
-                    "open",
-                    format!(
-                        ". The model passes by assuming that {}.",
-                        it.assumption.as_deref().unwrap_or_default()
-                    ),
-                ),
-                ClaimVerdict::Unknown => ("open", format!(". {}", it.summary)),
-            };
-            ReportLine::Item(
-                format!("  {word:7}"),
-                format!("\"{}\"{rest}", it.claim),
-                Some(it.verdict),
-            )
-        });
-        let values = self.values.iter().map(|it| {
-            item(
-                if it.is_stated {
-                    "  stated   "
-                } else {
-                    "  assumed  "
-                },
-                &format!("{}: {}", it.subject, it.text),
-            )
-        });
-        let sections = [
-            ("Findings, worst first", findings),
-            (
-                "Warnings",
-                self.warnings.iter().map(|it| item("  - ", it)).collect(),
-            ),
-            ("Checks", checks.collect()),
-            (
-                "Limit and bill (a queueing model, not a measurement)",
-                vec![item("  ", &self.capacity.join(" "))],
-            ),
-            ("What the results rest on", values.collect()),
-            ("Replays of the findings", replays),
-        ];
-        let sections = sections.into_iter().filter(|it| !it.1.is_empty());
-        let lines =
-            sections.flat_map(|(title, items)| [ReportLine::Title(title)].into_iter().chain(items));
-        [item("", &self.headline)]
-            .into_iter()
-            .chain(lines)
-            .collect()
-    }
 }

@@ -35,6 +35,11 @@ pub(super) struct NoteWords {
     pub(super) several_regions: Vec<String>,
     pub(super) negations: Vec<String>,
     pub(super) missing: Vec<String>,
+    pub(super) denials: Vec<String>,
+    pub(super) ends_denial: Vec<String>,
+    pub(super) plans: Vec<String>,
+    pub(super) unawaited: Vec<String>,
+    pub(super) products: BTreeMap<String, Vec<String>>,
     pub(super) unbilled: Vec<String>,
     pub(super) store_callers: Vec<String>,
 }
@@ -45,6 +50,7 @@ pub(super) struct ProbeRule {
     pub(super) id: String,
     pub(super) problems: Vec<String>,
     pub(super) kinds: Vec<String>,
+    pub(super) lacks: Vec<String>,
     pub(super) when: Vec<Vec<String>>,
     pub(super) unless: Vec<String>,
     pub(super) text: String,
@@ -80,6 +86,7 @@ pub(super) struct HarmRule {
     pub(super) remedies: Vec<String>,
     #[serde(default)]
     pub(super) accepted: Vec<String>,
+    pub(super) store_premise: Option<String>,
     pub(super) premise: Option<String>,
     pub(super) effect: String,
     pub(super) advice: String,
@@ -99,6 +106,11 @@ pub(super) struct ChoiceRule {
     pub(super) risky_words: Vec<String>,
     pub(super) safe_words: Vec<String>,
     pub(super) remedies: Vec<String>,
+    pub(super) problem: Option<String>,
+    pub(super) evidence: Vec<String>,
+    pub(super) names: Vec<String>,
+    pub(super) builds_on: Vec<String>,
+    pub(super) included_in: Vec<String>,
     pub(super) doubts: Vec<String>,
     pub(super) lacking_words: Vec<String>,
     pub(super) harms: Vec<String>,
@@ -152,6 +164,12 @@ fn matches_pattern(value: &str, pattern: &str) -> bool {
 }
 
 impl ChoiceRule {
+    /// Returns whether the choice is open in a design for this problem.
+    pub(super) fn suits(&self, problem: &str) -> bool {
+        self.problem.as_ref().is_none_or(|it| it == problem)
+            && !problem_rule(problem).keeps.contains(&self.setting)
+    }
+
     pub(super) fn applies_to(&self, each: &GraphBox) -> bool {
         self.kinds.iter().any(|it| it == each.kind().word())
             && (each.managed_product().is_none() || each.as_cache().is_none())

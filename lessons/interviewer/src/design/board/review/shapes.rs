@@ -45,37 +45,70 @@ impl PathShape {
                     && graph.main_store().is_some()
                     && operations().any(|(position, it)| it.is_read() && !has_store(position))
             }
-            _ => {
-                graph.main_store() == Some(index)
-                    && operations()
-                        .filter(|it| !it.1.is_read() && it.1.roles[index] == DataRole::Home)
-                        .any(|(position, write)| {
-                            let leads_here = |from: BoxIndex| {
-                                from == index || graph.targets(position, &[from]).contains(&index)
-                            };
-                            // A worker behind the store can write a status back, which isn't the write's own path.
-                            let behind = graph.targets(position, &[index]);
-                            let mut before = graph
-                                .reached_boxes(position)
-                                .into_iter()
-                                .filter(|it| !behind.contains(it) && leads_here(*it));
-                            match self {
-                                Self::Unawaited => before.any(|from| {
-                                    write.flows[from].iter().any(|step| match step {
-                                        FlowStep::Send(arrow) => {
-                                            leads_here(graph.arrows[*arrow].to)
-                                        }
-                                        FlowStep::Deliver(_) => graph.boxes[from].kind() == Cache,
-                                        _ => false,
-                                    })
-                                }),
-                                _ => {
-                                    (self == Self::Queued || write.effect == OperationEffect::Take)
-                                        && before.any(|it| graph.boxes[it].kind() == Queue)
-                                }
-                            }
-                        })
+            _ if graph.main_store() != Some(index) => false,
+            Self::Unawaited => {
+                !unawaited_arrows(graph).is_empty()
+                    || boxes_before_store(graph).into_iter().any(|(write, from)| {
+                        graph.boxes[from].kind() == Cache
+                            && graph.operations[write].flows[from]
+                                .iter()
+                                .any(|it| matches!(it, FlowStep::Deliver(_)))
+                    })
+            }
+            Self::Queued | Self::QueuedClaim => {
+                boxes_before_store(graph).into_iter().any(|(write, from)| {
+                    graph.boxes[from].kind() == Queue
+                        && (self == Self::Queued
+                            || graph.operations[write].effect == OperationEffect::Take)
+                })
             }
         }
     }
+}
+
+fn leads_to_store(graph: &DesignGraph, operation: usize, from: BoxIndex) -> bool {
+    graph
+        .main_store()
+        .is_some_and(|it| from == it || graph.targets(operation, &[from]).contains(&it))
+}
+
+/// Returns each write of the main store's data, paired with each box that it passes on its way there.
+fn boxes_before_store(graph: &DesignGraph) -> Vec<(usize, BoxIndex)> {
+    let Some(store) = graph.main_store() else {
+        return Vec::new();
+    };
+    let writes = graph
+        .operations
+        .iter()
+        .enumerate()
+        .filter(|(position, it)| {
+            graph.reaches(*position, store) && !it.is_read() && it.roles[store] == DataRole::Home
+        });
+    writes
+        .flat_map(|(write, _)| {
+            // A worker behind the store can write a status back, which isn't the write's own path.
+            let (behind, mut before) = (graph.targets(write, &[store]), graph.reached_boxes(write));
+            before.retain(|it| !behind.contains(it) && leads_to_store(graph, write, *it));
+            before.into_iter().map(move |it| (write, it))
+        })
+        .collect()
+}
+
+/// Returns the calls that carry a write toward the main store, and that nobody waits for.
+pub(super) fn unawaited_arrows(graph: &DesignGraph) -> Vec<usize> {
+    let calls = boxes_before_store(graph)
+        .into_iter()
+        .flat_map(|(write, from)| {
+            graph.operations[write].flows[from]
+                .iter()
+                .filter_map(move |step| match *step {
+                    FlowStep::Send(arrow)
+                        if leads_to_store(graph, write, graph.arrows[arrow].to) =>
+                    {
+                        Some(arrow)
+                    }
+                    _ => None,
+                })
+        });
+    calls.collect()
 }

@@ -1,5 +1,7 @@
 //! A design under review, which knows whether each of its values is stated or assumed.
 
+use std::collections::BTreeSet;
+
 use kvorum_design::internal::{
     BehaviorKind, BoxIndex, DesignDrawing, DesignGraph, GraphBox, WrittenSettings,
 };
@@ -16,9 +18,12 @@ pub(super) const UNMENTIONED: &str = "unmentioned";
 pub(super) const REMEDIES: &str = "remedies";
 pub(super) const LACKING: &str = "lacking";
 pub(super) const PROBES: &str = "questions";
+pub(super) const ALTERED: &str = "altered";
 pub(super) const SOURCE: &str = "source";
 pub(super) const NOTED_NODES: &str = "nodes";
 pub(super) const ASSUMED: &str = "assumed.";
+/// The entries with the author's own latency targets.
+pub(super) const LATENCY_TARGETS: [&str; 2] = ["writes", "reads"];
 
 #[derive(Clone)]
 pub(super) struct ReviewSubject<'a> {
@@ -74,6 +79,11 @@ pub(super) fn capitalize(text: &str) -> String {
         .flat_map(char::to_uppercase)
         .chain(letters)
         .collect()
+}
+
+pub(super) fn remove_repeats(texts: &mut Vec<String>) {
+    let mut seen = BTreeSet::new();
+    texts.retain(|it| seen.insert(it.clone()));
 }
 
 impl<'a> ReviewSubject<'a> {

@@ -8,7 +8,7 @@ use kvorum_design::internal::{
 use super::draft::ReviewDraft;
 use super::records::{AnswerChoice, AnswerField};
 use super::rules::problem_rule;
-use super::subject::{mark_value, problem_of, states_workload};
+use super::subject::{LATENCY_TARGETS, mark_value, problem_of, states_workload};
 use crate::design::system::{SECONDS_PER_DAY, workload_defaults};
 use crate::design::{load, scenario_workload};
 use crate::scenario;
@@ -149,6 +149,18 @@ impl ReviewDraft<'_> {
         WorkloadOptions::parse(&drawing.workload)
     }
 
+    /// Keeps the author's latency targets, which replace the problem's.
+    pub(super) fn record_latency_targets(&mut self) {
+        let kinds = [FigureKind::WriteLatency, FigureKind::ReadLatency];
+        for (name, kind) in LATENCY_TARGETS.into_iter().zip(kinds) {
+            let target = self
+                .figures(kind)
+                .next()
+                .map(|it| (name.to_owned(), format!("{}ms", it.value)));
+            self.document.drawing.review.extend(target);
+        }
+    }
+
     pub(super) fn ask_traffic(&mut self) -> Result<Vec<AnswerField>, String> {
         use FigureKind::{
             DailyUsers, DataBytes, ItemBytes, Items, Rate, ReadFraction, ReadRate, WriteRate,
@@ -212,9 +224,14 @@ impl ReviewDraft<'_> {
                 self.offer_from_both_rates(|reads, writes| format_rate(reads + writes)),
             );
         }
+        // The sum of both rates is already offered, and either one would only give it again.
+        let has_both_rates = is_mixed
+            && [ReadRate, WriteRate]
+                .into_iter()
+                .all(|it| self.figures(it).count() == 1);
         for (kind, fraction) in [(WriteRate, 1.0 - reads), (ReadRate, reads)]
             .into_iter()
-            .filter(|it| it.1 > 0.0)
+            .filter(|it| it.1 > 0.0 && !has_both_rates)
         {
             rates.extend(
                 self.offers(kind, fields.iter().all(|it| it.is_stated), |it| {
