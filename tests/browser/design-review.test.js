@@ -148,3 +148,15 @@ onBoard("a new box sizes itself until it gets a count, and nothing is green befo
   await settle(page);
   assert.equal(await nodes(), large);
 });
+
+onBoard("a dashed arrow to the store is a finding once its author says that nobody waits", PHONE, async (page) => {
+  await drop(page, Buffer.from("graph LR\nUsers --> API -.->|save| Spanner"));
+  await field(page, "problem").waitFor();
+  await settle(page);
+  for (let question = 0; question < 3; question++) await advance(page, "Next");
+  assert.match(await field(page, "API.waits").innerText(), /wait for "Spanner"\?\s+Assumed/);
+  await control(page, "radio", "It replies first").click();
+  await settle(page);
+  await advance(page, "Review it");
+  await page.locator(".wb-finding", { hasText: /gets a reply before "Spanner"/ }).waitFor();
+});
