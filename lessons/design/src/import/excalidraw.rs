@@ -70,9 +70,10 @@ pub(super) fn parse(text: &str) -> Result<Sketch, DrawingError> {
     }
     reader.find_enclosures();
     reader.attach_inner_texts();
-    reader.merge_unlabeled_shapes();
+    reader.merge_stacked_shapes();
     reader.attach_captions();
     reader.connect_ends();
+    reader.close_detailed_boxes();
     reader.redirect_from_schemas();
     reader.attach_arrow_labels();
     reader.join_paragraphs();
@@ -323,16 +324,18 @@ impl<'a> SceneReader<'a> {
     }
 
     /// Merges a shape without a label into one that it touches, as in a stack of servers or a cylinder of two ellipses.
-    fn merge_unlabeled_shapes(&mut self) {
+    /// A copy in a stack can also repeat the label.
+    fn merge_stacked_shapes(&mut self) {
         let shapes = self.select(&|it| !it.is_text && !it.is_enclosure);
         for &part in &shapes {
             let figure = &self.figures[part];
-            if !figure.text.is_empty() {
-                continue;
-            }
+            let is_copy_of = |other: &Figure| {
+                other.text == figure.text && other.bounds.coverage(figure.bounds) > 0.5
+            };
             let others = shapes
                 .iter()
-                .filter(|&&it| it != part && self.figures[it].merged_into.is_none());
+                .filter(|&&it| it != part && self.figures[it].merged_into.is_none())
+                .filter(|&&it| figure.text.is_empty() || is_copy_of(&self.figures[it]));
             let touching = others
                 .filter(|&&it| self.figures[it].bounds.gap(figure.bounds) < TOUCH_PIXELS / 2.0);
             let overlaps =
@@ -441,6 +444,35 @@ impl<'a> SceneReader<'a> {
                     .map(|it| it.0)
                     .filter(|_| element.is_directed);
             }
+        }
+    }
+
+    /// Makes a box of an enclosure that has the arrows and names a kind, while the shapes inside do neither. Those become notes.
+    fn close_detailed_boxes(&mut self) {
+        for outer in self.select(&|it| it.is_enclosure) {
+            let mut inside = self.select(&|_| true);
+            inside.retain(|&it| self.smallest_around(it, &[outer]).is_some());
+            if !self.is_connected(outer)
+                || inside
+                    .iter()
+                    .any(|&it| self.is_connected(it) || self.figures[it].is_enclosure)
+            {
+                continue;
+            }
+            let names_kind = |it: &usize| {
+                let text = &self.figures[*it].text;
+                is_name(text) && guess_kind(text).is_some()
+            };
+            match Vec::from_iter(inside.iter().copied().filter(names_kind))[..] {
+                [name] if self.figures[name].is_text && self.figures[outer].text.is_empty() => {
+                    self.merge(name, outer)
+                }
+                _ => continue,
+            }
+            self.figures[outer].is_enclosure = false;
+            inside
+                .iter()
+                .for_each(|&it| self.figures[it].is_text = true);
         }
     }
 

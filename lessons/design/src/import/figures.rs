@@ -127,6 +127,15 @@ fn parse_amount(tokens: &[String]) -> Option<(f64, usize)> {
     )
 }
 
+/// Reads "scale to PB of data" as one of that unit. The amount has no tokens of its own.
+fn implied_amount(tokens: &[String], at: usize) -> Option<(f64, usize)> {
+    let [before, unit, after] = tokens.get(at.checked_sub(1)?..)?.first_chunk()?;
+    (matches!(before.as_str(), "to" | "a" | "one")
+        && after == "of"
+        && factor_of(&BYTE_UNITS, unit)? >= 1e12)
+        .then_some((1.0, 0))
+}
+
 /// Returns the length of the period in words such as "requests per day" or "QPS".
 fn period_seconds(words: &[String]) -> Option<f64> {
     let named = words.iter().enumerate().find_map(|(at, word)| {
@@ -245,6 +254,14 @@ impl Mention<'_> {
             {
                 None
             }
+            // "Without sending 1 TB of data" is about a transfer.
+            1e9..
+                if WORDS
+                    .transfers
+                    .is_among(&self.before[self.before.len().saturating_sub(1)..]) =>
+            {
+                None
+            }
             1e9.. => WORDS
                 .data_sizes
                 .is_among(&words)
@@ -337,11 +354,40 @@ fn quote_around(line: &str, at: usize) -> String {
     )
 }
 
+/// Follows the headings of the notes, to find the passages about what the design isn't for.
+#[derive(Default)]
+struct NoteOutline {
+    /// The level of the heading that began a hypothetical section.
+    section_level: Option<usize>,
+    is_in_list: bool,
+}
+
+impl NoteOutline {
+    /// Returns whether the next line is hypothetical.
+    fn read_line(&mut self, line: &str) -> bool {
+        let level = line.bytes().take_while(|&it| it == b'#').count();
+        // "Goals and non-goals" has both.
+        let begins = || {
+            WORDS.hypotheticals.is_in(line) && !line.contains(" and ") && !line.contains(['&', '/'])
+        };
+        if level > 0 && self.section_level.is_none_or(|it| level <= it) {
+            // The first level is the title of the whole page.
+            self.section_level = (level > 1 && begins()).then_some(level);
+        }
+        if !matches!(line.split_whitespace().next(), Some("-" | "*")) {
+            self.is_in_list = line.trim_end_matches(['*', ' ']).ends_with(':') && begins();
+        }
+        self.section_level.is_some() || self.is_in_list
+    }
+}
+
 /// Returns the figures by kind. Within a kind, the one that the author most likely designs for comes first.
 pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
     let mut found = Vec::new();
     let (mut is_measured_section, mut is_measured_table) = (false, None);
+    let mut outline = NoteOutline::default();
     for line in text.lines() {
+        let is_hypothetical = outline.read_line(line);
         let line = to_one_line(
             &line[..line.floor_char_boundary(LINE_BYTES_MAX)]
                 .replace("**", "")
@@ -378,7 +424,9 @@ pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
             .iter()
             .all(|name| tokens.iter().any(|it| it == name));
         while at < tokens.len() {
-            let Some((value, length)) = parse_amount(&tokens[at..]) else {
+            let Some((value, length)) =
+                parse_amount(&tokens[at..]).or_else(|| implied_amount(&tokens, at))
+            else {
                 at += 1;
                 continue;
             };
@@ -390,6 +438,8 @@ pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
             let counts = mention.replica_counts().into_iter().map(|it| (it, value));
             let workload = mention
                 .workload()
+                .filter(|_| !is_hypothetical)
+                .filter(|it| it.0 != FigureKind::Nodes || !WORDS.demos.is_among(&tokens))
                 .filter(|it| !is_capacity || it.0 > FigureKind::WriteRate);
             for (kind, value) in counts.chain(workload) {
                 let near = [mention.label(), mention.unit()].concat();
@@ -410,7 +460,7 @@ pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
                     },
                 ));
             }
-            at += length;
+            at += length.max(1);
         }
     }
     found.retain(|it| it.1.value.is_normal() && it.1.value > 0.0);

@@ -120,10 +120,20 @@ impl Sketch {
             })
             .or_else(|| by_text(self.group_title(index), "the title of its group", false));
         let Some((preset, reason, is_confident)) = found else {
-            let is_icon = shape.text.is_empty()
-                && self.is_linked(index)
-                && self.links.iter().all(|it| it.to != index);
-            return match is_icon {
+            let is_source = self.is_linked(index) && self.links.iter().all(|it| it.to != index);
+            let is_entrance =
+                |it: &BoxPreset| it.behavior == BehaviorKind::Balancer || it.name == "gateway";
+            if is_source
+                && shape.text.chars().count() == 1
+                && self.target_kinds(index).any(is_entrance)
+            {
+                return (
+                    "client",
+                    "the arrows start there, and lead to the system's entry point".to_owned(),
+                    false,
+                );
+            }
+            return match is_source && shape.text.is_empty() {
                 true => (
                     "client",
                     "it has no label, and the arrows start there".to_owned(),
@@ -148,8 +158,17 @@ impl Sketch {
         let is_source = |other: usize| self.links.iter().all(|it| it.to != other);
         let only_writes =
             preset.settings.contains_key("operations") && !preset.settings.contains_key("weight");
-        links().any(|it| it.to == index && (only_writes || is_source(it.from)))
-            && self.links.iter().any(|it| it.from == index)
+        // A box such as "Users" between a service and a database is the service for that data.
+        let serves_data = self.target_kinds(index).all(|it| {
+            it.behavior.holds_values() && it.part.is_none() && !it.settings.contains_key("managed")
+        }) && self.target_kinds(index).any(|it| it.behavior == Store);
+        let is_service = |other: usize| {
+            guess_kind(&self.shapes[other].text).is_some_and(|it| it.behavior == Service)
+        };
+        links().any(|it| {
+            it.to == index
+                && (only_writes || is_source(it.from) || serves_data && is_service(it.from))
+        }) && self.links.iter().any(|it| it.from == index)
     }
 
     /// Returns another kind and the reason for it, if the shape's surroundings overrule `preset`.

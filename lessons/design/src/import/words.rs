@@ -67,6 +67,7 @@ pub(super) struct DrawingWords {
     pub(super) items: PhraseList,
     pub(super) item_sizes: PhraseList,
     pub(super) data_sizes: PhraseList,
+    pub(super) transfers: PhraseList,
     pub(super) daily_users: PhraseList,
     pub(super) preferred: PhraseList,
     pub(super) not_workload: PhraseList,
@@ -82,6 +83,8 @@ pub(super) struct DrawingWords {
     pub(super) replication: PhraseList,
     pub(super) forwards: PhraseList,
     pub(super) measurements: PhraseList,
+    pub(super) hypotheticals: PhraseList,
+    pub(super) demos: PhraseList,
     pub(super) capacities: PhraseList,
 }
 

@@ -154,9 +154,19 @@ pub(crate) fn parts_named_in(line: &str) -> Vec<&'static PartSpec> {
     const PHRASE_WORDS_MAX: usize = 5;
     let words = split_words(line);
     let phrases = (1..=PHRASE_WORDS_MAX).flat_map(|count| words.windows(count));
-    let meanings = phrases.filter_map(|it| MEANINGS.get(&to_key(it)).copied());
-    let named = meanings.filter(|it| !matches!(it, Meaning::Idea(_)));
-    named.flat_map(Meaning::parts).collect()
+    let meanings = phrases.filter_map(|it| Some((it, *MEANINGS.get(&to_key(it))?)));
+    let named = meanings.filter(|it| !matches!(it.1, Meaning::Idea(_)));
+    named
+        .flat_map(|(phrase, meaning)| {
+            // In a sentence, "disk" or "persistence" alone can be about a log, so it doesn't show a storage engine.
+            let is_vague = matches!(phrase, [word] if word == "disk" || word.starts_with("persist"))
+                && words.len() > 1;
+            meaning
+                .parts()
+                .into_iter()
+                .filter(move |it| !is_vague || it.name != "sstables")
+        })
+        .collect()
 }
 
 fn has_word(words: &[String], word: &[String]) -> bool {

@@ -392,3 +392,60 @@ fn only_flowcharts_with_arrows_are_offered() {
         design.remarks
     );
 }
+
+#[test]
+fn asides_plans_and_demos_are_not_the_workload() {
+    for (notes, expected) in [
+        (
+            "It grows to PBs of data.\nRepair avoids copying 2TB of data.",
+            vec![(DataBytes, 1e15)],
+        ),
+        ("It takes 900 QPS, so it is over-provisioned.", vec![]),
+        ("It grows to 3 PB of data.", vec![(DataBytes, 3e15)]),
+        (
+            "## Roadmap\n### Later\n900 QPS\n## Load\n50 QPS",
+            vec![(Rate, 50.0)],
+        ),
+        (
+            "**Out of scope:**\n- 900 QPS\n\n- 50 QPS",
+            vec![(Rate, 50.0)],
+        ),
+        ("## Goals and non-goals\n50 QPS", vec![(Rate, 50.0)]),
+        (
+            "Try a 3 node cluster on a laptop.\nWe run a 12 node cluster.",
+            vec![(Nodes, 12.0)],
+        ),
+    ] {
+        let figures = with_notes(notes).figures;
+        assert_eq!(
+            Vec::from_iter(figures.iter().map(|it| (it.kind, it.value))),
+            expected,
+            "{notes}"
+        );
+    }
+}
+
+#[test]
+fn a_log_on_disk_is_not_a_storage_engine() {
+    for (notes, expected) in [
+        ("Votes are recovered from disk.", false),
+        ("Memtables flush to disk.", true),
+        ("Votes need no persistence.", false),
+        ("Disk", true),
+    ] {
+        let parts = with_notes(&format!("{notes}\n")).mentioned_parts;
+        assert_eq!(
+            parts.iter().any(|it| it.name == "sstables"),
+            expected,
+            "{notes}"
+        );
+    }
+}
+
+#[test]
+fn arrows_tell_clients_from_services() {
+    let design = import("X --> lb[Load balancer] --> api --> c[Users] --> db\napi --> r[Users]");
+    for wanted in ["X: client", "c: service", "r: client"] {
+        assert!(boxes(&design).iter().any(|it| it == wanted), "{wanted}");
+    }
+}

@@ -387,3 +387,31 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_box_with_a_detail_inside_and_a_stack_of_copies_are_one_box_each() {
+    let elements = [
+        vec![
+            shape("outer", [700, -150, 160, 360]),
+            text("Load balancer", 740, 20),
+        ],
+        labeled("Weights", 730, -130),
+        labeled("Memcached", 400, 300),
+        vec![
+            shape("copy", [410, 310, 100, 60]),
+            with(
+                text("Memcached", 430, 330),
+                json!({ "id": "copied text", "containerId": "copy" }),
+            ),
+            arrow([505, 30], [695, 30], json!({})),
+            arrow([450, 65], [450, 295], json!({})),
+        ],
+    ];
+    let design = import(elements.concat());
+    assert_eq!(
+        arrows(&design),
+        ["api -> load-balancer", "api -> memcached"]
+    );
+    assert_eq!(boxes(&design).len(), 4);
+    assert_eq!(notes(&design), ["Weights"]);
+}
