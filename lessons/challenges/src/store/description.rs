@@ -15,7 +15,8 @@ pub(super) const NEGATION: &str = "no";
 /// The alternative phrases of each term.
 pub(super) type Terms = BTreeMap<String, PhraseGroup>;
 
-/// Alternative phrases as lists of words, by their first character. Opening a challenge replays every earlier answer.
+/// Alternative phrases as lists of words, indexed by their first character. Matching has to be fast, because opening a
+/// challenge replays every earlier answer.
 #[derive(Deserialize)]
 #[serde(from = "String")]
 pub(super) struct PhraseGroup(BTreeMap<Option<char>, Vec<Vec<String>>>);
@@ -65,7 +66,10 @@ impl Description {
         self.challenges.is_empty() || self.challenges.iter().any(|it| it == challenge)
     }
 
-    /// Another challenge's idea is probably there in passing. In a drill, every idea counts, but only a mistake hides a name.
+    /// Returns how this description ranks against the parts that an answer names.
+    ///
+    /// One that belongs to another challenge ranks last, since the learner probably mentions it in passing. In a drill, where
+    /// `challenge` is empty, such a description outranks a named part only if it describes a mistake.
     pub(super) fn rank_in(&self, challenge: &str) -> DescriptionRank {
         match self.rank {
             rank if self.is_expected_in(challenge) => rank,

@@ -455,6 +455,8 @@ fn box_values(
         let mut value = running_value(each, name);
         if name == "conflict" && value == "auto" {
             value += " (keeps concurrent writes)";
+        } else if name == "policy" && value == "aside" {
+            value += " (only reads fill it)";
         }
         if let Some(store) = each.as_store().filter(|_| value == "default") {
             value = match store.parse_level(&value, name == "read") {
