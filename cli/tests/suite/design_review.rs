@@ -693,3 +693,56 @@ fn the_size_limit_of_the_model_is_no_finding() {
         "{check}"
     );
 }
+
+#[test]
+fn a_comment_in_a_code_block_does_not_end_a_section_of_benchmarks() {
+    for (heading, is_stated) in [("Benchmarks", false), ("Traffic", true)] {
+        let notes =
+            format!("## {heading}\n```sh\n# Quick mode\n./run\n```\n700 requests per second");
+        assert_eq!(
+            field(&run_json(&with_notes(&notes, LINKS), "--questions"), "rate")["is_stated"],
+            is_stated
+        );
+    }
+}
+
+#[test]
+fn a_node_count_is_not_questioned_because_of_assumed_data() {
+    for (data, is_asked) in [("", false), ("--data 10TB", true)] {
+        let review = review(
+            "Estimate: 4 nodes, with replication",
+            "graph LR\nUsers --> Cassandra",
+            &format!("--problem kv --rate 100 {data}"),
+        );
+        assert_eq!(
+            review["warnings"].to_string().contains("mention 4 nodes"),
+            is_asked
+        );
+    }
+}
+
+#[test]
+fn a_design_without_a_database_is_not_told_about_one() {
+    let review = review(
+        "",
+        "graph LR\nUsers --> API --> Redis",
+        "--problem chat --rate 100",
+    );
+    let report = text(&review["description"]);
+    assert!(report.contains("What is lost?"), "{report}");
+    assert!(
+        !report.contains("the database") && !report.contains("stores the data"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_count_of_drawn_nodes_is_applied_or_rejected() {
+    let arguments = ["design", "-", "--questions", "--set=store.nodes=12"];
+    Place::new().feed(&arguments, RING).ends_with(0);
+    let group = "graph LR\nUsers --> Leader --> a[Follower 1] & b[Follower 2]";
+    Place::new()
+        .feed(&arguments, group)
+        .ends_with(2)
+        .complains("use auto");
+}

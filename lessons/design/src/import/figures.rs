@@ -385,8 +385,13 @@ impl NoteOutline {
 pub(super) fn find_figures(text: &str) -> Vec<StatedFigure> {
     let mut found = Vec::new();
     let (mut is_measured_section, mut is_measured_table) = (false, None);
-    let mut outline = NoteOutline::default();
-    for line in text.lines() {
+    let (mut outline, mut is_code) = (NoteOutline::default(), false);
+    for mut line in text.lines() {
+        is_code ^= line.trim_start().starts_with("```");
+        // In a code block, "#" starts a comment and not a heading.
+        if is_code {
+            line = line.trim_start_matches([' ', '#']);
+        }
         let is_hypothetical = outline.read_line(line);
         let line = to_one_line(
             &line[..line.floor_char_boundary(LINE_BYTES_MAX)]

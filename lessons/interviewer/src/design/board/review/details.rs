@@ -22,14 +22,18 @@ use super::subject::{
 /// The most settings to ask about.
 const ASKED_SETTINGS_MAX: usize = 4;
 /// The kinds to offer for a box whose label doesn't say what it is.
-const KINDS: [[&str; 2]; 8] = [
+const KINDS: [[&str; 2]; 12] = [
     ["service", "A service"],
     ["store", "A database"],
+    ["leader", "A leader"],
     ["replica", "A replica"],
+    ["wal", "A part of a store"],
+    ["coordinator", "A coordinator"],
     ["cache", "A cache"],
     ["queue", "A queue"],
     ["worker", "A worker"],
     ["balancer", "A load balancer"],
+    ["limiter", "A rate limiter"],
     ["client", "A client"],
 ];
 /// A limiter without a stated limit admits this multiple of the peak, so that ordinary traffic passes.
@@ -56,7 +60,13 @@ fn is_worth_asking(subject: &ReviewSubject<'_>, rule: &ChoiceRule, index: BoxInd
         .settings
         .get(&rule.setting)
         .is_some_and(|it| it != AUTO_NODES);
-    rule.suits(problem_of(&subject.drawing))
+    let is_decided_by_path = rule.setting == "read"
+        && graph
+            .arrows
+            .iter()
+            .any(|it| it.to == index && it.options.read_level == "replica");
+    !is_decided_by_path
+        && rule.suits(problem_of(&subject.drawing))
         && (is_main || graph.boxes[index].as_store().is_none())
         && (is_chosen
             || rule.is_risky_in(&graph.boxes[index])
@@ -114,7 +124,11 @@ impl ReviewDraft<'_> {
                 && it.when.iter().all(|it| self.notes.count_affirmed(it) > 0)
                 && !self.notes.mention(&it.unless)
         });
-        subject.set_list(PROBES, open.map(|it| &it.id));
+        let used = subject.used_boxes();
+        let open = Vec::from_iter(
+            open.filter(|probe| used.iter().all(|&it| !subject.states(it, &probe.setting))),
+        );
+        subject.set_list(PROBES, open.iter().map(|it| &it.id));
     }
 
     /// Returns a sketch's only database and its kind, if its label names no product and the notes name just one.

@@ -147,6 +147,18 @@ impl ReviewGoal {
                 )
             }
             Self::Redelivery(_) => subject.fill("a redelivered {item} counts once", None),
+            // A cache evicts what it has no room for.
+            Self::Peak
+                if subject
+                    .used_boxes()
+                    .iter()
+                    .all(|&it| graph.boxes[it].as_store().is_none()) =>
+            {
+                format!(
+                    "serves {} requests per second",
+                    format_count(graph.workload.rate)
+                )
+            }
             Self::Peak => format!(
                 "stores the data and serves {} requests per second",
                 format_count(graph.workload.rate)

@@ -24,6 +24,8 @@ use super::traffic::format_percent;
 const FINDINGS_MAX: usize = 3;
 /// The most questions about gaps that no run can show.
 const PROBES_MAX: usize = 3;
+/// The load on one node that is worth a question, whatever the size of the data.
+const BUSY_NODE_OPERATIONS_PER_SECOND: f64 = 10_000.0;
 
 impl From<ClaimStatus> for ClaimVerdict {
     fn from(status: ClaimStatus) -> Self {
@@ -257,15 +259,24 @@ fn compare_node_counts(subject: &ReviewSubject<'_>, load: &LoadResult) -> Option
     let is_short = count_machines(load, each) > noted
         || load.bottleneck.id == each.id && load.bottleneck.utilization > 1.0;
     let bytes = workload.keys * workload.value_bytes * store.replication as f64;
+    let stored = states_workload(&subject.drawing, "keys").then(|| {
+        format!(
+            " and stores {}",
+            format_bytes((bytes / noted as f64).round())
+        )
+    });
+    // Otherwise, the nodes fall short only because of the assumed data.
+    let is_short = is_short
+        && (stored.is_some() || operations / noted as f64 >= BUSY_NODE_OPERATIONS_PER_SECOND);
     // The load is a lower bound, because some coordinators send a read to every replica and wait for only R replies.
     (is_short && states_workload(&subject.drawing, "rate")).then(|| {
         format!(
             "Your notes mention {noted} nodes. Does that estimate count the work of the replicas? \
              If they are in one region, a write goes to {} replicas and a read waits for {readers}, \
-             each node serves at least {} operations per second and stores {}.",
+             each node serves at least {} operations per second{}.",
             store.replication,
             format_count((operations / noted as f64).round()),
-            format_bytes((bytes / noted as f64).round())
+            stored.unwrap_or_default()
         )
     })
 }

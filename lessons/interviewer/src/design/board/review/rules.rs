@@ -50,6 +50,7 @@ pub(super) struct ProbeRule {
     pub(super) id: String,
     pub(super) problems: Vec<String>,
     pub(super) kinds: Vec<String>,
+    pub(super) setting: String,
     pub(super) lacks: Vec<String>,
     pub(super) when: Vec<Vec<String>>,
     pub(super) unless: Vec<String>,

@@ -163,9 +163,10 @@ impl<'a> ReviewSubject<'a> {
             .boxes
             .iter()
             .filter(|it| it.id == each.id || each.parts.contains(&it.id));
-        // A count that follows from one drawn node says nothing about the others.
-        let is_drawn =
-            each.drawn_nodes.len() > 1 || members.any(|it| it.settings.contains_key(name));
+        // A count that follows from one drawn node says nothing about the others, and a sketched leader nothing about its protocol.
+        let follows_from_nodes =
+            each.drawn_nodes.len() > 1 && (name != "architecture" || !self.is_sketch());
+        let is_drawn = follows_from_nodes || members.any(|it| it.settings.contains_key(name));
         is_drawn
             && value
                 .is_some_and(|it| !is_assumed(&self.drawing, &format!("{}.{name}", drawn.id), it))
@@ -233,7 +234,23 @@ impl<'a> ReviewSubject<'a> {
                 is_stated || value == "auto",
             );
         }
-        Self::new(drawing, self.catalog)
+        let changed = Self::new(drawing, self.catalog)?;
+        let wanted = settings
+            .get("nodes")
+            .and_then(|it| it.parse::<usize>().ok());
+        let actual = changed
+            .graph
+            .find_box(&each.id)
+            .map(|it| changed.graph.boxes[it].machines.nodes);
+        if let Some(count) = wanted.filter(|_| {
+            each.as_store().is_some() && !each.drawn_nodes.is_empty() && wanted != actual
+        }) {
+            return Err(format!(
+                "{}.nodes: its drawn nodes can't be scaled to {count} machines; use auto, or draw the store as one box",
+                each.id
+            ));
+        }
+        Ok(changed)
     }
 
     /// Returns the rules about parts that the main store runs, although its author never mentions them.
