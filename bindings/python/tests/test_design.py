@@ -187,7 +187,9 @@ def test_a_mistake_says_what_is_wrong(call: Callable[[], object], message: str) 
 
 
 def test_another_thread_runs_during_a_check_and_ctrl_c_stops_the_search() -> None:
-    design = Design.example("cache-aside").with_claims(*["durable"] * 500)
+    # The claims differ, because a repeated one reuses its result, and the check could end before the signal.
+    claims = [f"get shows every acknowledged put within {seconds}s" for seconds in range(400, 900)]
+    design = Design.example("cache-aside").with_claims(*claims)
     timer = threading.Timer(0.2, signal.raise_signal, [signal.SIGINT])
     # A shell starts a background job with this signal ignored.
     previous = signal.signal(signal.SIGINT, signal.default_int_handler)
