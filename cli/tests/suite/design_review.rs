@@ -607,6 +607,8 @@ fn a_store_lacks_a_part_that_its_notes_only_deny_or_plan() {
     for (notes, is_lacking) in [
         ("There is no TLS, backup or anti-entropy.", true),
         ("## Roadmap\n### Soon\n- Merkle trees", true),
+        ("## Goals and non-goals\n- Repair with Merkle trees", false),
+        ("## What's next\n- Merkle trees", true),
         ("## Roadmap\n- [x] Merkle trees", false),
         ("## Roadmap\n- TLS\n## Design\n- Merkle trees", false),
         (

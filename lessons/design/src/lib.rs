@@ -65,6 +65,7 @@ pub mod internal {
     pub use crate::graph::*;
     pub use crate::guess::guess_kind;
     pub use crate::homes::{DataRole, HOLDS_SETTING};
+    pub use crate::import::outline::NoteOutline;
     pub use crate::import::{
         BoxGuess, DiagramChoice, DrawingFormat, FigureKind, IMPORT_BYTES_MAX, ImportedDesign,
         StatedFigure, import_diagram, import_drawing, is_misspelling, unreadable_format,

@@ -5,6 +5,7 @@ use core::cmp::Reverse;
 use serde::Serialize;
 
 use super::latency_targets::find_latency_targets;
+use super::outline::NoteOutline;
 use super::sketch::to_one_line;
 use super::words::WORDS;
 use crate::guess::is_form_of;
@@ -352,33 +353,6 @@ fn quote_around(line: &str, at: usize) -> String {
         words.trim_start_matches(|it: char| !it.is_alphanumeric()),
         dots(end < line.len())
     )
-}
-
-/// Follows the headings of the notes, to find the passages about what the design isn't for.
-#[derive(Default)]
-struct NoteOutline {
-    /// The level of the heading that began a hypothetical section.
-    section_level: Option<usize>,
-    is_in_list: bool,
-}
-
-impl NoteOutline {
-    /// Returns whether the next line is hypothetical.
-    fn read_line(&mut self, line: &str) -> bool {
-        let level = line.bytes().take_while(|&it| it == b'#').count();
-        // "Goals and non-goals" has both.
-        let begins = || {
-            WORDS.hypotheticals.is_in(line) && !line.contains(" and ") && !line.contains(['&', '/'])
-        };
-        if level > 0 && self.section_level.is_none_or(|it| level <= it) {
-            // The first level is the title of the whole page.
-            self.section_level = (level > 1 && begins()).then_some(level);
-        }
-        if !matches!(line.split_whitespace().next(), Some("-" | "*")) {
-            self.is_in_list = line.trim_end_matches(['*', ' ']).ends_with(':') && begins();
-        }
-        self.section_level.is_some() || self.is_in_list
-    }
 }
 
 /// Returns the figures by kind. Within a kind, the one that the author most likely designs for comes first.

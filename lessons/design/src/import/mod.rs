@@ -21,6 +21,7 @@ mod mermaid;
 mod mermaid_export;
 mod mermaid_text;
 mod odd_arrows;
+pub(crate) mod outline;
 mod scene;
 mod sketch;
 mod store_inside;

@@ -1,6 +1,6 @@
 //! Finds phrases in an author's notes, despite typos, and tells what the notes affirm from what they deny.
 
-use kvorum_design::internal::is_misspelling;
+use kvorum_design::internal::{NoteOutline, is_misspelling};
 
 use super::rules::rules;
 
@@ -86,16 +86,11 @@ impl AuthorNotes {
             joined += line;
             is_full = line.len() >= WRAPPED_LINE_BYTES_MIN;
         }
-        let (mut clauses, mut plan_level) = (Vec::new(), None);
+        let (mut clauses, mut outline) = (Vec::new(), NoteOutline::default());
         for line in joined.to_lowercase().lines() {
-            let level = line.bytes().take_while(|&it| it == b'#').count();
-            if level > 0 && plan_level.is_none_or(|it| level <= it) {
-                // A page's title doesn't make all of it a plan.
-                plan_level = (level > 1 && has_any(&split_words(line), &rules().words.plans))
-                    .then_some(level);
-            }
-            let is_planned =
-                plan_level.is_some() && !line.contains("[x]") && !line.contains(['✅', '✓', '✔']);
+            let is_planned = outline.read_line(line)
+                && !line.contains("[x]")
+                && !line.contains(['✅', '✓', '✔']);
             let parts = line.split(". ").flat_map(|it| it.split([';', '|']));
             clauses.extend(parts.map(|it| NoteClause {
                 words: split_words(it),

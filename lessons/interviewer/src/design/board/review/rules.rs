@@ -37,7 +37,6 @@ pub(super) struct NoteWords {
     pub(super) missing: Vec<String>,
     pub(super) denials: Vec<String>,
     pub(super) ends_denial: Vec<String>,
-    pub(super) plans: Vec<String>,
     pub(super) unawaited: Vec<String>,
     pub(super) products: BTreeMap<String, Vec<String>>,
     pub(super) unbilled: Vec<String>,
