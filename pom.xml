@@ -7,7 +7,7 @@
 
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum-format</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
 
   <build>
