@@ -1,9 +1,10 @@
-# Publishes the course as a static site, after the tests of main pass.
+# Publishes the course as a static site, after the tests of main pass. To publish without them, start it from the Actions tab.
 # First set Settings > Pages > Source to "GitHub Actions".
 name: Pages
 
 on:
   workflow_call:
+  workflow_dispatch:
 
 permissions:
   contents: read

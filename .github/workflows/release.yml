@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 builds and checks the release files, and attaches them to a draft release.
+# A tag such as v0.4.0 builds and checks the release files, and attaches them to a draft release.
 name: Release
 
 on:
@@ -45,6 +45,8 @@ jobs:
 
   draft:
     needs: [test, build]
+    # A system that fails or times out uploads nothing, and is left out. Only Linux is required: `--combine` needs its JAR.
+    if: ${{ !cancelled() && needs.test.result == 'success' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

@@ -40,7 +40,7 @@ jobs:
       id-token: write
     uses: ./.github/workflows/pages.yml
 
-  # .ci/run needs Linux. The other systems test every crate, then install and try every release file.
+  # .ci/run needs Linux. The other systems test every crate.
   other-systems:
     strategy:
       fail-fast: false
@@ -52,5 +52,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
       - run: cargo test --release --locked --no-fail-fast
-      - if: ${{ !cancelled() }}
+      # This compiles everything again, so it runs only on request. A tag runs it through release.yml.
+      - if: ${{ !cancelled() && github.event_name == 'workflow_dispatch' }}
         run: python tests/release
