@@ -79,6 +79,10 @@ pub fn build_with_progress(
     let RenderedBook { mut files, tally } = render(source, Some(&out_dir), progress)?;
     pyodide::add_to_site(&mut files, pyodide);
     plain::add_static_site_files(&mut files, &tally.asked)?;
+    // The user's own settings for the host take precedence.
+    if !before.contains_key(plain::HOST_SETTINGS) && out_dir.join(plain::HOST_SETTINGS).exists() {
+        files.remove(plain::HOST_SETTINGS);
+    }
     for step in place::plan_file_changes(&files, before, &out_dir)? {
         step.apply(&out_dir)?;
     }

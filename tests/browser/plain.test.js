@@ -366,6 +366,73 @@ test("a failed download says so, and can be tried again", async (context) => {
   await download(page);
 });
 
+/** Opens the home page with an offline copy. `publish` replaces the build, whose worker acts as on a public host. */
+const openOfflineCopy = async (context) => {
+  const server = await host(site);
+  context.after(server.close);
+  const [settings, ...code] = `${server.files.get("/book/offline.js")}`.split("\n");
+  const { python } = JSON.parse(settings.slice(settings.indexOf("{"), -1));
+  const [home, build] = ["index.html", "build.txt"].map((name) => `${server.files.get(`/book/${name}`)}`);
+  const publish = (version, pythonVersion = "1") => {
+    // Two files keep each download short.
+    const own = { version, files: ["index.html", "build.txt"], python: { ...python, version: pythonVersion } };
+    const files = {
+      "offline.js": `self.site = ${JSON.stringify(own)};${code.join("\n").replace("worker.location.hostname", '"public"')}`,
+      "index.html": home.replaceAll(build, version),
+      "build.txt": version,
+      ...Object.fromEntries(python.files.map((name) => [`pyodide/${name}`, pythonVersion])),
+    };
+    for (const [name, text] of Object.entries(files)) server.files.set(`/book/${name}`, Buffer.from(text));
+  };
+  publish("build-1");
+  const { page, close } = await open(`${server.home}index.html`);
+  context.after(close);
+  await page.evaluate(() => {
+    navigator.storage.persist = async () => document.body.toggleAttribute("data-persistent", true);
+  });
+  await download(page);
+  return { server, page, publish };
+};
+const showsBuild = (page, version) => page.locator(`[data-build="${version}"]`).waitFor({ state: "attached" });
+
+test("the download asks for persistent storage, and a deleted copy can be downloaded again", async (context) => {
+  const { server, page } = await openOfflineCopy(context);
+  assert.equal(await page.locator("body[data-persistent]").count(), 1);
+  await page.evaluate(async () => Promise.all((await caches.keys()).map((name) => caches.delete(name))));
+  await page.reload();
+  await shows(page, ".offline-copy", "The offline copy was deleted");
+  const files = new Map(server.files);
+  server.files.delete("/book/index.html");
+  await press(page, "Download for offline use");
+  await shows(page, ".offline-copy", "The download failed");
+  for (const [path, bytes] of files) server.files.set(path, bytes);
+  await download(page);
+  server.close();
+  await page.reload();
+  await showsBuild(page, "build-1");
+});
+
+test("a new build is announced, starts with a button or a reload, and keeps Python offline", async (context) => {
+  const { server, page, publish } = await openOfflineCopy(context);
+  const fetchPython = (name) => page.evaluate(async (name) => (await fetch(`pyodide/${name}`)).text(), name);
+  for (const name of ["pyodide.js", "python_stdlib.zip"]) await fetchPython(name);
+  for (const { version, python, start } of [
+    { version: "build-2", python: "1", start: () => press(page, "Update now") },
+    { version: "build-3", python: "2", start: () => page.reload({ waitUntil: "commit" }) },
+  ]) {
+    publish(version, python);
+    await page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
+    await shows(page, ".offline-update", "A new version is ready");
+    server.files.delete("/book/pyodide/python_stdlib.zip");
+    await start();
+    await showsBuild(page, version);
+    await shows(page, ".offline-copy", "The course is available offline");
+    assert.equal(await page.locator(".offline-update").count(), 0);
+    assert.equal(await fetchPython("python_stdlib.zip"), python);
+  }
+  assert.equal(await page.evaluate(async () => (await caches.keys()).length), 2, "the older caches are deleted");
+});
+
 test("a lab says so if the engine can't be downloaded, and works once it can", async (context) => {
   const server = await host(site);
   context.after(server.close);

@@ -22,14 +22,18 @@ const STUDY: &[u8] = include_bytes!("../../wasm/study.wasm.gz");
 /// The same crate without the simulator and the interviewer.
 const PLAN: &[u8] = include_bytes!("../../wasm/plan.wasm.gz");
 
+/// The settings for `npx serve`, which otherwise redirects `page.html?query` to `page` and drops the query.
+pub(super) const HOST_SETTINGS: &str = "serve.json";
+
 /// Files that the service worker doesn't cache. `print.html` duplicates the whole book, the scripts are only for a site
-/// that is opened from a folder, and some hosts don't serve the other two.
-const NOT_KEPT: [&str; 5] = [
+/// that is opened from a folder, and some hosts don't serve the others.
+const NOT_KEPT: [&str; 6] = [
     "print.html",
     "engine.js",
     "study.js",
     "404.html",
     ".nojekyll",
+    HOST_SETTINGS,
 ];
 
 pub(super) fn add_static_site_files(
@@ -73,6 +77,7 @@ pub(super) fn add_static_site_files(
     let (modules, plan_calls) = (modules.join(" "), StudyCoach::CALLS.join(" "));
     for (name, source) in [
         ("manifest.json", "site/manifest.json"),
+        (HOST_SETTINGS, "site/serve.json"),
         ("icon.svg", "favicon.svg"),
     ] {
         files.insert(name.into(), theme_file(source).into());
@@ -102,7 +107,11 @@ pub(super) fn add_static_site_files(
         // Pyodide is cached when the first exercise is opened.
         .filter(|name| !name.starts_with(super::pyodide::FOLDER))
         .collect();
-    let site = json!({ "version": version, "files": kept });
+    let python = json!({
+        "version": super::pyodide::PyodidePackage::version(),
+        "files": super::pyodide::runtime_files(files),
+    });
+    let site = json!({ "version": version, "files": kept, "python": python });
     let worker = format!("self.site = {site};\n{}", theme_file("site/offline.js"));
     files.insert("offline.js".into(), worker.into());
     Ok(())

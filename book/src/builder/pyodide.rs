@@ -27,6 +27,12 @@ const COPIED: [(&str, &str); 5] = [
     ("python_stdlib.zip", "python_stdlib.zip"),
 ];
 
+/// Returns the names in [`FOLDER`] that Python needs in order to start, if the site has them.
+pub(super) fn runtime_files(site: &Files) -> Vec<&'static str> {
+    let names = COPIED.iter().map(|it| it.1);
+    Vec::from_iter(names.filter(|name| site.contains_key(&format!("{FOLDER}{name}"))))
+}
+
 /// The files of Pyodide's npm package that the static site needs.
 #[derive(Clone, Debug)]
 pub struct PyodidePackage {

@@ -128,6 +128,24 @@ fn a_failing_lab_fails_the_build_and_writes_nothing() {
 }
 
 #[test]
+fn a_site_tells_its_host_to_keep_queries_unless_the_user_has_their_own_settings() {
+    let (_folder, source, out) = book_with("# Page\n", "");
+    for _ in 0..2 {
+        build(&source, &out).unwrap();
+        assert!(page(&out, "serve.json").contains("\"cleanUrls\": false"));
+    }
+    // An earlier release built the site, and the user added the file.
+    let list = page(&out, ".kvorum-book");
+    let others = list
+        .split_inclusive('\n')
+        .filter(|it| !it.contains("serve.json"));
+    fs::write(out.join(".kvorum-book"), String::from_iter(others)).unwrap();
+    fs::write(out.join("serve.json"), "{}").unwrap();
+    build(&source, &out).unwrap();
+    assert_eq!(page(&out, "serve.json"), "{}");
+}
+
+#[test]
 fn a_folder_with_unrelated_files_is_never_emptied() {
     let folder = tempfile::tempdir().unwrap();
     let precious = folder.path().join("thesis.txt");
