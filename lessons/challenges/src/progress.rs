@@ -209,7 +209,7 @@ impl ChallengeProgress {
                 title,
                 text: match latest {
                     Some((id, text))
-                        if StoreDesign::parse(text, id).is_ok_and(|it| it.is_open()) =>
+                        if StoreDesign::parse(text, id).is_ok_and(|it| !it.is_from_settings()) =>
                     {
                         text.to_owned()
                     }

@@ -479,6 +479,48 @@ fn a_design_that_cannot_be_continued_is_replaced_with_a_note() {
 }
 
 #[test]
+fn a_store_of_39ab512e_accepts_the_taught_answer_and_so_does_the_next_challenge() {
+    let one_node = "nodes = 1, replication = 1, zones = 1";
+    for (id, settings, next) in [
+        ("double-charge", one_node, "full-disk"),
+        ("full-disk", one_node, "node-joins"),
+        (
+            "uneven-ring",
+            "nodes = 6, replication = 1, zones = 1, vnodes = 1",
+            "dead-disk",
+        ),
+        (
+            "dead-disk",
+            "nodes = 3, replication = 1, zones = 1, read = 1, write = 'quorum'",
+            "zone-outage",
+        ),
+        (
+            "zone-outage",
+            "nodes = 9, replication = 3, zones = 1",
+            "stale-read",
+        ),
+    ] {
+        let text = format!(
+            "arrows = ['users -> db']\n[boxes]\nusers = {{ kind = 'client', retries = 3, idempotent = {} }}\n\
+             db = {{ kind = 'store', hardware = 'ssd', {settings} }}",
+            id != "double-charge"
+        );
+        briefly(|| {
+            let mut learner = Learner::default();
+            let challenge = learner.open(id);
+            learner.pass(
+                &challenge,
+                &challenge.answer(&text, &stage(id).answers[0].0).text,
+            );
+            let opening = learner.open(next).opening();
+            assert!(opening.changes[0].contains("settings instead of parts"));
+            assert_eq!(opening.text, Learner::default().open(next).opening().text);
+            learner.answer(next, &stage(next).answers[0].0);
+        });
+    }
+}
+
+#[test]
 fn a_part_can_be_drawn_or_described_in_the_file_but_other_boxes_are_rejected() {
     let challenge = Learner::default().open("power-failure");
     let text = challenge.opening().text;

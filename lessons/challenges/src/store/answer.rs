@@ -78,7 +78,10 @@ impl StoreDesign {
         let count = readings.len() - usize::from(idea.is_some());
         for edits in &readings[..count] {
             let mut edited = self.clone();
-            let (edits, mut notes) = with_substitutes(edits, challenge);
+            let (mut edits, mut notes) = with_substitutes(edits, challenge);
+            if !challenge.is_empty() {
+                edits.extend(self.resizing_edits(&edits));
+            }
             notes.extend(edited.apply(&edits, !challenge.is_empty()));
             notes.extend(companion_notes(&edited.parts_beyond(self), words));
             let changes = edited.changes_since(self);

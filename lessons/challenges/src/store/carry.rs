@@ -7,6 +7,7 @@ use super::course::{CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::first_unmet;
 use super::hint::find_answer;
+use super::wording::StoreEdit;
 use crate::challenge::{DesignOrigin, OpeningDesign};
 
 /// Returns the store to continue after the stages in `path`.
@@ -44,7 +45,7 @@ fn catch_up(
     text: &str,
 ) -> Result<(StoreDesign, Vec<String>), String> {
     let earlier = StoreDesign::parse(text, passed_id)?;
-    if !earlier.is_open() {
+    if earlier.is_from_settings() {
         let note = "Your earlier design had settings instead of parts, so its store now has the parts of the course so far. The challenge that you passed still has that design.";
         return Ok((model_with_name(path, earlier.id())?, vec![note.to_owned()]));
     }
@@ -84,8 +85,18 @@ fn model_with_name(path: &[&CourseStage], name: &str) -> Result<StoreDesign, Str
 }
 
 impl StoreDesign {
-    /// Returns whether the store lists its parts. Otherwise, it has nearly all of them, and leaves nothing to build.
-    pub(crate) fn is_open(&self) -> bool {
-        self.settings().contains_key(PARTS_SETTING)
+    /// Returns whether the store began with settings instead of parts, as in the challenges of release 39ab512e. Such a
+    /// store has nearly all parts, and leaves nothing to build. An answer in words gives it a list of them, but it keeps
+    /// its `hardware`, which all of those challenges set and none of today's does.
+    pub(crate) fn is_from_settings(&self) -> bool {
+        !self.settings().contains_key(PARTS_SETTING) || self.settings().contains_key("hardware")
+    }
+
+    /// Returns the edits that free such a store from its fixed machines, which may be too few for a part in `answer`.
+    pub(super) fn resizing_edits(&self, answer: &[StoreEdit]) -> Vec<StoreEdit> {
+        match self.is_from_settings() && answer.iter().any(|it| !it.added_parts().is_empty()) {
+            true => Vec::from(["zones", "nodes"].map(|it| StoreEdit::Reset(it.to_owned()))),
+            false => Vec::new(),
+        }
     }
 }
