@@ -98,7 +98,7 @@ pub(crate) struct LanguageModelArgs {
     /// The token limit for each reply, including the model's reasoning
     #[arg(long, value_name = "TOKENS", default_value_t = REPLY_TOKENS_DEFAULT, value_parser = Lenient(clap::value_parser!(u32).range(1..=i64::from(REPLY_TOKENS_MAX))))]
     pub(crate) model_max_tokens: u32,
-    /// The model's context window. Longer work is split into several requests [default: 65536 for a hosted model or a raised --model-max-tokens, and otherwise 4096]
+    /// The model's context window. Longer work is split into several requests [default: 65536 for a hosted model, and otherwise 4096, or 3072 more than a raised --model-max-tokens]
     #[arg(long, value_name = "TOKENS", value_parser = Lenient(clap::value_parser!(u32)))]
     pub(crate) model_context_tokens: Option<u32>,
     /// Agree to send your text to the endpoint, instead of being asked

@@ -79,7 +79,7 @@ impl ChatAttempt {
             true => "max_completion_tokens",
             false => "max_tokens",
         };
-        // A user who raises the limit has a model with a larger context window.
+        // The window keeps room for all of a raised limit.
         body[limit] = json!(match self.tokens_max > REPLY_TOKENS_DEFAULT {
             true => self.tokens_max,
             false => self.tokens_max.min(self.window.reply_tokens_left(request)),
@@ -96,8 +96,10 @@ impl ChatAttempt {
             } if detail == OUT_OF_TOKENS => {
                 return fail(format!(
                     "The model ran out of tokens before it finished its reply. Raise the limit of {} tokens with \
-                     --model-max-tokens, or in the page's language model settings.",
-                    self.tokens_max
+                     --model-max-tokens, or in the page's language model settings. The context window on the \
+                     model's server must hold that limit plus {} tokens, so you may need to raise it too.",
+                    self.tokens_max,
+                    super::context::REQUEST_TOKENS_MIN
                 ));
             }
             ChatOutcome::Status {

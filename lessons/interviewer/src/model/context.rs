@@ -11,6 +11,8 @@ pub const CONTEXT_TOKENS_MAX: u32 = 10_000_000;
 const CONTEXT_TOKENS_LARGE: u32 = 65_536;
 /// The part of the context that is always left for the reply, in tokens.
 const REPLY_TOKENS_MIN: u32 = 1024;
+/// The part of the context that is always left for the request, in tokens.
+pub(super) const REQUEST_TOKENS_MIN: u32 = CONTEXT_TOKENS_MIN - REPLY_TOKENS_MIN;
 /// The allowance for the server's chat template, in tokens.
 const TEMPLATE_TOKENS: u32 = 64;
 /// The most letters of a word that count as one token.
@@ -56,7 +58,8 @@ impl ContextWindow {
         reply_tokens: REPLY_TOKENS_MIN,
     };
 
-    /// Returns a window of `tokens`. The default is large for a hosted model or a raised reply limit, and otherwise small.
+    /// Returns a window of `tokens`. The default is large for a hosted model, and otherwise the smallest that holds
+    /// the reply, so that raising the reply limit never makes a request longer.
     ///
     /// # Errors
     /// Fails if the size is out of range, or too small for the reply limit.
@@ -65,19 +68,18 @@ impl ContextWindow {
         reply_tokens_max: u32,
         endpoint: Option<&ModelEndpoint>,
     ) -> Result<Self, String> {
-        let is_raised = reply_tokens_max > REPLY_TOKENS_DEFAULT;
-        let is_large = is_raised || endpoint.is_some_and(ModelEndpoint::is_hosted);
-        let tokens = tokens.unwrap_or(if is_large {
-            CONTEXT_TOKENS_LARGE
-        } else {
-            CONTEXT_TOKENS_MIN
-        });
-        let reply_tokens = if is_raised {
+        let reply_tokens = if reply_tokens_max > REPLY_TOKENS_DEFAULT {
             reply_tokens_max
         } else {
             REPLY_TOKENS_MIN
         };
-        let least = reply_tokens.saturating_add(CONTEXT_TOKENS_MIN - REPLY_TOKENS_MIN);
+        let least = reply_tokens.saturating_add(REQUEST_TOKENS_MIN);
+        let is_hosted = endpoint.is_some_and(ModelEndpoint::is_hosted);
+        let tokens = tokens.unwrap_or(if is_hosted {
+            CONTEXT_TOKENS_LARGE
+        } else {
+            least
+        });
         match (least..=CONTEXT_TOKENS_MAX).contains(&tokens) {
             true => Ok(Self {
                 tokens,

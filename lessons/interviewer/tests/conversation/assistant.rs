@@ -270,7 +270,8 @@ fn the_context_window_must_hold_a_request_and_its_reply() {
     );
     for (tokens_max, typed, expected) in [
         (2048, Value::Null, Some(4096)),
-        (16_000, Value::Null, Some(65_536)),
+        (3000, Value::Null, Some(6072)),
+        (16_000, Value::Null, Some(19_072)),
         (4000, json!(8192), Some(8192)),
         (8000, json!(8192), None),
         (2048, json!(-1), None),
