@@ -754,3 +754,23 @@ test("kvorum learn answers during a search that takes hours, and ending the inte
   assert.equal(await press(page, "End and see the report"), "over");
   assert.equal(await recordedRuns(page), 0);
 });
+
+onPage(
+  "kvorum learn: the clock counts the time with the page open, and not with it closed",
+  SERVED,
+  DESKTOP,
+  async (page) => {
+    await start(page);
+    const address = new URL(page.url());
+    // The interview began 22 minutes ago, and its page closed 20 minutes ago.
+    const journal = join(folder, "interviews", `${address.searchParams.get("id")}`, "answers.jsonl");
+    const begunMs = Date.now() - 22 * 60_000;
+    await page.clock.setFixedTime(begunMs + 2 * 60_000);
+    await page.goto(new URL("practice.html", address).href);
+    writeFileSync(journal, readFileSync(journal, "utf8").replace(/"at_ms":\d+/g, `"at_ms":${begunMs}`));
+    await page.clock.setSystemTime(Date.now());
+    await page.goto(address.href);
+    await step(page);
+    assert.match(await page.locator(".iv-total").textContent(), /Total (1:5\d|[23]:\d\d) /);
+  },
+);

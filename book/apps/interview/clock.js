@@ -1,8 +1,27 @@
 // The list of phases and the clock. The interviewer measures the time, and this file only counts on between its replies.
 "use strict";
 
-(({ interview: app, element }) => {
+(({ interview: app, element, storage }) => {
   const TICK_MS = 250;
+  const HEARTBEAT_MS = 2000;
+
+  // A page can be killed without any event, so it keeps noting that the interview is still on screen.
+  const heartbeatKey = (/** @type {string} */ id) => `kvorum-heartbeat/${id}`;
+  /** @param {InterviewState} interview */
+  const noteHeartbeat = ({ id }) => {
+    try {
+      if (storage.problem()?.kind !== "newer") localStorage.setItem(heartbeatKey(id), `${Date.now()}`);
+    } catch {
+      // Without a heartbeat, the absence starts at the interview's last event.
+    }
+  };
+  app.awayMs = (id) => {
+    try {
+      return Date.now() - Number(localStorage.getItem(heartbeatKey(id)));
+    } catch {
+      return Date.now();
+    }
+  };
 
   app.duration = (ms) => {
     const seconds = Math.round(Math.abs(ms) / 1000);
@@ -38,8 +57,10 @@
         /** @type {HTMLElement} */ (phases.children[at]).style.setProperty("--used", `${100 * fraction}%`);
       }
     };
-    const interval = setInterval(tick, TICK_MS);
-    signal.addEventListener("abort", () => clearInterval(interval));
+    const beat = () => shown && noteHeartbeat(shown);
+    for (const interval of [setInterval(tick, TICK_MS), setInterval(beat, HEARTBEAT_MS)])
+      signal.addEventListener("abort", () => clearInterval(interval));
+    addEventListener("pagehide", beat, { signal });
 
     return {
       timer,

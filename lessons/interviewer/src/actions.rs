@@ -31,6 +31,8 @@ const MODEL_NAME_BYTES_MAX: usize = 200;
 const QUOTE_WORDS_MIN: usize = 3;
 /// The longest idle time that counts against the clock, in milliseconds. A longer gap is treated as an absence.
 const IDLE_MS_MAX: i64 = 30 * 60_000;
+/// The shortest absence that is taken off the clock, in milliseconds. Reloading the page takes less.
+const ABSENCE_MS_MIN: i64 = 30_000;
 const DRILL_DESIGN: &str =
     "I've drawn a design for this drill. Look it over, and defend it as your own.";
 
@@ -199,6 +201,24 @@ impl Session {
         if self.transcript.is_clock_running() && now_ms.saturating_sub(last_ms) > IDLE_MS_MAX {
             self.resume_after_absence(now_ms);
         }
+    }
+
+    /// Records the time since the page closed as a pause. The time before that still counts.
+    pub(crate) fn exclude_absence(&mut self, closed_ms: i64, now_ms: i64) {
+        let last_ms = self.transcript.entries.last().map_or(now_ms, |it| it.at_ms);
+        let closed_ms = closed_ms.max(last_ms);
+        if !self.transcript.is_clock_running() || now_ms.saturating_sub(closed_ms) < ABSENCE_MS_MIN
+        {
+            return;
+        }
+        if (1..=IDLE_MS_MAX).contains(&closed_ms.saturating_sub(last_ms)) {
+            // The interviewer may still owe a reply to the last event.
+            self.advance(last_ms);
+            if self.transcript.is_clock_running() {
+                self.record_event(closed_ms, Event::Paused);
+            }
+        }
+        self.resume_after_absence(now_ms);
     }
 
     /// Restarts the clock without counting the time since the last event.

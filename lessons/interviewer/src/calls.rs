@@ -9,7 +9,7 @@
 //! | `look` | optionally `lobby_only` | Replies with the scenarios and the past interviews. Without `lobby_only`, it also opens the interview in progress. |
 //! | `list` | empty | Replies with the past interviews, newest first. |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. With `practice`, each answer gets the points of a `strong` one. |
-//! | `open` | `id` | The step of a finished interview holds its report. |
+//! | `open` | `id`, and optionally `away_ms` | The clock leaves out the last `away_ms`, during which the page was closed. The step of a finished interview holds its report. |
 //! | `say` | `text` | Answers the question or asks a clarifying one. A step with a `board` takes the letter of an option. Empty text skips the question. It also works while a design or a run is due. |
 //! | `ask` | `text` | Asks a clarifying question, or asks for a hint. It also works while a design or a run is due. |
 //! | `topic` | `topic` or `phase` | Asks for a fact by its id, or goes back to an earlier phase. |
@@ -301,6 +301,11 @@ fn apply_call(
         return Ok(reply);
     }
     let holds = matches!(name, "say" | "ask" | "model-line") && flag("hold")?;
+    if name == "open"
+        && let Some(away_ms) = optional_field(sent, "away_ms", "a whole number of milliseconds")?
+    {
+        session.exclude_absence(now_ms.saturating_sub(away_ms), now_ms);
+    }
     session.exclude_idle_time(now_ms);
     // After a crash or a call with `hold`, the interviewer may not have responded yet, so let it catch up first.
     if name != "model-line" {

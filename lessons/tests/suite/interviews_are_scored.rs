@@ -611,6 +611,33 @@ fn the_clock_stops_for_pauses_self_assessment_and_absence() {
 }
 
 #[test]
+fn the_clock_counts_the_time_with_the_page_open_and_not_the_time_with_it_closed() {
+    // The minutes since the last event, those of them with the page closed, and those that count.
+    for (gap, away, spent) in [
+        (22, 20, 2),
+        (600, 597, 3),
+        (4, 0, 4),
+        (4, -9, 4),
+        (20, 9999, 0),
+        (50, 5, 0),
+    ] {
+        let mut page = InterviewPageState::begin(json!({ "minutes": 45 }));
+        let question = page.step()["say"].clone();
+        page.wait_minutes(gap);
+        let shown = page.call("open", json!({ "away_ms": away * 60_000 }));
+        assert_eq!(shown["spent_ms"], spent * 60_000, "{gap}, {away}");
+        assert!(shown["clock_runs"] == true && shown["step"]["say"] == question);
+
+        page.call("pause", json!({}));
+        page.wait_minutes(5);
+        assert_eq!(
+            page.call("open", json!({ "away_ms": 60_000 }))["paused"],
+            true
+        );
+    }
+}
+
+#[test]
 fn a_model_must_quote_and_cannot_change_a_checked_score() {
     let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
     let line = |text: &str| json!({ "model": "tiny", "text": text, "asks": true });

@@ -163,7 +163,7 @@ impl InterviewDialog<'_> {
 
     fn show_event(&mut self, event: &Event) -> Result<(), Stop> {
         match event {
-            Event::Phase { .. } => self.print_phase(),
+            Event::Phase { .. } => self.print_phase(now_ms()),
             Event::Asked { say } | Event::Told { say } => self.print_interviewer_line(say),
             Event::ModelSaid { model, say, .. } => {
                 self.print_interviewer_line(&format!("{say} ({model})"))
@@ -268,14 +268,14 @@ impl InterviewDialog<'_> {
     }
 
     /// Prints the current phase's title, time limit and goal.
-    pub(super) fn print_phase(&mut self) -> Result<(), Stop> {
+    pub(super) fn print_phase(&mut self, at_ms: i64) -> Result<(), Stop> {
         let Some(phase) = self.session.transcript.phase() else {
             return Ok(());
         };
         let phases = self.session.length.phases();
         let number = phases.iter().position(|one| *one == phase).unwrap_or(0) + 1;
         let whole = self.session.length.minutes(phase);
-        let spent = self.session.transcript.spent_ms(now_ms());
+        let spent = self.session.transcript.spent_ms(at_ms);
         let spent = format_clock(i64::try_from(spent).unwrap_or(i64::MAX));
         let title = match phases.len() {
             1 => format!("{}, {whole} minutes", phase.title()),

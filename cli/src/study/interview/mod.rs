@@ -257,7 +257,9 @@ impl InterviewDialog<'_> {
         if !is_new {
             let text = "Resuming the interview and its timer where you left off. To start over, run: kvorum interview --new";
             self.print_styled(ASIDE, text)?;
-            self.print_phase()?;
+            // The time since the last event is about to be taken off the clock.
+            let last = self.session.transcript.entries.last();
+            self.print_phase(last.map_or(0, |it| it.at_ms))?;
             if let Some(say) = self.session.unanswered_question().map(str::to_owned) {
                 self.print_interviewer_line(&say)?;
             }
