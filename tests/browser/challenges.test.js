@@ -16,6 +16,7 @@ import {
 import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 
+const HEADING_RULES = ["heading-order", "aria-allowed-role"];
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true, serviceWorkers: "block" };
 
 for (const isStatic of [false, true])
@@ -63,7 +64,7 @@ for (const isStatic of [false, true])
         "01-single-node.html#challenges",
       );
       assert.equal(await page.locator(".challenge-actions button:visible").count(), 1);
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
     });
 
     test("the failure plays beside the question, names no part, and isn't an attempt", async () => {
@@ -74,7 +75,7 @@ for (const isStatic of [false, true])
         await isInView(page.locator(part));
       await shows(".challenge-ask", "What would you add?");
       assert.doesNotMatch(await page.locator(".challenge").innerText(), /write-ahead/i);
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
       assert.equal((await statuses())["power-failure"], "new");
     });
 
@@ -127,7 +128,7 @@ for (const isStatic of [false, true])
       assert.equal(await page.locator(".challenge blockquote").count(), 0);
       await press(page, "Show what to say");
       await isInView(page.locator(".challenge-body blockquote"));
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
     });
 
     test("the next challenge continues the learner's store, and checks the earlier requirement again", async () => {
@@ -143,7 +144,7 @@ for (const isStatic of [false, true])
       await shows(".os-picture", "Nothing is written to disk");
       await press(page, "Run my store");
       for (const step of [/client sends/, /idempotency key/, /in memory/, /acknowledgment/]) await press(page, step);
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
       await press(page, "Run it");
       await reaches("failed");
       assert.match(await panel(), /Your trace was right/);
@@ -184,7 +185,7 @@ for (const isStatic of [false, true])
     test("the fork offers both branches, and the parts of skipped challenges are announced", async () => {
       await go("challenges.html?challenge=last-item");
       for (const name of ["Stay available", "Stay consistent"]) await isInView(control(page, "link", name));
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
       await control(page, "link", "Stay available").tap();
       await reaches("intro");
       await go("challenges.html?challenge=accept-writes");
@@ -215,7 +216,7 @@ for (const isStatic of [false, true])
         /cart expires in 30 days.*background task.*LRU/,
       ])
         assert.match(await cards.nth(2).textContent(), text);
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
     });
 
     test("a system challenge offers only its own settings, and a review has other numbers", async () => {
@@ -229,7 +230,7 @@ for (const isStatic of [false, true])
       await press(page, "Run my design");
       await reaches("passed");
       await isInView(page.locator(".challenge-body blockquote"));
-      assert.deepEqual(await violations(page), []);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
       await go("challenges.html?challenge=retry-storm&review=1");
       await shows(".challenge-story", "25,000");
       assert.doesNotMatch(await source(page), /budget/);

@@ -4,11 +4,14 @@
 (({ element, drawn, button }) => {
   const STATUS_NAMES = { met: "Met", provisional: "Provisional", missed: "Missed", unknown: "Unknown", open: "Goal" };
 
+  /** Returns a small heading. It has a headline's level, because some screens have no headline above it. @param {string} text */
+  const sectionTitle = (text) => element("h3", { ariaLevel: "2" }, text);
   /** @param {string} title @param {string[]} texts */
   const titledList = (title, texts) =>
-    texts.length > 0 ? [element("h3", {}, title), element("ul", {}, ...texts.map((it) => element("li", {}, it)))] : [];
+    texts.length > 0 ? [sectionTitle(title), element("ul", {}, ...texts.map((it) => element("li", {}, it)))] : [];
 
   window.kvorum.challengeParts = {
+    sectionTitle,
     titledList,
     addressOf: (id) => `challenges.html?challenge=${id}`,
     wayBack: (href) =>
@@ -16,7 +19,7 @@
     link: (text, href, look = "") => element("a", { href, className: `kv-button ${look}` }, text),
     action: (text, onclick, look = "") => button(text, onclick, { className: `kv-button ${look}` }),
     note: (text) => (text.trim() ? element("p", { className: "challenge-note" }, text) : ""),
-    headline: (text, tone = "") => element("h2", { className: tone, role: "status" }, text),
+    headline: (text, tone = "") => element("h2", { className: tone }, element("span", { role: "status" }, text)),
     waiting: (text) => element("p", { className: "challenge-prompt is-running", role: "status" }, text),
     refusal: (text) =>
       element("p", { className: "refused", role: "alert" }, text.charAt(0).toUpperCase() + text.slice(1)),
@@ -72,7 +75,7 @@
     },
 
     debrief: ({ say, solutions, mistakes }, feedback = "") => [
-      element("h3", {}, "Say this in the interview"),
+      sectionTitle("Say this in the interview"),
       element("blockquote", {}, say),
       feedback,
       ...titledList("What works", solutions),

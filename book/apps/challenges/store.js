@@ -5,7 +5,8 @@
 
 window.kvorum.playStoreChallenge = async (session) => {
   const { element, button, storeKit, challengeParts } = window.kvorum;
-  const { action, debrief, goalList, headline, note, outcome, refusal, titledList, waiting } = challengeParts;
+  const { action, debrief, goalList, headline, note, outcome, refusal, sectionTitle, titledList, waiting } =
+    challengeParts;
   const { challenge, draft, view, stage, body, actions, story, call } = session;
   const { design, lesson, failing } = challenge;
 
@@ -175,7 +176,7 @@ window.kvorum.playStoreChallenge = async (session) => {
               .then(() => stage.scrollIntoView())
         : undefined;
     return [
-      element("h3", {}, "Requirements so far"),
+      sectionTitle("Requirements so far"),
       goalList(rows, watcherOf),
       ...titledList("Given up", challenge.given_up),
       element(
@@ -281,7 +282,7 @@ window.kvorum.playStoreChallenge = async (session) => {
     const hadFocus = buttons.contains(document.activeElement);
     const reasons = error ? [error] : (state === "failed" && latest?.verdict.problems) || [];
     ask.hidden = state !== "failed" && state !== "edited";
-    title.textContent = prompt();
+    title.children[0].textContent = prompt();
     store.setEditable(!ask.hidden);
     problems.replaceChildren(...reasons.map(refusal), remark());
     buttons.replaceChildren(...(busy ? [waiting(busy)] : buttonParts()));

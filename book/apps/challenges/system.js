@@ -4,7 +4,7 @@
 window.kvorum.playSystemChallenge = async (session) => {
   const { kvorum } = window;
   const { element, button } = kvorum;
-  const { action, debrief, goalList, headline, note, outcome, refusal, waiting } = kvorum.challengeParts;
+  const { action, debrief, goalList, headline, note, outcome, refusal, sectionTitle, waiting } = kvorum.challengeParts;
   const { challenge, draft, view, stage, body, actions, story } = session;
   const { design } = challenge;
   const hasTables = "table" in challenge.offer.settings;
@@ -125,14 +125,14 @@ window.kvorum.playSystemChallenge = async (session) => {
       const parts = [
         story,
         note([origin, ...design.changes].join(" ")),
-        element("h3", {}, "Goals"),
+        sectionTitle("Goals"),
         openGoals(),
         ...drawingProblems.map(refusal),
       ];
       return ["intro", parts, [action("Run the design", () => run())]];
     }
     const { verdict } = latest;
-    const rest = [...session.hints(), element("h3", {}, "What happened"), story, restart()];
+    const rest = [...session.hints(), sectionTitle("What happened"), story, restart()];
     if (draft.text !== latest.text && draft.text === draft.solution) {
       const parts = [
         headline("The drawing now has a solution"),
@@ -151,7 +151,7 @@ window.kvorum.playSystemChallenge = async (session) => {
         ...outcome(verdict),
         note(`${moment} ${onward.advice}`),
         ...debrief(verdict.debrief),
-        element("h3", {}, "Goals"),
+        sectionTitle("Goals"),
       ];
       return ["passed", [...parts, goalList(verdict.goals), restart()], onward.buttons];
     }
