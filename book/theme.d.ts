@@ -1,6 +1,7 @@
 // What the scripts in theme/ share, for `tsc`, which checks them.
 
 /// <reference path="events.d.ts" />
+/// <reference path="modules/work/types.d.ts" />
 
 type Children = (Node | string)[];
 
@@ -570,22 +571,6 @@ interface SavedAttempt {
   elapsed_ms: number;
 }
 
-/** A drawing in browser storage. It has no `version` until it has been saved to the progress log. */
-type DrawingDraft = { key: string; name: string; text: string; used_ms: number; version?: string; isUnsaved?: boolean };
-
-interface KvorumDrawings {
-  newKey(): string;
-  /** Returns the drafts of all tabs, with the latest one last. */
-  list(): Promise<DrawingDraft[]>;
-  /** Writes a draft to the progress log. It never replaces another design, or a version that the draft hasn't seen. */
-  save(draft: DrawingDraft): Promise<void>;
-  saveAll(): Promise<void>;
-  /** Removes a draft, unless it has unsaved edits. */
-  forget(draft: DrawingDraft): Promise<unknown>;
-  /** Keeps a drawing that is being replaced, and returns a sentence that says where it is. */
-  keepCopy(title: string, text: string): string;
-}
-
 interface KvorumLedger {
   /** Returns whether the log has no answer, interview date or read mark. */
   hasPlan(): Promise<boolean>;
@@ -603,11 +588,14 @@ interface KvorumLedger {
   reminder(): Promise<{
     is_due: boolean;
     answers: number;
-    has_designs: boolean;
+    has_work: boolean;
     exported_ms: number | null;
     message: string;
   }>;
-  download(): Promise<void>;
+  /** Notes that the browser has work that no export has. */
+  noteWork(): void;
+  /** Downloads an export, and returns it with the counts of its work, and the reasons for any that it lacks. */
+  download(file?: string): Promise<{ text: string; summary?: string; omitted: string[] }>;
   upload(file: Blob, options?: { skip_bad?: boolean }): Promise<any>;
 }
 
@@ -636,8 +624,6 @@ interface Kvorum extends PlayerParts {
   queue(): <Result>(work: () => Promise<Result>) => Promise<Result>;
   storage: KvorumStorage;
   ledger: KvorumLedger;
-  /** apps/study/drawings.js adds this. */
-  drawings: KvorumDrawings;
   fit(part: ParentNode): void;
   /** Shows all steps of a lesson at once, until the next page load. */
   revealAll(): void;

@@ -13,6 +13,7 @@ const BUNDLES = {
   "store-kit": "generated/site/apps/whiteboard/store-kit.js",
   whiteboard: "generated/site/apps/whiteboard/whiteboard.js",
   "whiteboard-page": "generated/site/apps/whiteboard/main.js",
+  work: "generated/site/apps/work/main.js",
 };
 
 const options = process.argv.slice(2);

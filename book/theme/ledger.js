@@ -5,6 +5,7 @@
 (({ live, plain, element, button, prose, storage, queue }) => {
   const CHANGE_KEY = "answers";
   const EXPORTED_KEY = "answers/exported";
+  const WORK_SINCE_KEY = "answers/work-since";
   const FINISHED_KEY = "answers/finished";
   // Earlier releases kept the log under this key in local storage.
   const OLD_KEY = "kvorum-answers";
@@ -129,45 +130,63 @@
     });
 
   /** @param {number} count */
-  const noteExport = (count) => storage.set(EXPORTED_KEY, { at_ms: Date.now(), lines: count });
+  const noteExport = (count) =>
+    Promise.all([storage.set(EXPORTED_KEY, { at_ms: Date.now(), lines: count }), storage.remove(WORK_SINCE_KEY)]);
+
+  let isWorkNoted = false;
+  storage.onChange((key) => {
+    if (key === EXPORTED_KEY) isWorkNoted = false;
+  });
+  const noteWork = () => {
+    if (isWorkNoted || storage.problem()) return;
+    isWorkNoted = true;
+    storage.persist();
+    storage.update(WORK_SINCE_KEY, (old) => old ?? Date.now());
+  };
 
   const reminder = async () => {
-    const [all, exported] = await Promise.all([current(), live ? undefined : storage.get(EXPORTED_KEY)]);
+    const stored = live ? [] : [EXPORTED_KEY, WORK_SINCE_KEY].map(storage.get);
+    const [all, exported, workMs] = await Promise.all([current(), ...stored]);
     const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => item !== DAY_PLAN_ITEM);
     // A corrected grade is a second line for the same answer.
     const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
     const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
-    const has_designs = answered.length < since.length;
-    const is_due = answers >= REMIND_ANSWERS || since.some(({ at_ms }) => Date.now() - at_ms >= REMIND_MS);
+    const has_work = answered.length < since.length || !!workMs;
+    const times = [workMs, ...since.map(({ at_ms }) => at_ms)];
+    const is_due = answers >= REMIND_ANSWERS || times.some((ms) => Date.now() - ms >= REMIND_MS);
     const date = exported && new Date(exported.at_ms).toLocaleDateString("en-US", { month: "long", day: "numeric" });
     const count = answers === 1 ? "1 answer is" : `${answers} answers are`;
     const last = date ? `Your last export was on ${date}.` : "You haven't exported your progress yet.";
-    const unexported = answers > 0 ? count : has_designs && "Your latest designs are";
+    const unexported = answers > 0 ? count : has_work && "Your latest work is";
     const message = unexported ? `${unexported} saved only in this browser. ${last}` : last;
-    return { is_due, answers, has_designs, exported_ms: exported?.at_ms ?? null, message };
+    return { is_due, answers, has_work, exported_ms: exported?.at_ms ?? null, message };
   };
 
-  const download = async () => {
-    // A draft that can't be saved stays on the whiteboard, which reports the reason. It must not hold back the answers.
-    await window.kvorum
-      .load("apps/study/drawings.js")
-      .then(() => window.kvorum.drawings.saveAll())
-      .catch(() => {});
-    const all = [...(await current())];
-    let text;
+  const loadWork = () => window.kvorum.load("apps/work/main.js").then(() => window.kvorum.work);
+
+  /** @type {KvorumLedger["download"]} */
+  const download = async (file = FILE) => {
+    let exported;
     try {
-      ({ text } = await window.kvorum.study("export"));
+      exported = await (await loadWork()).transfer("export");
     } catch (error) {
       if (live) throw error;
-      // The answers must get out even if the study module can't be loaded. Only that module knows which resets apply.
-      text = all.flatMap((line) => (/^\{"(attempt|plan)":/.test(line) ? `${line}\n` : [])).join("");
+      // Everything must get out even if the study module can't be loaded. Only that module knows which resets apply.
+      const answers = (await current()).filter((line) => /^\{"(attempt|plan)":/.test(line));
+      const work = await window.kvorum.work?.exportLines();
+      exported = {
+        text: [...answers, ...(work ?? []), ""].join("\n"),
+        omitted: work ? [] : ["it has no code, interviews or drafts; reload the page, and export again"],
+      };
     }
     element("a", {
-      href: URL.createObjectURL(new Blob([text], { type: "application/jsonl" })),
-      download: FILE,
+      href: URL.createObjectURL(new Blob([exported.text], { type: "application/jsonl" })),
+      download: file,
     }).click();
     hasUnexported = false;
-    if (!live) await noteExport(all.length);
+    if (exported.omitted.length > 0) alert(`The export is incomplete: ${exported.omitted.join("; ")}.`);
+    else if (!live) await noteExport(lines.length);
+    return exported;
   };
 
   /** @type {KvorumLedger["upload"]} */
@@ -185,10 +204,10 @@
       throw new Error("This is not a text file. Choose a .jsonl file that Kvorum exported.");
     }
     const before = await reminder();
-    const imported = await window.kvorum.study("import", { ...options, text });
+    const imported = await (await loadWork()).transfer("import", { ...options, text });
     // The imported answers are in a file already, so they don't call for an export.
-    if (!live && before.answers === 0 && !before.has_designs && (imported.answers > 0 || imported.designs > 0))
-      await noteExport(lines.length);
+    const hasNew = imported.answers + imported.designs + imported.notes.length > 0;
+    if (!live && before.answers === 0 && !before.has_work && hasNew) await noteExport(lines.length);
     return imported;
   };
 
@@ -229,6 +248,7 @@
     },
     transact,
     reminder,
+    noteWork,
     download,
     upload,
   };
@@ -242,7 +262,7 @@
   const offer = element(
     "p",
     { className: "ledger kv-controls", hidden: true },
-    button("Export my answers", download),
+    button("Export my answers", () => download()),
     ...prose(
       ` Your answers are saved only in this browser. Export them for a backup, or to move them to another browser or to \`kvorum progress import ${FILE}\`.`,
     ),

@@ -38,7 +38,7 @@
     return opened;
   };
 
-  const LOST = live ? "Drafts and recordings" : "New answers and drafts";
+  const LOST = live ? "New settings" : "New answers and drafts";
   const MESSAGES = {
     full: `This browser's storage is full. ${LOST} will be lost when you leave this page. Free some disk space to save them again.`,
     blocked: `This browser is blocking storage for this site. ${LOST} will be lost when you leave this page. Allow site data in the browser's settings to save them.`,

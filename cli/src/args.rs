@@ -38,12 +38,12 @@ pub use hunt::{HuntArgs, HuntCommand};
 pub use interview::InterviewArgs;
 pub use learner::{
     BookAction, BookArgs, CheatsheetArgs, EstimateArgs, LearnArgs, LintArgs, PlanArgs,
-    ProgressAction, QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, SimulateArgs, SpeakArgs,
+    QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, SimulateArgs, SpeakArgs,
 };
 pub(crate) use learner::{
     DatabaseOperation, EstimateOptions, PlanOptions, ProgressOperation, ProgressOptions,
 };
-pub(crate) use lesson::find_lesson;
+pub(crate) use lesson::{find_lesson, parse_lesson_number};
 pub use live::{
     BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
     ServeArgs, ServeNodeArgs, TopArgs,
@@ -60,8 +60,8 @@ use self::lenient::Lenient;
 use crate::exit::EXIT_CODES_HELP;
 
 pub use crate::compat::args::{
-    Args, Command, ExerciseArgs, ExerciseCommand, ProgressArgs, RecordAction, RecordArgs,
-    StoreAction, StoreArgs,
+    Args, Command, ExerciseArgs, ExerciseCommand, ProgressAction, ProgressArgs, RecordAction,
+    RecordArgs, StoreAction, StoreArgs,
 };
 pub use crate::compat::first_release::args::Size;
 

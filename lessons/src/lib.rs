@@ -11,14 +11,24 @@ pub mod hunt;
 mod moved;
 mod paragraph;
 mod place;
+mod reset;
 mod sources;
 mod syllabus;
+#[cfg(feature = "live")]
+mod work;
 
 /// Items that Kvorum's other crates need. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::moved::{MovedSection, current_anchor, moved_sections};
+    pub use crate::reset::reset_changes;
     pub use crate::syllabus::{course_bank, section_text, syllabus};
+
+    /// The learner's work on this computer.
+    #[cfg(feature = "live")]
+    pub mod work {
+        pub use crate::work::*;
+    }
 }
 
 pub use kvorum_estimator as estimate;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { playwrightDriver, webKitDriver } from "./drivers.js";
-import { host, kvorum, launch, launchFirefox, staticSite } from "./programs.js";
+import { host, kvorum, launch, launchFirefox, newFolder, staticSite, terminalIn } from "./programs.js";
 import { folder, servedLink } from "./served.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 
@@ -177,18 +177,16 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await goto(new URL("progress.html", home).href);
   await shows(".progress-lessons");
   const file = await exportProgress();
-  const database = ["--db", join(mkdtempSync(join(folder, "database-")), "imported.sqlite")];
-  kvorum("progress", "import", file, ...database);
-  const report = JSON.parse(kvorum("progress", "--json", ...database));
+  const terminal = terminalIn(newFolder());
+  terminal("progress import -", readFileSync(file, "utf8"));
+  const report = JSON.parse(terminal("progress --json"));
   const percent = ({ readiness }) => `${Math.round(100 * readiness.share)}%`;
   assert.deepEqual(await texts(".progress-lessons li > b"), report.lessons.map(percent));
   assert.match((await texts(".study-figures"))[0], new RegExp(`Readiness${percent(report)}`));
   const untouched = JSON.parse(kvorum("progress", "--json", "--db", join(folder, "empty.sqlite")));
   assert.notDeepEqual(report.lessons.map(percent), untouched.lessons.map(percent));
 
-  const lines = kvorum("progress", "export", ...database)
-    .trim()
-    .split("\n");
+  const lines = terminal("progress export").trim().split("\n");
   const attempts = lines.flatMap((line) => JSON.parse(line).attempt ?? []);
   const ofKind = (kind) => attempts.filter((attempt) => attempt.kind === kind);
   // Confirming the points of a short answer adds a second line with the same time.
@@ -200,7 +198,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   const designs = attempts.filter(({ item }) => item.startsWith("design/"));
   assert.match(JSON.stringify(designs), /idempotent/, "the export has the last edit of the drawing");
   assert.equal(
-    ofKind("poll").filter(({ item }) => item !== "plan/day" && !item.startsWith("design/")).length,
+    ofKind("poll").filter(({ item }) => item !== "plan/day" && !/^(design|work)\//.test(item)).length,
     2,
     "the prediction, and the mark of the lesson",
   );

@@ -1,11 +1,30 @@
 // The command, the browser, and the book as plain files. KVORUM, CHROMIUM and FIREFOX name the programs; tests/run sets them.
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
 import { extname, join, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 
 export const { KVORUM = "kvorum", CHROMIUM = "chromium", FIREFOX = "/usr/bin/firefox-esr" } = process.env;
+
+// Returns an empty folder that lasts as long as the process. An import writes code into the folder in which it runs.
+export const newFolder = () => {
+  const folder = mkdtempSync(join(tmpdir(), "kvorum-learner-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+};
+
+// Returns a function that runs the command in a folder, with that folder's database.
+export const terminalIn =
+  (cwd) =>
+  (line, input = "") =>
+    execFileSync(KVORUM, ["--db", "record.sqlite", ...line.split(" ")], {
+      cwd,
+      input,
+      encoding: "utf8",
+      stdio: "pipe",
+    });
 
 export const kvorum = (...words) => execFileSync(KVORUM, words, { encoding: "utf8" });
 

@@ -56,6 +56,13 @@ export const served = async (call, sent) => {
   return (await fetch(`${home}api/${call}`, { method: "POST", headers, body: JSON.stringify(sent) })).json();
 };
 
+// The server keeps the drafts, so a new browser context would otherwise continue those of an earlier test.
+const removeDrafts = async () => {
+  for (const prefix of ["challenge/", "drill/", "interview/draft/", "whiteboard/"])
+    for (const [key, expected] of Object.entries((await served("internal/work/read", { prefix })).items))
+      await served("internal/work/swap", { key, expected });
+};
+
 // Makes a browser context show each lesson as a single page, so that a test can reach any part of it.
 export const showWholeLessons = (context) =>
   context.addInitScript(() => {
@@ -77,6 +84,7 @@ export const open = async (name, { stepped = false, ...settings } = {}) => {
   const own = URL.canParse(name) ? undefined : await ownServer();
   const address = new URL(name, own?.home);
   if (own) address.searchParams.set("token", own.token);
+  if (own) await removeDrafts();
   const context = await (await launching).newContext({ reducedMotion: "reduce", ...settings });
   context.setDefaultTimeout(WAIT_MS);
   await limitRandomRuns(context);
@@ -110,18 +118,21 @@ export const visit = async (names, settings, check) => {
 
 // The rules of the web content accessibility guidelines that a page breaks, and where.
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
-export const violations = async (page) => {
+export const violations = async (page, /** @type {string[]} */ extraRules = []) => {
   await revealed(page);
   await page.evaluate(() => window.kvorum?.revealAll?.());
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe);
-  const { violations } = await page.evaluate(() =>
-    /** @type {any} */ (window).axe.run(document, {
-      runOnly: ["wcag2a", "wcag2aa"],
-      // Building a selector for each element that passes takes longer than checking the rules.
-      resultTypes: ["violations"],
-      rules: { "label-content-name-mismatch": { enabled: true } },
-      preload: location.protocol !== "file:",
-    }),
+  const rules = Object.fromEntries(["label-content-name-mismatch", ...extraRules].map((id) => [id, { enabled: true }]));
+  const { violations } = await page.evaluate(
+    (rules) =>
+      /** @type {any} */ (window).axe.run(document, {
+        runOnly: ["wcag2a", "wcag2aa"],
+        // Building a selector for each element that passes takes longer than checking the rules.
+        resultTypes: ["violations"],
+        rules,
+        preload: location.protocol !== "file:",
+      }),
+    rules,
   );
   return violations.map(({ id, nodes }) => `${id} at ${nodes.map((node) => node.target.join(" ")).join(", ")}`);
 };

@@ -153,7 +153,9 @@ onPage("everything that the site of f963d352 stored is still there", async (page
   await page.goto(`${site.home}learn.html`);
   await shows(".lesson-list a.is-finished", "Replication");
   await page.goto(`${site.home}progress.html`);
-  assert.equal(readFileSync(await exported(page, "Export progress"), "utf8"), released.exported);
+  const text = readFileSync(await exported(page, "Export progress"), "utf8");
+  assert.equal(text.replace(/^.*"item":"work\/.*\n/gm, ""), released.exported);
+  assert.match(text, /while arrival < buckets:[\s\S]*An unfinished thought[\s\S]*How many users are there/);
 
   await page.goto(`${site.home}exercises.html`);
   await page.locator("main").getByRole("link", { name: /^2\.2/ }).click();

@@ -29,7 +29,8 @@ const staleTab = async (page, address = page.url()) => {
   const tab = await page.context().newPage();
   await tab.addInitScript(() => {
     Object.defineProperty(BroadcastChannel.prototype, "onmessage", { set() {} });
-    addEventListener("storage", (event) => event.stopImmediatePropagation());
+    for (const name of ["focus", "visibilitychange"])
+      addEventListener(name, (event) => event.stopImmediatePropagation());
   });
   await tab.goto(new URL(address, page.url()).href);
   return tab;
@@ -47,6 +48,12 @@ const fillStorage = (page) =>
     IDBObjectStore.prototype.put = Storage.prototype.setItem = () => {
       throw new DOMException("The quota has been exceeded.", "QuotaExceededError");
     };
+    // Under `kvorum learn`, the server stores the drafts.
+    const { fetch } = window;
+    window.fetch = async (path, options) =>
+      `${path}`.endsWith("/work/swap")
+        ? Response.json({ error: "the storage is full" }, { status: 500 })
+        : fetch(path, options);
   });
 
 const onPage = (title, address, body) =>
@@ -99,16 +106,17 @@ onPage(
     await box(stale, "db").waitFor();
     await label(page, "Edit A");
     await label(stale, "Edit B");
-    await stale.getByText("Another tab had different edits").waitFor();
+    await stale.getByText("Another tab or the terminal had different edits").waitFor();
     await stale.close();
     await shows(page, "Edit B");
     await label(page, "Edit C");
     assert.deepEqual(await exportedDesigns(page, /storm/), ["A retry storm (other version): Edit A"]);
 
     // A new release can change the design that a challenge opens with.
-    await page.evaluate(() =>
-      window.kvorum.storage.update("challenge/retry-storm/0", (it) => ({ ...it, opening: "" })),
-    );
+    await page.evaluate(async (key) => {
+      const draft = (await window.kvorum.work.read(key))[key];
+      await window.kvorum.work.swap(key, draft, { ...draft, opening: "" });
+    }, "challenge/retry-storm/0");
     await page.reload();
     await page.getByText("Your earlier draft started from a different design").waitFor();
     assert.match(`${await exportedDesigns(page, /storm/)}`, /Edit C/);
@@ -130,15 +138,17 @@ onPage("an interview keeps the answers and drawings of both tabs", "interview.ht
   await box(stale, "cache").waitFor();
   await label(page, "Edit A", "cache");
   await field(page).fill("First");
-  await stale.waitForFunction(() => Object.values(localStorage).includes('"First"'));
+  await stored(page);
   await page.close();
   await field(stale).fill("Second");
+  await stored(stale);
   assert.equal(await field(stale).inputValue(), "First\nSecond");
   await label(stale, "Edit B", "cache");
-  await stale.getByText("Another tab had different edits").waitFor();
+  await stale.getByText("Another tab or the terminal had different edits").waitFor();
   assert.deepEqual(await exportedDesigns(stale, /^Interview/), ["Interview cart-1 (other version): Edit A"]);
   await fillStorage(stale);
   await field(stale).fill("Third");
+  await stale.getByText("storage is full").waitFor();
   assert.ok(await warns(stale));
 });
 

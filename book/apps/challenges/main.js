@@ -37,7 +37,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     /** @type {[OpenedChallenge, unknown]} */
     const [challenge] = await Promise.all([
       study("challenge-open", { id, review: query.get("review") === "1" }),
-      kvorum.load("apps/study/drawings.js", "apps/challenges/session.js"),
+      kvorum.load("apps/work/main.js", "apps/challenges/session.js"),
     ]);
     if (challenge.fork.length > 0 && !isChosen(id)) {
       await kvorum.load("apps/challenges/branches.js");
@@ -46,10 +46,10 @@ window.kvorum.appStarted = (async (kvorum) => {
     const session = await kvorum.openChallengeSession(root, challenge);
     if (challenge.store) {
       await kvorum.load(STORE_KIT, "apps/challenges/store.js");
-      return kvorum.playStoreChallenge(session);
+      return kvorum.playStoreChallenge(session).catch(session.offerRestart);
     }
     await kvorum.load("apps/whiteboard/whiteboard.js", "apps/challenges/system.js");
-    return kvorum.playSystemChallenge(session);
+    return kvorum.playSystemChallenge(session).catch(session.offerRestart);
   };
 
   const showStores = async () => {

@@ -3,45 +3,59 @@
 
 window.kvorum.openChallengeSession = async (root, challenge) => {
   const { kvorum } = window;
-  const { element, study, storage } = kvorum;
-  const { addressOf, fillWindow, link, refusal, waiting, wayBack } = kvorum.challengeParts;
+  const { element, study, work } = kvorum;
+  const { action, addressOf, fillWindow, link, refusal, waiting, wayBack } = kvorum.challengeParts;
   const { id, round, lesson, next, design, store } = challenge;
   /** On a phone, the full search can take longer than `study` allows. */
   const CHECK_MS_MAX = 300_000;
 
-  const draftKey = `challenge/${id}/${round}`;
-  /** @type {ChallengeDraft | undefined} */
-  const saved = await storage.get(draftKey);
+  const [drafts, name] = [work.drafts(`challenge/${id}/`), `${round}`];
+  await drafts.refresh();
+  /** The stored version that the board is based on. @type {ChallengeDraft | undefined} */
+  let base = drafts.get(name);
+  const isSolved = design.origin === "solved";
+  /** Returns whether a draft belongs to the design that the challenge opens with now. @param {ChallengeDraft} it */
+  const continues = (it) =>
+    (it.opening === undefined ? !isSolved : it.opening === design.text) || (isSolved && !!it.passed);
   // A solution that was shown must not be waiting when its challenge comes back.
-  const isSpoiled = !!saved?.solution && [saved.solution, saved.passed].includes(saved.text);
-  if (isSpoiled) await storage.keep(draftKey, () => ({ opening: design.text, text: design.text, hints: 0 }));
-  const isResumed = saved?.opening === design.text && !isSpoiled;
+  const isSpoiled = !!base?.solution && [base.solution, base.passed].includes(base.text);
+  const isResumed = !!base && continues(base) && !isSpoiled;
   /** @type {ChallengeDraft} */
-  const draft = { opening: design.text, text: design.text, hints: 0, ...(isResumed && saved) };
-  /** The drawing that this tab last read from storage or wrote to it. */
-  let seen = draft.text;
+  const draft = { text: design.text, hints: 0, ...(isResumed && base), opening: design.text };
+  // The hints were counted with the pass.
+  if (isSolved && base?.opening !== design.text) draft.hints = 0;
   /** Says where a drawing that this one replaced is kept. */
   let replaced = "";
-  const saveDraft = async () => {
-    await storage.keep(draftKey, (/** @type {ChallengeDraft} */ stored = draft) => {
-      const isShared = stored.opening === draft.opening;
-      if (isShared) draft.hints = Math.max(draft.hints, stored.hints);
-      if (isShared && draft.text === seen) return { ...stored, ...draft, text: stored.text };
-      if (![seen, draft.text, stored.opening, stored.passed].includes(stored.text)) {
-        const cause = isShared
-          ? "Another tab had different edits."
-          : "Your earlier draft started from a different design.";
-        replaced = `${cause} ${kvorum.drawings.keepCopy(challenge.title, stored.text)}`;
-      }
-      seen = draft.text;
-      return { ...draft };
-    });
-    showWarning();
+  /** @param {ChallengeDraft} other @param {string} cause */
+  const setAside = (other, cause) => {
+    if (![draft.text, other.opening, other.passed, other.solution].includes(other.text))
+      replaced = `${cause} ${kvorum.drawings.keepCopy(challenge.title, other.text)}`;
   };
+  /** A pass changes the design that the challenge opens with elsewhere. @param {ChallengeDraft} it */
+  const isShared = (it) => continues(it) || !!it.passed;
+  /** @param {DraftConflict} conflict */
+  const resolve = ({ base, theirs, mine }) => {
+    const baseText = base?.text ?? design.text;
+    if (isShared(theirs)) draft.hints = Math.max(mine.hints, theirs.hints);
+    if (isShared(theirs) && mine.text === baseText)
+      return { ...theirs, ...mine, hints: draft.hints, text: theirs.text };
+    if (theirs.text !== baseText) setAside(theirs, "Another tab or the terminal had different edits.");
+    return { ...mine, hints: draft.hints };
+  };
+  const saveDraft = () => {
+    const edited = base;
+    base = { ...draft };
+    drafts.set(name, draft, { base: edited, resolve });
+    return work.settled();
+  };
+  if (base && !isResumed) {
+    setAside(base, "Your earlier draft started from a different design.");
+    await saveDraft();
+  }
   const warning = refusal("");
   // The challenge covers the page's own banner about storage.
   const showWarning = () => {
-    warning.textContent = storage.problem()?.message ?? replaced;
+    warning.textContent = work.problem() ?? replaced;
     if (warning.textContent) body.prepend(warning);
     else warning.remove();
   };
@@ -54,6 +68,8 @@ window.kvorum.openChallengeSession = async (root, challenge) => {
     ariaLabel: "Goals and results",
   });
   const actions = element("div", { className: "challenge-actions" });
+
+  work.onSave(showWarning);
 
   const view = fillWindow(
     root,
@@ -85,7 +101,7 @@ window.kvorum.openChallengeSession = async (root, challenge) => {
   let startedMs = Date.now();
   /** The hints, and the design that they are about. @type {{ text: string, hints: string[] }} */
   let advice = { text: "", hints: [] };
-  /** Another tab's drawing, while the board loads it. @type {string | undefined} */
+  /** Another tab's draft, while the board loads it. @type {ChallengeDraft | undefined} */
   let arriving;
 
   const loadHints = async () => {
@@ -117,8 +133,20 @@ window.kvorum.openChallengeSession = async (root, challenge) => {
     loadHints,
     keep(text) {
       draft.text = text;
-      if (text === arriving) seen = text;
+      if (text === arriving?.text) base = arriving;
       else saveDraft();
+    },
+    offerRestart(error) {
+      if (draft.text === design.text) throw error;
+      const restart = async () => {
+        kvorum.drawings.keepCopy(challenge.title, draft.text);
+        draft.text = design.text;
+        await saveDraft();
+        location.reload();
+      };
+      const advice = "Fix its file and reload this page, or start over. The Whiteboard page will keep a copy.";
+      body.replaceChildren(refusal(`Your draft can't be shown: ${error.message}`), element("p", {}, advice));
+      actions.replaceChildren(action("Start this challenge over", restart));
     },
     async judge(request, onProvisional) {
       const sent = { hints: draft.hints, elapsed_ms: Date.now() - startedMs, ...request };
@@ -184,20 +212,18 @@ window.kvorum.openChallengeSession = async (root, challenge) => {
     },
     followOtherTabs(settle, setText) {
       const follow = kvorum.coalesced(async () => {
-        const before = seen;
-        /** @type {ChallengeDraft | undefined} */
-        const stored = await storage.get(draftKey);
-        if (stored?.opening !== draft.opening) return;
-        draft.hints = Math.max(draft.hints, stored.hints);
         await settle();
-        if (stored.text === before || draft.text !== before) return;
-        arriving = stored.text;
-        await setText(arriving);
+        /** @type {ChallengeDraft | undefined} */
+        const stored = drafts.get(name);
+        if (!stored || !isShared(stored)) return;
+        draft.hints = Math.max(draft.hints, stored.hints);
+        if (stored.text === draft.text) return;
+        arriving = stored;
+        await setText(stored.text);
         arriving = undefined;
       });
-      storage.onChange((key) => key === draftKey && follow());
-      document.addEventListener("visibilitychange", () => !document.hidden && follow());
-      if (saved && saved.opening !== draft.opening) saveDraft();
+      drafts.watch(name, follow);
+      showWarning();
     },
   };
 };

@@ -68,9 +68,10 @@ interface ChallengeVerdict {
   status: ChallengeStatus;
 }
 
-/** The work in progress. It belongs to one opening design, so it is dropped when the learner brings another. */
+/** The work in progress. It belongs to one opening design, so it is set aside when the learner brings another. */
 type ChallengeDraft = {
-  opening: string;
+  /** The file of an earlier release has none. */
+  opening?: string;
   text: string;
   hints: number;
   /** The drawing that last passed, which the progress log has. */
@@ -85,6 +86,8 @@ interface ChallengeSession extends Record<"view" | "stage" | "body" | "actions" 
   challenge: OpenedChallenge;
   draft: ChallengeDraft;
   call(name: "answer" | "check" | "question", request: object): Promise<any>;
+  /** Explains that the draft can't be shown, as after a mistake in its file. Without a draft, it rethrows the error. */
+  offerRestart(error: Error): void;
   /** Saves an edit. */
   keep(text: string): void;
   judge(
@@ -121,6 +124,7 @@ interface Kvorum {
     headline(text: string, tone?: string): HTMLElement;
     waiting(text: string): HTMLElement;
     refusal(text: string): HTMLElement;
+    sectionTitle(text: string): HTMLElement;
     titledList(title: string, texts: string[]): Children;
     fillWindow(
       root: HTMLElement,

@@ -3,23 +3,49 @@
 
 window.kvorum.appStarted = (async (kvorum) => {
   const { element, study } = kvorum;
-  await kvorum.load("apps/study/parts.js", "apps/whiteboard/store-kit.js", "apps/drill/result.js");
+  await kvorum.load("apps/study/parts.js", "apps/whiteboard/store-kit.js", "apps/drill/result.js", "apps/work/main.js");
   const { action, aside, heading, ...parts } = kvorum.parts;
-  const { storeKit } = kvorum;
+  const { storeKit, work } = kvorum;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="drill"]'));
 
   const LESSON_MAX = 10;
   const STAGES = ["Draw it from memory", "Trace two requests", "Explain the parts"];
 
-  /** @type {DrillState} */
-  let state;
+  /** @type {OpenedDrill} */
+  let drill;
+  /** @type {DrillDraft} */
+  let draft;
+  /** @type {DrillQuestions | undefined} */
+  let questions;
+  /** @type {DrillResult | undefined} */
+  let result;
   /** @type {MountedStore} */
   let store;
   /** The latest words, if they changed nothing. */
   let lastWords = "";
   const board = element("div", { className: "drill-board" });
-  // The drill is part of the history entry, so it survives a reload and a visit to a lesson.
-  const remember = () => history.replaceState({ drill: state }, "");
+
+  const drafts = work.drafts("drill/");
+  const draftName = () => `${drill.id.brief}/${drill.id.lesson}`;
+  /** The stored version that this page is based on. @type {DrillDraft | undefined} */
+  let base;
+  let savedMs = Date.now();
+  const remember = () => {
+    draft.elapsed_ms += Math.max(0, Date.now() - savedMs);
+    drafts.set(draftName(), draft, { base });
+    [base, savedMs] = [structuredClone(draft), Date.now()];
+  };
+  const forget = () => {
+    drafts.set(draftName(), undefined, { base });
+    return work.settled();
+  };
+  const resumed = aside(
+    "You are continuing an unfinished drill. ",
+    kvorum.button("Start over", () => forget().then(() => location.reload()), { className: "drill-restart" }),
+  );
+  const unsaved = element("p", { className: "refused", role: "alert", hidden: true });
+  // The static site has a banner for this.
+  if (kvorum.live) work.onSave(() => Object.assign(unsaved, { textContent: work.problem(), hidden: !work.problem() }));
 
   const drawn = aside();
   const listParts = () => {
@@ -34,35 +60,52 @@ window.kvorum.appStarted = (async (kvorum) => {
   /** @param {number} stage */
   const stageBar = (stage) => {
     const bar = parts.steps(`Step ${stage + 1} of ${STAGES.length}: ${STAGES[stage]}`, stage, STAGES.length);
-    bar.querySelector("a")?.setAttribute("title", "Leave this drill. It counts only after its run.");
+    bar.querySelector("a")?.setAttribute("title", "Leave this drill. It is saved, and counts after its run.");
     return bar;
   };
 
+  /** Continues an unfinished drill that fits the address, or else starts one. */
+  const choose = async () => {
+    const wanted = [new URLSearchParams(location.search).get("brief"), parts.wholeNumber("lesson", LESSON_MAX)];
+    const unfinished = drafts.names().map((it) => it.split("/"));
+    const [brief, lesson] = unfinished.find((own) => wanted.every((it, at) => !it || `${it}` === own[at])) ?? wanted;
+    drill = await study("drill-open", { brief, lesson: lesson && Number(lesson) });
+    base = drafts.get(draftName());
+    draft = drafts.get(draftName()) ?? { text: drill.text, is_drawn: false, traces: [], failures: [], elapsed_ms: 0 };
+  };
+
+  /** A result stays in its history entry, for the way back from a lesson. Version 0.3.0 kept unfinished drills there too. */
+  const restore = ({ text, answers = [], ...entry }) => {
+    ({ drill, questions, result } = entry);
+    const count = questions?.traces.length ?? 0;
+    const failures = answers.slice(count).map((ids, at) => [questions?.parts[at].name ?? "", ids[0] ?? ""]);
+    draft = { text, is_drawn: !!questions, traces: answers.slice(0, count), failures, elapsed_ms: 0 };
+    if (result) return;
+    remember();
+    history.replaceState(null, "");
+  };
+
   const open = async () => {
-    state = history.state?.drill;
-    if (!state) {
-      const brief = new URLSearchParams(location.search).get("brief");
-      /** @type {OpenedDrill} */
-      const drill = await study("drill-open", { brief, lesson: parts.wholeNumber("lesson", LESSON_MAX) });
-      state = { drill, text: drill.text, begunMs: Date.now(), answers: [] };
-    }
+    await drafts.refresh();
+    await (history.state?.drill ? restore(history.state.drill) : choose());
+    resumed.hidden = !base;
     store = await storeKit.mountStore({
       parent: board,
-      text: state.text,
-      store: state.drill.store,
+      text: draft.text,
+      store: drill.store,
       placeholder: "Name a part, in your words",
       async edit(call, request) {
         if (call !== "add") return storeKit.callStore(call, request);
         const edit = await study("drill-edit", {
           text: request.text,
           words: request.name,
-          lesson: state.drill.id.lesson,
+          lesson: drill.id.lesson,
         });
         lastWords = edit.is_changed ? "" : request.name;
         return edit;
       },
       onChange(text) {
-        state.text = text;
+        draft.text = text;
         remember();
         listParts();
       },
@@ -71,6 +114,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   };
 
   const advance = async () => {
+    resumed.hidden = true;
     remember();
     await show();
     parts.focus(root);
@@ -82,14 +126,14 @@ window.kvorum.appStarted = (async (kvorum) => {
       "div",
       { className: "question study-round drill-round" },
       stageBar(stage),
-      element("div", { className: "drill-task" }, ...content),
+      element("div", { className: "drill-task" }, ...content, resumed, unsaved),
       board,
       element("div", { className: "actions" }, ...controls),
     ),
   ];
 
   const lessonChoice = () => {
-    const { id, lesson_count } = state.drill;
+    const { id, lesson_count } = drill;
     const options = Array.from(
       { length: lesson_count },
       (_, at) => new Option(at ? `Lessons 1 to ${at + 1}` : "Lesson 1", `${at + 1}`, false, at + 1 === id.lesson),
@@ -100,17 +144,18 @@ window.kvorum.appStarted = (async (kvorum) => {
   };
 
   const drawing = () => {
-    const { id, title, story, needs } = state.drill;
+    const { id, title, story, needs } = drill;
     const refusal = element("div");
     const finish = parts.guarded(refusal, async () => {
       // Words that are still in the field count too. If they add nothing, the learner has to see why.
       const field = /** @type {HTMLInputElement} */ (store.editor.querySelector("input"));
       const [before, hasWords] = [await store.text(), !["", lastWords].includes(field.value.trim())];
       if (hasWords) field.form?.requestSubmit();
-      state.text = await store.text();
+      draft.text = await store.text();
       field.value = "";
-      if (hasWords && state.text === before) return;
-      state.questions = await study("drill-questions", { id, text: state.text });
+      if (hasWords && draft.text === before) return;
+      questions = await study("drill-questions", { id, text: draft.text });
+      draft.is_drawn = true;
       await advance();
     });
     return layOut(
@@ -125,11 +170,14 @@ window.kvorum.appStarted = (async (kvorum) => {
     );
   };
 
-  /** Returns the buttons under a question, of which the first is disabled. @param {() => string[]} chosen */
-  const answerButtons = (chosen) => {
+  /**
+   * Returns the buttons under a question, of which the first is disabled.
+   * @param {() => string[]} chosen @param {(ids: string[]) => unknown} record
+   */
+  const answerButtons = (chosen, record) => {
     /** @param {string[]} ids */
     const answer = (ids) => {
-      state.answers.push(ids);
+      record(ids);
       advance();
     };
     const [next, skip] = [action("Next", () => answer(chosen()), true), action("I don't know", () => {})];
@@ -141,7 +189,10 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   /** @param {DrillQuestions["traces"][number]} question */
   const tracing = ({ prompt, options }) => {
-    const [next, skip] = answerButtons(() => trace.chosen());
+    const [next, skip] = answerButtons(
+      () => trace.chosen(),
+      (ids) => draft.traces.push(ids),
+    );
     const trace = storeKit.createTrace({
       prompt,
       steps: options,
@@ -156,7 +207,10 @@ window.kvorum.appStarted = (async (kvorum) => {
   /** @param {DrillQuestions["parts"][number]} question */
   const explaining = ({ name, prompt, options }) => {
     const inputs = options.map(({ id }) => element("input", { type: "radio", name: "failure", value: id }));
-    const [next, skip] = answerButtons(() => inputs.filter((it) => it.checked).map((it) => it.value));
+    const [next, skip] = answerButtons(
+      () => inputs.filter((it) => it.checked).map((it) => it.value),
+      (ids) => draft.failures.push([name, ids[0] ?? ""]),
+    );
     const items = options.map(({ text }, at) =>
       element("li", {}, element("label", {}, inputs[at], element("span", {}, text))),
     );
@@ -172,38 +226,31 @@ window.kvorum.appStarted = (async (kvorum) => {
     return layOut(2, [heading(prompt), group], [parts.row(next, skip)]);
   };
 
-  /** @param {DrillQuestions} questions */
-  const grading = async (questions) => {
-    const { drill, text, answers, begunMs } = state;
-    const count = questions.traces.length;
+  const grade = async () => {
     root.replaceChildren(aside("Running your store through the failures in the brief…"));
     /** @type {DrillResult} */
-    const result =
-      state.result ??
-      (await study("drill-check", {
-        id: drill.id,
-        text,
-        traces: answers.slice(0, count),
-        failures: questions.parts.map(({ name }, at) => [name, answers[count + at][0] ?? ""]),
-        elapsed_ms: Math.max(0, Date.now() - begunMs),
-      }));
-    state.result = result;
-    remember();
-    return kvorum.drillResult(state, result, store, board);
+    const graded = await study("drill-check", { id: drill.id, ...draft });
+    history.replaceState({ drill: { drill, text: draft.text, questions, result: graded } }, "");
+    await forget();
+    return graded;
   };
 
   const show = () =>
     parts.screen(root, async () => {
       if (!store) await open();
-      const { questions, answers } = state;
-      store.setEditable(!questions);
-      if (!questions) return drawing();
+      const { text, is_drawn, traces, failures } = draft;
+      store.setEditable(!is_drawn);
+      if (!is_drawn) return drawing();
       store.highlight([]);
-      const [trace, part] = [
-        questions.traces[answers.length],
-        questions.parts[answers.length - questions.traces.length],
-      ];
-      return trace ? tracing(trace) : part ? explaining(part) : grading(questions);
+      if (!result) {
+        questions ??= /** @type {DrillQuestions} */ (await study("drill-questions", { id: drill.id, text }));
+        if (traces.length < questions.traces.length) return tracing(questions.traces[traces.length]);
+        // On a later day, the drill may ask about other parts.
+        const part = questions.parts.find(({ name }) => failures.every(([answered]) => answered !== name));
+        if (part && failures.length < questions.parts.length) return explaining(part);
+        result = await grade();
+      }
+      return kvorum.drillResult(drill, result, store, board);
     });
   await show();
 })(window.kvorum);

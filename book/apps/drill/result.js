@@ -1,7 +1,7 @@
 // The end of a drill: the run of the learner's store beside the model, and the feedback on each answer.
 "use strict";
 
-window.kvorum.drillResult = async ({ drill }, result, store, board) => {
+window.kvorum.drillResult = async (drill, result, store, board) => {
   const { element, study, storeKit, parts } = window.kvorum;
   const { action, aside, counted, fold, heading, link } = parts;
   const { forgotten, extra, goals } = result;

@@ -42,15 +42,16 @@ interface DrillResult {
   explanations: { part: PartNote; is_right: boolean; correction: string }[];
 }
 
-/** A drill in progress. */
-interface DrillState {
-  drill: OpenedDrill;
+/** A drill in progress. The terminal has the same type. */
+interface DrillDraft {
   text: string;
-  begunMs: number;
-  questions?: DrillQuestions;
-  /** The IDs that were chosen for each question so far. */
-  answers: string[][];
-  result?: DrillResult;
+  /** Whether the learner has moved on to the questions. */
+  is_drawn: boolean;
+  /** The IDs of the chosen steps of each trace so far. */
+  traces: string[][];
+  /** Each part that was asked about, and the ID of the chosen option, which is empty after a skip. */
+  failures: string[][];
+  elapsed_ms: number;
 }
 
 type PartStanding = "untested" | "known" | "due" | "missed";
@@ -65,6 +66,6 @@ interface StoreSheet {
 }
 
 interface Kvorum {
-  drillResult(state: DrillState, result: DrillResult, store: MountedStore, board: HTMLElement): Promise<Children>;
+  drillResult(drill: OpenedDrill, result: DrillResult, store: MountedStore, board: HTMLElement): Promise<Children>;
   ownStores(hasStore: boolean): HTMLElement;
 }

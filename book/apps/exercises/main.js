@@ -13,7 +13,8 @@ window.kvorum.appStarted = (async ({ live, element, load }) => {
   const exercises = /** @type {ExercisesApp} */ ({});
   window.kvorum.exercises = exercises;
   const scripts = (...names) => names.map((name) => `apps/exercises/${name}.js`);
-  const loadBackend = () => load(...(live ? scripts("served") : ["python.js", ...scripts("checker", "static")]));
+  const loadBackend = () =>
+    load(...(live ? scripts("served") : ["python.js", "apps/work/main.js", ...scripts("checker", "static")]));
 
   /** @type {Set<string>} */
   let passed = new Set();

@@ -1,7 +1,7 @@
 // The workspace's backend in the static site. The browser keeps drafts and settings, and WebAssembly runs the checks.
 "use strict";
 
-(({ storage, files, exercises }) => {
+(({ storage, work, files, exercises }) => {
   // The Rust type `Settings`: the learner's seed, and the hints and working time that aren't in the answer log yet.
   const SETTINGS_KEY = "exercise/settings";
   const study = window.kvorum.module("study");
@@ -10,13 +10,15 @@
 
   /** @param {ExerciseTask} task */
   const draftKey = ({ item }) => `exercise/draft/${item ?? "playground"}`;
+  /** @param {ExerciseTask} task @returns {Promise<string | null>} */
+  const readDraft = async (task) => (await work.read(draftKey(task)))[draftKey(task)] ?? null;
 
   /**
    * Reads the settings, passes them to `change`, and saves those in its result. Tabs take turns.
    * @param {(settings: unknown) => Promise<any>} change
    */
   const withSettings = (change) => {
-    const work = async () => {
+    const update = async () => {
       const { told, settings } = await change(await storage.get(SETTINGS_KEY));
       await storage.set(SETTINGS_KEY, settings);
       return told;
@@ -24,10 +26,10 @@
     let hasStarted = false;
     const locked = navigator.locks?.request(SETTINGS_KEY, () => {
       hasStarted = true;
-      return work();
+      return update();
     });
     // Locks are unavailable without HTTPS, and are denied when storage is blocked.
-    return locked ? locked.catch((error) => (hasStarted ? Promise.reject(error) : work())) : work();
+    return locked ? locked.catch((error) => (hasStarted ? Promise.reject(error) : update())) : update();
   };
 
   /** @type {ExerciseBackend["call"]} */
@@ -62,7 +64,7 @@
     call,
     async open(wanted) {
       const task = await call("open", wanted);
-      const stored = (await storage.get(draftKey(task))) ?? null;
+      const stored = await readDraft(task);
       return { ...task, ...found(task, stored), obstacle: obstacle(task) };
     },
     async passed() {
@@ -72,13 +74,12 @@
       return (await study.record({ call: "exercise/passed" })).passed;
     },
     async look(task, version) {
-      const stored = (await storage.get(draftKey(task))) ?? null;
+      const stored = await readDraft(task);
       return stored === version ? { version } : { found: found(task, stored) };
     },
     async save(task, text, version) {
-      const isCurrent = (old) => old === undefined || old === version;
-      const stored = await storage.keep(draftKey(task), (old) => (isCurrent(old) ? text : old));
-      return stored === text ? { version: text, isVolatile: !!storage.problem() } : { found: found(task, stored) };
+      const stored = (await work.swap(draftKey(task), version ?? undefined, text)).found ?? null;
+      return stored === text ? { version: text, isVolatile: !!work.problem() } : { found: found(task, stored) };
     },
     async prepare({ kind }) {
       if (kind !== "hunt") await exercises.checker.exchange(undefined, { needsPython: true });

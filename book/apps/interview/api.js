@@ -2,7 +2,7 @@
 // each interview's journal. In the static site, the calls run in WebAssembly and this file stores the journals.
 "use strict";
 
-(({ interview: app, live, post, storage, ledger, module, newModule }) => {
+(({ interview: app, live, post, work, ledger, module, newModule }) => {
   const JOURNAL_PREFIX = "interview/journal/";
   // Testing a design takes hundreds of simulations.
   const CALL_MS_MAX = 300_000;
@@ -13,24 +13,22 @@
 
   /** @param {string | undefined} id */
   const journals = async (id) => {
-    const keys = id ? [JOURNAL_PREFIX + id] : await storage.keys(JOURNAL_PREFIX);
-    const read = async (/** @type {string} */ key) => ({
-      id: key.slice(JOURNAL_PREFIX.length),
-      entries: await storage.get(key),
-    });
-    return (await Promise.all(keys.map(read))).filter(({ entries }) => entries);
+    const items = Object.entries(await work.read(JOURNAL_PREFIX + (id ?? "")));
+    const all = items.map(([key, entries]) => ({ id: key.slice(JOURNAL_PREFIX.length), entries }));
+    return all.filter((it) => !id || it.id === id);
   };
 
   /** Appends to a journal, unless another tab has done so first. @param {InterviewStore} store */
   const save = async ({ id, at, append, attempts }) => {
-    let isSaved = false;
-    await storage.keep(JOURNAL_PREFIX + id, (entries = []) => {
-      isSaved = entries.length === at;
-      return isSaved ? [...entries, ...append] : entries;
-    });
+    const [stored] = await journals(id);
+    const entries = stored?.entries ?? [];
+    if (entries.length !== at) return false;
+    const { isSaved } = await work.swap(JOURNAL_PREFIX + id, stored?.entries, [...entries, ...append]);
     if (isSaved) await ledger.add(attempts);
     return isSaved;
   };
+
+  app.drafts = (id, onSet) => work.drafts(`interview/draft/${id}/`, onSet);
 
   app.call = async (name, body = {}, signal = undefined) => {
     if (live) return post(`/api/interview/${name}`, body, signal);

@@ -6,7 +6,7 @@
   const DRAFT = "board";
 
   app.whiteboard = async (options) => {
-    await load("apps/study/drawings.js", "apps/whiteboard/whiteboard.js");
+    await load("apps/whiteboard/whiteboard.js");
     return window.kvorum.whiteboard(options);
   };
 
@@ -19,18 +19,18 @@
     /** The number of texts from elsewhere that are being loaded. Saving those could undo a newer edit in another tab. */
     let loading = 0;
 
+    /** @param {DraftConflict} conflict */
+    const resolve = ({ theirs, mine }) => {
+      const place = window.kvorum.drawings.keepCopy(`Interview ${room.interview.id}`, theirs);
+      room.notice(`Another tab or the terminal had different edits. ${place}`);
+      return mine;
+    };
     /** @param {BoardState} state */
     const onChange = (state) => {
       if (loading > 0) return;
-      const stored = drafts.get(DRAFT);
-      const isUnseen = ![undefined, text, state.text].includes(stored);
       text = state.text;
       onEdit();
-      drafts.set(DRAFT, text);
-      if (isUnseen)
-        room.notice(
-          `Another tab had different edits. ${window.kvorum.drawings.keepCopy(`Interview ${room.interview.id}`, stored)}`,
-        );
+      drafts.set(DRAFT, text, { resolve });
       showNotice();
     };
     /** @type {Promise<Whiteboard> | undefined} */

@@ -13,19 +13,16 @@
       id: "iv-answer",
       rows: 3,
     });
-    /** The text that this tab last read from storage or wrote to it. */
-    let seen = "";
     const showStored = (text = "") => {
-      field.value = seen = text;
+      field.value = text;
     };
-    const save = () => {
-      const stored = drafts.get(DRAFT) ?? "";
-      const isUnseen = stored !== seen && !field.value.includes(stored);
-      if (isUnseen) field.value = stored.startsWith(field.value) ? stored : `${stored}\n${field.value}`;
-      seen = field.value;
-      drafts.set(DRAFT, seen || undefined);
-      if (isUnseen) room.notice("Your answer now includes what you typed in another tab.");
+    /** @param {DraftConflict} conflict */
+    const resolve = ({ theirs, mine }) => {
+      if (mine.includes(theirs)) return mine;
+      room.notice("Your answer now includes what you typed in another tab.");
+      return theirs.startsWith(mine) ? theirs : `${theirs}\n${mine}`;
     };
+    const save = () => drafts.set(DRAFT, field.value || undefined, { resolve });
     /** @param {string} text */
     const setText = (text) => {
       field.value = text;

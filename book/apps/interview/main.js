@@ -3,8 +3,7 @@
 "use strict";
 
 window.kvorum.appStarted = (async (kvorum) => {
-  const FILES =
-    "api drafts voice clock talk review results board choices composer tasks search room report start".split(" ");
+  const FILES = "api voice clock talk review results board choices composer tasks search room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
   const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js", "assistant.js"];
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));
@@ -20,7 +19,7 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   try {
     const own = [...FILES.map((name) => `${name}.js`), ...EXTENSIONS].map((name) => `apps/interview/${name}`);
-    await kvorum.load("apps/study/parts.js", ...own);
+    await kvorum.load("apps/study/parts.js", "apps/work/main.js", ...own);
   } catch (error) {
     root.prepend(element("p", { className: "refused", role: "alert" }, error.message));
     return;
@@ -48,7 +47,7 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   app.begin = async (choice) => {
     const interview = await app.call("begin", choice);
-    // An interview in another progress database may have had the same id.
+    // A deleted interview may have had the same id.
     app.drafts(interview.id).clear();
     app.show(interview);
   };
@@ -61,7 +60,10 @@ window.kvorum.appStarted = (async (kvorum) => {
     root.dataset.busy = "true";
     root.replaceChildren(parts.aside("Loading…"));
     try {
-      const reply = await (id ? app.call("open", { id }) : app.call("look", { lobby_only: true }));
+      await kvorum.work.drafts("interview/draft/").refresh();
+      const reply = await (id
+        ? app.call("open", { id, away_ms: app.awayMs(id) })
+        : app.call("look", { lobby_only: true }));
       if (signal.aborted) return;
       if (id) app.show(reply);
       else app.start(reply);
@@ -81,5 +83,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     // A link to a heading also fires this event.
     if (root.dataset.screen !== "start" || location.search !== shownSearch) route();
   });
+  // The time that a page spends in the back/forward cache is an absence too.
+  addEventListener("pageshow", ({ persisted }) => persisted && root.dataset.screen === "room" && route());
   await route();
 })(window.kvorum);

@@ -1,7 +1,7 @@
 // An interview in progress: the conversation on one side, and the current task, the whiteboard and the results on the other.
 "use strict";
 
-(({ interview: app, element, button, parts, storage }) => {
+(({ interview: app, element, button, parts, work }) => {
   const { root, hooks } = app;
   /** A call that takes longer than this gets a progress bar. */
   const SLOW_MS = 600;
@@ -104,14 +104,15 @@
     const feedback = makeFeedback();
     const saved = element("span", { className: "iv-saved" });
     const showSaved = () => {
-      const isSaved = drafts.isSaved() && (window.kvorum.live || !storage.problem());
-      saved.textContent = isSaved ? "Everything is saved" : "This browser can't save your work. Don't leave the page.";
-      saved.classList.toggle("refused", !isSaved);
+      const problem = work.problem();
+      const advice = window.kvorum.live ? `${problem}` : "This browser can't save your work. Don't leave the page.";
+      saved.textContent = problem ? advice : "Everything is saved";
+      saved.classList.toggle("refused", !!problem);
     };
+    work.onSave(showSaved, signal);
     const drafts = app.drafts(id, () => {
       // A message about the input no longer applies once the candidate has changed it.
       if (!isBusy) feedback.error.textContent = feedback.notice.textContent = "";
-      showSaved();
     });
     const tabs = new BroadcastChannel("kvorum-interview");
     signal.addEventListener("abort", () => {

@@ -227,16 +227,6 @@ interface InterviewHooks {
   beforeAssessment?(context: InterviewContext, review: InterviewReview): Promise<unknown>;
 }
 
-interface InterviewDrafts {
-  get(name: string): any;
-  /** `undefined` removes the draft. */
-  set(name: string, value: unknown): void;
-  clear(except?: string): void;
-  /** Calls `listener` when another tab changes a draft. */
-  watch(name: string, listener: (value: any) => unknown, signal: AbortSignal): void;
-  isSaved(): boolean;
-}
-
 interface InterviewBoard {
   submit(): Promise<void>;
   /** Whether the board differs from the submitted design. */
@@ -256,7 +246,7 @@ interface InterviewSearch {
 
 interface InterviewRoom extends InterviewContext {
   interview: InterviewState;
-  drafts: InterviewDrafts;
+  drafts: Drafts;
   readonly board: InterviewBoard;
   readonly search: InterviewSearch;
   /** Runs an action of the candidate and shows its errors. It does nothing while another action runs. */
@@ -280,7 +270,7 @@ interface InterviewApp {
   start(lobby: InterviewLobby): void;
   room(interview: InterviewState, signal: AbortSignal): void;
   report(interview: InterviewState, signal: AbortSignal): void;
-  drafts(id: string, onSave?: () => void): InterviewDrafts;
+  drafts(id: string, onSet?: () => void): Drafts;
   duration(ms: number): string;
   runs(interview: InterviewState): InterviewRun[];
   outcome(isGood: boolean | null, text: string): HTMLElement;
@@ -297,6 +287,8 @@ interface InterviewApp {
     showRun: (at: number) => void,
     watch: InterviewWatcher,
   ): { box: HTMLElement; showNewest(): void; show(next: InterviewState, choices: HTMLElement): void };
+  /** Returns the time since a tab of this browser last showed the interview. */
+  awayMs(id: string): number;
   clock(signal: AbortSignal): { timer: HTMLElement; phases: HTMLElement; show(interview: InterviewState): void };
   voice(
     currentPrompt: () => string[],
@@ -308,7 +300,7 @@ interface InterviewApp {
   ): { control: HTMLElement | ""; box: HTMLElement | ""; stop(): boolean };
   review(
     review: InterviewReview,
-    drafts: InterviewDrafts,
+    drafts: Drafts,
     signal: AbortSignal,
   ): { box: HTMLElement; covered(): string[]; forget(): void };
   /** Loads the whiteboard, and mounts it. */

@@ -23,8 +23,9 @@
     const showNote = async () => note.replaceChildren(...prose(await storageNote()));
 
     const save = guarded(refusal, async () => {
-      await ledger.download();
-      status.replaceChildren(element("p", {}, "Your progress was exported."));
+      const { summary } = await ledger.download();
+      const contents = summary ? ` Besides your answers and saved designs, the file has ${summary}.` : "";
+      status.replaceChildren(element("p", {}, "Your progress was exported.", contents));
       document.querySelector(".study-notice")?.remove();
       await showNote();
     });
@@ -33,7 +34,7 @@
     const upload = (file, skip_bad) =>
       guarded(refusal, async () => {
         status.replaceChildren();
-        const { is_imported, answers, designs, known, bad, bad_count } = await ledger.upload(file, { skip_bad });
+        const { is_imported, answers, designs, known, notes, bad, bad_count } = await ledger.upload(file, { skip_bad });
         const unreadable = counted(bad_count, "unreadable line");
         if (is_imported) {
           const skipped = [
@@ -43,11 +44,12 @@
           const rest = skipped.some(Boolean) ? ` Skipped ${skipped.filter(Boolean).join(" and ")}.` : "";
           const drawn = designs > 0 ? ` and ${counted(designs, "design")}` : "";
           status.replaceChildren(element("p", {}, `Imported ${counted(answers, "answer")}${drawn}.${rest}`));
+          status.append(...notes.map((it) => element("p", {}, it)));
           await imported();
         } else {
           status.replaceChildren(
             element("p", { className: "refused" }, `Nothing was imported, because ${file.name} has ${unreadable}.`),
-            element("ul", {}, ...bad.map(({ line, error }) => element("li", {}, `Line ${line}: ${error}`))),
+            element("ul", {}, ...bad.map(({ error }) => element("li", {}, parts.sentence(error)))),
             row(action("Import the other lines", upload(file, true))),
           );
         }
@@ -64,7 +66,7 @@
     showNote();
     storage.onChange(showNote);
     const format =
-      "The file has the same format as `kvorum progress export`, and includes your saved designs. Importing adds to your progress, and deletes nothing.";
+      "The file has the same format as `kvorum progress export`, and includes your saved designs, exercise code, interviews and drafts. Importing adds to your progress, and deletes nothing.";
     return element(
       "div",
       {},

@@ -3,7 +3,13 @@
 
 window.kvorum.appStarted = (async (kvorum) => {
   const { element, prose, study } = kvorum;
-  await kvorum.load("apps/study/parts.js", "apps/progress/chart.js", "apps/progress/data.js", "apps/progress/store.js");
+  await kvorum.load(
+    "apps/study/parts.js",
+    "apps/progress/chart.js",
+    "apps/progress/data.js",
+    "apps/progress/store.js",
+    "apps/work/main.js",
+  );
   const { aside, counted, fold, heading, link, percent, ...parts } = kvorum.parts;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="progress"]'));
 
@@ -119,6 +125,8 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   /** @type {HTMLElement | undefined} */
   let stores;
+  /** @type {ProgressReport["lessons"]} */
+  let lessons = [];
   const reportBox = element("div");
   const dateBox = element("div");
   const dateStatus = element("p", { role: "status" });
@@ -128,6 +136,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     parts.screen(reportBox, async () => {
       /** @type {ProgressReport} */
       const report = await study("progress");
+      ({ lessons } = report);
       const saved = async () => {
         await refresh(false);
         dateStatus.textContent = "Saved. Your plan is up to date.";
@@ -167,8 +176,13 @@ window.kvorum.appStarted = (async (kvorum) => {
   dateBox.oninput = dateBox.onclick = () => dateStatus.replaceChildren();
   root.replaceChildren(reportBox);
   await refresh(true);
+  const versions = element("div", {}, kvorum.work.versionsSection());
+  const refreshAll = () => {
+    versions.replaceChildren(kvorum.work.versionsSection());
+    return refresh(true);
+  };
   // Exporting works even if the report can't be shown.
-  const data = kvorum.progressData(() => refresh(true));
-  root.append(heading("Your interview"), dateBox, dateStatus, heading("Export and import"), data);
+  const [data, reset] = [kvorum.progressData(refreshAll), kvorum.work.resetSection(lessons, refreshAll)];
+  root.append(heading("Your interview"), dateBox, dateStatus, heading("Export and import"), data, versions, reset);
   addEventListener("pageshow", (event) => event.persisted && refresh(true));
 })(window.kvorum);

@@ -1,4 +1,4 @@
-// The learner's named designs. Every edit goes to a draft in the browser at once, and to the progress log after a pause,
+// The learner's named designs. Every edit goes to a draft at once, and to the progress log after a pause,
 // because that log only grows. An example or a link becomes a design of its own when it is first changed.
 import { kvorum } from "../kvorum.js";
 
@@ -15,7 +15,7 @@ const savedDesigns = async () => (await kvorum.study("designs")).designs;
 
 /** Returns the design that this tab had before a reload, or else the latest one. @returns {Promise<OpenDesign | undefined>} */
 export async function readDraft() {
-  await kvorum.load("apps/study/drawings.js");
+  await kvorum.load("apps/work/main.js");
   const drafts = await kvorum.drawings.list();
   const own = drafts.find(({ key }) => key === history.state?.draft);
   // Another tab may have a later version of a saved design.
@@ -25,58 +25,50 @@ export async function readDraft() {
 
 /** @param {OpenDesign} current @param {{ onUpdate(): void, onError(error: Error): void }} listeners */
 export function createLibrary(current, { onUpdate, onError }) {
-  const { storage, drawings } = kvorum;
-  // The progress log has its own queue, so an edit never waits for it.
-  const [inTurn, savesInTurn] = [kvorum.queue(), kvorum.queue()];
+  const { work, drawings } = kvorum;
+  const savesInTurn = kvorum.queue();
   let timer = 0;
 
   const show = () => {
     if (history.state?.draft !== current.key) history.replaceState({ draft: current.key }, "");
     onUpdate();
   };
-  /** Takes the name and the version that any tab has saved this design under. @param {OpenDesign} design @param {DrawingDraft} stored */
-  const adopt = (design, stored) => {
-    if (stored.name !== design.name && (design.version || design.isCopy))
-      onError(new Error(`This design changed in another tab, so this tab's version is saved as “${stored.name}”.`));
-    Object.assign(design, stored);
+  /** Takes the name and the version that any tab has saved this design under. */
+  const refresh = () => {
+    const stored = drawings.get(current.key);
+    if (stored?.text === current.text) {
+      if (stored.name !== current.name && (current.version || current.isCopy))
+        onError(new Error(`This design changed in another tab, so this tab's version is saved as “${stored.name}”.`));
+      Object.assign(current, { version: undefined }, stored);
+    }
+    // Otherwise, the tab that continued this draft saves it.
+    else current.isUnsaved &&= !stored;
+    show();
   };
-  /** Stores a change, in a copy if another tab has changed the draft. @param {OpenDesign} design @param {Partial<DrawingDraft>} change */
-  const keep = (design, change) =>
-    inTurn(async () => {
-      let isStale = false;
-      const changed = () => ({ ...Object.assign(design, change, { used_ms: Date.now() }) });
-      design.key ??= drawings.newKey();
-      await storage.keep(design.key, (stored) => {
-        isStale = !!stored && stored.text !== design.text;
-        if (isStale) return stored;
-        if (stored) adopt(design, stored);
-        return changed();
-      });
-      if (isStale) {
-        Object.assign(design, { key: drawings.newKey(), version: undefined, isCopy: true });
-        await storage.keep(design.key, changed);
-        saveAfter(0);
-      }
-      show();
-    });
-  const refresh = () =>
-    inTurn(async () => {
-      const design = current;
-      const stored = design.key && (await storage.get(design.key));
-      if (stored?.text === design.text) adopt(design, stored);
-      // The tab that continued this draft saves it.
-      else design.isUnsaved &&= !stored;
-      show();
-    });
-  storage.onChange((key) => key === current.key && refresh());
+  /** @param {OpenDesign} design @param {Partial<DrawingDraft>} change */
+  const keep = (design, change) => {
+    refresh();
+    const base = /** @type {DrawingDraft} */ ({ ...design });
+    drawings.keep(Object.assign(design, change, { key: design.key ?? drawings.newKey(), used_ms: Date.now() }), base);
+    show();
+  };
+  drawings.onFork = (key, copy) => {
+    if (key === current.key) Object.assign(current, copy, { isCopy: true });
+    saveAfter(0);
+  };
+  work.onSave(() => {
+    refresh();
+    // The static site has a banner for this.
+    if (kvorum.live && work.problem()) onError(new Error(work.problem()));
+  });
 
   const save = () =>
     savesInTurn(async () => {
       clearTimeout(timer);
-      await refresh();
+      await drawings.list();
       // The draft is gone if the learner has cleared the site's data.
-      if (current.isUnsaved && !(await storage.get(current.key ?? ""))) await keep(current, {});
-      await drawings.saveAll().finally(refresh);
+      if (current.isUnsaved && !drawings.get(current.key)) keep(current, {});
+      await drawings.saveAll();
     });
   /** @param {number} pauseMs */
   const saveAfter = (pauseMs) => {
@@ -87,19 +79,18 @@ export function createLibrary(current, { onUpdate, onError }) {
     if (!document.hidden) return;
     // A closing tab has time for one request. Safari freezes a page that the user leaves, and its open transaction would
     // block the next page's answers. A frozen page runs no timers, and its draft is already stored.
-    if (kvorum.live)
-      savesInTurn(() => drawings.save(/** @type {DrawingDraft} */ (current)).then(refresh)).catch(onError);
+    if (kvorum.live) savesInTurn(() => drawings.save(/** @type {DrawingDraft} */ (current))).catch(onError);
     else saveAfter(0);
   });
   // That request may have succeeded unseen. Repeating it before the next edit gets its version, which avoids a copy.
   saveAfter(kvorum.live ? 0 : SAVE_PAUSE_MS);
-  refresh();
+  work.settled();
 
   return {
     current: () => current,
     /** @param {string} text */
     change(text) {
-      keep(current, { text, isUnsaved: true }).catch(onError);
+      keep(current, { text, isUnsaved: true });
       saveAfter(SAVE_PAUSE_MS);
     },
     /** Saves the current design, and switches to another. @param {OpenDesign} design */
@@ -107,7 +98,7 @@ export function createLibrary(current, { onUpdate, onError }) {
       await save().catch((error) => (current.isUnsaved ? Promise.reject(error) : onError(error)));
       current = design;
       show();
-      if (design.version) await keep(design, {});
+      if (design.version) keep(design, {});
     },
     /** @param {string} name */
     rename(name) {
@@ -117,14 +108,14 @@ export function createLibrary(current, { onUpdate, onError }) {
         const own = design.version && (await savedDesigns()).find((it) => it.version === design.version);
         if (own) {
           const { design: renamed } = await kvorum.study("rename-design", { name: own.name, to: name });
-          await keep(design, { name: renamed.name, version: renamed.text === own.text ? renamed.version : undefined });
-        } else await keep(design, { name, version: undefined, isUnsaved: true });
+          keep(design, { name: renamed.name, version: renamed.text === own.text ? renamed.version : undefined });
+        } else keep(design, { name, version: undefined, isUnsaved: true });
       }).then(save);
     },
     /** @param {string} name */
     async remove(name) {
       await kvorum.study("delete-design", { name });
-      await Promise.all((await drawings.list()).filter((it) => it.name === name).map(drawings.forget));
+      (await drawings.list()).filter((it) => it.name === name).forEach(drawings.forget);
       // The drawing stays on the board, and is saved again only if it changes.
       if (current.name === name) current.version = undefined;
     },

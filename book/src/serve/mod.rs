@@ -14,6 +14,7 @@ mod model;
 mod peer;
 mod site;
 mod study;
+mod work;
 
 use std::borrow::Cow;
 use std::future::Future;
@@ -36,6 +37,7 @@ use exercise::Exercises;
 use interview::Interviews;
 use kvorum_quiz::default_path;
 use site::Site;
+use work::ServedWork;
 
 /// The default port of `kvorum learn`.
 pub const PORT_DEFAULT: u16 = 4004;
@@ -96,6 +98,7 @@ pub(crate) struct Server {
     exercises: Exercises,
     interviews: Interviews,
     answers: Arc<Answers>,
+    work: Arc<ServedWork>,
 }
 
 impl Server {
@@ -130,6 +133,7 @@ impl Server {
             port,
             access: Access::new(port, require_token).map_err(BookError::Server)?,
             site: Site::new(files, options.typed),
+            work: Arc::new(ServedWork::open(record.clone(), folder.clone())?),
             exercises: Exercises::new(folder, Arc::clone(&answers)),
             interviews: Interviews::new(&record, Arc::clone(&answers)),
             answers,
@@ -163,6 +167,7 @@ impl Server {
                 self.exercises,
                 interviews,
                 &self.answers,
+                &self.work,
                 self.access,
                 self.port,
             );
@@ -192,13 +197,15 @@ fn build_router(
     exercises: Exercises,
     interviews: Router<Arc<Site>>,
     answers: &Arc<Answers>,
+    work: &Arc<ServedWork>,
     access: Access,
     port: u16,
 ) -> Router {
     let exercises = exercise::exercise_routes(&Arc::new(exercises));
     live::simulator_routes()
         .merge(answer::answer_routes(answers))
-        .merge(study::study_routes(answers))
+        .merge(study::study_routes(answers, work))
+        .merge(work::work_routes(work))
         .merge(interviews)
         .merge(model::model_routes())
         .merge(exercises)

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use super::answer::Answers;
 use super::live::{HttpError, json_response, run_blocking};
+use super::work::ServedWork;
 
 /// The maximum size of an import request, in bytes. Quoting an export as a JSON string at most doubles its size.
 const IMPORT_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX + 1024;
@@ -29,7 +30,14 @@ static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     ))
 });
 
-fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Value, HttpError> {
+fn handle_study_call(
+    (answers, work): &(Arc<Answers>, Arc<ServedWork>),
+    call: &str,
+    sent: &Value,
+) -> Result<Value, HttpError> {
+    if call == "import" || call == "export" && sent["calendar"] != true {
+        return work.handle_call(call, sent);
+    }
     let coach = COACH
         .as_ref()
         .map_err(|wrong| Declined::new(Declined::BROKEN, wrong))?;
@@ -40,13 +48,16 @@ fn handle_study_call(answers: &Answers, call: &str, sent: &Value) -> Result<Valu
     })?)
 }
 
-pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answers>) -> Router<S> {
+pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(
+    answers: &Arc<Answers>,
+    work: &Arc<ServedWork>,
+) -> Router<S> {
     let routes = StudyCoach::CALLS.into_iter().chain(WHITEBOARD_CALLS).fold(
         Router::new(),
         |routes, call| {
-            let handler = post(move |State(answers), headers, bytes| async move {
-                let told = run_blocking(answers, headers, bytes, move |answers, sent| {
-                    handle_study_call(answers, call, sent)
+            let handler = post(move |State(state), headers, bytes| async move {
+                let told = run_blocking(state, headers, bytes, move |state, sent| {
+                    handle_study_call(state, call, sent)
                 })
                 .await;
                 told.map(|told| json_response(StatusCode::OK, &told))
@@ -59,5 +70,5 @@ pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(answers: &Arc<Answe
             routes.route(&format!("/api/study/{call}"), handler)
         },
     );
-    routes.with_state(Arc::clone(answers))
+    routes.with_state(Arc::new((Arc::clone(answers), Arc::clone(work))))
 }

@@ -19,6 +19,7 @@ pub mod quiz;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::data::{encode_data_files, encode_plan_data_files};
+    pub use crate::quiz::transfer::{export_json, import_with, lesson_to_reset};
 
     /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
     pub const WHITEBOARD_CALLS: [&str; 18] = [

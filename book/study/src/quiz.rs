@@ -15,6 +15,7 @@
 //! | `spoken` | `id`, `had`, `elapsed_ms` | the score, and when the prompt is due again |
 //! | `export` | `calendar`, `home` | the text of `kvorum progress export`, or the plan as a calendar file |
 //! | `import` | `text`, `skip_bad` | what was added, and the lines that can't be imported |
+//! | `reset` | `lesson`, or null for all | what was `removed`; only the static site makes this call |
 //! | `designs` | | the saved `designs`, most recent first |
 //! | `save-design` | `name`, `text`, and the `version` that was opened or `is_new` | the `design`, and all `designs` |
 //! | `rename-design`, `delete-design` | `name`, and the new name as `to` | the renamed `design`, and all `designs` |
@@ -41,7 +42,7 @@ mod review;
 mod speaking;
 #[cfg(test)]
 mod tests;
-mod transfer;
+pub(crate) mod transfer;
 mod whiteboard;
 
 use kvorum_quiz::exercise::ExerciseOutline;
@@ -125,9 +126,10 @@ impl StudyCoach {
             "prompts" => speaking::choose_prompts(context, &read(sent)?),
             "spoken" => speaking::record_spoken_answer(context, &read(sent)?),
             "export" if sent["calendar"] == true => overview::calendar_json(context, sent),
-            "export" => transfer::export_progress(store),
+            "export" => transfer::export_progress(store, sent),
             "import" => transfer::import_progress(store, sent),
             _ if !HAS_SIMULATOR => Err(Declined::impossible("send this call to the study module")),
+            "reset" => transfer::reset_progress(context, sent),
             "challenge-list" => challenge::list_challenges(context),
             "challenge-open" => challenge::open_challenge(context, &read(sent)?),
             "challenge-answer" => challenge::apply_answer(context, &read(sent)?),

@@ -246,33 +246,30 @@ pub(crate) struct ProgressOptions {
 /// The subcommands of `kvorum progress`.
 #[derive(Clone, Debug, Subcommand)]
 pub(crate) enum ProgressOperation {
-    #[command(flatten)]
-    Answers(ProgressAction),
-    #[command(flatten)]
-    Database(DatabaseOperation),
-}
-
-/// The subcommands of `kvorum progress` that copy or reset answers.
-#[derive(Clone, Debug, Subcommand)]
-pub enum ProgressAction {
-    /// Export your answers, study plans and lesson resets in JSON Lines format
+    /// Export your answers, designs, code, interviews and drafts as JSON Lines
     Export {
         /// The file to create. To write to standard output, omit it or use `-`
         #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
         file: Option<PathBuf>,
     },
-    /// Import a file created by `export`, skipping duplicates
+    /// Import a file created by `export`, without overwriting your own work
     Import {
         /// The file to import. Use `-` to read from standard input
         #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
         file: PathBuf,
     },
-    /// Reset your progress in one lesson (old answers are kept but no longer count)
+    /// Start a lesson or the whole course over, after saving a backup
+    #[command(group = clap::ArgGroup::new("scope").required(true))]
     Reset {
         /// The number or name of the lesson
-        #[arg(long, value_parser = parse_lesson_number)]
-        lesson: u8,
+        #[arg(long, value_parser = parse_lesson_number, group = "scope")]
+        lesson: Option<u8>,
+        /// Reset every lesson, and remove your interviews
+        #[arg(long, group = "scope")]
+        all: bool,
     },
+    #[command(flatten)]
+    Database(DatabaseOperation),
 }
 
 /// `kvorum cheatsheet`

@@ -22,7 +22,7 @@ pub(crate) fn find_lesson(name: &str) -> Result<&'static Lesson, String> {
         })
 }
 
-pub(super) fn parse_lesson_number(name: &str) -> Result<u8, String> {
+pub(crate) fn parse_lesson_number(name: &str) -> Result<u8, String> {
     find_lesson(name).map(|lesson| lesson.number)
 }
 

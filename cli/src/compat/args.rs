@@ -10,9 +10,9 @@ use kvorum_lessons::exercise::Language;
 use crate::args::{
     BackupArgs, BookArgs, CheatsheetArgs, ClusterArgs, CompletionsArgs, DesignArgs, EstimateArgs,
     ExerciseRunArgs, FaultArgs, Folder, HuntArgs, InterviewArgs, LearnArgs, LoadOptions, ManArgs,
-    MemberArgs, PlanArgs, PlanTopologyArgs, PreprocessArgs, ProgressAction, ProjectArgs, QuizArgs,
-    ReadArgs, RestoreArgs, RingArgs, RunArgs, STYLES, ServeArgs, ServeNodeArgs, SpeakArgs, TopArgs,
-    TortureArgs, TourArgs, Which, language_parser,
+    MemberArgs, PlanArgs, PlanTopologyArgs, PreprocessArgs, ProjectArgs, QuizArgs, ReadArgs,
+    RestoreArgs, RingArgs, RunArgs, STYLES, ServeArgs, ServeNodeArgs, SpeakArgs, TopArgs,
+    TortureArgs, TourArgs, Which, language_parser, parse_lesson_number,
 };
 use crate::exit::EXIT_CODES_HELP;
 
@@ -204,6 +204,29 @@ pub struct ProgressArgs {
     /// The subcommand to run.
     #[command(subcommand)]
     pub action: Option<ProgressAction>,
+}
+
+/// The subcommands of `kvorum progress` that copy or reset answers.
+#[derive(Clone, Debug, Subcommand)]
+pub enum ProgressAction {
+    /// Export your answers, study plans and lesson resets in JSON Lines format
+    Export {
+        /// The file to create. To write to standard output, omit it or use `-`
+        #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
+        file: Option<PathBuf>,
+    },
+    /// Import a file created by `export`, skipping duplicates
+    Import {
+        /// The file to import. Use `-` to read from standard input
+        #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
+        file: PathBuf,
+    },
+    /// Reset your progress in one lesson (old answers are kept but no longer count)
+    Reset {
+        /// The number or name of the lesson
+        #[arg(long, value_parser = parse_lesson_number)]
+        lesson: u8,
+    },
 }
 
 /// `kvorum record`, the old name of two subcommands of `kvorum progress`

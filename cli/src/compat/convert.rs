@@ -1,6 +1,6 @@
 //! Converts a released command into today's, with the default for each option that it lacks.
 
-use super::args::{Command, ExerciseCommand, RecordAction, StoreAction};
+use super::args::{Command, ExerciseCommand, ProgressAction, RecordAction, StoreAction};
 use crate::args::{
     CliCommand, DatabaseOperation, EstimateOptions, ExerciseOperation, PlanOptions,
     ProgressOperation, ProgressOptions, RestoreOptions, ServeOptions, StoreOperation,
@@ -32,7 +32,14 @@ impl From<&Command> for CliCommand {
             Command::Interview(args) => Self::Interview(args.clone()),
             Command::Progress(args) => Self::Progress(ProgressOptions {
                 json: args.json,
-                action: args.action.clone().map(ProgressOperation::Answers),
+                action: args.action.clone().map(|action| match action {
+                    ProgressAction::Export { file } => ProgressOperation::Export { file },
+                    ProgressAction::Import { file } => ProgressOperation::Import { file },
+                    ProgressAction::Reset { lesson } => ProgressOperation::Reset {
+                        lesson: Some(lesson),
+                        all: false,
+                    },
+                }),
             }),
             Command::Cheatsheet(args) => Self::Cheatsheet(args.clone()),
             Command::Tour(args) => Self::Tour(args.clone()),
@@ -169,6 +176,7 @@ mod tests {
             "plan --minutes 20",
             "progress --json",
             "progress export",
+            "progress reset --lesson 2",
             "record check",
             "restore file",
             "serve --nodes 5",

@@ -2,6 +2,7 @@
 
 mod ask;
 mod drill;
+mod drill_draft;
 mod folder;
 mod report;
 mod watch;
@@ -11,7 +12,10 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{ChallengeProgress, ChallengeStatus, DesignOrigin};
+use kvorum_challenges::internal::{
+    ChallengeProgress, ChallengeStatus, DesignOrigin, OpeningDesign,
+};
+use kvorum_lessons::internal::work::ChallengeDraft;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde_json::json;
@@ -111,6 +115,8 @@ fn start<'a>(
     db: Option<&'a Path>,
     terminal: &mut Terminal,
 ) -> Result<OpenChallenge<'a>, Stop> {
+    // This creates the database that will hold the draft. If it is read-only, saving the draft reports that.
+    record::open(db, terminal).ok();
     let progress = load_progress(db, terminal)?;
     let id = id
         .or(progress.recommend().map(|it| it.id.as_str()))
@@ -131,15 +137,27 @@ fn start<'a>(
     let mut open = OpenChallenge {
         started: StartedChallenge::begin(&outline.id, round),
         challenge,
+        opening: opening.text.clone(),
         db,
     };
     let path = open.started.path();
+    if !path.exists() {
+        (open.started.has_seen_solution, open.started.hints) = (false, 0);
+    }
+    let draft = open.load_draft()?;
+    open.started.save()?;
+    // The browser's draft continues here, unless this folder has other edits.
+    let is_untouched = |text: String| text == open.challenge.opening().text;
+    if let Some(draft) = draft.filter(|it| continues(it, &opening))
+        && (!path.exists() || open.started.read_design().is_ok_and(is_untouched))
+    {
+        write_file(&path, &draft.text)?;
+    }
     // A challenge that returns must not open with the solution that was shown.
     if open.started.has_seen_solution && progress.status(id) == ChallengeStatus::Due {
         (open.started.has_seen_solution, open.started.hints) = (false, 0);
         open.reset(terminal)?;
     }
-    open.started.save()?;
     let origin = match path.exists() {
         true => "This is the file that you were working on.".to_owned(),
         false => {
@@ -154,6 +172,7 @@ fn start<'a>(
             format!("{origin} {}", opening.changes.join(" "))
         }
     };
+    open.save(terminal, |_| {})?;
     terminal.title(format!(
         "{}{}",
         outline.title,
@@ -167,6 +186,16 @@ fn start<'a>(
     writeln!(terminal)?;
     print_task(&open, terminal)?;
     Ok(open)
+}
+
+/// Returns whether a draft belongs to the design that its challenge opens with now.
+fn continues(draft: &ChallengeDraft, opening: &OpeningDesign) -> bool {
+    let is_solved = opening.origin == DesignOrigin::Solved;
+    draft
+        .opening
+        .as_ref()
+        .map_or(!is_solved, |it| *it == opening.text)
+        || is_solved && draft.passed.is_some()
 }
 
 /// Shows how the file fails, and how to change it.

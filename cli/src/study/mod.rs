@@ -16,5 +16,6 @@ pub mod read;
 pub mod record;
 pub(crate) mod scenario_folder;
 pub mod speak;
+mod transfer;
 mod watching;
 pub mod welcome;

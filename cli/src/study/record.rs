@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use kvorum_lessons::exercise::Workshop;
+use kvorum_lessons::internal::work::{LearnerWork, WorkError};
 use kvorum_quiz::{AttemptKind, Bank, QuizError, Record, RecordError, default_path};
 
 use crate::console::numbers::count_with_noun;
@@ -87,6 +88,21 @@ pub fn open_to_read(db: Option<&Path>, terminal: &mut Terminal) -> Result<Record
         terminal.note(&missing_database_message(&path));
     }
     Record::open_to_read(&path).map_err(database_error)
+}
+
+/// Runs `action` on the work that belongs to `record` and to the current folder.
+pub(crate) fn with_work<T>(
+    record: &Record,
+    db: Option<&Path>,
+    action: impl FnOnce(LearnerWork<'_>) -> Result<T, WorkError>,
+) -> Result<T, Stop> {
+    let (database, folder) = (&path(db)?, &std::env::current_dir().unwrap_or_default());
+    action(LearnerWork {
+        record,
+        database,
+        folder,
+    })
+    .map_err(|it| Stop::Environment(it.to_string()))
 }
 
 /// Returns the path of the progress database, for commands that require it to exist.

@@ -46,10 +46,10 @@ fn a_passing_design_is_recorded_and_carried_to_the_next_challenge() {
 }
 
 #[test]
-fn the_first_check_creates_a_new_database_as_the_start_says() {
+fn the_start_creates_a_new_database_and_says_so() {
     let place = Place::new();
     let run = |operation| place.run(&["--db", "new.sqlite", "challenge", operation]);
-    run("start").ends_with(0).complains("first result");
+    run("start").ends_with(0).complains("creating a new");
     run("check").ends_with(1);
     run("list").says("begun");
 }
@@ -179,11 +179,13 @@ fn the_fork_names_both_sides_and_a_system_challenge_lists_its_settings() {
 }
 
 #[test]
-fn a_drill_is_saved_only_once_it_has_run() {
+fn a_drill_counts_only_once_it_has_run() {
     let place = Place::new();
     let drill = |input: &str| place.feed(&["challenge", "drill", "--lesson", "2"], input);
     let saved = || place.run(&["progress", "export"]).out;
-    drill("wal\ndone\n").ends_with(0).says("nothing was saved");
+    drill("wal\ndone\n")
+        .ends_with(0)
+        .says("counts only after its run");
     assert!(!saved().contains("part/"));
 
     let failed = drill("dynamo\nwal, ring, vnodes\ndone\n1 1\n9\n1 2\n\n1\n2\n3\n").ends_with(1);

@@ -171,6 +171,18 @@ fn a_write_that_runs_out_of_space_leaves_files_unchanged() {
 }
 
 #[test]
+fn a_challenge_reset_on_a_full_disk_leaves_the_file_in_place() {
+    const FILE: &str = "kvorum-challenges/power-failure.toml";
+    let place = Place::new();
+    place.run(&["challenge", "start"]).ends_with(0);
+    place.write(FILE, "# Mine");
+    without_room(&place, 0, &["challenge", "reset"])
+        .ends_with(3)
+        .complains("cannot be written");
+    assert_eq!(place.read(FILE), "# Mine");
+}
+
+#[test]
 fn a_killed_export_leaves_the_whole_file_or_none() {
     let seed = std::env::var("SEED")
         .ok()

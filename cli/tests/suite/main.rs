@@ -56,3 +56,4 @@ mod torture_table;
 mod tour;
 #[cfg(unix)]
 mod typed_text;
+mod work_transfer;

@@ -31,7 +31,7 @@ fn the_progress_database_and_its_export_keep_every_line() {
             .run(&["record", "check"])
             .ends_with(0)
             .says("healthy, 18 answers");
-        assert_eq!(place.run(&["progress", "export"]).out, export);
+        assert_eq!(place.exported_log(), export);
     }
 }
 

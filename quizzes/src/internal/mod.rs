@@ -12,6 +12,8 @@ pub mod designs;
 pub mod drills;
 #[cfg(feature = "study")]
 pub mod syllabus;
+#[cfg(feature = "study")]
+pub mod work;
 
 #[cfg(feature = "study")]
 pub use crate::data_files::{DataFile, DataFiles, QUIZ_DATA};

@@ -70,7 +70,7 @@ impl Record {
         Ok(Some(folder.join(name)))
     }
 
-    /// Imports every answer, plan and reset that is still readable from the damaged database at `path`, without
+    /// Imports every answer, plan, reset and draft that is still readable from the damaged database at `path`, without
     /// modifying it. Returns the number of answers recovered.
     ///
     /// # Errors
@@ -91,6 +91,11 @@ impl Record {
         let readable = damaged.readable_lines();
         // Skip rows that violate a constraint, because a corrupt row can look valid until it is inserted.
         let taken = self.merge_lines(&readable, |_, _| Ok(()))?;
+        super::work::update_rows(self, || {
+            let mut rows = super::work::read_rows(&damaged, "").unwrap_or_default();
+            rows.extend(super::work::read_rows(self, "")?);
+            Ok::<_, RecordError>(rows)
+        })?;
         Ok(taken.answers)
     }
 

@@ -18,6 +18,7 @@ mod migrate;
 mod query;
 mod read_only;
 mod transfer;
+pub(crate) mod work;
 
 use std::cell::RefCell;
 use std::fs;

@@ -95,7 +95,7 @@ impl Record {
         })
     }
 
-    fn parse_export_lines(
+    pub(super) fn parse_export_lines(
         &self,
         lines: &mut dyn BufRead,
     ) -> Result<Vec<(u64, RecordLine)>, RecordError> {

@@ -227,7 +227,7 @@ pub struct BadExportLine {
 #[derive(Clone, Debug, Default)]
 pub struct ParsedExport {
     pub(crate) lines: Vec<(u64, RecordLine)>,
-    bad: Vec<BadExportLine>,
+    pub(crate) bad: Vec<BadExportLine>,
 }
 
 impl ParsedExport {

@@ -4,14 +4,13 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{
-    Drill, DrillAnswers, DrillResult, answer_from_memory, empty_store,
-};
+use kvorum_challenges::internal::{Drill, DrillResult, answer_from_memory, empty_store};
 use kvorum_quiz::internal::drills::DrillHistory;
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::ask::{Wanted, choose};
-use super::{elapsed_ms_since, report};
+use super::drill_draft::SavedDrill;
+use super::report;
 use crate::console::terminal::{ASIDE, BAD, GOOD, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::study::quiz::{PromptInputKind, prompt_for_reply};
@@ -25,12 +24,15 @@ pub(super) fn run_drill(
 ) -> Result<Exit, Stop> {
     let (record, begun_ms) = (record::open(db, terminal)?, SystemClock.now_ms());
     let history = DrillHistory::load(&record).map_err(database_error)?;
-    let drill = Drill::choose(&history, brief, lesson, begun_ms).map_err(Stop::Usage)?;
-    let Some(mut answers) = ask(&drill, &history, terminal)? else {
-        terminal.print_prose("\nThe drill ended before its run, so nothing was saved.")?;
+    let (drill, mut saved) = SavedDrill::open(&record, db, brief, lesson, |brief, lesson| {
+        Drill::choose(&history, brief, lesson, begun_ms)
+    })?;
+    if !ask(&drill, &history, &mut saved, terminal)? {
+        terminal.print_prose("\nThe drill counts only after its run.")?;
+        terminal.suggest_command("To continue it: ", "kvorum challenge drill")?;
         return Ok(Exit::Done);
-    };
-    answers.elapsed_ms = elapsed_ms_since(begun_ms);
+    }
+    let answers = saved.answers();
     let spinner = terminal.spinner("Running your store".to_owned());
     let result = drill.grade(&answers);
     spinner.finish_and_clear();
@@ -38,16 +40,18 @@ pub(super) fn run_drill(
     drill
         .record(&record, &answers, &result, SystemClock.now_ms())
         .map_err(database_error)?;
+    saved.remove()?;
     print_result(&answers.text, &result, terminal)?;
     Ok(Exit::from_check(result.is_passed))
 }
 
-/// Returns `None` if the learner quits.
+/// Returns false if the learner quits.
 fn ask(
     drill: &Drill,
     history: &DrillHistory,
+    saved: &mut SavedDrill<'_>,
     terminal: &mut Terminal,
-) -> Result<Option<DrillAnswers>, Stop> {
+) -> Result<bool, Stop> {
     terminal.title(format!(
         "Draw it from memory: {} (up to lesson {})",
         drill.title, drill.id.lesson
@@ -57,56 +61,71 @@ fn ask(
         terminal.print_item("  - ", 4, Style::new(), need)?;
     }
     writeln!(terminal)?;
-    let Some(text) = draw(drill.id.lesson, terminal)? else {
-        return Ok(None);
-    };
+    // A script can't see where the drill stopped, so its input always starts with the drawing.
+    if !(saved.draft.is_drawn && terminal.is_interactive()
+        || draw(drill.id.lesson, saved, terminal)?)
+    {
+        return Ok(false);
+    }
     writeln!(terminal)?;
-    report::print_store("Your store", &text, terminal)?;
+    report::print_store("Your store", &saved.draft.text, terminal)?;
     let questions = drill
-        .questions(&text, history, SystemClock.now_ms())
+        .questions(&saved.draft.text, history, SystemClock.now_ms())
         .map_err(Stop::Usage)?;
-    let mut answers = DrillAnswers {
-        text,
-        ..DrillAnswers::default()
-    };
-    for (trace, answer) in questions.traces.iter().zip(&mut answers.traces) {
+    for trace in questions.traces.iter().skip(saved.draft.traces.len()) {
         let options = trace.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&trace.prompt, options, Wanted::Order, terminal)? else {
-            return Ok(None);
+            return Ok(false);
         };
-        *answer = ids;
+        saved.change(|draft| draft.traces.push(ids))?;
     }
     for part in &questions.parts {
+        let answered = &saved.draft.failures;
+        if answered.len() >= questions.parts.len() || answered.iter().any(|it| it.0 == part.name) {
+            continue;
+        }
         let options = part.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&part.prompt, options, Wanted::One, terminal)? else {
-            return Ok(None);
+            return Ok(false);
         };
-        answers.failures.push((part.name.to_owned(), ids.concat()));
+        saved.change(|draft| draft.failures.push((part.name.to_owned(), ids.concat())))?;
     }
-    Ok(Some(answers))
+    Ok(true)
 }
 
-fn draw(lesson: u8, terminal: &mut Terminal) -> Result<Option<String>, Stop> {
-    let advice = "Name each part in your own words. You can also type \"remove\" and a part, \"show\" or \"quit\". \
+/// Returns false if the learner quits.
+fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Result<bool, Stop> {
+    let advice = "Name each part in your own words. You can also type \"remove\" and a part, \"show\", \"restart\" or \"quit\". \
                   Type \"done\" when your store is finished.";
-    terminal.print_prose(&format!(
-        "You start with a hash map on one machine. {advice}"
-    ))?;
-    let mut text = empty_store();
+    let start = "You start with a hash map on one machine.";
+    if saved.draft.text == empty_store() {
+        terminal.print_prose(&format!("{start} {advice}"))?;
+    } else {
+        report::print_store("Your store so far", &saved.draft.text, terminal)?;
+        terminal.print_prose(advice)?;
+    }
     while let Some(words) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
         match words.trim().to_lowercase().as_str() {
-            "done" => return Ok(Some(text)),
+            "done" => {
+                return saved
+                    .set_drawing(saved.draft.text.clone(), true)
+                    .map(|()| true);
+            }
             "quit" | "q" | "exit" => break,
-            "show" => report::print_store("Your store", &text, terminal)?,
+            "show" => report::print_store("Your store", &saved.draft.text, terminal)?,
+            "restart" => {
+                saved.set_drawing(empty_store(), false)?;
+                terminal.print_prose(start)?;
+            }
             "" | "help" | "?" => terminal.print_prose(advice)?,
             _ => {
-                let edit = answer_from_memory(&text, &words, lesson);
+                let edit = answer_from_memory(&saved.draft.text, &words, lesson);
                 terminal.print_item("  ", 2, Style::new(), &report::describe_edit(&edit))?;
-                text = edit.text;
+                saved.set_drawing(edit.text, false)?;
             }
         }
     }
-    Ok(None)
+    Ok(false)
 }
 
 fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Result<(), Stop> {

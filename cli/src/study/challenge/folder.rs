@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
 use kvorum_challenges::internal::find_outline;
+use kvorum_lessons::internal::work::{CHALLENGES_FOLDER as FOLDER, REVIEW_MARK, STARTED_FILE};
 use kvorum_quiz::internal::challenges::current_id;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde::{Deserialize, Serialize};
@@ -11,10 +12,6 @@ use serde::{Deserialize, Serialize};
 use crate::exit::Stop;
 use crate::files::{unwritable_file_error, write_file};
 
-const FOLDER: &str = "kvorum-challenges";
-const STARTED_FILE: &str = ".started.json";
-/// What separates the challenge's ID from the round in the name of a review's file.
-const REVIEW_MARK: &str = "-review-";
 /// The maximum size of a file in the folder, in bytes.
 const FILE_BYTES_MAX: usize = 1 << 20;
 

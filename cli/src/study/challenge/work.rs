@@ -9,6 +9,7 @@ use kvorum_challenges::internal::{
     RunQuestion,
 };
 use kvorum_lessons::exercise::internal::rename_to_backup;
+use kvorum_lessons::internal::work::{ChallengeDraft, challenge_key};
 use kvorum_quiz::internal::challenges::states;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
 use serde_json::json;
@@ -18,13 +19,15 @@ use super::folder::StartedChallenge;
 use super::{elapsed_ms_since, load_progress, report};
 use crate::console::terminal::{ASIDE, GOOD, Terminal, printable_path};
 use crate::exit::{Exit, Stop};
-use crate::files::write_file;
-use crate::study::record::{self, database_error};
+use crate::files::{Existing, unwritable_file_error, write_atomically, write_file};
+use crate::study::record::{self, database_error, with_work};
 use crate::study::watching::InputMode;
 
 pub(super) struct OpenChallenge<'a> {
     pub(super) started: StartedChallenge,
     pub(super) challenge: DesignChallenge,
+    /// The design that the challenge opens with.
+    pub(super) opening: String,
     pub(super) db: Option<&'a Path>,
 }
 
@@ -33,15 +36,61 @@ impl<'a> OpenChallenge<'a> {
         let started = StartedChallenge::find(name)?;
         // `start` has already said if the database is new.
         let record = Record::open_to_read(&record::path(db)?).map_err(database_error)?;
-        let challenge = ChallengeProgress::load(&record, SystemClock.now_ms())
-            .map_err(database_error)?
+        let progress =
+            ChallengeProgress::load(&record, SystemClock.now_ms()).map_err(database_error)?;
+        let challenge = progress
             .challenge(&started.id, started.round)
             .map_err(Stop::Usage)?;
-        Ok(Self {
+        let mut open = Self {
             started,
+            opening: progress.opening_design(&challenge).text,
             challenge,
             db,
-        })
+        };
+        open.load_draft()?;
+        Ok(open)
+    }
+
+    /// Returns the draft that the browser shares, and counts the help that the learner took there.
+    pub(super) fn load_draft(&mut self) -> Result<Option<ChallengeDraft>, Stop> {
+        let record = Record::open_to_read(&record::path(self.db)?).map_err(database_error)?;
+        let key = challenge_key(&self.started.id, self.started.round);
+        let stored = with_work(&record, self.db, |work| work.read(&key))?.remove(&key);
+        let draft = stored.and_then(|it| serde_json::from_value::<ChallengeDraft>(it).ok());
+        if let Some(draft) = &draft {
+            self.started.hints = self.started.hints.max(draft.hints);
+            self.started.has_seen_solution |= draft.solution.is_some();
+        }
+        Ok(draft)
+    }
+
+    /// Makes this the latest challenge, and its file the shared draft. The file has the work even if sharing it fails.
+    pub(super) fn save(
+        &self,
+        terminal: &mut Terminal,
+        change: impl FnOnce(&mut ChallengeDraft),
+    ) -> Result<(), Stop> {
+        let started = &self.started;
+        started.save()?;
+        let (key, path) = (challenge_key(&started.id, started.round), started.path());
+        let update = |draft: &mut ChallengeDraft| {
+            (draft.opening, draft.hints) = (Some(self.opening.clone()), started.hints);
+            draft.solution.take_if(|_| !started.has_seen_solution);
+            change(draft);
+        };
+        let shared = record::open(self.db, terminal).and_then(|record| {
+            with_work(&record, self.db, |work| {
+                work.attach_challenge(&key, &path, update)
+            })
+        });
+        match shared {
+            Ok(false) => {}
+            Ok(true) => terminal.note(
+                "you had a different draft of this challenge; it is under \"Other versions\" on the Progress page",
+            ),
+            Err(error) => terminal.note(&format!("the browser won't show this draft: {error}")),
+        }
+        Ok(())
     }
 
     pub(super) fn judge(&self, text: &str, terminal: &Terminal) -> ChallengeVerdict {
@@ -57,6 +106,7 @@ impl<'a> OpenChallenge<'a> {
             return Err(Stop::Usage(report::describe_edit(&edit)));
         }
         write_file(&self.started.path(), &edit.text)?;
+        self.save(terminal, |_| {})?;
         terminal.print_prose(&report::describe_edit(&edit))?;
         writeln!(terminal)?;
         report::print_store("Your store", &edit.text, terminal)?;
@@ -96,7 +146,11 @@ impl<'a> OpenChallenge<'a> {
             .record(&record, &verdict, self.started.hints, elapsed_ms, now_ms)
             .map_err(database_error)?;
         self.started.since_ms = now_ms;
-        self.started.save()?;
+        self.save(terminal, |draft| {
+            if verdict.is_passed {
+                draft.passed = Some(text.clone());
+            }
+        })?;
         if terminal.wants_json() {
             terminal.print_json(&json!(verdict))?;
         } else {
@@ -181,7 +235,7 @@ impl<'a> OpenChallenge<'a> {
             .hints(&self.started.read_design()?, HintStyle::Terminal);
         let count = hints.len() as u32;
         self.started.hints = self.started.hints.min(count) + 1;
-        self.started.save()?;
+        self.save(terminal, |_| {})?;
         for (number, hint) in (1..=self.started.hints).zip(&hints) {
             let lead = format!("Hint {number} of {count}: ");
             terminal.print_item(&lead, lead.len(), Style::new(), hint)?;
@@ -232,24 +286,32 @@ impl<'a> OpenChallenge<'a> {
             .record_solution(&record, now_ms)
             .map_err(database_error)?;
         self.started.has_seen_solution = true;
-        self.started.save()?;
+        self.save(terminal, |draft| draft.solution = Some(solution.clone()))?;
         write!(terminal, "{solution}")?;
         Ok(Exit::Done)
     }
 
     pub(super) fn reset(&self, terminal: &mut Terminal) -> Result<Exit, Stop> {
         let (path, opening) = (self.started.path(), self.challenge.opening());
-        let mut sentences = vec![format!("Reset {}.", printable_path(&path))];
-        if path.exists() {
-            let kept = rename_to_backup(&path).map_err(|it| Stop::Environment(it.to_string()))?;
-            sentences.push(format!(
-                "Your previous version is saved as {}.",
-                printable_path(&kept)
-            ));
+        let mut backup = None;
+        // The new file is written before the old one is renamed, so a full disk leaves the old one in place.
+        let written = write_atomically(&path, Existing::Replaced, |out| {
+            let written = out.write_all(opening.text.as_bytes());
+            written.map_err(|error| unwritable_file_error(&path, &error))?;
+            let renamed = path.exists().then(|| rename_to_backup(&path)).transpose();
+            backup = renamed.map_err(|it| Stop::Environment(it.to_string()))?;
+            Ok(())
+        });
+        let mut sentences = Vec::from_iter(
+            backup.map(|it| format!("Your previous version is saved as {}.", printable_path(&it))),
+        );
+        if written.is_ok() {
+            sentences.insert(0, format!("Reset {}.", printable_path(&path)));
+            sentences.extend(opening.changes);
         }
-        write_file(&path, &opening.text)?;
-        self.started.save()?;
-        terminal.print_prose(&[sentences, opening.changes].concat().join(" "))?;
+        terminal.print_prose(&sentences.join(" "))?;
+        written?;
+        self.save(terminal, |_| {})?;
         Ok(Exit::Done)
     }
 }

@@ -54,6 +54,15 @@ impl Place {
         std::fs::read_to_string(self.path(name)).unwrap()
     }
 
+    /// Returns the export without the code, interviews and drafts that follow the log.
+    pub fn exported_log(&self) -> String {
+        let export = self.run(&["progress", "export"]).ends_with(0).out;
+        let lines = export.split_inclusive('\n');
+        lines
+            .filter(|it| !it.contains(r#""item":"work/"#))
+            .collect()
+    }
+
     /// Builds a `kvorum` command that runs in this folder, without the inherited environment variables that affect its
     /// behavior.
     pub fn command(&self, args: &[&str]) -> Command {

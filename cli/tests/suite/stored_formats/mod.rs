@@ -11,6 +11,8 @@ use crate::command::{Place, Ran};
 const LEARNER: &str = "tests/fixtures/learner-3c2402d7.tar.xz";
 /// The first archive with graph files, saved designs and challenges.
 const GRAPH_LEARNER: &str = "tests/fixtures/learner-39ab512e.tar.xz";
+/// The first archive with graph version 2, journal version 7, stores that are built from parts, and drills.
+const PARTS_LEARNER: &str = "tests/fixtures/learner-0db0bad0.tar.xz";
 
 fn unpack(archive: &str) -> Place {
     let place = Place::new();

@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
+use kvorum_challenges::internal::{ChallengeProgress, store_sheets};
 use kvorum_cli::internal::answer_design_call;
 use kvorum_lessons::interview::design::{Design, board};
 use kvorum_lessons::interview::journal::Journal;
 use kvorum_quiz::Record;
 use kvorum_quiz::internal::designs;
+use kvorum_quiz::internal::drills::DrillHistory;
 use serde_json::{Value, json};
 
-use super::{GRAPH_LEARNER, LEARNER, run, unpack};
+use super::{GRAPH_LEARNER, LEARNER, PARTS_LEARNER, run, unpack};
 use crate::command::Place;
 
 fn parse(text: &str) -> Value {
@@ -18,7 +20,7 @@ fn parse(text: &str) -> Value {
 
 #[test]
 fn the_progress_database_and_its_export_keep_every_line() {
-    for (archive, answers) in [(LEARNER, 21), (GRAPH_LEARNER, 26)] {
+    for (archive, answers) in [(LEARNER, 21), (GRAPH_LEARNER, 26), (PARTS_LEARNER, 44)] {
         let (released, fresh) = (unpack(archive), Place::new());
         let export = released.read("export.jsonl");
         fresh
@@ -28,14 +30,14 @@ fn the_progress_database_and_its_export_keep_every_line() {
             run(&place, "progress check")
                 .ends_with(0)
                 .says(&format!("healthy, {answers} answers"));
-            assert_eq!(run(&place, "progress export").out, export);
+            assert_eq!(place.exported_log(), export);
         }
     }
 }
 
 #[test]
 fn interviews_keep_every_entry_and_their_scores_and_can_be_resumed() {
-    for (archive, interviews) in [(LEARNER, 2), (GRAPH_LEARNER, 3)] {
+    for (archive, interviews) in [(LEARNER, 2), (GRAPH_LEARNER, 3), (PARTS_LEARNER, 3)] {
         let place = unpack(archive);
         let journals = Journal::stored(&place.path("interviews"));
         assert_eq!(journals.len(), interviews);
@@ -92,7 +94,7 @@ fn design_files_keep_their_claims_and_drawing() {
 
 #[test]
 fn exercises_and_hunts_keep_their_solutions_hints_and_levels() {
-    for archive in [LEARNER, GRAPH_LEARNER] {
+    for archive in [LEARNER, GRAPH_LEARNER, PARTS_LEARNER] {
         let place = unpack(archive);
         run(&place, "exercise list")
             .says("2.2  passed")
@@ -126,7 +128,7 @@ fn an_exercise_folder_of_53f1c7c_keeps_its_solutions_and_hints() {
 
 #[test]
 fn a_project_keeps_its_stages_hints_and_last_failure_and_still_passes() {
-    for archive in [LEARNER, GRAPH_LEARNER] {
+    for archive in [LEARNER, GRAPH_LEARNER, PARTS_LEARNER] {
         let place = unpack(archive);
         let list = parse(&run(&place, "project list --json").out);
         assert_eq!(
@@ -153,19 +155,22 @@ fn a_project_keeps_its_stages_hints_and_last_failure_and_still_passes() {
 
 #[test]
 fn graph_files_keep_their_drawing_and_can_run() {
-    let place = unpack(GRAPH_LEARNER);
-    let open = |text: &Value| board::call(&json!({ "action": "edit", "text": text })).unwrap();
-    for (file, sketch) in parse(&place.read("sketches.json")).as_object().unwrap() {
-        let opened = open(&place.read(file).into());
-        assert_eq!(
-            (&opened["sketch"], &opened["problems"]),
-            (sketch, &json!([])),
-            "{file}"
-        );
+    for archive in [GRAPH_LEARNER, PARTS_LEARNER] {
+        let place = unpack(archive);
+        let open = |text: &Value| board::call(&json!({ "action": "edit", "text": text })).unwrap();
+        for (file, sketch) in parse(&place.read("sketches.json")).as_object().unwrap() {
+            let opened = open(&place.read(file).into());
+            assert_eq!(
+                (&opened["sketch"], &opened["problems"]),
+                (sketch, &json!([])),
+                "{file}"
+            );
+        }
+        run(&place, "design graph.mmd --save imported.toml").ends_with(0);
+        let [imported, graph] =
+            ["imported.toml", "graph.toml"].map(|it| open(&place.read(it).into()));
+        assert_eq!(imported["sketch"], graph["sketch"]);
     }
-    run(&place, "design graph.mmd --save imported.toml").ends_with(0);
-    let [imported, graph] = ["imported.toml", "graph.toml"].map(|it| open(&place.read(it).into()));
-    assert_eq!(imported["sketch"], graph["sketch"]);
 }
 
 #[test]
@@ -189,27 +194,29 @@ fn an_edit_keeps_a_stated_version_and_adds_none() {
 
 #[test]
 fn the_database_and_its_export_keep_saved_designs_and_challenges() {
-    let (released, fresh) = (unpack(GRAPH_LEARNER), Place::new());
-    fresh
-        .feed(&["progress", "import", "-"], released.read("export.jsonl"))
-        .ends_with(0);
-    for place in [&released, &fresh] {
-        let saved = designs::list(&Record::open(&place.record()).unwrap()).unwrap();
-        assert_eq!(json!(saved), parse(&released.read("designs.json")));
-        let list = parse(&run(place, "challenge list --json").out);
-        let statuses = [0, 1, 2].map(|at| list["challenges"][at]["status"].as_str().unwrap());
-        // A passed challenge becomes due for review as the archive ages.
+    for archive in [GRAPH_LEARNER, PARTS_LEARNER] {
+        let (released, fresh) = (unpack(archive), Place::new());
+        fresh
+            .feed(&["progress", "import", "-"], released.read("export.jsonl"))
+            .ends_with(0);
+        for place in [&released, &fresh] {
+            let saved = designs::list(&Record::open(&place.record()).unwrap()).unwrap();
+            assert_eq!(json!(saved), parse(&released.read("designs.json")));
+            let list = parse(&run(place, "challenge list --json").out);
+            let statuses = [0, 1, 2].map(|at| list["challenges"][at]["status"].as_str().unwrap());
+            // A passed challenge becomes due for review as the archive ages.
+            assert!(
+                matches!(statuses, ["passed" | "due", "begun", "new"]),
+                "{statuses:?}"
+            );
+        }
+        run(&fresh, "challenge start double-charge").says("previous challenge");
         assert!(
-            matches!(statuses, ["passed" | "due", "begun", "new"]),
-            "{statuses:?}"
+            fresh
+                .read("kvorum-challenges/double-charge.toml")
+                .contains("users -> shop")
         );
     }
-    run(&fresh, "challenge start double-charge").says("previous challenge");
-    assert!(
-        fresh
-            .read("kvorum-challenges/double-charge.toml")
-            .contains("users -> shop")
-    );
 }
 
 #[test]
@@ -242,4 +249,62 @@ fn an_interview_about_a_graph_resumes_at_its_open_question() {
         place.read("interviews/kv-1/design.toml"),
         place.read("kv.toml")
     );
+}
+
+#[test]
+fn the_database_and_its_export_keep_built_stores_and_drills() {
+    let (released, fresh) = (unpack(PARTS_LEARNER), Place::new());
+    fresh
+        .feed(&["progress", "import", "-"], released.read("export.jsonl"))
+        .ends_with(0);
+    let pick = |rows: &Value, fields: [&str; 3]| {
+        Vec::from_iter(
+            rows.as_array()
+                .unwrap()
+                .iter()
+                .map(|row| fields.map(|it| row[it].clone())),
+        )
+    };
+    let stores = |all: Value| pick(&all, ["text", "done", "last"]);
+    let sheets = |all: Value| {
+        Vec::from_iter(all.as_array().unwrap().iter().map(|it| {
+            (
+                it["text"].clone(),
+                pick(&it["parts"], ["name", "recall", "explain"]),
+            )
+        }))
+    };
+    // At this time, nothing is due for review, as when the archive was made.
+    let now_ms = 1_798_853_106_000;
+    for place in [&released, &fresh] {
+        let record = Record::open(&place.record()).unwrap();
+        let progress = ChallengeProgress::load(&record, now_ms).unwrap();
+        let history = DrillHistory::load(&record).unwrap();
+        assert_eq!(history.drills.len(), 2);
+        assert_eq!(
+            stores(json!(progress.stores())),
+            stores(parse(&released.read("stores.json")))
+        );
+        assert_eq!(
+            sheets(json!(store_sheets(&progress, &history, now_ms))),
+            sheets(parse(&released.read("sheets.json")))
+        );
+    }
+}
+
+#[test]
+fn an_unfinished_store_keeps_its_parts_and_hints_and_can_be_passed() {
+    let place = unpack(PARTS_LEARNER);
+    run(&place, "challenge hint").says("Hint 2 of 3");
+    run(&place, "challenge answer idempotency keys").says("SSTables");
+    run(&place, "challenge check").ends_with(0);
+}
+
+#[test]
+fn an_interview_resumes_with_its_prepared_question_and_without_the_time_since() {
+    unpack(PARTS_LEARNER)
+        .feed(&["interview", "--open", "kv-1"], "B 2M\n\nReads miss.\n\n")
+        .ends_with(0)
+        .says("(0:00 elapsed)")
+        .says("You were right: \"The disk\"");
 }

@@ -1,0 +1,161 @@
+//! `kvorum progress export`, `import` and `reset`.
+
+use std::fs::OpenOptions;
+use std::io::{self, BufRead, BufReader, Write as _};
+use std::path::Path;
+
+use kvorum_quiz::internal::designs;
+use kvorum_quiz::internal::work::{parse_export, take_documents};
+use kvorum_quiz::record::Imported;
+use kvorum_quiz::{Clock as _, Record, RecordError, StudyStore as _, SystemClock};
+
+use crate::console::numbers::count_with_noun;
+use crate::console::shell::ShellSyntax;
+use crate::console::terminal::{Terminal, printable};
+use crate::exit::{Exit, Stop};
+use crate::files::{Existing, STANDARD, unwritable_file_error, write_atomically};
+use crate::study::record::{self, with_work};
+
+pub(super) fn export_progress(
+    file: Option<&Path>,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let record = Record::open_to_read(&record::path(db)?).map_err(record::database_error)?;
+    let export = with_work(&record, db, |work| work.export())?;
+    // Code can exist before the first result creates the database.
+    if let Err(missing) = record::existing_path(db) {
+        if export.summary.is_none() {
+            return Err(missing);
+        }
+        terminal.note(&format!("the export has no answers, because {missing}"));
+    }
+    for reason in &export.omitted {
+        terminal.note(&format!("the export is incomplete: {reason}"));
+    }
+    let Some(file) = file.filter(|file| *file != Path::new(STANDARD)) else {
+        terminal.write_all(export.text.as_bytes())?;
+        terminal.flush()?;
+        return Ok(Exit::Done);
+    };
+    // Never overwrite the file, because an earlier export may be the only remaining copy of the learner's progress.
+    write_atomically(file, Existing::Kept, |out| {
+        let written = out.write_all(export.text.as_bytes());
+        written.map_err(|error| unwritable_file_error(file, &error))
+    })?;
+    let lines = count_with_noun(export.text.lines().count(), "line");
+    let name = file.display().to_string();
+    writeln!(terminal, "{lines} written to {}", printable(&name))?;
+    if let Some(summary) = export.summary {
+        terminal.print_prose(&format!(
+            "Besides your answers and saved designs, it has {summary}."
+        ))?;
+    }
+    Ok(Exit::Done)
+}
+
+pub(super) fn import_progress(
+    file: &Path,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let mut input: Box<dyn BufRead> = match file == Path::new(STANDARD) {
+        true => Box::new(io::stdin().lock()),
+        false => {
+            let refused = |error| Stop::Usage(format!("cannot read {}: {error}", file.display()));
+            let opened = OpenOptions::new().read(true).open(file);
+            Box::new(BufReader::new(opened.map_err(refused)?))
+        }
+    };
+    let begin = input.fill_buf();
+    let has_entries = begin.as_ref().is_ok_and(|begin| begin.contains(&b'{'));
+    if begin.is_ok_and(|begin| begin.starts_with(b"SQLite format 3")) {
+        let file = file.display();
+        return Err(Stop::Usage(format!(
+            "{file} is a progress database, not an export; export it first: kvorum --db {file} progress export \
+             NEW_FILE"
+        )));
+    }
+    let record = record::open(db, terminal)?;
+    let list_designs =
+        || designs::list(&record).map_err(|error| Stop::Environment(error.to_string()));
+    let designs_before = list_designs()?;
+    let rejected = |error| match error {
+        RecordError::Transfer { .. } => Stop::Usage(format!("{}: {error}", file.display())),
+        other => record::database_error(other),
+    };
+    let mut export = parse_export(&record, &mut input).map_err(rejected)?;
+    let documents = take_documents(&mut export);
+    if let Some(bad) = export.bad_lines().first() {
+        let (path, what) = (record.path().to_owned(), bad.error.clone());
+        return Err(rejected(RecordError::Transfer { path, what }));
+    }
+    let imported = record.merge(&export).map_err(rejected)?;
+    if imported == Imported::default() && !has_entries {
+        let file = file.display();
+        return Err(Stop::Usage(format!(
+            "{file} is empty, so there is nothing to import"
+        )));
+    }
+    let taken = count_with_noun(imported.answers, "answer");
+    let mut text = format!("{taken} imported");
+    if imported.known > 0 {
+        text.push_str(&format!(", {} already present", imported.known));
+    }
+    let drawn = designs::changed_count(&designs_before, &list_designs()?);
+    if drawn > 0 {
+        text.push_str(&format!(", plus {}", count_with_noun(drawn, "design")));
+    }
+    if imported.marks > 0 {
+        text.push_str(&format!(", plus {} plan or reset entries", imported.marks));
+    }
+    writeln!(terminal, "{text}.")?;
+    for lesson in imported.restored {
+        writeln!(
+            terminal,
+            "Lesson {lesson} was reset after this export. Its earlier answers now count again."
+        )?;
+    }
+    for note in with_work(&record, db, |work| work.import(&documents))? {
+        terminal.print_prose(&note)?;
+    }
+    Ok(Exit::Done)
+}
+
+/// Resets one lesson, or the whole course.
+pub(super) fn reset_progress(
+    lesson: Option<u8>,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    record::existing_path(db)?;
+    let record = record::open(db, terminal)?;
+    let reset = with_work(&record, db, |work| work.reset(lesson, SystemClock.now_ms()))?;
+    let subject = lesson.map_or("The course".to_owned(), |it| format!("Lesson {it}"));
+    let answers = count_with_noun(reset.answers, "answer");
+    let mut sentences = vec![format!(
+        "{subject} was reset. The database keeps its {answers}, but your progress in it starts over."
+    )];
+    sentences.extend(reset.removed.map(|it| format!("The reset removed {it}.")));
+    terminal.print_prose(&sentences.join(" "))?;
+    if reset.has_code {
+        terminal.suggest_command(
+            "Your code files are unchanged. To restart one: ",
+            "kvorum exercise reset",
+        )?;
+    }
+    let quote_path = |path: &Path| {
+        ShellSyntax::current()
+            .quote_argument(&path.to_string_lossy())
+            .into_owned()
+    };
+    let database = db.map_or(String::new(), |it| format!(" --db {}", quote_path(it)));
+    terminal.suggest_command(
+        "To undo the reset: ",
+        &format!(
+            "kvorum{database} progress import {}",
+            quote_path(&reset.backup)
+        ),
+    )?;
+    Ok(Exit::Done)
+}

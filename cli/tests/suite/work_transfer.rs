@@ -1,0 +1,228 @@
+//! Exports, imports and resets code, interviews and drafts. `tests/browser/work.test.js` adds the static site.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use crate::command::{Place, Ran};
+
+const CHALLENGE: &str = "kvorum-challenges/power-failure.toml";
+const PYTHON: &str = "kvorum-exercises/2.1-ring/ring.py";
+const JOURNAL: &str = "interviews/kv-1/answers.jsonl";
+
+#[track_caller]
+fn run(place: &Place, line: &str) -> Ran {
+    place.run(&Vec::from_iter(line.split(' '))).ends_with(0)
+}
+
+fn export(place: &Place) -> String {
+    run(place, "progress export").out
+}
+
+fn import(place: &Place, text: &str) -> Ran {
+    place.feed(&["progress", "import", "-"], text)
+}
+
+fn say_in_interview(place: &Place, words: &str) {
+    let choice = match place.path(JOURNAL).exists() {
+        true => ["--open", "kv-1"],
+        false => ["--minutes", "45"],
+    };
+    let args = [&["interview", "--no-model"][..], &choice].concat();
+    place
+        .feed(&args, format!("{words}\n\n/stop\n"))
+        .ends_with(0);
+}
+
+fn draw(place: &Place, words: &str) -> Ran {
+    place
+        .feed(&["challenge", "drill", "--lesson", "2"], words)
+        .ends_with(0)
+}
+
+/// Returns a learner who has started one of each kind of work, in these words.
+fn learner(words: &str) -> Place {
+    let place = Place::new();
+    run(&place, "challenge start");
+    run(&place, "challenge hint");
+    place.run(&["challenge", "check"]).ends_with(1);
+    place.write(CHALLENGE, format!("# {words}\n{}", place.read(CHALLENGE)));
+    run(&place, "exercise start 2.1");
+    run(&place, "exercise hint");
+    place.write(PYTHON, format!("# “{words}” 🍊\r\n").repeat(500));
+    say_in_interview(&place, words);
+    draw(&place, "wal\n");
+    place
+}
+
+/// Returns the values in an export, by key.
+fn work(export: &str) -> BTreeMap<String, Value> {
+    let lines = export.lines().filter(|it| it.contains(r#""item":"work/"#));
+    let parts = lines.map(|it| serde_json::from_str::<Value>(it).unwrap());
+    let text =
+        String::from_iter(parts.map(|it| it["attempt"]["answer"].as_str().unwrap().to_owned()));
+    let documents = serde_json::Deserializer::from_str(&text).into_iter::<Value>();
+    let entry = |it: Value| (it["key"].as_str().unwrap().to_owned(), it["value"].clone());
+    documents.map(|it| entry(it.unwrap())).collect()
+}
+
+fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+    let paths = fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
+    let read = |path: PathBuf| match path.is_dir() {
+        true => files(&path),
+        false => [(path.clone(), fs::read(path).unwrap())].into(),
+    };
+    paths.flat_map(read).collect()
+}
+
+/// Returns an export's lines for one item, without a checksum.
+fn document(key: &str, value: &Value) -> String {
+    let text = json!({ "key": key, "value": value }).to_string();
+    String::from_iter(text.as_bytes().chunks(4000).enumerate().map(|(seed, part)| {
+        let attempt = json!({
+            "at_ms": 0, "kind": "poll", "item": "work/1", "revision": "", "lesson": 99, "seed": seed,
+            "answer": str::from_utf8(part).unwrap(), "right": false, "elapsed_ms": 0, "hints": 0, "misconceptions": [],
+        });
+        format!("{}\n", json!({ "attempt": attempt }))
+    }))
+}
+
+#[test]
+fn all_work_continues_on_another_computer_and_comes_back() {
+    let (one, other) = (learner("marmalade"), Place::new());
+    import(&other, &export(&one))
+        .ends_with(0)
+        .says("1 challenge draft, 1 code file, 1 interview and 1 unfinished drill");
+    assert_eq!(work(&export(&other)), work(&export(&one)));
+    assert_eq!(other.read(PYTHON), one.read(PYTHON));
+    assert!(
+        other
+            .path("kvorum-exercises/2.1-ring/test_ring.py")
+            .exists()
+    );
+    run(&other, "challenge start power-failure");
+    assert_eq!(other.read(CHALLENGE), one.read(CHALLENGE));
+    run(&other, "challenge hint").says("Hint 2 of 3");
+    run(&other, "exercise hint").says("Hint 2");
+    draw(&other, "vnodes\n").says("Your store so far");
+    say_in_interview(&other, "quince");
+
+    import(&one, &export(&other)).ends_with(0);
+    assert_eq!(work(&export(&one)), work(&export(&other)));
+    run(&one, "interview --export-prompt kv-1")
+        .says("marmalade")
+        .says("quince");
+}
+
+#[test]
+fn an_import_keeps_both_versions_and_adds_them_only_once() {
+    let (one, other) = (learner("marmalade"), learner("quince"));
+    let own = [PYTHON, CHALLENGE, JOURNAL].map(|it| one.read(it));
+    import(&one, &export(&other))
+        .ends_with(0)
+        .says("ring.py.imported-1")
+        .says("kv-2");
+    assert_eq!([PYTHON, CHALLENGE, JOURNAL].map(|it| one.read(it)), own);
+    for file in [PYTHON, CHALLENGE] {
+        assert_eq!(one.read(&format!("{file}.imported-1")), other.read(file));
+    }
+    run(&one, "interview --export-prompt kv-2").says("quince");
+    let before = (export(&one), files(one.folder()).len());
+    import(&one, &export(&other)).ends_with(0);
+    assert_eq!((export(&one), files(one.folder()).len()), before);
+}
+
+#[test]
+fn even_a_later_version_does_not_overwrite_a_file() {
+    let (one, other) = (Place::new(), Place::new());
+    run(&one, "exercise start 2.1");
+    one.write(PYTHON, "first");
+    import(&other, &export(&one)).ends_with(0);
+    other.write(PYTHON, "second");
+    import(&one, &export(&other)).ends_with(0);
+    assert_eq!(one.read(PYTHON), "first");
+    assert_eq!(one.read(&format!("{PYTHON}.imported-1")), "second");
+}
+
+#[test]
+fn a_damaged_or_oversized_import_changes_nothing() {
+    let (good, place) = (export(&learner("marmalade")), Place::new());
+    run(&place, "challenge start");
+    let before = files(place.folder());
+    let without_a_part = good
+        .lines()
+        .filter(|it| !it.contains(r#""lesson":99,"seed":1,"#));
+    let with = |key, value| good.clone() + &document(key, &value);
+    for (text, error) in [
+        (good[..good.len() - 40].to_owned(), "truncated"),
+        (good.replacen("marmalade", "marmelade", 1), "was changed"),
+        (Vec::from_iter(without_a_part).join("\n"), "incomplete"),
+        (
+            with("exercise/draft/bloom", json!("x".repeat(5 << 20))),
+            "larger than 4 MB",
+        ),
+        (with("challenge/full-disk/0", json!(7)), "expected contents"),
+        (with("interview/journal/..", json!([1])), "not a name"),
+        (
+            with("file/challenge/power-failure/0", json!("notes.txt")),
+            "not a name",
+        ),
+    ] {
+        import(&place, &text)
+            .ends_with(2)
+            .complains("line ")
+            .complains(error);
+        assert!(files(place.folder()) == before, "{error}");
+    }
+}
+
+#[test]
+fn a_reset_reaches_drafts_and_its_backup_undoes_it() {
+    let place = learner("marmalade");
+    let before = work(&export(&place));
+    run(&place, "progress reset --lesson 1").says("backups/before-reset-1.jsonl");
+    let mut others = before.clone();
+    others.remove("challenge/power-failure/0").unwrap();
+    assert_eq!(work(&export(&place)), others);
+    run(&place, "challenge start power-failure").says("This is the starting design");
+    run(&place, "progress import backups/before-reset-1.jsonl");
+    assert_eq!(work(&export(&place)), before);
+    assert!(place.read(CHALLENGE).contains("marmalade"));
+
+    run(&place, "progress reset --all").says("Your code files are unchanged");
+    assert_eq!(
+        Vec::from_iter(work(&export(&place)).into_keys()),
+        ["exercise/draft/ring", "exercise/settings"]
+    );
+    assert!(!run(&place, "challenge list").out.contains("begun"));
+    run(&place, "progress import backups/before-reset-2.jsonl");
+    assert_eq!(work(&export(&place)), before);
+    run(&place, "challenge list").says("begun");
+}
+
+#[test]
+fn an_export_names_the_code_that_it_cannot_find() {
+    let place = Place::new();
+    run(&place, "hunt start 1");
+    let file = format!("kvorum-hunts/{}", kvorum_lessons::hunt::hunts()[0].file());
+    place.write(&file, run(&place, "hunt solution --show-me").out);
+    run(&place, "hunt check");
+    assert_eq!(run(&place, "progress export").err, "");
+    fs::rename(place.path("kvorum-hunts"), place.path("elsewhere")).unwrap();
+    run(&place, "progress export").complains("the export is incomplete: your code for hunt-");
+}
+
+#[test]
+fn a_program_that_knows_only_answers_passes_the_work_on() {
+    let (text, place, other) = (export(&learner("marmalade")), Place::new(), Place::new());
+    let (record, mut passed_on) = (
+        kvorum_quiz::Record::open(&place.record()).unwrap(),
+        Vec::new(),
+    );
+    assert_eq!(record.import(&mut text.as_bytes()).unwrap().answers, 1);
+    record.export(&mut passed_on).unwrap();
+    import(&other, str::from_utf8(&passed_on).unwrap()).ends_with(0);
+    assert_eq!(work(&export(&other)), work(&text));
+}

@@ -1,0 +1,56 @@
+//! Decides which of the learner's work a reset removes.
+
+use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::internal::challenges::current_id;
+use kvorum_quiz::internal::work::{VERSIONS_PREFIX, WorkItems, WorkKey};
+use serde_json::Value;
+
+use crate::{exercise, hunt};
+
+/// Returns the changes that reset one lesson, or the whole course. A null value removes its item. Interviews belong only
+/// to the whole course, and the whiteboard's drawings and the playground to neither.
+#[must_use]
+pub fn reset_changes(items: &WorkItems, lesson: Option<u8>) -> WorkItems {
+    let covers = |own: Option<u8>| lesson.is_none() || own == lesson;
+    let mut changes = WorkItems::new();
+    for (key, value) in items {
+        let subject = match WorkKey::parse(key) {
+            Some(WorkKey::Copy) => value["key"].as_str().unwrap_or_default(),
+            _ => key.strip_prefix(VERSIONS_PREFIX).unwrap_or(key),
+        };
+        let is_removed = match WorkKey::parse(subject) {
+            Some(WorkKey::Challenge(id)) => {
+                let outline = challenge_outlines()
+                    .iter()
+                    .find(|it| it.id == current_id(id));
+                covers(outline.map(|it| it.lesson))
+            }
+            Some(WorkKey::Drill(own)) => covers(Some(own)),
+            Some(WorkKey::Code(name)) => task_lesson(name).is_some_and(|it| covers(Some(it))),
+            Some(WorkKey::Journal(_) | WorkKey::InterviewDraft(..)) => covers(None),
+            Some(WorkKey::Settings) => {
+                let mut settings = value.clone();
+                for table in ["hints", "work"] {
+                    if let Some(Value::Object(entries)) = settings.get_mut(table) {
+                        entries.retain(|name, _| !covers(task_lesson(name)));
+                    }
+                }
+                changes.insert(key.clone(), settings);
+                false
+            }
+            Some(WorkKey::Drawing | WorkKey::Copy) | None => false,
+        };
+        if is_removed {
+            changes.insert(key.clone(), Value::Null);
+        }
+    }
+    changes
+}
+
+/// Returns the lesson of the exercise or hunt whose ID starts `name`.
+fn task_lesson(name: &str) -> Option<u8> {
+    let id = name.split(['.', '/']).next()?;
+    let hunt = hunt::hunts().iter().find(|it| it.item_id() == id);
+    hunt.map(|it| it.lesson)
+        .or_else(|| exercise::find(id).map(|it| it.card.lesson()))
+}

@@ -1,0 +1,141 @@
+//! A challenge's draft is a row. Once the terminal has given it a file, that file has its current text.
+
+use std::path::{Path, PathBuf};
+
+use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::internal::challenges::current_id;
+use kvorum_quiz::internal::work::{WorkItems, conflict_copy, read_rows, update_rows};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{FoundWork, LearnerWork, WorkError, files};
+use crate::exercise::internal::rename_to_backup;
+
+/// The name of the folder with the challenges' files.
+pub const CHALLENGES_FOLDER: &str = "kvorum-challenges";
+/// The file in that folder that lists the challenges that were started there.
+pub const STARTED_FILE: &str = ".started.json";
+/// What separates the challenge's ID from the round in the name of a review's file.
+pub const REVIEW_MARK: &str = "-review-";
+/// This prefix and a draft's key hold the path of its file. Neither a page nor an import can write such a row.
+const FILE_PREFIX: &str = "file/";
+
+/// A challenge in progress. The challenges page has the same type.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct ChallengeDraft {
+    /// The design that the learner started from. It is unknown for the file of an earlier release.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub opening: Option<String>,
+    /// The learner's design.
+    pub text: String,
+    /// The number of hints that the learner has seen.
+    pub hints: u32,
+    /// The design that last passed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub passed: Option<String>,
+    /// The solution, once it has been shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub solution: Option<String>,
+}
+
+/// Returns the key of a challenge's draft.
+#[must_use]
+pub fn challenge_key(id: &str, round: u32) -> String {
+    format!("challenge/{id}/{round}")
+}
+
+impl LearnerWork<'_> {
+    /// Makes `path` the file of the draft under `key`, and applies `change`. Returns whether the draft had other work,
+    /// which is now a copy.
+    ///
+    /// # Errors
+    /// Returns [`WorkError`] if the file can't be read, or the database can't be written.
+    pub fn attach_challenge(
+        &self,
+        key: &str,
+        path: &Path,
+        change: impl FnOnce(&mut ChallengeDraft),
+    ) -> Result<bool, WorkError> {
+        let mut is_copied = false;
+        update_rows(self.record, || {
+            let stored = self.read(key)?.remove(key).unwrap_or_default();
+            let mut draft = ChallengeDraft::deserialize(&stored).unwrap_or_default();
+            draft.text = files::read(path).map_err(WorkError::Invalid)?;
+            let kept = [&json!(draft.text), &stored["opening"], &stored["passed"]];
+            is_copied = !kept.contains(&&stored["text"]);
+            change(&mut draft);
+            let path = self.folder.join(path);
+            let mut rows =
+                WorkItems::from([(key.to_owned(), json!(draft)), link(key, Some(&path))]);
+            rows.extend(is_copied.then(|| conflict_copy(key, &stored)));
+            Ok::<_, WorkError>(rows)
+        })?;
+        Ok(is_copied)
+    }
+}
+
+fn link(key: &str, path: Option<&PathBuf>) -> (String, Value) {
+    let path = path.and_then(|it| std::path::absolute(it).ok());
+    let path = path.as_deref().and_then(Path::to_str);
+    (format!("{FILE_PREFIX}{key}"), json!(path))
+}
+
+pub(super) fn read(work: &LearnerWork<'_>, found: &mut FoundWork) -> Result<(), WorkError> {
+    for (link, path) in read_rows(work.record, FILE_PREFIX)? {
+        let (key, path) = (
+            &link[FILE_PREFIX.len()..],
+            path.as_str().unwrap_or_default(),
+        );
+        if let Some(text) = found.read_file(key, Path::new(path))
+            && let Some(Value::Object(draft)) = found.items.get_mut(key)
+        {
+            draft.insert("text".to_owned(), text.into());
+        }
+    }
+    read_unattached(&work.folder.join(CHALLENGES_FOLDER), found);
+    if work.folder.ends_with(CHALLENGES_FOLDER) {
+        read_unattached(work.folder, found);
+    }
+    Ok(())
+}
+
+/// Adds the files that have no row, such as those of an earlier release.
+fn read_unattached(folder: &Path, found: &mut FoundWork) {
+    let started = files::read(&folder.join(STARTED_FILE)).unwrap_or_default();
+    let started: Vec<Value> = serde_json::from_str(&started).unwrap_or_default();
+    for name in files::names(folder) {
+        let stem = name.strip_suffix(".toml").unwrap_or_default();
+        let (id, round) = stem.split_once(REVIEW_MARK).unwrap_or((stem, "0"));
+        let Ok(round) = round.parse() else { continue };
+        let key = challenge_key(id, round);
+        if challenge_outlines()
+            .iter()
+            .any(|it| it.id == current_id(id))
+            && !found.items.contains_key(&key)
+            && let Some(text) = found.read_file(&key, &folder.join(&name))
+        {
+            let own = started
+                .iter()
+                .find(|it| it["id"] == id && it["round"] == round);
+            let hints = own.and_then(|it| it["hints"].as_u64()).unwrap_or(0);
+            found
+                .items
+                .insert(key, json!({ "text": text, "hints": hints }));
+        }
+    }
+}
+
+/// Updates the draft's file if it has one, and returns the row with its path. A removed draft's file becomes a backup.
+pub(super) fn write(
+    found: &FoundWork,
+    key: &str,
+    draft: &Value,
+) -> Result<(String, Value), WorkError> {
+    let path = found.files.get(key);
+    match (path, draft["text"].as_str()) {
+        (Some(path), Some(text)) => files::write(path, text)?,
+        (Some(path), None) => drop(rename_to_backup(path)?),
+        (None, _) => {}
+    }
+    Ok(link(key, path.filter(|_| !draft.is_null())))
+}

@@ -1,0 +1,146 @@
+//! The code and the settings in the folders of the exercises and the bug hunts.
+
+use std::path::{Path, PathBuf};
+
+use kvorum_quiz::internal::work::SETTINGS_KEY;
+use serde::Deserialize as _;
+use serde_json::{Value, json};
+
+use super::{FoundWork, WorkError, files};
+use crate::exercise::internal::rename_to_backup;
+use crate::exercise::{
+    Exercise, Language, Settings, WORKSHOP, Workshop, exercises, playground_starter,
+};
+use crate::hunt::{HUNTS, Hunt, hunts};
+
+/// A file that the learner writes.
+#[derive(Clone, Copy)]
+enum CodeFile {
+    Exercise(&'static Exercise, Language),
+    Hunt(&'static Hunt),
+    Playground(Language),
+}
+
+impl CodeFile {
+    fn all() -> impl Iterator<Item = Self> {
+        let programs = Language::ALL.into_iter().flat_map(|language| {
+            let solutions = exercises()
+                .iter()
+                .map(move |it| Self::Exercise(it, language));
+            solutions.chain([Self::Playground(language)])
+        });
+        programs.chain(hunts().iter().map(Self::Hunt))
+    }
+
+    /// Returns the last part of its key.
+    fn name(self) -> String {
+        let (id, language) = match self {
+            Self::Exercise(exercise, language) => (exercise.card.id.as_str(), language),
+            Self::Hunt(hunt) => return hunt.item_id(),
+            Self::Playground(language) => ("playground", language),
+        };
+        match language {
+            Language::Python => id.to_owned(),
+            Language::Java => format!("{id}.java"),
+        }
+    }
+
+    fn path(self, workshop: &Workshop) -> PathBuf {
+        match self {
+            Self::Exercise(exercise, language) => workshop.file(exercise, language),
+            Self::Hunt(hunt) => workshop.root().join(hunt.file()),
+            Self::Playground(language) => workshop.playground(language),
+        }
+    }
+
+    fn is_starter(self, text: &str) -> bool {
+        match self {
+            Self::Exercise(exercise, language) => text == exercise.starter(language),
+            Self::Hunt(hunt) => hunt.is_starter(text) && text.ends_with(&hunt.first),
+            Self::Playground(language) => [false, true]
+                .into_iter()
+                .any(|has_bindings| text == playground_starter(language, has_bindings)),
+        }
+    }
+}
+
+/// Returns the name of the folder that holds a file or a setting.
+fn folder_of(name: &str) -> &'static str {
+    if name.starts_with("hunt-") {
+        HUNTS
+    } else {
+        WORKSHOP
+    }
+}
+
+pub(super) fn read(from: &Path, found: &mut FoundWork) {
+    let mut merged: Option<Settings> = None;
+    for folder in [WORKSHOP, HUNTS] {
+        let workshop = match Workshop::discover_named(folder, from, 0) {
+            Ok(workshop) if workshop.root().is_dir() => workshop,
+            other => {
+                found.omitted.extend(other.err().map(|it| it.to_string()));
+                continue;
+            }
+        };
+        for file in CodeFile::all().filter(|it| folder_of(&it.name()) == folder) {
+            let key = format!("exercise/draft/{}", file.name());
+            let text = found.read_file(&key, &file.path(&workshop));
+            let edited = text.filter(|it| !file.is_starter(it));
+            found.items.extend(edited.map(|it| (key, it.into())));
+        }
+        let merged = merged.get_or_insert_with(|| workshop.settings.clone());
+        merged.hints.extend(workshop.settings.hints);
+        merged.work.extend(workshop.settings.work);
+    }
+    if let Some(settings) = merged.filter(|_| found.wants(SETTINGS_KEY)) {
+        found.items.insert(SETTINGS_KEY.to_owned(), json!(settings));
+    }
+}
+
+/// Writes code with its tests, after renaming any file in its place. Returns false if no exercise has this name.
+pub(super) fn write_code(from: &Path, name: &str, value: &Value) -> Result<bool, WorkError> {
+    let Some((file, text)) = CodeFile::all()
+        .find(|it| it.name() == name)
+        .zip(value.as_str())
+    else {
+        return Ok(false);
+    };
+    let mut workshop = Workshop::discover_named(folder_of(name), from, 0)?;
+    let (path, settings) = (file.path(&workshop), workshop.settings.clone());
+    if path.exists() {
+        rename_to_backup(&path)?;
+    }
+    files::write(&path, text)?;
+    if let CodeFile::Exercise(exercise, language) = file {
+        workshop.start(exercise, language)?;
+    }
+    // Starting an exercise would also make it, and its language, the current one.
+    workshop.settings = settings;
+    workshop.save_settings()?;
+    Ok(true)
+}
+
+/// Divides the settings between the two folders. Returns false if they can't be read.
+pub(super) fn write_settings(from: &Path, value: &Value) -> Result<bool, WorkError> {
+    let Ok(settings) = Settings::deserialize(value) else {
+        return Ok(false);
+    };
+    for folder in [WORKSHOP, HUNTS] {
+        let mut own = settings.clone();
+        own.hints.retain(|name, _| folder_of(name) == folder);
+        own.work.retain(|name, _| folder_of(name) == folder);
+        own.exercise.take_if(|name| folder_of(name) != folder);
+        if own.hints.is_empty() && own.work.is_empty() && own.exercise.is_none() {
+            continue;
+        }
+        let mut workshop = Workshop::discover_named(folder, from, 0)?;
+        if workshop.root().is_dir() {
+            (workshop.settings.hints, workshop.settings.work) = (own.hints, own.work);
+        } else {
+            workshop.settings = own;
+        }
+        workshop.save_settings()?;
+    }
+    Ok(true)
+}

@@ -1,0 +1,163 @@
+//! Decides what an import does to the learner's work. Like the merge of saved designs, it needs no clock and loses
+//! nothing: an imported version replaces only its own ancestor, and is otherwise kept as a copy.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::{
+    VERSIONS_PREFIX, WorkDocument, WorkItems, WorkKey, canonical, has_work, item_text, summarize,
+    version_of,
+};
+
+/// The number of ancestors that an item remembers. It gains one per import, and a forgotten one only causes a copy.
+const ANCESTORS_MAX: usize = 16;
+
+/// The effects of an import, which the caller applies.
+#[derive(Debug, Default)]
+pub struct WorkMerge {
+    /// The items to write.
+    pub changes: WorkItems,
+    /// The keys and the imported values that became copies.
+    pub conflicts: Vec<(String, Value)>,
+    /// Sentences that tell the learner what happened.
+    pub notes: Vec<String>,
+}
+
+/// Returns the item that keeps `value` as another version of `key`.
+#[must_use]
+pub fn conflict_copy(key: &str, value: &Value) -> (String, Value) {
+    let copy = json!({ "key": key, "value": value });
+    (format!("copy/{}", version_of(&copy)), copy)
+}
+
+/// Merges `documents` into `local`. An item for which `is_file` holds is never replaced once it has work.
+pub fn merge_work(
+    local: &WorkItems,
+    documents: &[WorkDocument],
+    is_file: &dyn Fn(&str) -> bool,
+) -> WorkMerge {
+    let (mut items, mut merge) = (local.clone(), WorkMerge::default());
+    let interviews = merge_journals(&mut items, documents, &mut merge.notes);
+    for document in documents {
+        let (mut key, value, mut is_outdated) = (document.key.clone(), &document.value, false);
+        match WorkKey::parse(&document.key) {
+            Some(WorkKey::Journal(_)) => continue,
+            Some(WorkKey::Settings) => {
+                merge_settings(items.entry(key).or_insert_with(|| value.clone()), value);
+                continue;
+            }
+            Some(WorkKey::Copy) => {
+                let own = value["key"].as_str().and_then(|it| local.get(it));
+                if own != Some(&value["value"]) {
+                    items.entry(key).or_insert_with(|| value.clone());
+                }
+                continue;
+            }
+            Some(WorkKey::InterviewDraft(id, name)) => {
+                if let Some((id, is_behind)) = interviews.get(id) {
+                    (key, is_outdated) = (format!("interview/draft/{id}/{name}"), *is_behind);
+                }
+            }
+            _ => {}
+        }
+        let own = items.get(&key).filter(|it| has_work(&key, it));
+        let has_same_text =
+            item_text(value).is_some() && own.and_then(item_text) == item_text(value);
+        let is_replaced = own.is_none_or(|own| {
+            document.replaces.contains(&version_of(own)) && (has_same_text || !is_file(&key))
+        });
+        if own.is_some_and(|own| canonical(own) == canonical(value)) {
+            continue;
+        }
+        if is_replaced && !is_outdated {
+            let mut ancestors = vec![version_of(value)];
+            ancestors.extend(document.replaces.iter().take(ANCESTORS_MAX - 1).cloned());
+            items.insert(format!("{VERSIONS_PREFIX}{key}"), json!(ancestors));
+            items.insert(key, value.clone());
+        } else if !has_same_text {
+            merge.conflicts.push((key, value.clone()));
+        }
+    }
+    items.retain(|key, value| local.get(key) != Some(value));
+    let imported = summarize(&items).map(|it| format!("Imported {it}."));
+    merge.notes.splice(..0, imported);
+    merge.conflicts.retain(|(key, value)| {
+        let (key, copy) = conflict_copy(key, value);
+        !local.values().any(|it| *it == copy) && items.insert(key, copy).is_none()
+    });
+    let differing = match merge.conflicts.len() {
+        0 => None,
+        1 => Some("1 imported draft differs".to_owned()),
+        count => Some(format!("{count} imported drafts differ")),
+    };
+    merge.notes.extend(differing.map(|it| {
+        format!("{it} from yours, so Kvorum kept both. To choose, see \"Other versions\" on the Progress page.")
+    }));
+    merge.changes = items;
+    merge
+}
+
+/// Extends each interview that an imported journal continues, and adds the other journals under unused IDs. Returns each
+/// imported interview's ID here, and whether the import is behind it.
+fn merge_journals<'a>(
+    items: &mut WorkItems,
+    documents: &'a [WorkDocument],
+    notes: &mut Vec<String>,
+) -> BTreeMap<&'a str, (String, bool)> {
+    let key_of = |id: &str| format!("interview/journal/{id}");
+    let mut interviews = BTreeMap::new();
+    for document in documents {
+        let Some((id, entries)) = as_journal(&document.key, &document.value) else {
+            continue;
+        };
+        let journals = items.iter().filter_map(|it| as_journal(it.0, it.1));
+        let related = journals.filter(|(_, own)| {
+            let mut pairs = own.iter().zip(entries);
+            pairs.all(|(one, other)| canonical(one) == canonical(other))
+        });
+        let (own_id, length) = match related.max_by_key(|it| it.0 == id) {
+            Some((own_id, own)) => (own_id.to_owned(), own.len()),
+            None if !items.contains_key(&document.key) => (id.to_owned(), 0),
+            None => {
+                let scenario = id.rsplit_once('-').map_or(id, |it| it.0);
+                let unused = (1..).map(|it| format!("{scenario}-{it}")).find(|id| {
+                    let key = key_of(id);
+                    !items.contains_key(&key) && documents.iter().all(|it| it.key != key)
+                });
+                let unused = unused.expect("some number must be unused");
+                notes.push(format!(
+                    "You have a different interview {id}, so the imported one is {unused}."
+                ));
+                (unused, 0)
+            }
+        };
+        if length < entries.len() {
+            items.insert(key_of(&own_id), document.value.clone());
+        }
+        interviews.insert(id, (own_id, length > entries.len()));
+    }
+    interviews
+}
+
+fn as_journal<'a>(key: &'a str, value: &'a Value) -> Option<(&'a str, &'a [Value])> {
+    match (WorkKey::parse(key)?, value.as_array()?) {
+        (WorkKey::Journal(id), entries) if !entries.is_empty() => Some((id, entries)),
+        _ => None,
+    }
+}
+
+/// Adds the levels and working times that `own` lacks, and keeps the higher of two hint counts.
+fn merge_settings(own: &mut Value, imported: &Value) {
+    for table in ["hints", "work"] {
+        let own = own.get_mut(table).and_then(Value::as_object_mut);
+        let Some((own, imported)) = own.zip(imported[table].as_object()) else {
+            continue;
+        };
+        for (item, value) in imported {
+            if own.get(item).is_none_or(|it| it.as_u64() < value.as_u64()) {
+                own.insert(item.clone(), value.clone());
+            }
+        }
+    }
+}

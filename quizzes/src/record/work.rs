@@ -1,0 +1,59 @@
+//! The `work` table, which holds the learner's drafts. Unlike an answer, a row changes in place.
+
+use std::io::BufRead;
+
+use rusqlite::params;
+use serde_json::Value;
+
+use super::{Record, RecordError};
+use crate::internal::work::WorkItems;
+use crate::store::ParsedExport;
+
+/// Returns the rows whose keys start with `prefix`.
+///
+/// # Errors
+/// Returns [`RecordError`] if the database can't be read.
+pub fn read_rows(record: &Record, prefix: &str) -> Result<WorkItems, RecordError> {
+    let rows: Vec<(String, String)> = record.query_rows(
+        "SELECT key, value FROM work WHERE key BETWEEN :prefix AND :prefix || char(0x10FFFF)",
+        &[(":prefix", &prefix)],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
+    let parse = |(key, text): (String, String)| Some((key, serde_json::from_str(&text).ok()?));
+    Ok(rows.into_iter().filter_map(parse).collect())
+}
+
+/// Writes the rows that `decide` returns, and deletes those that are null. No other process writes while it runs.
+///
+/// # Errors
+/// Returns the error of `decide` or of the database, in which case no row changes.
+pub fn update_rows<E: From<RecordError>>(
+    record: &Record,
+    decide: impl FnOnce() -> Result<WorkItems, E>,
+) -> Result<(), E> {
+    record.in_write_transaction(|transaction| {
+        let rows = decide();
+        for (key, value) in rows.iter().flatten() {
+            let written = match value {
+                Value::Null => transaction.execute("DELETE FROM work WHERE key = ?1", [key]),
+                _ => transaction.execute(
+                    "INSERT OR REPLACE INTO work VALUES (?1, ?2)",
+                    params![key, value.to_string()],
+                ),
+            };
+            written.map_err(|source| record.wrap_error(source))?;
+        }
+        Ok(rows.map(drop))
+    })?
+}
+
+/// Reads an export without importing it, so that the caller can take out the work first.
+///
+/// # Errors
+/// Returns [`RecordError::Transfer`] with the number of the first invalid line.
+pub fn parse_export(record: &Record, input: &mut dyn BufRead) -> Result<ParsedExport, RecordError> {
+    Ok(ParsedExport {
+        lines: record.parse_export_lines(input)?,
+        bad: Vec::new(),
+    })
+}
