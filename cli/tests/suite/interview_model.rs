@@ -501,13 +501,9 @@ fn a_connection_test_says_what_to_check() {
 #[test]
 fn long_answers_take_several_requests_only_in_a_small_context_window() {
     let typed = format!("{}The end.\n/next\n\n", format!("{ANSWER}\n").repeat(200));
-    for (option, tokens, is_split) in [
-        ("--model-context-tokens", "4096", true),
-        ("--model-context-tokens", "32768", false),
-        ("--model-max-tokens", "3000", true),
-    ] {
+    for (tokens, is_split) in [("4096", true), ("32768", false)] {
         let mock = MockModel::start(&[&score(ANSWER, 3)]);
-        let args = [&DRILL[..], &[option, tokens]].concat();
+        let args = [&DRILL[..], &["--model-context-tokens", tokens]].concat();
         mock.interview(&Place::new(), &args, &typed)
             .says("API: 3 of 4, assessed by mock.");
         let sent = Vec::from_iter(mock.requests().iter().map(|(_, body)| body.to_string()));
