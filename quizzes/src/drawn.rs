@@ -12,6 +12,9 @@ use crate::formula::{self, FormulaError};
 use crate::lesson::hint_reference;
 use crate::template::{INDEX_SUFFIX, fill_placeholders, format_number};
 
+/// Starts a comment in a prediction's script that quotes its stem. Only the linter reads it.
+pub(crate) const CITATION_PREFIX: &str = "# stated ";
+
 /// The variant of a question that one seed generates.
 #[derive(Clone, Debug)]
 pub struct DrawnQuestion<'a> {
@@ -74,7 +77,12 @@ impl<'a> DrawnQuestion<'a> {
     #[must_use]
     pub fn script(&self) -> Option<String> {
         match &self.question.body {
-            Body::Predict { script, .. } => Some(self.fill_placeholders(script)),
+            Body::Predict { script, .. } => {
+                let filled = self.fill_placeholders(script);
+                let lines = filled.split_inclusive('\n');
+                let kept = lines.filter(|line| !line.trim_start().starts_with(CITATION_PREFIX));
+                Some(kept.collect())
+            }
             _ => None,
         }
     }

@@ -15,6 +15,7 @@ mod reading;
 mod report;
 #[cfg(any(test, feature = "spelling"))]
 mod spelling;
+mod unstated;
 mod written;
 
 use crate::bank::Bank;

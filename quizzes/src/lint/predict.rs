@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use kvorum::script::{RunOptions, run_typed};
 
 use super::report::LintReport;
+use super::unstated::find_unstated_details;
 use crate::answer::AnswerInput;
 use crate::bank::{Bank, Body, PrintReading, Question};
 use crate::drawn::DrawnQuestion;
@@ -51,6 +52,11 @@ pub(super) fn check_predictions(
             watch(done, runs);
         }
         survey.check_across_variants(question);
+        if question.has_steps() && survey.mistakes.is_empty() {
+            for message in find_unstated_details(question, &survey.outputs) {
+                report.add_question_finding(question, "unstated", message);
+            }
+        }
         for (_, message) in survey.mistakes {
             report.add_question_finding(question, "predict", message);
         }
@@ -67,6 +73,8 @@ struct VariantCheckResults {
     /// The result of each variant that is told in steps, by its stem. The words alone must decide the result.
     stems: BTreeMap<String, String>,
     runs: usize,
+    /// The result of each variant that ran, by seed.
+    outputs: Vec<StepOutput>,
     /// For each anticipated wrong answer, the number of variants in which it was graded as correct.
     wrong_right: Vec<usize>,
 }
@@ -169,6 +177,7 @@ impl VariantCheckResults {
         }
         self.keys.insert(printed.clone());
         self.scripts.insert(script);
+        self.outputs.push(result);
         self.runs += 1;
         Ok(())
     }

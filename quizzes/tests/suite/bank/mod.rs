@@ -4,6 +4,7 @@ mod concepts;
 mod free_form;
 mod grading;
 mod lint_rules;
+mod lint_unstated;
 mod lint_whole_bank;
 mod numeric_keys;
 mod prediction_keys;
