@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod a_run_is_recorded_and_forked;
-mod agreement_models;
 mod cache_service;
 mod cluster_on_disk;
 mod common_draw;
@@ -24,7 +23,6 @@ mod leader_scripts;
 mod leader_targets;
 mod lesson_labs;
 mod memtable_speed;
-mod models;
 mod one_network;
 mod own_parts;
 mod promises;

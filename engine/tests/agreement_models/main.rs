@@ -1,5 +1,10 @@
 //! Model checks the consensus protocols by exploring every state of small models. `engine/tests/README.md`
 //! describes the models. Set `FULL=1` to check larger ones.
+//!
+//! These tests are a separate executable, because they need optimization and the main suite does not.
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+mod models;
 
 use crate::models::check::{finds, full, holds};
 use crate::models::collecting::{self, Collecting};
