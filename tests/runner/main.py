@@ -1,6 +1,7 @@
-"""tests/run            test every crate, the wheel, the JAR and the book
-tests/run ci         add fmt, text, lint, clippy, api, sweeps, and a part of
-                     project, live and browser
+"""tests/run            test the engine under faults, the wheel, the JAR, the book,
+                     the quiz and an exercise in each language, end to end
+tests/run ci         add the linters, api, every crate's tests, the examples,
+                     sweeps, and a part of project, live and browser
 tests/run all        add the rest of those, long and studies, and set
                      EXHAUSTIVE=1, which runs every exercise mutant, Firefox,
                      WebKit and the long seed ranges
@@ -97,6 +98,11 @@ def print_list(heading: str, items: list[str]) -> None:
         print(textwrap.fill(item, COLUMNS, initial_indent="  - ", subsequent_indent="    ", break_on_hyphens=False))
 
 
+def describe_ci_additions(plan: Plan) -> list[str]:
+    default = plan.select(["default"])
+    return [f"{stage.name}: {stage.about}" for stage in plan.select(["ci"]) if stage.about and stage not in default]
+
+
 def print_results(stages: list[Stage], results: dict[str, Result]) -> None:
     print(f"\n{'stage':<12} {'result':<8} {'seconds':>8} {'CPU seconds':>12}")
     for stage in stages:
@@ -136,7 +142,7 @@ def main(names: list[str]) -> int:
     processor_seconds = sum(result.processor_seconds for result in results.values())
     print(f"{'total':<21} {time.monotonic() - started:>8.0f} {processor_seconds:>12.0f}\n")
     if not names:
-        notes.append("the linters and the slower suites, which `tests/run ci` adds")
+        print_list("`tests/run ci` adds these stages:", describe_ci_additions(plan))
     print_list("Skipped:", notes)
     passed = sum(result.passed for result in results.values())
     print(f"{passed} passed, {len(results) - passed} failed, {len(skipped) + len(stages) - len(results)} skipped")

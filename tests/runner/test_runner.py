@@ -1,11 +1,13 @@
 """Tests that the runner can't report a pass by mistake, and that it names every missing tool at once."""
 
+import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
 
-from main import ROOT
+from main import ROOT, describe_ci_additions
 from plan import Stage, load_plan
 from schedule import run_stages
 from tools import Tool, load_tools, provide
@@ -58,6 +60,26 @@ def test_ci_runs_the_sweeps_and_all_runs_the_whole_of_every_stage_in_ci():
     ci, everything = ({stage.name for stage in load_plan().select([name])} for name in ["ci", "all"])
     assert "sweeps" in ci
     assert {name.removesuffix("-part") for name in ci} <= everything
+
+
+def test_ci_checks_the_default_selection_without_running_it_again() -> None:
+    default, ci = ({stage.name for stage in load_plan().select([name])} for name in ["default", "ci"])
+    assert default - ci == {"core", "smoke"}
+    assert "compile" not in default
+
+
+def test_the_smoke_test_exists_and_runs_in_ci() -> None:
+    # Node reports a pass if its pattern matches no test.
+    folder = ROOT / "tests/browser"
+    *_, option, file = shlex.split(json.loads((folder / "package.json").read_text())["scripts"]["smoke"])
+    assert option.removeprefix("--test-name-pattern=") + '"' in (folder / file).read_text(encoding="utf-8")
+    assert file not in (folder / "long.txt").read_text().split()
+
+
+def test_the_summary_names_only_the_stages_that_ci_adds() -> None:
+    added = {line.split(":")[0] for line in describe_ci_additions(load_plan())}
+    assert {"compute", "system", "doctests", "cross", "javadoc", "lint"} <= added
+    assert not {"book", "python", "compile"} & added
 
 
 def test_every_failed_installation_is_reported(tmp_path):
