@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 public final class BuildNative {
     private static final String CARGO_BUILD =
-            "cargo build --locked --quiet -p kvorum-jni -p kvorum-cli --message-format=json-render-diagnostics";
+            "cargo build --locked -p kvorum-jni -p kvorum-cli --message-format=json-render-diagnostics";
 
     private BuildNative() {}
 
