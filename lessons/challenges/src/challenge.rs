@@ -273,6 +273,18 @@ impl DesignChallenge {
         }
     }
 
+    /// Returns the hints and the solution for the course's own design. They need no runs, unlike those for the learner's.
+    #[must_use]
+    pub fn model_help(&self) -> ([String; HINT_COUNT], String) {
+        match &self.subject {
+            Subject::Store(it) => it.model_help(),
+            Subject::System(it) => {
+                let start = self.opening().text;
+                (it.hints(&start, HintStyle::Page), self.solution(&start))
+            }
+        }
+    }
+
     /// Returns what to ask before the design in `text` runs.
     #[must_use]
     pub fn question(&self, text: &str) -> Option<RunQuestion> {

@@ -1,8 +1,10 @@
 //! The result of running a design against a challenge.
 
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::internal::{DesignDrawing, DesignGraph};
 use kvorum_design_check::internal::{ClaimFinding, RequirementResult, finding_json};
+use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
+use kvorum_load_model::internal::monthly_cost_usd;
 use serde::{Serialize, Serializer};
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -22,14 +24,40 @@ pub struct ChallengeVerdict {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct ChallengeDebrief {
-    /// The monthly cost of the learner's design, in whole US dollars, if the challenge has a budget.
+    /// The monthly cost to show to the learner, which only a challenge with a budget does.
+    #[serde(skip)]
     pub cost_usd: Option<f64>,
+    #[serde(flatten)]
+    pub(crate) costs: ReportedCosts,
     /// The sentence to say in an interview.
     pub say: String,
     /// Why each known solution works.
     pub solutions: Vec<String>,
     /// Why each tempting mistake doesn't.
     pub mistakes: Vec<String>,
+}
+
+/// The monthly costs in every debrief's JSON, in whole US dollars. A design that the load model rejects has none.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct ReportedCosts {
+    /// The cost of the learner's design.
+    cost_usd: Option<f64>,
+    /// The cost of the cheapest known solution.
+    best_usd: Option<f64>,
+}
+
+impl ReportedCosts {
+    pub(crate) fn new(own: &DesignGraph, solutions: impl Iterator<Item = DesignGraph>) -> Self {
+        let price = |it: &DesignGraph| {
+            monthly_cost_usd(it, Catalog::built_in())
+                .ok()
+                .map(f64::round)
+        };
+        Self {
+            cost_usd: price(own),
+            best_usd: solutions.filter_map(|it| price(&it)).reduce(f64::min),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -67,14 +95,14 @@ fn serialize_finding<S: Serializer>(
 impl ChallengeVerdict {
     pub(crate) fn new(
         goals: Vec<GoalResult>,
-        debrief: ChallengeDebrief,
+        debrief: impl FnOnce() -> ChallengeDebrief,
         design: &DesignDrawing,
     ) -> Self {
         let is_passed = goals.iter().all(|it| it.status == GoalStatus::Met);
         Self {
             is_passed,
             goals,
-            debrief: is_passed.then_some(debrief),
+            debrief: is_passed.then(debrief),
             design: design.to_toml(),
             ..Self::default()
         }

@@ -276,3 +276,24 @@ fn a_new_box_is_sized_for_its_load_but_the_story_keeps_its_sizes() {
     assert!(!settings.contains_key("nodes"), "sizing is the subject");
     assert!(!challenge.judge(&text).is_passed);
 }
+
+#[test]
+fn a_debrief_reports_the_costs_of_the_load_runs_with_or_without_a_budget() {
+    for id in ["power-failure", "load-balancer", "cold-cache"] {
+        let challenge = DesignChallenge::load(id, 0).unwrap();
+        let verdict = challenge.judge(&challenge.model_help().1);
+        let (debrief, own) = (
+            serde_json::json!(verdict.debrief),
+            verdict.load.unwrap().cost.total_usd,
+        );
+        let best = SystemChallenge::load(id, 0).map_or(own, |system| {
+            let runs = system
+                .solutions
+                .iter()
+                .map(|it| system.run_under_load(&it.drawing).unwrap().1);
+            runs.map(|it| it.cost.total_usd).fold(f64::MAX, f64::min)
+        });
+        assert_eq!(debrief["cost_usd"], own.round(), "{id}");
+        assert_eq!(debrief["best_usd"], best.round(), "{id}");
+    }
+}

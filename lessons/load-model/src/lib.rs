@@ -81,7 +81,7 @@ pub mod internal {
     pub use crate::recent_runs::run_or_reuse;
     pub use crate::result::DroppedCalls;
     pub use crate::sections::to_drawing;
-    pub use crate::simulation::{run_graph, validate_graph};
+    pub use crate::simulation::{monthly_cost_usd, run_graph, validate_graph};
     pub use crate::sizing::{size_graph, size_primaries};
     pub use crate::storage::{StoreFigures, store_figures};
     pub use crate::table_review::{TableProblemKind, TableReview, review_tables};

@@ -71,6 +71,18 @@ pub fn validate_graph(graph: &DesignGraph, catalog: &Catalog) -> Result<(), Desi
     read_events(graph).map(drop)
 }
 
+/// Returns the monthly cost that [`run_graph`] would report, in US dollars, without sampling any requests.
+///
+/// # Errors
+/// Returns the errors of [`validate_graph`].
+pub fn monthly_cost_usd(graph: &DesignGraph, catalog: &Catalog) -> Result<f64, DesignError> {
+    validate_graph(graph, catalog)?;
+    let graph = &size_graph(graph, catalog)?;
+    let mut system = LoadSystem::new(graph, catalog)?;
+    let usage = settle(&mut system);
+    Ok(monthly_cost(&system, &usage).total_usd)
+}
+
 /// Runs a design's workload, with the hardware and prices in `catalog`.
 ///
 /// # Errors

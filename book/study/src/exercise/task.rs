@@ -130,7 +130,12 @@ impl PageTask {
                 "task": format!("<blockquote><p>{}</p></blockquote>", text_to_html(hunt.symptom.trim())),
                 "file": hunt.file(),
             }),
-            Self::Playground => json!({ "kind": PLAYGROUND, "file": "playground.py" }),
+            Self::Playground => json!({
+                "kind": PLAYGROUND,
+                "title": null,
+                "task": null,
+                "file": "playground.py",
+            }),
         };
         told["exercise"] = self.anchor().into();
         told["language"] = language.name().into();

@@ -89,6 +89,7 @@ pub(super) fn open_challenge(
     )?;
     let outline = challenge.outline;
     let design = progress.opening_design(&challenge);
+    let (hints, solution) = challenge.model_help();
     let tray = challenge
         .tray()
         .into_iter()
@@ -116,6 +117,10 @@ pub(super) fn open_challenge(
         "hint_count": HINT_COUNT,
         "design": design,
         "start": challenge.opening().text,
+        // Only released programs read the rest. No challenge inherits an offer, so all of its settings are new.
+        "new_settings": challenge.offer.setting_paths(),
+        "hints": hints,
+        "solution": solution,
     }))
 }
 

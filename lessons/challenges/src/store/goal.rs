@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use kvorum_design::internal::SystemClaim;
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, ClaimStatus, RequirementResult, check, check_requirement,
-    is_canceled, measure_figure, play_story, store_requirements,
+    CheckContext, CheckEffort, ClaimFinding, ClaimStatus, RequirementResult, check, is_canceled,
+    measure_figure, play_story, search_requirement, store_requirements,
 };
 use serde::Deserialize;
 
@@ -48,7 +48,10 @@ impl StoreGoal {
         if let Some(result) = known {
             return result;
         }
-        let run = self.run(design, effort);
+        let (run, finding) = match self.run(design, effort) {
+            Ok((run, finding)) => (Ok(run), finding),
+            Err(problem) => (Err(problem), None),
+        };
         let result = GoalResult {
             id: self.id.clone(),
             text: self.text.clone(),
@@ -61,7 +64,7 @@ impl StoreGoal {
             detail: run
                 .as_ref()
                 .map_or_else(String::clone, |it| it.summary.clone()),
-            finding: None,
+            finding,
             run: run.ok().filter(|it| !it.script.is_empty()),
         };
         if !is_canceled() {
@@ -73,21 +76,27 @@ impl StoreGoal {
         result
     }
 
-    fn run(&self, design: &StoreDesign, effort: &CheckEffort) -> Result<RequirementResult, String> {
+    /// Returns the run to show, and the result of the search unless the goal is a figure.
+    fn run(
+        &self,
+        design: &StoreDesign,
+        effort: &CheckEffort,
+    ) -> Result<(RequirementResult, Option<ClaimFinding>), String> {
         let StoreDesign { graph, index, .. } = design;
         if let Some(figure) = &self.figure {
-            return Ok(measure_figure(graph, *index, figure, self.limit)
-                .ok_or("A store has no such figure.")?
-                .1);
+            let (_, result) = measure_figure(graph, *index, figure, self.limit)
+                .ok_or("A store has no such figure.")?;
+            return Ok((result, None));
         }
         let Some(claim) = &self.claim else {
             let requirement = store_requirements().iter().find(|it| it.id == self.id);
-            return Ok(check_requirement(
+            let (result, verdict) = search_requirement(
                 graph,
                 *index,
                 requirement.ok_or("A store has no such requirement.")?,
                 effort,
-            ));
+            );
+            return Ok((result, Some(verdict.into())));
         };
         let mut drawing = without_workload(&design.drawing);
         for (name, kind) in &self.operations {
@@ -107,7 +116,7 @@ impl StoreGoal {
         let mut result = RequirementResult::from_search(&verdict);
         let story =
             play_story(&design.graph, *index, &self.story).filter(|it| it.status == verdict.status);
-        match (story, verdict.status, verdict.example) {
+        match (story, verdict.status, &verdict.example) {
             (Some(story), ClaimStatus::Fell, _) => result = story,
             (Some(story), ClaimStatus::Held, _) => {
                 (result.script, result.key, result.steps) = (story.script, story.key, story.steps)
@@ -115,11 +124,11 @@ impl StoreGoal {
             // The page narrates a script without steps from its recording.
             (None, ClaimStatus::Fell, Some(run)) if result.steps.is_empty() => {
                 result.summary = format!("{} {}", run.title, run.why);
-                (result.script, result.failing_line) = (run.script, run.step);
+                (result.script, result.failing_line) = (run.script.clone(), run.step);
             }
             _ => {}
         }
-        Ok(result)
+        Ok((result, Some(verdict.into())))
     }
 }
 

@@ -71,6 +71,15 @@ fn differences(design: &StoreDesign, model: &StoreDesign) -> Vec<StoreEdit> {
 }
 
 impl StoreChallenge {
+    /// Returns the hints and the solution for the course's own store.
+    pub(crate) fn model_help(&self) -> ([String; HINT_COUNT], String) {
+        let [first, second] = self.stage.hints.clone();
+        let (words, mut model) = (&self.stage.answers[0].0, self.model_before());
+        model.answer(words, &self.stage.id);
+        let last = format!("Type \"{words}\".");
+        ([first, second, last], model.drawing.to_toml())
+    }
+
     pub(crate) fn hints(&self, text: &str, style: HintStyle) -> [String; HINT_COUNT] {
         let ([first, second], effort) = (self.stage.hints.clone(), CheckEffort::default());
         let design = match self.read(text) {

@@ -20,14 +20,24 @@ mod hint;
 pub(crate) mod question;
 pub(crate) mod wording;
 
-use kvorum_design::internal::{PartSpec, part_table};
+use kvorum_design::internal::{DesignGraph, PartSpec, part_table};
 use kvorum_design_check::internal::CheckEffort;
+use kvorum_estimator::Catalog;
+use kvorum_load_model::internal::run_or_reuse;
 
-use crate::challenge::{OpeningDesign, without_workload};
-use crate::verdict::{ChallengeDebrief, ChallengeVerdict, GoalResult};
+use crate::challenge::{DesignOrigin, OpeningDesign, without_workload};
+use crate::verdict::{ChallengeDebrief, ChallengeVerdict, GoalResult, ReportedCosts};
 use course::{COURSE, CourseStage, build_model};
 use design::StoreDesign;
 use goal::{StoreGoal, first_unmet};
+
+/// The workload behind a verdict's load run and costs. Even the first store, one server's memory, can carry it.
+const REPORTED_WORKLOAD: [(&str, &str); 4] = [
+    ("rate", "2,000"),
+    ("reads", "90%"),
+    ("keys", "1M"),
+    ("duration", "10s"),
+];
 
 /// A challenge on one branch, with the store that the learner brings to it.
 #[derive(Clone, Debug)]
@@ -52,6 +62,15 @@ fn goals_after(path: &[&CourseStage]) -> Vec<&'static StoreGoal> {
     let all = path.iter().rev().flat_map(|it| it.new_goals());
     all.filter(|goal| path.iter().all(|it| !it.gives_up.contains(&goal.id)))
         .collect()
+}
+
+/// Returns a store under [`REPORTED_WORKLOAD`], or under its own workload if it isn't valid without that.
+fn with_reported_workload(design: &StoreDesign) -> DesignGraph {
+    let mut drawing = without_workload(&design.drawing);
+    drawing.workload = REPORTED_WORKLOAD
+        .map(|(name, value)| (name.to_owned(), value.to_owned()))
+        .into();
+    drawing.read().unwrap_or_else(|_| design.graph.clone())
 }
 
 /// Checks the requirements with these IDs in `data/store-course.toml`.
@@ -133,16 +152,41 @@ impl StoreChallenge {
             ..it.judge(&design, &CheckEffort::default())
         });
         let reasons = |all: &[(String, String)]| all.iter().map(|it| it.1.clone()).collect();
-        let debrief = ChallengeDebrief {
+        let drawing = without_workload(&design.drawing);
+        let graph = with_reported_workload(&design);
+        let debrief = || ChallengeDebrief {
             cost_usd: None,
+            costs: ReportedCosts::new(
+                &graph,
+                self.known_solutions().map(|it| with_reported_workload(&it)),
+            ),
             say: self.stage.say.clone(),
             solutions: [design.substitutions.clone(), reasons(&self.stage.answers)].concat(),
             mistakes: reasons(&self.stage.mistakes),
         };
-        Ok(ChallengeVerdict::new(
-            goals.collect(),
-            debrief,
-            &without_workload(&design.drawing),
-        ))
+        let mut verdict = ChallengeVerdict::new(goals.collect(), debrief, &drawing);
+        // No goal depends on the load run, so a provisional verdict doesn't wait for it.
+        if CheckEffort::default() != CheckEffort::Provisional {
+            verdict.load = run_or_reuse(&graph, Catalog::built_in()).ok();
+        }
+        Ok(verdict)
+    }
+
+    /// Returns the course's own store before this challenge.
+    fn model_before(&self) -> StoreDesign {
+        match self.opening.origin {
+            DesignOrigin::Start => self.before.clone(),
+            _ => build_model(&self.path[..self.path.len() - 1]),
+        }
+    }
+
+    /// Returns the course's own store after each known answer.
+    fn known_solutions(&self) -> impl Iterator<Item = StoreDesign> {
+        let model = self.model_before();
+        self.stage.answers.iter().map(move |(words, _)| {
+            let mut design = model.clone();
+            design.answer(words, &self.stage.id);
+            design
+        })
     }
 }

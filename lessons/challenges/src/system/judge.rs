@@ -8,7 +8,7 @@ use kvorum_load_model::internal::run_or_reuse;
 use super::goal::{CAPACITY_GOAL, ChallengeGoal, budget_goal, judge_capacity, judge_cost};
 use super::{KnownDesign, SystemChallenge};
 use crate::challenge::without_workload;
-use crate::verdict::{ChallengeDebrief, ChallengeVerdict};
+use crate::verdict::{ChallengeDebrief, ChallengeVerdict, ReportedCosts};
 
 impl SystemChallenge {
     /// Returns the challenge's own goals, followed by its capacity and any budget.
@@ -35,7 +35,8 @@ impl SystemChallenge {
             self.budget_usd
                 .map(|it| judge_cost(load.cost.total_usd, it)),
         );
-        let debrief = self.debrief(load.cost.total_usd);
+        let cost_usd = load.cost.total_usd;
+        let debrief = || self.debrief(&graph, cost_usd);
         Ok(ChallengeVerdict {
             load: Some(load),
             ..ChallengeVerdict::new(goals, debrief, &without_workload(&design))
@@ -53,10 +54,15 @@ impl SystemChallenge {
         Ok((graph, load))
     }
 
-    fn debrief(&self, cost_usd: f64) -> ChallengeDebrief {
+    fn debrief(&self, graph: &DesignGraph, cost_usd: f64) -> ChallengeDebrief {
         let about = |designs: &[KnownDesign]| designs.iter().map(|it| it.about.clone()).collect();
+        let solutions = self
+            .solutions
+            .iter()
+            .filter_map(|it| self.read_design(&it.drawing).ok());
         ChallengeDebrief {
             cost_usd: self.budget_usd.map(|_| cost_usd.round()),
+            costs: ReportedCosts::new(graph, solutions),
             say: self.say.clone(),
             solutions: about(&self.solutions),
             mistakes: about(&self.mistakes),

@@ -53,6 +53,15 @@ impl ChallengeOffer {
         Ok(offer)
     }
 
+    /// Returns the path of each setting, such as `store.zones`.
+    #[must_use]
+    pub fn setting_paths(&self) -> Vec<String> {
+        let owners = self.settings.iter();
+        owners
+            .flat_map(|(owner, all)| all.keys().map(move |name| format!("{owner}.{name}")))
+            .collect()
+    }
+
     pub(crate) fn presets(&self) -> impl Iterator<Item = &'static BoxPreset> {
         self.kinds.iter().filter_map(|it| find_preset(it))
     }

@@ -42,8 +42,8 @@ pub use fault::{
 pub use fixture::{Client, DesignFixture};
 pub use requirements::{
     OpeningScript, RequirementResult, RequirementStep, SCALE_NOTE, StoreFigure, StoreRequirement,
-    check_requirement, measure_figure, opening_script, play_story, store_figures,
-    store_figures_with_seed, store_requirements,
+    check_requirement, measure_figure, opening_script, play_story, search_requirement,
+    store_figures, store_figures_with_seed, store_requirements,
 };
 pub use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count};
 pub use setup::RunNeeds;

@@ -142,6 +142,17 @@ pub fn check_requirement(
     requirement: &StoreRequirement,
     effort: &CheckEffort,
 ) -> RequirementResult {
+    search_requirement(graph, store, requirement, effort).0
+}
+
+/// Does the same as [`check_requirement`], and also returns the search's own result.
+#[must_use]
+pub fn search_requirement(
+    graph: &DesignGraph,
+    store: BoxIndex,
+    requirement: &StoreRequirement,
+    effort: &CheckEffort,
+) -> (RequirementResult, CheckResult) {
     let context = CheckContext {
         effort: effort.clone(),
         ..CheckContext::default()
@@ -149,12 +160,14 @@ pub fn check_requirement(
     let (verdict, told) = requirement.judge(graph, store, &context, &mut || {});
     let told = told.filter(|it| verdict.status != Fell || it.status == Fell);
     let told = told.unwrap_or_else(|| RequirementResult::from_search(&verdict));
-    RequirementResult {
+    let result = RequirementResult {
         status: verdict.status,
-        summary: verdict.summary,
+        summary: verdict.summary.clone(),
         runs: verdict.runs,
         ..told
-    }
+    };
+    let claim = requirement.claim.clone();
+    (result, CheckResult { claim, ..verdict })
 }
 
 /// Runs the story with this ID once. One run can't show that a claim holds, so this is no verdict.
