@@ -1,8 +1,8 @@
-"""Checks that the Rust, Python and Java APIs, the command line and the HTTP routes of every release still exist.
+"""Checks that the Rust, Python and Java APIs, the command line, the routes and the JSON of every release still exist.
 
 An API is listed as lines that a program can rely on, such as a signature or the complete field list of an exhaustive
 struct. A compatible change only adds lines, so the check fails if a released line is missing. It also compiles
-the examples of every release.
+the examples of every release. A new route or Rust item fails too, unless `additions/` lists it as intended.
 """
 
 from __future__ import annotations
@@ -22,12 +22,23 @@ import command_api
 import examples
 import http_api
 import java_api
+import json_api
+import json_calls
 import python_api
 import rust_api
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-APIS = ("python", "java", "command", "http", "rust")
+APIS = ("python", "java", "command", "http", "json", "rust")
+# These APIs can grow by accident. Each has advice on how to avoid that.
+ADDITION_ADVICE = {
+    "http": "put a route that only Kvorum's pages use under /api/internal/",
+    "rust": "make each item private, or move it to a hidden `internal` module",
+}
+
+
+class ListingError(Exception):
+    """An API can't be listed completely. Each argument describes one reason."""
 
 
 @functools.cache
@@ -43,6 +54,23 @@ def java_build() -> tuple[tempfile.TemporaryDirectory[str], str]:
     return classes, java_api.build(java / "src/main/java", Path(classes.name), java / "pom.xml")
 
 
+def find_kvorum() -> Path:
+    """Returns the command whose routes and JSON are checked."""
+    return Path(os.environ.get("KVORUM") or workspace_build().executables["kvorum"]).resolve()
+
+
+def list_json(released: set[str]) -> set[str]:
+    """Lists this checkout's JSON, if every report and every route has a call that works."""
+    calls = json_calls.read_call_file()
+    uncalled = json_api.find_uncalled(calls, list_api("command", set()), list_api("http", set()))
+    if uncalled:
+        raise ListingError(*(f"`{it}` has no call; add one to {json_calls.CALL_FILE}" for it in uncalled))
+    lines, failures = json_api.list_api(calls, find_kvorum(), released)
+    if failures:
+        raise ListingError(*failures)
+    return lines
+
+
 def list_api(api: str, released: set[str]) -> set[str]:
     """Lists one API of this checkout."""
     match api:
@@ -53,8 +81,9 @@ def list_api(api: str, released: set[str]) -> set[str]:
         case "command":
             return command_api.list_api(workspace_build().libraries["kvorum_cli"], released)
         case "http":
-            kvorum = os.environ.get("KVORUM") or workspace_build().executables["kvorum"]
-            return http_api.list_api(ROOT, Path(kvorum).resolve(), released)
+            return http_api.list_api(ROOT, find_kvorum(), released)
+        case "json":
+            return list_json(released)
     return rust_api.list_api(workspace_build().libraries, released)
 
 
@@ -79,6 +108,18 @@ def checksum_line(known: set[str]) -> str:
     return "# Checksum: " + hashlib.sha256("\n".join(sorted(known)).encode()).hexdigest()[:16]
 
 
+def check_additions(api: str, added: set[str], folder: Path) -> bool:
+    """Returns whether an API's unreleased lines are exactly the intended ones, and prints any difference."""
+    file = folder / "additions" / f"{api}.txt"
+    intended = read_lines(file)
+    if unlisted := added - intended:
+        print(f"error: the {api} API has new lines, which a release would keep forever; {ADDITION_ADVICE[api]}")
+        print(f"If users need them, add these lines to {file}:", *sorted(unlisted), sep="\n")
+    if stale := intended - added:
+        print(f"error: these lines aren't additions; delete them from {file}", *sorted(stale), sep="\n  ")
+    return added == intended
+
+
 def check_api(api: str, folder: Path) -> set[str] | None:
     """Compares one API with every release and prints the result. Returns the unreleased lines, or None on failure."""
     releases = {it.name: read_lines(it / f"{api}.txt") for it in sorted((folder / "released").iterdir()) if it.is_dir()}
@@ -88,7 +129,11 @@ def check_api(api: str, folder: Path) -> set[str] | None:
     if known and not known_file.read_text(encoding="utf-8").startswith(checksum_line(known)):
         print(f"error: {known_file} may only shrink; undo the edit, and the check will say which lines to delete")
         return None
-    current = list_api(api, released)
+    try:
+        current = list_api(api, released)
+    except ListingError as error:
+        print(f"error: the {api} API can't be listed", *error.args, sep="\n  ")
+        return None
     missing, added = released - current, current - released
     for name, lines in releases.items():
         if breaks := describe_breaks(lines & (missing - known), added):
@@ -96,7 +141,8 @@ def check_api(api: str, folder: Path) -> set[str] | None:
     if stale := known - missing:
         print(f"error: these lines aren't changes any more; delete them from {known_file}", *sorted(stale), sep="\n  ")
         print(f"Then replace that file's first line with:\n{checksum_line(known - stale)}")
-    if missing != known:
+    is_intended = api not in ADDITION_ADVICE or check_additions(api, added, folder)
+    if missing != known or not is_intended:
         return None
     exceptions = f", and the {len(known)} in known-changes/{api}.txt are not" if known else ""
     print(f"{api}: {len(released - known)} lines of {len(releases)} releases are unchanged{exceptions}")
@@ -152,6 +198,8 @@ def main(arguments: list[str], folder: Path = HERE) -> int:
         return 1
     if options.record:
         record(folder / "released" / options.record, additions)
+        for api in ADDITION_ADVICE:
+            (folder / "additions" / f"{api}.txt").write_bytes(b"")
         print(f"Recorded {sum(map(len, additions.values()))} new lines as release {options.record}.")
     return 0
 

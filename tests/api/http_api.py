@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 import threading
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from http import HTTPStatus
 from http.client import HTTPConnection
 from pathlib import Path
@@ -36,9 +36,31 @@ def read_sources(*folders: Path) -> str:
 
 
 def find_candidates(router: str, tables: str) -> set[str]:
-    """Returns the paths in a router's source. A path such as `/api/{call}` is completed from each table of calls."""
+    """Returns the public paths in a router's source. One such as `/api/{call}` is completed from the call tables."""
     calls = {call for table in CALL_TABLE.findall(tables) for call in re.findall(r'"([\w/-]+)"', table)}
-    return {path + call for path, placeholder in PATH.findall(router) for call in (calls if placeholder else [""])}
+    paths = {path + call for path, placeholder in PATH.findall(router) for call in (calls if placeholder else [""])}
+    return {it for it in paths if "internal" not in it.split("/")}
+
+
+@contextmanager
+def run_server(command: list[str], folder: Path, environment: dict[str, str]) -> Iterator[re.Match[str]]:
+    """Runs a server, and yields the first address that it prints."""
+    pipe = subprocess.PIPE
+    with subprocess.Popen(command, cwd=folder, env=environment, stdin=pipe, stdout=pipe, text=True) as server:
+        watchdog = threading.Timer(TIMEOUT_SECONDS, server.kill)
+        watchdog.start()
+        try:
+            address = next(filter(None, map(ADDRESS.search, server.stdout or ())), None)
+            watchdog.cancel()
+            if address is None:
+                raise RuntimeError(f"`{' '.join(command)}` stopped before it printed its address")
+            yield address
+        finally:
+            watchdog.cancel()
+            server.terminate()
+            with suppress(subprocess.TimeoutExpired):
+                server.communicate(timeout=TIMEOUT_SECONDS)
+            server.kill()
 
 
 @contextmanager
@@ -47,19 +69,8 @@ def start_server(command: list[str]) -> Iterator[tuple[int, str | None]]:
     with tempfile.TemporaryDirectory() as folder:
         environment = os.environ | {"KVORUM_DB": str(Path(folder, "record.sqlite"))}
         environment.pop("KVORUM_PASSWORD", None)
-        pipe = subprocess.PIPE
-        with subprocess.Popen(command, cwd=folder, env=environment, stdin=pipe, stdout=pipe, text=True) as server:
-            watchdog = threading.Timer(TIMEOUT_SECONDS, server.kill)
-            watchdog.start()
-            try:
-                address = next(filter(None, map(ADDRESS.search, server.stdout or ())), None)
-                if address is None:
-                    raise RuntimeError(f"`{' '.join(command)}` stopped before it printed its address")
-                yield int(address[1]), address[2]
-            finally:
-                server.terminate()
-                server.communicate()
-                watchdog.cancel()
+        with run_server(command, Path(folder), environment) as address:
+            yield int(address[1]), address[2]
 
 
 def probe(port: int, token: str | None, methods: list[str], paths: set[str]) -> set[str]:

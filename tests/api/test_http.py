@@ -50,3 +50,9 @@ def test_new_routes_are_found_in_literals_and_call_tables():
     router = 'routes.route("/api/run", post(run)).route(&format!("/api/study/{call}"), handler)'
     tables = 'pub const CALLS: [&str; 2] = [\n"plan",\n"quiz"];'
     assert http_api.find_candidates(router, tables) == {"/api/run", "/api/study/plan", "/api/study/quiz"}
+
+
+def test_only_routes_under_an_internal_segment_are_exempt():
+    router = '"/api/internal/work/{call}", "/api/internals", "/api/{call}"'
+    tables = 'const CALLS: [&str; 2] = ["save", "internal/load"];'
+    assert http_api.find_candidates(router, tables) == {"/api/internals", "/api/save"}

@@ -11,19 +11,24 @@ import pytest
 def run(tmp_path, monkeypatch):
     """Records two releases, and returns a function that runs the check on a checkout with the given names."""
 
-    def run_check(names, *arguments):
+    def run_check(names, *arguments, intended=None):
         monkeypatch.setattr(check, "list_api", lambda api, released: set(names.split()))
+        released = {line for it in tmp_path.glob("released/*/rust.txt") for line in check.read_lines(it)}
+        for api in ("http", "rust"):
+            lines = set(names.split()) - released if intended is None else intended.split()
+            (tmp_path / f"additions/{api}.txt").write_text("\n".join(lines))
         return check.main(list(arguments), tmp_path)
 
     monkeypatch.setattr(check, "ROOT", tmp_path)
     (tmp_path / "released").mkdir()
+    (tmp_path / "additions").mkdir()
     assert run_check("get", "--record", "1.0") == 0
     assert run_check("get put", "--record", "2.0") == 0
     return run_check
 
 
 def contents(folder: Path) -> dict[Path, str]:
-    return {it: it.read_text() for it in folder.rglob("*.txt")}
+    return {it: it.read_text() for it in folder.rglob("*.txt") if it.parent.name != "additions"}
 
 
 @pytest.mark.parametrize(("names", "release"), [("put", "1.0"), ("get", "2.0")])
@@ -93,3 +98,18 @@ def test_each_version_of_an_example_is_recorded_once_and_must_keep_compiling(run
     assert examples.read_archives(tmp_path / "released") == expected
     monkeypatch.setattr(examples, "compile_python", lambda programs, root: "old\n" not in programs.values())
     assert run("get put") == 1
+
+
+@pytest.mark.parametrize("api", ["http", "rust"])
+def test_an_addition_fails_unless_it_is_listed(run, api, capsys):
+    assert run("get put scan", "--only", api, intended="") == 1
+    assert f"additions/{api}.txt:\nscan\n" in capsys.readouterr().out
+    assert run("get put scan", "--only", api, intended="scan") == 0
+    assert run("get put", "--only", api, intended="scan") == 1
+
+
+def test_only_a_successful_recording_empties_the_intended_additions(run, tmp_path):
+    assert run("get put scan watch", "--record", "3.0", intended="scan") == 1
+    assert [it.read_text() for it in tmp_path.glob("additions/*")] == ["scan", "scan"]
+    assert run("get put scan", "--record", "3.0", intended="scan") == 0
+    assert [it.read_text() for it in tmp_path.glob("additions/*")] == ["", ""]
