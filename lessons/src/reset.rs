@@ -2,7 +2,7 @@
 
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::challenges::current_id;
-use kvorum_quiz::internal::work::{VERSIONS_PREFIX, WorkItems, WorkKey};
+use kvorum_quiz::internal::work::{VERSIONS_PREFIX, WorkItems, WorkKey, validate_item};
 use serde_json::Value;
 
 use crate::{exercise, hunt};
@@ -40,7 +40,8 @@ pub fn reset_changes(items: &WorkItems, lesson: Option<u8>) -> WorkItems {
             }
             Some(WorkKey::Drawing | WorkKey::Copy) | None => false,
         };
-        if is_removed {
+        // The backup lacks an invalid item.
+        if is_removed && (key.starts_with(VERSIONS_PREFIX) || validate_item(key, value).is_ok()) {
             changes.insert(key.clone(), Value::Null);
         }
     }

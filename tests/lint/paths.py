@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 # Patterns for the paths that exist only at run time, by document.
 RUN_TIME = {
     "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
+    "CHANGELOG.md": ["work/"],
     "README.md": ["dist/"],
     "bindings/java/README.md": ["target/kvorum-book.jar"],
     "book/README.md": ["target/*"],

@@ -165,6 +165,7 @@ window.kvorum.playStoreChallenge = async (session) => {
       ...goal,
       tag: goal.is_new ? "New" : goal.status === "missed" ? "Now fails" : "",
       // The picture explains a run.
+      finding: null,
       detail: goal.status === "unknown" || (goal.status === "missed" && !goal.run?.script) ? goal.detail : "",
     }));
     /** @param {ChallengeGoal} goal */

@@ -16,10 +16,15 @@ function titleOf(key) {
   return titles[kind] ?? "A whiteboard draft";
 }
 
-/** @param {string} title @param {unknown} value */
-function preview(title, value) {
-  const text = value === undefined ? "You have no draft." : (textOf(value) ?? JSON.stringify(value, null, 2));
-  return element("figure", {}, element("figcaption", {}, title), element("pre", { tabIndex: 0 }, text));
+/** @param {unknown} value */
+const linesOf = (value) => (textOf(value) ?? JSON.stringify(value, null, 2) ?? "You have no draft.").split(/^/m);
+
+/** Shows a version, and marks the lines that the other one lacks. @param {string} title @param {unknown} value @param {unknown} other */
+function preview(title, value, other) {
+  const shared = new Set(linesOf(other));
+  const text = element("pre", { tabIndex: 0 });
+  for (const line of linesOf(value)) text.append(shared.has(line) ? line : element("mark", {}, line));
+  return element("figure", {}, element("figcaption", {}, title), text);
 }
 
 /** @type {KvorumWork["versionsSection"]} */
@@ -44,9 +49,14 @@ export function versionsSection() {
         throw new Error("This draft has just changed. Reload the page to compare it again.");
       await remove(`${titleOf(key)} now uses the version that you chose.`);
     };
-    return fold(
+    const box = fold(
       titleOf(key),
-      element("div", { className: "work-versions" }, preview("In use", current), preview("Other version", value)),
+      element(
+        "div",
+        { className: "work-versions" },
+        preview("In use", current, value),
+        preview("Other version", value, current),
+      ),
       row(
         action("Use the other version", guarded(refusal, use)),
         action(
@@ -55,6 +65,11 @@ export function versionsSection() {
         ),
       ),
     );
+    box.ontoggle = () => {
+      const top = box.querySelector("mark")?.offsetTop ?? 0;
+      for (const text of box.querySelectorAll("pre")) text.scrollTop = top - text.clientHeight / 3;
+    };
+    return box;
   };
   const show = async () => {
     await recover();

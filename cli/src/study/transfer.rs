@@ -51,6 +51,10 @@ pub(super) fn export_progress(
             "Besides your answers and saved designs, it has {summary}."
         ))?;
     }
+    if !export.has_exercises && export.omitted.is_empty() {
+        terminal
+            .print_prose("It has no code, because there is no kvorum-exercises folder here.")?;
+    }
     Ok(Exit::Done)
 }
 
@@ -131,13 +135,19 @@ pub(super) fn reset_progress(
     record::existing_path(db)?;
     let record = record::open(db, terminal)?;
     let reset = with_work(&record, db, |work| work.reset(lesson, SystemClock.now_ms()))?;
-    let subject = lesson.map_or("The course".to_owned(), |it| format!("Lesson {it}"));
     let answers = count_with_noun(reset.answers, "answer");
-    let mut sentences = vec![format!(
-        "{subject} was reset. The database keeps its {answers}, but your progress in it starts over."
-    )];
-    sentences.extend(reset.removed.map(|it| format!("The reset removed {it}.")));
-    terminal.print_prose(&sentences.join(" "))?;
+    match lesson {
+        Some(lesson) => writeln!(
+            terminal,
+            "Lesson {lesson} was reset. The database keeps its {answers}, but your progress in this lesson starts over."
+        )?,
+        None => terminal.print_prose(&format!(
+            "The course was reset. The database keeps its {answers}, but your progress starts over."
+        ))?,
+    }
+    if let Some(removed) = reset.removed {
+        terminal.print_prose(&format!("The reset removed {removed}."))?;
+    }
     if reset.has_code {
         terminal.suggest_command(
             "Your code files are unchanged. To restart one: ",

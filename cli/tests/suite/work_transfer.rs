@@ -51,7 +51,10 @@ fn learner(words: &str) -> Place {
     place.write(CHALLENGE, format!("# {words}\n{}", place.read(CHALLENGE)));
     run(&place, "exercise start 2.1");
     run(&place, "exercise hint");
-    place.write(PYTHON, format!("# “{words}” 🍊\r\n").repeat(500));
+    place.write(
+        PYTHON,
+        format!("# “{words}” 🍊\u{7f}\u{feff}\r\n").repeat(500),
+    );
     say_in_interview(&place, words);
     draw(&place, "wal\n");
     place
@@ -105,8 +108,9 @@ fn all_work_continues_on_another_computer_and_comes_back() {
     run(&other, "challenge start power-failure");
     assert_eq!(other.read(CHALLENGE), one.read(CHALLENGE));
     run(&other, "challenge hint").says("Hint 2 of 3");
-    run(&other, "exercise hint").says("Hint 2");
-    draw(&other, "vnodes\n").says("Your store so far");
+    run(&other, "exercise hint").says("\n2. ");
+    draw(&other, "wal\n").says("Added: Write-ahead log");
+    draw(&other, "continue\nvnodes\n").says("Your store so far");
     say_in_interview(&other, "quince");
 
     import(&one, &export(&other)).ends_with(0);
@@ -191,6 +195,7 @@ fn a_reset_reaches_drafts_and_its_backup_undoes_it() {
     assert_eq!(work(&export(&place)), before);
     assert!(place.read(CHALLENGE).contains("marmalade"));
 
+    place.write("interviews/kv-1/notes.txt", "mine");
     run(&place, "progress reset --all").says("Your code files are unchanged");
     assert_eq!(
         Vec::from_iter(work(&export(&place)).into_keys()),
@@ -200,6 +205,8 @@ fn a_reset_reaches_drafts_and_its_backup_undoes_it() {
     run(&place, "progress import backups/before-reset-2.jsonl");
     assert_eq!(work(&export(&place)), before);
     run(&place, "challenge list").says("begun");
+    assert!(place.read(CHALLENGE).contains("marmalade"));
+    assert_eq!(place.read("interviews/kv-1/notes.txt"), "mine");
 }
 
 #[test]
@@ -225,4 +232,42 @@ fn a_program_that_knows_only_answers_passes_the_work_on() {
     record.export(&mut passed_on).unwrap();
     import(&other, str::from_utf8(&passed_on).unwrap()).ends_with(0);
     assert_eq!(work(&export(&other)), work(&text));
+}
+
+#[test]
+fn a_copied_folder_has_its_own_challenge_files() {
+    let (original, copy) = (Place::new(), Place::new());
+    run(&original, "challenge start");
+    fs::copy(original.record(), copy.record()).unwrap();
+    fs::create_dir(copy.path("kvorum-challenges")).unwrap();
+    copy.write(CHALLENGE, "# quince");
+    assert!(export(&copy).contains("quince"));
+    run(&copy, "progress reset --lesson 1");
+    assert!(original.path(CHALLENGE).exists() && !copy.path(CHALLENGE).exists());
+}
+
+#[test]
+fn deleting_the_file_of_a_challenge_starts_it_over() {
+    let place = Place::new();
+    for _ in 0..2 {
+        run(&place, "challenge start").says("This is the starting design");
+        run(&place, "challenge answer wal");
+        fs::remove_dir_all(place.path("kvorum-challenges")).unwrap();
+    }
+}
+
+#[test]
+fn the_terminal_finishes_an_answer_that_was_started_in_the_browser() {
+    let (place, key) = (Place::new(), "interview/draft/kv-1/answer");
+    say_in_interview(&place, "marmalade");
+    import(&place, &document(key, &json!("quince"))).ends_with(0);
+    let input = fs::File::open(place.write("input", "/edit\n/stop\n")).unwrap();
+    let mut command = place.command(&["interview", "--no-model", "--open", "kv-1"]);
+    command
+        .env_remove("VISUAL")
+        .env_remove("EDITOR")
+        .stdin(input);
+    Ran::of(command.output().unwrap()).says("You started an answer in the browser");
+    assert!(place.read(JOURNAL).contains("quince"));
+    assert!(!work(&export(&place)).contains_key(key));
 }

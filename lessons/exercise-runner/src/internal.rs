@@ -1,9 +1,22 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
 pub use crate::workspace::rename_to_backup;
+use crate::{Exercise, ExerciseError, Language, Workshop};
 
 /// The newest format of an exercise, hunt or project folder that this release opens.
 const FOLDER_FORMAT: i64 = 1;
+
+/// Creates the missing tasks and tests of the levels that the learner has reached.
+///
+/// # Errors
+/// Returns [`ExerciseError::File`] if a file can't be written.
+pub fn write_level_files(
+    workshop: &Workshop,
+    exercise: &Exercise,
+    language: Language,
+) -> Result<(), ExerciseError> {
+    workshop.write_revealed_level_files(exercise, language)
+}
 
 /// Checks the `format` key in the TOML settings of a learner's folder. Without that key, the folder has format 1.
 ///

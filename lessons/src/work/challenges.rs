@@ -1,5 +1,6 @@
 //! A challenge's draft is a row. Once the terminal has given it a file, that file has its current text.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use kvorum_quiz::design_challenges::challenge_outlines;
@@ -66,30 +67,63 @@ impl LearnerWork<'_> {
             change(&mut draft);
             let path = self.folder.join(path);
             let mut rows =
-                WorkItems::from([(key.to_owned(), json!(draft)), link(key, Some(&path))]);
+                WorkItems::from([(key.to_owned(), json!(draft)), self.link(key, Some(&path))]);
             rows.extend(is_copied.then(|| conflict_copy(key, &stored)));
             Ok::<_, WorkError>(rows)
         })?;
         Ok(is_copied)
     }
+
+    /// Returns whether `path` is, or was, the file of the draft under `key`.
+    ///
+    /// # Errors
+    /// Returns [`WorkError`] if the database can't be read.
+    pub fn is_attached(&self, key: &str, path: &Path) -> Result<bool, WorkError> {
+        Ok(self.links()?.get(key) == Some(&absolute(&self.folder.join(path))))
+    }
+
+    /// Returns the row with a file's path. It is relative to the database if possible, so both can be copied together.
+    fn link(&self, key: &str, path: Option<&PathBuf>) -> (String, Value) {
+        let path = path.map(|it| absolute(it));
+        let path = path
+            .as_ref()
+            .and_then(|it| it.strip_prefix(self.home()).unwrap_or(it).to_str());
+        (format!("{FILE_PREFIX}{key}"), json!(path))
+    }
+
+    fn links(&self) -> Result<BTreeMap<String, PathBuf>, WorkError> {
+        let rows = read_rows(self.record, FILE_PREFIX)?;
+        let links = rows.iter().filter_map(|(link, path)| {
+            Some((
+                link.strip_prefix(FILE_PREFIX)?.to_owned(),
+                self.home().join(path.as_str()?),
+            ))
+        });
+        Ok(links.collect())
+    }
+
+    fn home(&self) -> PathBuf {
+        absolute(self.database).with_file_name("")
+    }
 }
 
-fn link(key: &str, path: Option<&PathBuf>) -> (String, Value) {
-    let path = path.and_then(|it| std::path::absolute(it).ok());
-    let path = path.as_deref().and_then(Path::to_str);
-    (format!("{FILE_PREFIX}{key}"), json!(path))
+fn absolute(path: &Path) -> PathBuf {
+    std::path::absolute(path).unwrap_or_else(|_| path.to_owned())
 }
 
 pub(super) fn read(work: &LearnerWork<'_>, found: &mut FoundWork) -> Result<(), WorkError> {
-    for (link, path) in read_rows(work.record, FILE_PREFIX)? {
-        let (key, path) = (
-            &link[FILE_PREFIX.len()..],
-            path.as_str().unwrap_or_default(),
-        );
-        if let Some(text) = found.read_file(key, Path::new(path))
-            && let Some(Value::Object(draft)) = found.items.get_mut(key)
-        {
-            draft.insert("text".to_owned(), text.into());
+    for (key, path) in work.links()? {
+        // If the learner has moved the folder, they are probably working in its new place.
+        let moved = work
+            .folder
+            .join(CHALLENGES_FOLDER)
+            .join(path.file_name().unwrap_or_default());
+        let path = if path.exists() { path } else { moved };
+        if let Some(text) = found.read_file(&key, &path) {
+            let draft = found.items.entry(key).or_insert(json!({ "hints": 0 }));
+            if let Value::Object(draft) = draft {
+                draft.insert("text".to_owned(), text.into());
+            }
         }
     }
     read_unattached(&work.folder.join(CHALLENGES_FOLDER), found);
@@ -108,11 +142,18 @@ fn read_unattached(folder: &Path, found: &mut FoundWork) {
         let (id, round) = stem.split_once(REVIEW_MARK).unwrap_or((stem, "0"));
         let Ok(round) = round.parse() else { continue };
         let key = challenge_key(id, round);
-        if challenge_outlines()
+        let path = folder.join(&name);
+        if let Some(draft) = found.items.get(&key) {
+            if files::read(&path).is_ok_and(|it| draft["text"] != it && draft["opening"] != it) {
+                found.omitted.push(format!(
+                    "{} differs from your latest draft; to use this file, run `kvorum challenge start {id}`",
+                    path.display()
+                ));
+            }
+        } else if challenge_outlines()
             .iter()
             .any(|it| it.id == current_id(id))
-            && !found.items.contains_key(&key)
-            && let Some(text) = found.read_file(&key, &folder.join(&name))
+            && let Some(text) = found.read_file(&key, &path)
         {
             let own = started
                 .iter()
@@ -125,17 +166,27 @@ fn read_unattached(folder: &Path, found: &mut FoundWork) {
     }
 }
 
-/// Updates the draft's file if it has one, and returns the row with its path. A removed draft's file becomes a backup.
+/// Updates the draft's file if it has one, and returns the row with its path. That row outlasts a reset, so that undoing
+/// the reset restores the file.
 pub(super) fn write(
+    work: &LearnerWork<'_>,
     found: &FoundWork,
     key: &str,
     draft: &Value,
 ) -> Result<(String, Value), WorkError> {
-    let path = found.files.get(key);
-    match (path, draft["text"].as_str()) {
-        (Some(path), Some(text)) => files::write(path, text)?,
-        (Some(path), None) => drop(rename_to_backup(path)?),
-        (None, _) => {}
+    let links = work.links()?;
+    let path = found.files.get(key).or(links.get(key));
+    let path = path.filter(|it| it.parent().is_some_and(Path::is_dir));
+    if let Some(path) = path {
+        let old = found.items.get(key).unwrap_or(&Value::Null);
+        let starts_over = old["opening"] != draft["opening"]
+            && ![&old["opening"], &draft["opening"], &draft["text"]].contains(&&old["text"]);
+        if path.exists() && (draft.is_null() || starts_over) {
+            rename_to_backup(path)?;
+        }
+        if let Some(text) = draft["text"].as_str() {
+            files::write(path, text)?;
+        }
     }
-    Ok(link(key, path.filter(|_| !draft.is_null())))
+    Ok(work.link(key, path))
 }

@@ -7,7 +7,7 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use super::{FoundWork, WorkError, files};
-use crate::exercise::internal::rename_to_backup;
+use crate::exercise::internal::{rename_to_backup, write_level_files};
 use crate::exercise::{
     Exercise, Language, Settings, WORKSHOP, Workshop, exercises, playground_starter,
 };
@@ -114,6 +114,7 @@ pub(super) fn write_code(from: &Path, name: &str, value: &Value) -> Result<bool,
     files::write(&path, text)?;
     if let CodeFile::Exercise(exercise, language) = file {
         workshop.start(exercise, language)?;
+        write_level_files(&workshop, exercise, language)?;
     }
     // Starting an exercise would also make it, and its language, the current one.
     workshop.settings = settings;

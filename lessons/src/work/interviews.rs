@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use kvorum_quiz::internal::work::version_of;
 use serde_json::Value;
 
 use super::{FoundWork, WorkError, files};
@@ -61,15 +62,28 @@ pub(super) fn read(database: &Path, found: &mut FoundWork) {
     }
 }
 
-/// Appends the entries that the journal lacks. A removed interview's folder moves to the backups.
+/// Appends the entries that the journal lacks. A removed interview's folder moves to the backups, and returns from
+/// there with its journal.
 pub(super) fn write_journal(database: &Path, id: &str, value: &Value) -> Result<(), WorkError> {
     let folder = folder_of(database, id);
+    let backups = files::backups_folder(database);
     let Some(entries) = value.as_array() else {
-        let backups = files::backups_folder(database);
         let to = files::unused(|number| backups.join(format!("{id}.{number}")));
         let moved = fs::create_dir_all(&backups).and_then(|()| fs::rename(&folder, &to));
         return moved.map_err(|error| WorkError::File(to, error));
     };
+    let has_same_journal = |it: &PathBuf| {
+        files::read(&it.join(JOURNAL))
+            .is_ok_and(|it| version_of(&Value::Array(parse_lines(&it))) == version_of(value))
+    };
+    if !folder.exists()
+        && let Some(removed) = files::names(&backups)
+            .map(|it| backups.join(it))
+            .find(has_same_journal)
+        && fs::rename(removed, &folder).is_ok()
+    {
+        return Ok(());
+    }
     let (journal, design) = (folder.join(JOURNAL), folder.join(DESIGN));
     let unedited = load_session(&folder).map(|it| unedited_design(&it));
     let mut text = files::read(&journal).unwrap_or_default();

@@ -149,7 +149,7 @@ impl LearnerWork<'_> {
         for (key, value) in changes.into_iter().rev() {
             let is_in_file = match WorkKey::parse(&key) {
                 Some(WorkKey::Challenge(_)) => {
-                    rows.extend([challenges::write(found, &key, &value)?]);
+                    rows.extend([challenges::write(self, found, &key, &value)?]);
                     false
                 }
                 Some(WorkKey::Code(name)) => exercises::write_code(self.folder, name, &value)?,

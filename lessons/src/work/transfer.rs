@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use kvorum_quiz::AttemptKind;
 use kvorum_quiz::internal::work::{
-    WorkDocument, WorkKey, export_text, item_text, merge_work, reset_answers, summarize,
-    update_rows,
+    SETTINGS_KEY, VERSIONS_PREFIX, WorkDocument, WorkKey, export_text, item_text, merge_work,
+    reset_answers, summarize, update_rows,
 };
 
 use super::{FoundWork, LearnerWork, WorkError, files};
@@ -20,6 +20,8 @@ pub struct WorkExport {
     pub text: String,
     /// The counts of the work in it, if it has any.
     pub summary: Option<String>,
+    /// Whether a folder of exercises or hunts was found.
+    pub has_exercises: bool,
     /// The reason for each piece of work that it lacks.
     pub omitted: Vec<String>,
 }
@@ -47,6 +49,7 @@ impl LearnerWork<'_> {
         let (text, invalid) = export_text(self.record, &found.items)?;
         Ok(WorkExport {
             text,
+            has_exercises: found.items.contains_key(SETTINGS_KEY),
             summary: summarize(&found.items),
             omitted: [self.missing_code(&found)?, found.omitted, invalid].concat(),
         })
@@ -107,7 +110,7 @@ impl LearnerWork<'_> {
     /// Writes a backup, and then resets one lesson or the whole course.
     ///
     /// # Errors
-    /// Returns [`WorkError`] if a write fails. Nothing changes unless the backup is complete.
+    /// Returns [`WorkError`] if a write fails. Nothing changes until the backup is written, and no file is deleted.
     pub fn reset(&self, lesson: Option<u8>, now_ms: i64) -> Result<WorkReset, WorkError> {
         let backups = files::backups_folder(self.database);
         let mut reset = WorkReset {
@@ -121,11 +124,13 @@ impl LearnerWork<'_> {
             files::write(&reset.backup, &export_text(self.record, &found.items)?.0)?;
             let mut changes = reset_changes(&found.items, lesson);
             reset.has_code = changes.keys().any(|it| it.starts_with("exercise/draft/"));
-            changes.retain(|key, _| match WorkKey::parse(key) {
-                Some(WorkKey::Code(_) | WorkKey::Settings) => false,
-                // The interviews' folder can also hold files that aren't Kvorum's.
-                Some(WorkKey::Journal(_)) => found.files.contains_key(key),
-                _ => true,
+            changes.retain(|key, _| {
+                match WorkKey::parse(key.trim_start_matches(VERSIONS_PREFIX)) {
+                    Some(WorkKey::Code(_) | WorkKey::Settings) => false,
+                    // The interviews' folder can also hold files that aren't Kvorum's.
+                    Some(WorkKey::Journal(_)) => found.files.contains_key(key),
+                    _ => true,
+                }
             });
             reset.removed = summarize(found.items.iter().filter(|it| changes.contains_key(it.0)));
             self.write_files(&found, changes)

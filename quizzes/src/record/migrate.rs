@@ -152,7 +152,7 @@ CREATE TABLE derived_state (
 /// Additions that older releases can ignore. They don't raise the version, so those releases still open the record.
 ///
 /// `reset_undone` lists the resets that an import reverted. The indexes serve the two lookups that a rebuild makes
-/// for every answer. Without them, a rebuild takes quadratic time. `work` holds the learner's drafts.
+/// for every answer. Without them, a rebuild takes quadratic time.
 const ADDITION: &str = "
 CREATE TABLE IF NOT EXISTS reset_undone (reset INTEGER PRIMARY KEY) STRICT;
 CREATE TRIGGER IF NOT EXISTS reset_undone_never_changes BEFORE UPDATE ON reset_undone
@@ -161,7 +161,6 @@ CREATE TRIGGER IF NOT EXISTS reset_undone_never_shrinks BEFORE DELETE ON reset_u
 BEGIN SELECT RAISE(ABORT, 'reset_undone is append-only: a row is never deleted'); END;
 CREATE INDEX IF NOT EXISTS attempt_by_identity ON attempt (item, at_ms, seed, kind);
 CREATE INDEX IF NOT EXISTS reset_mark_by_lesson ON reset_mark (lesson, at_ms);
-CREATE TABLE IF NOT EXISTS work (key TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT;
 ";
 
 /// The classification of a database file, determined before anything is written to it.
@@ -197,7 +196,7 @@ pub(super) fn classify_database(connection: &Connection) -> rusqlite::Result<Fil
 /// Returns whether the database's schema is up to date, so that it needs no migration.
 pub(super) fn is_schema_current(connection: &Connection) -> rusqlite::Result<bool> {
     // The additions are created in one transaction, so it is enough to look for the newest one.
-    let has_addition = "SELECT count(*) FROM sqlite_schema WHERE name = 'work'";
+    let has_addition = "SELECT count(*) FROM sqlite_schema WHERE name = 'reset_mark_by_lesson'";
     Ok(read_pragma(connection, "user_version")? == VERSION
         && connection.query_row(has_addition, [], |row| row.get(0))?)
 }

@@ -9,11 +9,20 @@ use super::{Record, RecordError};
 use crate::internal::work::WorkItems;
 use crate::store::ParsedExport;
 
+/// The first draft creates the table, so opening an earlier release's database doesn't change it. Those releases ignore
+/// the table, and the schema's version stays the same.
+const CREATE_TABLE: &str =
+    "CREATE TABLE IF NOT EXISTS work (key TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT";
+
 /// Returns the rows whose keys start with `prefix`.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the database can't be read.
 pub fn read_rows(record: &Record, prefix: &str) -> Result<WorkItems, RecordError> {
+    let find_table = "SELECT 1 FROM sqlite_schema WHERE name = 'work'";
+    if record.query_rows(find_table, &[], |_| Ok(()))?.is_empty() {
+        return Ok(WorkItems::new());
+    }
     let rows: Vec<(String, String)> = record.query_rows(
         "SELECT key, value FROM work WHERE key BETWEEN :prefix AND :prefix || char(0x10FFFF)",
         &[(":prefix", &prefix)],
@@ -33,6 +42,10 @@ pub fn update_rows<E: From<RecordError>>(
 ) -> Result<(), E> {
     record.in_write_transaction(|transaction| {
         let rows = decide();
+        if rows.as_ref().is_ok_and(|it| !it.is_empty()) {
+            let created = transaction.execute(CREATE_TABLE, []);
+            created.map_err(|source| record.wrap_error(source))?;
+        }
         for (key, value) in rows.iter().flatten() {
             let written = match value {
                 Value::Null => transaction.execute("DELETE FROM work WHERE key = ?1", [key]),

@@ -24,12 +24,24 @@ pub(super) fn run_drill(
 ) -> Result<Exit, Stop> {
     let (record, begun_ms) = (record::open(db, terminal)?, SystemClock.now_ms());
     let history = DrillHistory::load(&record).map_err(database_error)?;
-    let (drill, mut saved) = SavedDrill::open(&record, db, brief, lesson, |brief, lesson| {
-        Drill::choose(&history, brief, lesson, begun_ms)
-    })?;
+    let (drill, mut saved) = SavedDrill::open(
+        &record,
+        db,
+        brief,
+        lesson,
+        terminal.is_interactive(),
+        |brief, lesson| Drill::choose(&history, brief, lesson, begun_ms),
+    )?;
     if !ask(&drill, &history, &mut saved, terminal)? {
-        terminal.print_prose("\nThe drill counts only after its run.")?;
-        terminal.suggest_command("To continue it: ", "kvorum challenge drill")?;
+        writeln!(terminal)?;
+        terminal.print_prose("The drill counts only after its run.")?;
+        if saved.unopened.is_none() {
+            let command = format!(
+                "kvorum challenge drill {} --lesson {}",
+                drill.id.brief, drill.id.lesson
+            );
+            terminal.suggest_command("To continue it: ", &command)?;
+        }
         return Ok(Exit::Done);
     }
     let answers = saved.answers();
@@ -61,10 +73,7 @@ fn ask(
         terminal.print_item("  - ", 4, Style::new(), need)?;
     }
     writeln!(terminal)?;
-    // A script can't see where the drill stopped, so its input always starts with the drawing.
-    if !(saved.draft.is_drawn && terminal.is_interactive()
-        || draw(drill.id.lesson, saved, terminal)?)
-    {
+    if !saved.draft.is_drawn && !draw(drill.id.lesson, saved, terminal)? {
         return Ok(false);
     }
     writeln!(terminal)?;
@@ -104,6 +113,9 @@ fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Resu
         report::print_store("Your store so far", &saved.draft.text, terminal)?;
         terminal.print_prose(advice)?;
     }
+    if saved.unopened.is_some() {
+        terminal.print_prose("To load your unfinished drawing instead, type \"continue\".")?;
+    }
     while let Some(words) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
         match words.trim().to_lowercase().as_str() {
             "done" => {
@@ -113,6 +125,10 @@ fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Resu
             }
             "quit" | "q" | "exit" => break,
             "show" => report::print_store("Your store", &saved.draft.text, terminal)?,
+            "continue" if saved.unopened.is_some() => {
+                saved.draft = saved.unopened.take().unwrap_or_default();
+                report::print_store("Your store so far", &saved.draft.text, terminal)?;
+            }
             "restart" => {
                 saved.set_drawing(empty_store(), false)?;
                 terminal.print_prose(start)?;

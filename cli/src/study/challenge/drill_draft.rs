@@ -30,25 +30,29 @@ pub(super) struct SavedDrill<'a> {
     record: &'a Record,
     db: Option<&'a Path>,
     key: String,
+    /// An unfinished drill that a script hasn't asked to continue. While it exists, nothing is saved over it.
+    pub(super) unopened: Option<DrillDraft>,
     /// The value that this process last read or wrote, and when.
     stored: Value,
     stored_ms: i64,
 }
 
 impl<'a> SavedDrill<'a> {
-    /// Continues an unfinished drill with this brief and lesson, or else starts the one that `choose` returns.
+    /// Continues an unfinished drill with this brief and lesson, or else starts the one that `choose` returns. A script
+    /// can't see where a drill stopped, so it always starts one.
     pub(super) fn open(
         record: &'a Record,
         db: Option<&'a Path>,
         brief: Option<&str>,
         lesson: Option<u8>,
+        is_interactive: bool,
         choose: impl Fn(Option<&str>, Option<u8>) -> Result<Drill, String>,
     ) -> Result<(Drill, Self), Stop> {
         let mut drafts = with_work(record, db, |work| work.read(PREFIX))?;
         let unfinished = drafts.keys().find_map(|key| {
             let (own_brief, own_lesson) = key[PREFIX.len()..].split_once('/')?;
             let own = (Some(own_brief), own_lesson.parse().ok());
-            let is_wanted = (brief.or(own.0), lesson.or(own.1)) == own;
+            let is_wanted = is_interactive && (brief.or(own.0), lesson.or(own.1)) == own;
             is_wanted.then(|| choose(own.0, own.1).ok())?
         });
         let drill = unfinished
@@ -56,10 +60,13 @@ impl<'a> SavedDrill<'a> {
             .map_err(Stop::Usage)?;
         let key = format!("{PREFIX}{}/{}", drill.id.brief, drill.id.lesson);
         let stored = drafts.remove(&key).unwrap_or_default();
-        let draft = DrillDraft::deserialize(&stored).unwrap_or_else(|_| DrillDraft {
-            text: empty_store(),
-            ..DrillDraft::default()
-        });
+        let mut unopened = DrillDraft::deserialize(&stored).ok();
+        let draft = unopened
+            .take_if(|_| is_interactive)
+            .unwrap_or_else(|| DrillDraft {
+                text: empty_store(),
+                ..DrillDraft::default()
+            });
         let stored_ms = SystemClock.now_ms();
         Ok((
             drill,
@@ -68,6 +75,7 @@ impl<'a> SavedDrill<'a> {
                 record,
                 db,
                 key,
+                unopened,
                 stored,
                 stored_ms,
             },
@@ -110,6 +118,10 @@ impl<'a> SavedDrill<'a> {
 
     /// If the browser has changed the draft in the meantime, its version becomes a copy.
     fn write(&mut self, value: Value) -> Result<(), Stop> {
+        if self.unopened.is_some() {
+            self.stored_ms = SystemClock.now_ms();
+            return Ok(());
+        }
         with_work(self.record, self.db, |work| {
             while let Some(other) = work.swap(&self.key, &self.stored, &value)? {
                 if !other.is_null() {

@@ -95,7 +95,8 @@ pub(super) fn print_goals(goals: &[GoalResult], terminal: &mut Terminal) -> Resu
             continue;
         }
         let steps = failing_steps(goal);
-        let detail = match goal.finding.as_ref().filter(|_| steps.is_some()) {
+        let finding = goal.finding.as_ref().filter(|_| goal.run.is_none());
+        let detail = match finding.filter(|_| steps.is_some()) {
             Some(finding) if has_steps => finding.explanation(),
             Some(finding) => finding.summary.clone(),
             None => goal.detail.clone(),

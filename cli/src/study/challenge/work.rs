@@ -51,11 +51,16 @@ impl<'a> OpenChallenge<'a> {
         Ok(open)
     }
 
-    /// Returns the draft that the browser shares, and counts the help that the learner took there.
+    /// Returns the draft that the browser shares, and counts the help that the learner took there. A learner who has
+    /// deleted the draft's file wants to start over.
     pub(super) fn load_draft(&mut self) -> Result<Option<ChallengeDraft>, Stop> {
         let record = Record::open_to_read(&record::path(self.db)?).map_err(database_error)?;
         let key = challenge_key(&self.started.id, self.started.round);
-        let stored = with_work(&record, self.db, |work| work.read(&key))?.remove(&key);
+        let path = self.started.path();
+        let stored = with_work(&record, self.db, |work| {
+            let is_deleted = !path.exists() && work.is_attached(&key, &path)?;
+            Ok(work.read(&key)?.remove(&key).filter(|_| !is_deleted))
+        })?;
         let draft = stored.and_then(|it| serde_json::from_value::<ChallengeDraft>(it).ok());
         if let Some(draft) = &draft {
             self.started.hints = self.started.hints.max(draft.hints);

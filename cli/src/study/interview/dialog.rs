@@ -17,7 +17,7 @@ use kvorum_lessons::interview::transcript::Event;
 use kvorum_lessons::interview::{facts, report};
 use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 
-use super::draft::AnswerDraft;
+use super::draft::{AnswerDraft, unsent_answer};
 use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, printable, wrapped};
@@ -318,6 +318,12 @@ impl InterviewDialog<'_> {
         let mut lines: Vec<String> = Vec::new();
         let (mut edited, mut ahead) = (String::new(), None);
         let design_before = self.read_design_file();
+        if let Some(text) = unsent_answer(self.record, &self.journal) {
+            self.print_styled(
+                ASIDE,
+                &format!("You started an answer in the browser. Type /edit to finish it: {text}"),
+            )?;
+        }
         let after = loop {
             let label = if lines.is_empty() { "Your answer" } else { "" };
             let line = match self.read_indented_input(label, ahead.take()) {
@@ -575,6 +581,7 @@ impl InterviewDialog<'_> {
     /// Lets the candidate write an answer in their editor, and returns it.
     fn edit_answer(&mut self, question: &str) -> Result<String, Stop> {
         let draft = AnswerDraft::open_or_create(&self.journal, &self.session, question)?;
+        draft.take_unsent(self.record, &self.journal)?;
         self.open_in_editor(&draft.path)?;
         let text = draft.read()?;
         if text.is_empty() {

@@ -6,11 +6,14 @@ use std::path::PathBuf;
 use kvorum_lessons::interview::journal::Journal;
 use kvorum_lessons::interview::session::Session;
 use kvorum_lessons::interview::transcript::Event;
-use kvorum_quiz::read_typed_file;
+use kvorum_quiz::internal::work::{read_rows, update_rows};
+use kvorum_quiz::{Record, RecordError, read_typed_file};
+use serde_json::Value;
 
 use crate::console::terminal::{COLUMNS_MAX, wrapped};
 use crate::exit::Stop;
 use crate::files::write_file;
+use crate::study::record::database_error;
 
 /// The maximum size of a draft, in bytes.
 const DRAFT_BYTES_MAX: usize = 16 << 20;
@@ -21,6 +24,22 @@ pub(super) struct AnswerDraft {
     pub(super) path: PathBuf,
     /// The lines that Kvorum puts above the answer.
     heading: Vec<String>,
+}
+
+fn unsent_key(journal: &Journal) -> String {
+    format!("interview/draft/{}/answer", journal.id())
+}
+
+/// Returns what the candidate typed in the browser without sending it.
+pub(super) fn unsent_answer(record: &Record, journal: &Journal) -> Option<String> {
+    let key = unsent_key(journal);
+    Some(
+        read_rows(record, &key)
+            .ok()?
+            .get(&key)?
+            .as_str()?
+            .to_owned(),
+    )
 }
 
 impl AnswerDraft {
@@ -68,6 +87,16 @@ impl AnswerDraft {
             "" => Ok(()),
             _ => self.write(&format!("{text}\n{}\n", self.read()?)),
         }
+    }
+
+    /// Moves the browser's unsent answer into this file.
+    pub(super) fn take_unsent(&self, record: &Record, journal: &Journal) -> Result<(), Stop> {
+        let Some(text) = unsent_answer(record, journal) else {
+            return Ok(());
+        };
+        self.prepend(&text)?;
+        update_rows::<RecordError>(record, || Ok([(unsent_key(journal), Value::Null)].into()))
+            .map_err(database_error)
     }
 
     fn write(&self, text: &str) -> Result<(), Stop> {

@@ -47,7 +47,7 @@ pub fn export_text(
         let replaces = items.get(&format!("{VERSIONS_PREFIX}{key}"));
         let document =
             json!({ "key": key, "replaces": replaces.unwrap_or(&json!([])), "value": value });
-        let document = canonical(&document).to_string();
+        let document = escape_to_ascii(&canonical(&document).to_string());
         let checksum = hash_text(&document);
         for mut part in split(&format!("{ITEM_PREFIX}{checksum}"), &document, 0) {
             part.revision.clone_from(&checksum);
@@ -57,6 +57,18 @@ pub fn export_text(
         }
     }
     Ok((text, omitted))
+}
+
+/// Escapes JSON text, so that a shell that changes the encoding of its output can't break the checksum.
+fn escape_to_ascii(json: &str) -> String {
+    let mut escaped = String::with_capacity(json.len());
+    for unit in json.encode_utf16() {
+        match u8::try_from(unit) {
+            Ok(byte @ b' '..=b'~') => escaped.push(byte.into()),
+            _ => escaped += &format!("\\u{unit:04x}"),
+        }
+    }
+    escaped
 }
 
 /// Removes the work from `export`, and returns it. A damaged item becomes one of the export's bad lines.
@@ -88,6 +100,8 @@ pub fn take_documents(export: &mut ParsedExport) -> Vec<WorkDocument> {
             }),
         }
     }
+    // The current items come last in an export, after any that an earlier release left unopened, and must merge first.
+    documents.reverse();
     documents
 }
 

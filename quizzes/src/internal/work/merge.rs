@@ -135,7 +135,9 @@ fn merge_journals<'a>(
         if length < entries.len() {
             items.insert(key_of(&own_id), document.value.clone());
         }
-        interviews.insert(id, (own_id, length > entries.len()));
+        interviews
+            .entry(id)
+            .or_insert((own_id, length > entries.len()));
     }
     interviews
 }
