@@ -172,7 +172,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   assert.match(terminalIn(newFolder())("progress import -", await download(page)), /3 code files, 1 interview/);
 });
 
-onPage("the terminal and every port share one draft of a challenge", "practice.html", async (page, context) => {
+onPage("the terminal and every port share one draft of a challenge", "practice.html", async (page, context, wrong) => {
   const [terminal, file] = [terminalIn(folder), join(folder, CHALLENGE)];
   terminal("challenge start");
   terminal("challenge answer checksums");
@@ -180,6 +180,7 @@ onPage("the terminal and every port share one draft of a challenge", "practice.h
   writeFileSync(file, "arrows = [");
   await go(page, "challenges.html?challenge=power-failure");
   await shows(page, ".challenge .refused", "Your draft can't be shown");
+  assert.match(wrong.splice(0).join(), /^[^,]*status of 400[^,]*$/);
   writeFileSync(file, edited);
   await page.reload();
   await shows(page, ".os-chip", "Checksums");

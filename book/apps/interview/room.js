@@ -236,7 +236,8 @@
           else if (hadSearch) room.notice("The interviewer has just moved on. Nothing was submitted.");
           else room.notice("This interview has moved on in another tab or in the terminal. Nothing was submitted.");
         });
-        tabs.postMessage(id);
+        // Another tab must not show an answer as sent while its field still has the text.
+        window.kvorum.work.settled().then(() => tabs.postMessage(id));
       },
       async speak(call, text, onRecorded) {
         const hold = !!hooks.afterSpeech && !!hooks.isActive?.();
@@ -289,7 +290,8 @@
     let wasSearching = false;
 
     // A refresh is not an action of the candidate, so it doesn't block one. It only takes its turn.
-    const refresh = () => !isBusy && !signal.aborted && inTurn(() => room.call("open")).catch(room.fail);
+    const refresh = () =>
+      !isBusy && !signal.aborted && inTurn(() => drafts.refresh().then(() => room.call("open"))).catch(room.fail);
     tabs.onmessage = ({ data }) => data === id && refresh();
     document.addEventListener("visibilitychange", () => !document.hidden && refresh(), { signal });
 
