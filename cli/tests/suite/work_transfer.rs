@@ -1,4 +1,5 @@
 //! Exports, imports and resets code, interviews and drafts. `tests/browser/work.test.js` adds the static site.
+#![expect(clippy::disallowed_methods, reason = "these tests compare real files")]
 
 use std::collections::BTreeMap;
 use std::fs;
