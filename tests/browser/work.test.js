@@ -150,7 +150,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
     "exercise/settings",
   ]);
 
-  await upload(page, backup, "1 interview");
+  await upload(page, backup, /Imported .*1 interview/);
   assert.deepEqual(contents(await download(page)), contents(backup));
   assert.equal(await status(), "passed");
   const { designs } = await page.evaluate(() => window.kvorum.study("designs"));
