@@ -18,8 +18,13 @@ const DOCUMENT_FIELDS = {
   misconceptions: [],
 };
 
+const inTurn = kvorum.queue();
+
+/** Calls take turns, so that an export never sees half of an import. @type {KvorumWork["transfer"]} */
+export const transfer = (call, sent) => inTurn(() => callWithWork(call, sent));
+
 /** @type {KvorumWork["transfer"]} */
-export async function transfer(call, sent = {}) {
+async function callWithWork(call, sent = {}) {
   await recover();
   // A drawing that can't become a design is exported as a draft.
   if (call === "export") await drawings.saveAll().catch(() => {});
