@@ -57,8 +57,6 @@ pub(crate) struct ChallengeList {
     challenges: Vec<ChallengeOutline>,
     pub(crate) cache: Vec<String>,
     pub(crate) successors: BTreeMap<String, String>,
-    #[cfg(feature = "study")]
-    pub(crate) lengths: BTreeMap<String, crate::plan::reading::ChallengeLength>,
 }
 
 pub(crate) static CHALLENGE_LIST: LazyLock<ChallengeList> = LazyLock::new(|| {
@@ -71,12 +69,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_lesson_ends_with_one_to_four_challenges() {
+    fn each_lesson_ends_with_one_to_five_challenges() {
         for lesson in 1..=crate::LESSON_COUNT {
             let own = challenge_outlines()
                 .iter()
                 .filter(|it| it.closes_lesson() == Some(lesson));
-            assert!((1..=4).contains(&own.count()), "lesson {lesson}");
+            assert!((1..=5).contains(&own.count()), "lesson {lesson}");
         }
     }
 

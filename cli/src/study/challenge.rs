@@ -4,6 +4,7 @@ mod ask;
 mod drill;
 mod drill_draft;
 mod folder;
+mod play;
 mod report;
 mod watch;
 mod work;
@@ -26,7 +27,9 @@ use crate::args::ChallengeOperation;
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::files::write_file;
+pub(crate) use drill::drill_on_path;
 use folder::StartedChallenge;
+pub(crate) use play::{ChallengeEnd, play_on_path, print_hints};
 use work::OpenChallenge;
 
 pub(crate) fn run_challenge(
@@ -34,16 +37,20 @@ pub(crate) fn run_challenge(
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let asks_first = terminal.is_interactive() && !terminal.wants_json();
     let open = |name: &Option<String>| OpenChallenge::find(name.as_deref(), db);
     match operation {
         ChallengeOperation::List { .. } => list(&load_progress(db, terminal)?, terminal),
-        ChallengeOperation::Start { challenge, review } => {
-            start(challenge.as_deref(), *review, db, terminal).map(|_| Exit::Done)
-        }
+        ChallengeOperation::Start { challenge, review } => start(
+            challenge.as_deref(),
+            *review,
+            InputMode::ByCommand,
+            db,
+            terminal,
+        )
+        .map(|_| Exit::Done),
         ChallengeOperation::Answer { words } => open(&None)?.answer(&words.join(" "), terminal),
         ChallengeOperation::Check { which, .. } => {
-            open(&which.challenge)?.check(asks_first, InputMode::ByCommand, terminal)
+            open(&which.challenge)?.check(InputMode::ByCommand, terminal)
         }
         ChallengeOperation::Watch(which) => {
             watch::watch_challenge(which.challenge.as_deref(), db, terminal)
@@ -112,6 +119,7 @@ fn list(progress: &ChallengeProgress, terminal: &mut Terminal) -> Result<Exit, S
 fn start<'a>(
     id: Option<&str>,
     wants_review: bool,
+    mode: InputMode,
     db: Option<&'a Path>,
     terminal: &mut Terminal,
 ) -> Result<OpenChallenge<'a>, Stop> {
@@ -142,8 +150,10 @@ fn start<'a>(
     };
     let path = open.started.path();
     if !path.exists() {
-        (open.started.has_seen_solution, open.started.hints) = (false, 0);
+        open.started.forget_help();
     }
+    // The question that was open is no longer on the screen.
+    open.started.pending = None;
     let draft = open.load_draft()?;
     open.started.save()?;
     // The browser's draft continues here, unless this folder has other edits.
@@ -155,7 +165,7 @@ fn start<'a>(
     }
     // A challenge that returns must not open with the solution that was shown.
     if open.started.has_seen_solution && progress.status(id) == ChallengeStatus::Due {
-        (open.started.has_seen_solution, open.started.hints) = (false, 0);
+        open.started.forget_help();
         open.reset(terminal)?;
     }
     let origin = match path.exists() {
@@ -179,8 +189,13 @@ fn start<'a>(
         if round > 0 { " (review)" } else { "" }
     ))?;
     terminal.print_prose(&open.challenge.story)?;
-    report::print_fork(&progress.fork(&outline.id), &outline.id, terminal)?;
     writeln!(terminal)?;
+    let is_unchanged = open.started.read_design()? == open.challenge.opening().text;
+    if open.challenge.is_already_met() && is_unchanged && opening.origin != DesignOrigin::Solved {
+        report::print_prevented_failure(&open.challenge, terminal)?;
+        open.check(mode, terminal)?;
+        return Ok(open);
+    }
     terminal.title(printable_path(&path))?;
     terminal.print_prose(origin.trim())?;
     writeln!(terminal)?;
@@ -205,7 +220,7 @@ fn print_task(open: &OpenChallenge<'_>, terminal: &mut Terminal) -> Result<(), S
     if is_store {
         report::print_store("Your store", &text, terminal)?;
     }
-    let verdict = open.judge(&text, terminal);
+    let verdict = work::judge(challenge, &text, terminal);
     for problem in &verdict.problems {
         terminal.print_prose(problem)?;
     }
@@ -222,7 +237,7 @@ fn print_task(open: &OpenChallenge<'_>, terminal: &mut Terminal) -> Result<(), S
     let advice = if verdict.is_passed {
         "This design already meets the goals. To count it, run "
     } else if is_store {
-        terminal.print_item("", 0, TITLE, challenge.ask())?;
+        terminal.print_item("", 0, TITLE, &challenge.ask())?;
         terminal.suggest_command(
             "Say it in your own words: ",
             "kvorum challenge answer \"...\"",

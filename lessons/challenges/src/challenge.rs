@@ -9,12 +9,12 @@ use serde::Serialize;
 
 use crate::progress::ChallengeProgress;
 use crate::store::StoreChallenge;
-use crate::store::answer::{AnswerEdit, answer_in};
+use crate::store::answer::AnswerEdit;
 use crate::store::design::StoreDesign;
-use crate::store::question::{GuessResult, RunQuestion};
+use crate::store::exchange::{ChallengeReply, PendingQuestion};
 use crate::system::SystemChallenge;
 use crate::system::offer::ChallengeOffer;
-use crate::verdict::ChallengeVerdict;
+use crate::verdict::{ChallengeVerdict, GoalResult};
 
 /// The files in `data`.
 pub const CHALLENGE_DATA: DataFiles =
@@ -23,6 +23,8 @@ pub const CHALLENGE_DATA: DataFiles =
 pub const DESIGN_CHARS_MAX: usize = 3000;
 /// The number of hints in a challenge. The last one gives the answer.
 pub const HINT_COUNT: usize = 3;
+const EDIT_INSTEAD: &str =
+    "This challenge is about the boxes around the store, so edit the design instead.";
 
 /// A challenge as one learner meets it.
 #[derive(Clone, Debug)]
@@ -122,19 +124,11 @@ impl DesignChallenge {
 
     pub(crate) fn new(outline: &'static ChallengeOutline, round: u32, subject: Subject) -> Self {
         let (story, say, offer) = match &subject {
-            Subject::Store(it) => {
-                let lead = match it.is_already_met {
-                    true => {
-                        "Your store already prevents this failure. Here is the story of one that doesn't: "
-                    }
-                    false => "",
-                };
-                (
-                    format!("{lead}{}", it.stage.story),
-                    it.stage.say.clone(),
-                    ChallengeOffer::default(),
-                )
-            }
+            Subject::Store(it) => (
+                it.stage.story.clone(),
+                it.stage.say.clone(),
+                ChallengeOffer::default(),
+            ),
             Subject::System(it) => (it.story.clone(), it.say.clone(), it.offer.clone()),
         };
         Self {
@@ -170,14 +164,18 @@ impl DesignChallenge {
         )
     }
 
+    /// Returns the question, or else says why the learner's store needs no answer.
     #[must_use]
-    pub fn ask(&self) -> &str {
+    pub fn ask(&self) -> String {
         match self.store() {
-            Some(it) if it.is_already_met => {
-                "Which of your parts prevents it? Run your store to find out."
-            }
-            Some(it) => it.stage.ask.as_deref().unwrap_or("What would you add?"),
-            None => "What would you change?",
+            Some(it) if it.is_already_met => it.explain_early_answer(),
+            Some(it) => it
+                .stage
+                .ask
+                .as_deref()
+                .unwrap_or("What would you add?")
+                .to_owned(),
+            None => "What would you change?".to_owned(),
         }
     }
 
@@ -244,16 +242,41 @@ impl DesignChallenge {
             .map_or_else(|| self.opening().text, StoreChallenge::failing_design)
     }
 
-    /// Applies the learner's words to the design in `text`.
+    /// Replies to the learner's words about the design in `text`. `pending` is that of the previous reply.
     #[must_use]
-    pub fn answer(&self, text: &str, words: &str) -> AnswerEdit {
-        match self.subject {
-            Subject::Store(_) => answer_in(text, words, &self.outline.id),
-            Subject::System(_) => AnswerEdit::declined(
-                text,
-                "This challenge is about the boxes around the store, so edit the design instead.",
-            ),
+    pub fn reply(
+        &self,
+        text: &str,
+        words: &str,
+        pending: Option<&PendingQuestion>,
+    ) -> ChallengeReply {
+        match self.store() {
+            Some(it) => it.stage.reply(text, words, pending),
+            None => AnswerEdit::declined(text, EDIT_INSTEAD).into(),
         }
+    }
+
+    /// Returns words that make the design in `text` pass, and what they change.
+    #[must_use]
+    pub fn model_answer(&self, text: &str) -> (String, AnswerEdit) {
+        match self.store() {
+            Some(it) => it.model_answer(text),
+            None => (String::new(), AnswerEdit::declined(text, EDIT_INSTEAD)),
+        }
+    }
+
+    /// Returns the sentences that say how a main challenge's design differs from the one that it opens with.
+    #[must_use]
+    pub fn changes(&self, text: &str) -> Vec<String> {
+        self.store().map(|it| it.changes(text)).unwrap_or_default()
+    }
+
+    /// Runs only the new goals of a main challenge, on a design in which the story's failure happens.
+    #[must_use]
+    pub fn judge_failure(&self) -> Vec<GoalResult> {
+        self.store()
+            .map(StoreChallenge::judge_failure)
+            .unwrap_or_default()
     }
 
     /// Returns the hints for the design in `text`. Each reveals more than the one before.
@@ -283,17 +306,6 @@ impl DesignChallenge {
                 (it.hints(&start, HintStyle::Page), self.solution(&start))
             }
         }
-    }
-
-    /// Returns what to ask before the design in `text` runs.
-    #[must_use]
-    pub fn question(&self, text: &str) -> Option<RunQuestion> {
-        self.store()?.question(text)
-    }
-
-    #[must_use]
-    pub fn grade_guess(&self, text: &str, guess: &[String]) -> Option<GuessResult> {
-        Some(self.question(text)?.grade(guess))
     }
 
     /// Judges the text of a design file. Only the runs decide, so any design that meets every goal passes.

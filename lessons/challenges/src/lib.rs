@@ -9,6 +9,7 @@
 //! | `trace` | Lists the steps of a request through a store. |
 //! | `verdict` | Holds the results. |
 //! | `progress` | Records the checks, and chooses the round and the opening design. |
+//! | `compat` | Computes the fields that only released programs read. |
 
 #![allow(
     missing_docs,
@@ -16,6 +17,7 @@
 )]
 
 mod challenge;
+mod compat;
 mod drill;
 mod progress;
 mod store;
@@ -30,16 +32,17 @@ pub mod internal {
         CHALLENGE_DATA, DESIGN_CHARS_MAX, DesignChallenge, DesignOrigin, HINT_COUNT, HintStyle,
         ListedGoal, OpeningDesign, find_outline,
     };
+    pub use crate::compat::{chosen_branch, fork_json, guess_json, prediction_json};
     pub use crate::drill::board::{answer_from_memory, empty_store, outline_store};
     pub use crate::drill::brief::PartNote;
     pub use crate::drill::grade::{DrillAnswers, DrillResult, GradedExplanation, GradedTrace};
     pub use crate::drill::sheet::{PartStanding, SheetPart, StoreSheet, store_sheets};
     pub use crate::drill::{Drill, DrillId, DrillQuestions, PartQuestion};
-    pub use crate::progress::{BuiltStore, ChallengeProgress, ChallengeStatus, ForkOption};
+    pub use crate::progress::{BuiltStore, ChallengeProgress, ChallengeStatus, next_challenge};
     pub use crate::store::answer::{AnswerEdit, apply_answer};
     pub use crate::store::course::{CourseStage, course_stages, model_design};
+    pub use crate::store::exchange::{ChallengeReply, PendingQuestion};
     pub use crate::store::judge_store;
-    pub use crate::store::question::{GuessResult, QuestionKind, RunQuestion};
     pub use crate::system::goal::format_dollars;
     pub use crate::system::offer::ChallengeOffer;
     pub use crate::system::{KnownDesign, SystemChallenge};

@@ -6,7 +6,7 @@ use kvorum_design::internal::DesignDrawing;
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
 use kvorum_quiz::internal::challenges::{
     ChallengeAttempt, ChallengeState, SOLUTION_SHOWN, StoreBranch, branch_of, branch_path,
-    chosen_branch, course_order, current_id, record, states,
+    current_id, record, states,
 };
 use kvorum_quiz::{RecordError, StudyStore};
 use serde::Serialize;
@@ -29,16 +29,6 @@ pub enum ChallengeStatus {
     Passed,
     /// It is time to do a seen or passed challenge again.
     Due,
-}
-
-/// One side of the fork.
-#[derive(Clone, Debug, Serialize)]
-pub struct ForkOption {
-    /// The ID of its first challenge.
-    pub id: &'static str,
-    pub branch: StoreBranch,
-    pub keeps: &'static str,
-    pub gives_up: &'static str,
 }
 
 /// One of the three stores, as far as the learner has built it.
@@ -80,60 +70,21 @@ impl ChallengeProgress {
         self.0.get(id).is_some_and(|it| it.is_passed)
     }
 
-    #[must_use]
-    pub fn chosen_branch(&self) -> Option<StoreBranch> {
-        chosen_branch(&self.0)
-    }
-
-    /// Returns the main challenges in this learner's order, and then the system challenges.
-    fn order(&self) -> impl Iterator<Item = &'static ChallengeOutline> {
-        let systems = challenge_outlines()
-            .iter()
-            .filter(|it| it.closes_lesson().is_none());
-        course_order(self.chosen_branch())
-            .into_iter()
-            .chain(systems)
+    /// Returns the position among all attempts of the first design for one of a branch's own challenges.
+    pub(crate) fn first_built(&self, branch: StoreBranch) -> Option<usize> {
+        let built = branch
+            .challenges()
+            .filter_map(|it| self.0.get(&it.id)?.built);
+        built.map(|it| it.0).min()
     }
 
     /// Returns the first challenge that is still to do, or else the first one that is due for review.
     #[must_use]
     pub fn recommend(&self) -> Option<&'static ChallengeOutline> {
-        let open = self
-            .order()
+        let all = || challenge_outlines().iter();
+        let open = all()
             .find(|it| !self.is_passed(&it.id) && self.status(&it.id) != ChallengeStatus::Seen);
-        open.or_else(|| {
-            self.order()
-                .find(|it| self.status(&it.id) == ChallengeStatus::Due)
-        })
-    }
-
-    /// Returns the challenge that follows `id` in its lesson, or among the system challenges.
-    #[must_use]
-    pub fn next_after(&self, id: &str) -> Option<&'static ChallengeOutline> {
-        let mut later = self.order().skip_while(|it| it.id != current_id(id));
-        let (own, next) = (later.next()?, later.next()?);
-        let crosses_fork = own.after.is_some() && own.after == next.after;
-        (next.closes_lesson() == own.closes_lesson() && !crosses_fork).then_some(next)
-    }
-
-    /// Returns both sides of the fork, if `id` starts one and the learner hasn't chosen yet.
-    #[must_use]
-    pub fn fork(&self, id: &str) -> Vec<ForkOption> {
-        let firsts = StoreBranch::FORK
-            .iter()
-            .filter_map(|it| Some((*it, &COURSE.challenges[&it.challenges().next()?.id])));
-        let sides = Vec::from_iter(firsts);
-        if self.chosen_branch().is_some() || sides.iter().all(|it| it.1.id != id) {
-            return Vec::new();
-        }
-        let price = |stage: &CourseStage| COURSE.goals[&stage.gives_up[0]].text.as_str();
-        let pairs = sides.iter().zip(sides.iter().rev());
-        Vec::from_iter(pairs.map(|(&(branch, stage), other)| ForkOption {
-            id: &stage.id,
-            branch,
-            keeps: price(other.1),
-            gives_up: price(stage),
-        }))
+        open.or_else(|| all().find(|it| self.status(&it.id) == ChallengeStatus::Due))
     }
 
     /// Returns the round to offer: a review if one is wanted or due, and otherwise the challenge itself.
@@ -146,22 +97,49 @@ impl ChallengeProgress {
         }
     }
 
-    /// Loads a challenge. After the fork, one of the trunk applies to the store that the learner chose.
+    /// Loads a challenge. One of the trunk applies to the cart store, unless the learner passed it with another.
     pub fn challenge(&self, id: &str, round: u32) -> Result<DesignChallenge, String> {
         let outline = find_outline(id)?;
         let subject = match branch_of(&outline.id) {
             Some(own) => {
-                let branch = self
-                    .chosen_branch()
-                    .filter(|_| own == StoreBranch::Trunk)
-                    .unwrap_or(own);
+                let branch = match own {
+                    StoreBranch::Trunk => self
+                        .solved_on(&outline.id)
+                        .unwrap_or(StoreBranch::Leaderless),
+                    _ => own,
+                };
                 let path = course_stages(branch, &outline.id);
-                let earlier = self.latest_design(branch, &path[..path.len() - 1]);
+                let (stage, previous) = path.split_last().ok_or("the course has no challenges")?;
+                // A store that went on without this challenge, in a release's order, is the one to continue.
+                let overtaken = stage.formerly_after.iter().filter(|id| {
+                    self.0
+                        .get(*id)
+                        .is_some_and(|it| stage.is_missing_from(&it.summary))
+                });
+                let mut sources = previous.to_vec();
+                sources.extend(overtaken.map(|id| &COURSE.challenges[id]));
+                let earlier = self.latest_design(branch, &sources);
                 Subject::Store(Box::new(StoreChallenge::new(path, earlier)))
             }
             None => Subject::System(Box::new(SystemChallenge::load(&outline.id, round)?)),
         };
         Ok(DesignChallenge::new(outline, round, subject))
+    }
+
+    /// Returns the store with which a challenge of the trunk was passed. Releases let the learner choose it.
+    fn solved_on(&self, id: &str) -> Option<StoreBranch> {
+        let state = self.0.get(id)?;
+        let (last, design) = (state.built?.1, StoreDesign::parse(&state.summary, id).ok()?);
+        let had_begun = |branch| self.first_built(branch).is_some_and(|it| it < last);
+        Some(
+            if design.orders_writes() && had_begun(StoreBranch::Leader) {
+                StoreBranch::Leader
+            } else if design.stays_writable() || had_begun(StoreBranch::Leaderless) {
+                StoreBranch::Leaderless
+            } else {
+                StoreBranch::Trunk
+            },
+        )
     }
 
     /// Returns the last of these stages that has a design for this branch, and that design.
@@ -170,16 +148,16 @@ impl ChallengeProgress {
         branch: StoreBranch,
         path: &[&'static CourseStage],
     ) -> Option<(&'static str, &str)> {
-        let (mut latest, mut is_forked, mut forked_at) = (None, false, None);
-        for stage in path {
+        let (mut is_forked, mut forked_at) = (false, None);
+        let mut latest: Option<(&'static CourseStage, &str, usize)> = None;
+        for &stage in path {
             let is_shared = branch_of(&stage.id) == Some(StoreBranch::Trunk);
             is_forked |= !is_shared;
-            let Some(
-                state @ ChallengeState {
-                    built: Some((first, last)),
-                    ..
-                },
-            ) = self.0.get(&stage.id)
+            let Some(ChallengeState {
+                built: Some((first, last)),
+                summary,
+                ..
+            }) = self.0.get(&stage.id)
             else {
                 continue;
             };
@@ -187,13 +165,21 @@ impl ChallengeProgress {
                 forked_at = Some(first);
             }
             // A shared challenge may have been solved on another store, or before this one got its latest part.
-            let is_own =
-                self.chosen_branch() == Some(branch) && forked_at.is_some_and(|it| it < last);
-            if !state.summary.is_empty() && (!is_shared || !is_forked || is_own) {
-                latest = Some((stage.id.as_str(), state.summary.as_str()));
+            let is_own = || {
+                self.solved_on(&stage.id) == Some(branch) && forked_at.is_none_or(|it| it < last)
+            };
+            // In a release's order, an earlier stage's design continued this one.
+            let is_continued = |(earlier, text, built): (&CourseStage, &str, usize)| {
+                earlier.came_after(&stage.id) && built > *last && !stage.is_missing_from(text)
+            };
+            if !summary.is_empty()
+                && (!is_shared || !is_forked || is_own())
+                && !latest.is_some_and(is_continued)
+            {
+                latest = Some((stage, summary, *last));
             }
         }
-        latest
+        latest.map(|(stage, text, _)| (stage.id.as_str(), text))
     }
 
     /// Returns the leaderless store, the one with leaders, and the cache.
@@ -234,16 +220,30 @@ impl ChallengeProgress {
             return challenge.opening();
         };
         // A file that can't be read stays as it is, so that the learner sees its error.
-        let text = match (&challenge.subject, DesignDrawing::parse(&state.summary)) {
-            (Subject::System(system), Ok(design)) => system.with_workload(&design).to_toml(),
-            _ => state.summary.clone(),
+        let updated = match (&challenge.subject, DesignDrawing::parse(&state.summary)) {
+            (Subject::System(system), Ok(design)) => {
+                Some((system.with_workload(&design).to_toml(), Vec::new()))
+            }
+            (Subject::Store(store), Ok(_)) => store.update_solved(&state.summary),
+            _ => None,
         };
+        let (text, changes) = updated.unwrap_or_else(|| (state.summary.clone(), Vec::new()));
         OpeningDesign {
             text,
             origin: DesignOrigin::Solved,
-            changes: Vec::new(),
+            changes,
         }
     }
+}
+
+/// Returns the challenge that follows `id` on its store in its lesson, or among the system challenges.
+#[must_use]
+pub fn next_challenge(id: &str) -> Option<&'static ChallengeOutline> {
+    let mut later = challenge_outlines()
+        .iter()
+        .skip_while(|it| it.id != current_id(id));
+    let (own, next) = (later.next()?, later.next()?);
+    (next.closes_lesson() == own.closes_lesson() && next.track == own.track).then_some(next)
 }
 
 impl DesignChallenge {

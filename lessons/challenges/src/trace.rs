@@ -28,6 +28,7 @@ struct StepRule {
     when: Vec<String>,
     text: String,
     any_order: bool,
+    optional: bool,
     #[serde(rename = "false")]
     why_false: Option<String>,
 }
@@ -175,7 +176,7 @@ impl RequestTrace {
         }
     }
 
-    /// Returns whether `chosen` has the IDs of all steps, in a possible order.
+    /// Returns whether `chosen` has the IDs of all required steps, in a possible order.
     #[must_use]
     pub fn is_right(&self, chosen: &[String]) -> bool {
         self.find_mistake(chosen).is_none()
@@ -194,16 +195,23 @@ impl RequestTrace {
         if let Some(why) = picked.find_map(|it| it.why_false.clone()) {
             return Some(why);
         }
-        if let Some(step) = self.steps.iter().find(|it| place(&it.id).is_none()) {
+        let steps = || self.steps.iter().zip(&self.rules);
+        if let Some((step, _)) = steps().find(|it| place(&it.0.id).is_none() && !it.1.optional) {
             return Some(format!("You left out this step: {}", step.text));
         }
-        for (index, late) in self.steps.iter().enumerate() {
+        let taken = || {
+            self.steps
+                .iter()
+                .enumerate()
+                .filter(|it| place(&it.1.id).is_some())
+        };
+        for (index, late) in taken() {
             let earlier = &self.steps[..index - usize::from(self.rules[index].any_order)];
             if let Some(early) = earlier.iter().find(|it| place(&it.id) > place(&late.id)) {
                 let [early, late] = [early, late].map(|it| it.text.trim_end_matches('.'));
                 return Some(format!("\"{early}\" comes before \"{late}\"."));
             }
         }
-        (chosen.len() != self.steps.len()).then(|| "Each step happens only once.".to_owned())
+        (chosen.len() != taken().count()).then(|| "Each step happens only once.".to_owned())
     }
 }

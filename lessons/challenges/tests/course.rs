@@ -14,7 +14,6 @@ use kvorum_design::internal::DesignDrawing;
 use kvorum_design_check::internal::provisionally;
 use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::challenge_length;
 use kvorum_quiz::internal::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
 use kvorum_quiz::internal::challenges::{ChallengeAttempt, branch_of, course_order, record};
 
@@ -615,59 +614,4 @@ fn a_run_shows_the_failure_that_its_story_tells() {
         );
         assert!(!run.script.contains("zone=z"), "a node changes zones");
     }
-}
-
-/// The plan can't load the challenges, so `quizzes/challenges.toml` repeats their lengths.
-#[test]
-fn the_plan_knows_the_words_and_steps_of_each_challenge() {
-    let mut outdated = Vec::new();
-    for outline in challenge_outlines() {
-        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
-        let (start, mut texts) = (challenge.opening().text, challenge.goal_texts());
-        texts.extend([&challenge.story, challenge.ask(), &challenge.say].map(str::to_owned));
-        let (runs, steps) = if outline.closes_lesson().is_some() {
-            let CourseStage {
-                answers, mistakes, ..
-            } = stage(id);
-            let solved = challenge.answer(&start, &answers[0].0).text;
-            let question = challenge.question(&solved).unwrap();
-            texts.push(question.prompt);
-            texts.extend(question.options.into_iter().map(|it| it.text));
-            texts.extend(answers.iter().chain(mistakes).map(|it| it.1.clone()));
-            (
-                1,
-                1 + challenge.grade_guess(&solved, &[]).unwrap().answer.len(),
-            )
-        } else {
-            let system = SystemChallenge::load(id, 0).unwrap();
-            texts.extend(
-                system
-                    .solutions
-                    .iter()
-                    .chain(&system.mistakes)
-                    .map(|it| it.about.clone()),
-            );
-            // The learner runs the start, one mistake and the solution.
-            (
-                3,
-                system.steps_to_solve(&system.start, HintStyle::Page).len(),
-            )
-        };
-        let (words, listed) = (
-            texts.join(" ").split(' ').count(),
-            challenge_length(outline),
-        );
-        if (listed.runs, listed.steps as usize) != (runs, steps)
-            || words.abs_diff(listed.words as usize) > words / 10
-        {
-            outdated.push(format!(
-                "{id} = {{ words = {words}, runs = {runs}, steps = {steps} }}"
-            ));
-        }
-    }
-    assert!(
-        outdated.is_empty(),
-        "Update [lengths]:\n{}",
-        outdated.join("\n")
-    );
 }

@@ -395,6 +395,23 @@ fn finish(store: &MemoryStudyStore, drill: &Drill, text: String, now_ms: i64) ->
 }
 
 #[test]
+fn a_wrong_trace_is_a_weak_topic_and_a_skipped_one_is_not() {
+    let (store, drill) = (MemoryStudyStore::default(), open("tickets", 2));
+    let answers = DrillAnswers {
+        text: draw("wal, ring"),
+        traces: [Vec::new(), vec!["no such step".to_owned()]],
+        ..DrillAnswers::default()
+    };
+    let result = provisionally(|| drill.grade(&answers)).unwrap();
+    drill.record(&store, &answers, &result, 0).unwrap();
+    let bank = kvorum_quiz::Bank::embedded().unwrap();
+    let report = kvorum_quiz::internal::path::ProgressReport::load(&store, &bank, 0).unwrap();
+    let weak = Vec::from_iter(report.weak.iter().map(|it| &it.mistake.truth));
+    assert_eq!(weak, [&result.traces[1].explanation]);
+    assert_eq!(report.weak[0].mistake.id, "trace-read");
+}
+
+#[test]
 fn a_forgotten_part_returns_like_a_missed_question() {
     let store = MemoryStudyStore::default();
     mark_lesson_read(&store, 2, 0).unwrap();

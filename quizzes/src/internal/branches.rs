@@ -1,10 +1,7 @@
 //! The branches of the store that the main challenges build.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
-use super::challenges::ChallengeState;
 use crate::design_challenges::{
     CHALLENGE_LIST, ChallengeOutline, ChallengeTrack, challenge_outlines,
 };
@@ -24,7 +21,7 @@ pub enum StoreBranch {
 }
 
 impl StoreBranch {
-    /// The branches that the learner chooses between.
+    /// The two branches that start in the lesson on consistency.
     pub const FORK: [Self; 2] = [Self::Leaderless, Self::Leader];
 
     /// Returns the challenges that belong to this branch alone.
@@ -39,6 +36,12 @@ impl StoreBranch {
 #[must_use]
 pub fn current_id(id: &str) -> &str {
     CHALLENGE_LIST.successors.get(id).map_or(id, |it| it)
+}
+
+/// Returns each released ID that was replaced, and the ID of its successor.
+pub fn successor_ids() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let all = CHALLENGE_LIST.successors.iter();
+    all.map(|(old, new)| (old.as_str(), new.as_str()))
 }
 
 /// Returns a challenge's branch. A system challenge has none.
@@ -67,41 +70,8 @@ pub fn branch_path(branch: StoreBranch) -> Vec<&'static ChallengeOutline> {
     path.collect()
 }
 
-/// Returns the side of the fork on which the learner first built something.
-#[must_use]
-pub fn chosen_branch(states: &BTreeMap<String, ChallengeState>) -> Option<StoreBranch> {
-    let built = states
-        .iter()
-        .filter_map(|(id, state)| Some((state.built?.0, branch_of(id)?)));
-    Some(
-        built
-            .filter(|it| StoreBranch::FORK.contains(&it.1))
-            .min()?
-            .1,
-    )
-}
-
-/// Returns the main challenges. The side of the fork that wasn't chosen starts when a later lesson needs it.
-#[must_use]
-pub fn course_order(chosen: Option<StoreBranch>) -> Vec<&'static ChallengeOutline> {
-    let other = StoreBranch::FORK
-        .into_iter()
-        .find(|it| chosen.is_some_and(|own| own != *it));
-    let other = Vec::from_iter(other.into_iter().flat_map(StoreBranch::challenges));
-    let (mut order, mut postponed) = (Vec::new(), Vec::new());
-    for each in challenge_outlines()
-        .iter()
-        .filter(|it| it.closes_lesson().is_some())
-    {
-        if other.contains(&each) {
-            postponed.push(each);
-            if each.lesson > other[0].lesson {
-                order.append(&mut postponed);
-            }
-        } else {
-            order.push(each);
-        }
-    }
-    order.extend(postponed);
-    order
+/// Returns the main challenges, in the order of the course.
+pub fn course_order() -> impl Iterator<Item = &'static ChallengeOutline> {
+    let all = challenge_outlines().iter();
+    all.filter(|it| it.closes_lesson().is_some())
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 pub use super::branches::{
-    StoreBranch, branch_of, branch_path, chosen_branch, course_order, current_id,
+    StoreBranch, branch_of, branch_path, course_order, current_id, successor_ids,
 };
 use crate::learner::ItemState;
 use crate::learner::memory::DAY_MS;
@@ -79,6 +79,7 @@ pub fn record(
 ) -> Result<(), RecordError> {
     let item = format!("{ITEM_PREFIX}{}", attempt.id);
     let saved = store.append(&Attempt {
+        revision: super::path::PATH_REVISION.to_owned(),
         seed: attempt.round.into(),
         answer: attempt.summary.clone(),
         right: attempt.passed,

@@ -1,7 +1,9 @@
 //! The calls of the challenges page.
 
 use kvorum_challenges::internal::{
-    ChallengeProgress, DesignChallenge, GoalStatus, HINT_COUNT, HintStyle, find_outline,
+    ChallengeProgress, ChallengeReply, DesignChallenge, GoalStatus, HINT_COUNT, HintStyle,
+    PendingQuestion, chosen_branch, find_outline, fork_json, guess_json, next_challenge,
+    prediction_json,
 };
 use kvorum_interviewer::internal::provisionally;
 use kvorum_quiz::design_challenges::challenge_outlines;
@@ -29,6 +31,11 @@ pub(super) struct DesignRequest {
     /// The learner's answer.
     #[serde(default)]
     words: String,
+    /// The open question, as the previous reply returned it.
+    pending: Option<PendingQuestion>,
+    /// Whether to apply the model answer, in place of any words.
+    #[serde(default)]
+    wants_model: bool,
 }
 
 #[derive(Deserialize)]
@@ -46,7 +53,7 @@ pub(super) struct CheckRequest {
     hints: u32,
     #[serde(default)]
     elapsed_ms: u64,
-    /// The options that the learner chose in the question before the run.
+    /// The options that a released program chose in the question before the run.
     guess: Option<Vec<String>>,
 }
 
@@ -72,7 +79,7 @@ pub(super) fn list_challenges(context: &StudyContext<'_>) -> Result<Value, Decli
     Ok(json!({
         "statuses": Value::Object(statuses.collect()),
         "next": progress.recommend(),
-        "branch": progress.chosen_branch(),
+        "branch": chosen_branch(&progress),
         "stores": progress.stores(),
     }))
 }
@@ -101,7 +108,7 @@ pub(super) fn open_challenge(
         "lesson": lesson_link(context.bank, outline.lesson),
         "track": outline.track,
         "after": outline.after.as_deref().and_then(|it| find_outline(it).ok()),
-        "next": progress.next_after(&outline.id),
+        "next": next_challenge(&outline.id),
         "story": challenge.story,
         "goals": challenge.goal_texts(),
         "offer": challenge.offer,
@@ -111,7 +118,6 @@ pub(super) fn open_challenge(
         "requirements": challenge.goals(),
         "given_up": challenge.given_up(),
         "tray": Vec::from_iter(tray),
-        "fork": progress.fork(&outline.id),
         "is_already_met": challenge.is_already_met(),
         "failing": challenge.failing_design(),
         "hint_count": HINT_COUNT,
@@ -119,6 +125,7 @@ pub(super) fn open_challenge(
         "start": challenge.opening().text,
         // Only released programs read the rest. No challenge inherits an offer, so all of its settings are new.
         "new_settings": challenge.offer.setting_paths(),
+        "fork": fork_json(&progress, &outline.id),
         "hints": hints,
         "solution": solution,
     }))
@@ -134,11 +141,23 @@ pub(super) fn apply_answer(
     context: &StudyContext<'_>,
     request: &DesignRequest,
 ) -> Result<Value, Declined> {
-    Ok(json!(
-        request
-            .challenge(context)?
-            .answer(&request.text, &request.words)
-    ))
+    let (challenge, text) = (request.challenge(context)?, &request.text);
+    if !request.wants_model {
+        return Ok(json!(challenge.reply(
+            text,
+            &request.words,
+            request.pending.as_ref()
+        )));
+    }
+    if !request.words.is_empty() {
+        return Err(Declined::impossible(
+            "send either words or wants_model, but not both",
+        ));
+    }
+    let (words, edit) = challenge.model_answer(text);
+    let mut reply = json!(ChallengeReply::from(edit));
+    reply["words"] = json!(words);
+    Ok(reply)
 }
 
 pub(super) fn list_hints(
@@ -148,11 +167,12 @@ pub(super) fn list_hints(
     Ok(json!({ "hints": request.challenge(context)?.hints(&request.text, HintStyle::Page) }))
 }
 
+/// Only released programs ask for a prediction.
 pub(super) fn ask_question(
     context: &StudyContext<'_>,
     request: &DesignRequest,
 ) -> Result<Value, Declined> {
-    Ok(json!({ "question": request.challenge(context)?.question(&request.text) }))
+    Ok(json!({ "question": prediction_json(&request.challenge(context)?) }))
 }
 
 pub(super) fn show_solution(
@@ -193,7 +213,8 @@ pub(super) fn check_challenge(
             .map_err(store_error)?;
     }
     let (mut reply, guess) = (json!(verdict), request.guess.as_ref());
-    reply["guess"] = json!(guess.and_then(|it| challenge.grade_guess(&request.text, it)));
+    reply["guess"] = json!(guess.and_then(|it| guess_json(&challenge, &verdict, it)));
+    reply["changes"] = json!(challenge.changes(&request.text));
     reply["status"] = json!(load_progress(context)?.status(&request.id));
     Ok(reply)
 }

@@ -10,11 +10,17 @@ use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::ask::{Wanted, choose};
 use super::drill_draft::SavedDrill;
-use super::report;
+use super::{ChallengeEnd, report};
 use crate::console::terminal::{ASIDE, BAD, GOOD, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::study::quiz::{PromptInputKind, prompt_for_reply};
 use crate::study::record::{self, database_error};
+
+/// The drill at the end of the path asks for the whole cart store.
+const PATH_DRILL: (&str, u8) = ("carts", 10);
+
+/// Whether the drill ran and the store met its brief, or else how the learner left it.
+type DrillEnd = Result<bool, ChallengeEnd>;
 
 pub(super) fn run_drill(
     brief: Option<&str>,
@@ -22,6 +28,26 @@ pub(super) fn run_drill(
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
+    let end = play_drill(brief, lesson, false, db, terminal)?;
+    Ok(end.map_or(Exit::Done, Exit::from_check))
+}
+
+/// Plays the path's drill. It has passed once it has run, whatever the grade.
+pub(crate) fn drill_on_path(
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<ChallengeEnd, Stop> {
+    let end = play_drill(Some(PATH_DRILL.0), Some(PATH_DRILL.1), true, db, terminal)?;
+    Ok(end.err().unwrap_or(ChallengeEnd::Passed))
+}
+
+fn play_drill(
+    brief: Option<&str>,
+    lesson: Option<u8>,
+    is_on_path: bool,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<DrillEnd, Stop> {
     let (record, begun_ms) = (record::open(db, terminal)?, SystemClock.now_ms());
     let history = DrillHistory::load(&record).map_err(database_error)?;
     let (drill, mut saved) = SavedDrill::open(
@@ -32,7 +58,7 @@ pub(super) fn run_drill(
         terminal.is_interactive(),
         |brief, lesson| Drill::choose(&history, brief, lesson, begun_ms),
     )?;
-    if !ask(&drill, &history, &mut saved, terminal)? {
+    if let Some(end) = ask(&drill, &history, &mut saved, is_on_path, terminal)? {
         writeln!(terminal)?;
         terminal.print_prose("The drill counts only after its run.")?;
         if saved.unopened.is_none() {
@@ -42,7 +68,7 @@ pub(super) fn run_drill(
             );
             terminal.suggest_command("To continue it: ", &command)?;
         }
-        return Ok(Exit::Done);
+        return Ok(Err(end));
     }
     let answers = saved.answers();
     let spinner = terminal.spinner("Running your store".to_owned());
@@ -54,16 +80,17 @@ pub(super) fn run_drill(
         .map_err(database_error)?;
     saved.remove()?;
     print_result(&answers.text, &result, terminal)?;
-    Ok(Exit::from_check(result.is_passed))
+    Ok(Ok(result.is_passed))
 }
 
-/// Returns false if the learner quits.
+/// Returns how the learner left, unless they have answered everything.
 fn ask(
     drill: &Drill,
     history: &DrillHistory,
     saved: &mut SavedDrill<'_>,
+    is_on_path: bool,
     terminal: &mut Terminal,
-) -> Result<bool, Stop> {
+) -> Result<Option<ChallengeEnd>, Stop> {
     terminal.title(format!(
         "Draw it from memory: {} (up to lesson {})",
         drill.title, drill.id.lesson
@@ -73,8 +100,10 @@ fn ask(
         terminal.print_item("  - ", 4, Style::new(), need)?;
     }
     writeln!(terminal)?;
-    if !saved.draft.is_drawn && !draw(drill.id.lesson, saved, terminal)? {
-        return Ok(false);
+    if !saved.draft.is_drawn
+        && let Some(end) = draw(drill.id.lesson, saved, is_on_path, terminal)?
+    {
+        return Ok(Some(end));
     }
     writeln!(terminal)?;
     report::print_store("Your store", &saved.draft.text, terminal)?;
@@ -84,7 +113,7 @@ fn ask(
     for trace in questions.traces.iter().skip(saved.draft.traces.len()) {
         let options = trace.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&trace.prompt, options, Wanted::Order, terminal)? else {
-            return Ok(false);
+            return Ok(Some(ChallengeEnd::Quit));
         };
         saved.change(|draft| draft.traces.push(ids))?;
     }
@@ -95,15 +124,20 @@ fn ask(
         }
         let options = part.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&part.prompt, options, Wanted::One, terminal)? else {
-            return Ok(false);
+            return Ok(Some(ChallengeEnd::Quit));
         };
         saved.change(|draft| draft.failures.push((part.name.to_owned(), ids.concat())))?;
     }
-    Ok(true)
+    Ok(None)
 }
 
-/// Returns false if the learner quits.
-fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Result<bool, Stop> {
+/// Returns how the learner left, unless they have finished the drawing.
+fn draw(
+    lesson: u8,
+    saved: &mut SavedDrill<'_>,
+    is_on_path: bool,
+    terminal: &mut Terminal,
+) -> Result<Option<ChallengeEnd>, Stop> {
     let advice = "Name each part in your own words. You can also type \"remove\" and a part, \"show\", \"restart\" or \"quit\". \
                   Type \"done\" when your store is finished.";
     let start = "You start with a hash map on one machine.";
@@ -116,12 +150,20 @@ fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Resu
     if saved.unopened.is_some() {
         terminal.print_prose("To load your unfinished drawing instead, type \"continue\".")?;
     }
+    if is_on_path {
+        terminal
+            .print_prose("To skip the drawing, press Enter now, or type \"skip\" at any time.")?;
+    }
+    let mut is_first_line = true;
     while let Some(words) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
+        let skips_on_enter = core::mem::take(&mut is_first_line) && is_on_path;
         match words.trim().to_lowercase().as_str() {
+            "" if skips_on_enter => return Ok(Some(ChallengeEnd::Skipped)),
+            "skip" | "s" if is_on_path => return Ok(Some(ChallengeEnd::Skipped)),
             "done" => {
                 return saved
                     .set_drawing(saved.draft.text.clone(), true)
-                    .map(|()| true);
+                    .map(|()| None);
             }
             "quit" | "q" | "exit" => break,
             "show" => report::print_store("Your store", &saved.draft.text, terminal)?,
@@ -141,7 +183,7 @@ fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Resu
             }
         }
     }
-    Ok(false)
+    Ok(Some(ChallengeEnd::Quit))
 }
 
 fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Result<(), Stop> {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
-use kvorum_challenges::internal::find_outline;
+use kvorum_challenges::internal::{PendingQuestion, find_outline};
 use kvorum_lessons::internal::work::{CHALLENGES_FOLDER as FOLDER, REVIEW_MARK, STARTED_FILE};
 use kvorum_quiz::internal::challenges::current_id;
 use kvorum_quiz::{Clock as _, SystemClock};
@@ -26,6 +26,12 @@ pub(super) struct StartedChallenge {
     pub(super) since_ms: i64,
     #[serde(default)]
     pub(super) has_seen_solution: bool,
+    /// Whether the learner has picked a change that Kvorum suggested, which counts as a hint.
+    #[serde(default)]
+    pub(super) has_picked: bool,
+    /// The question that the next answer replies to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) pending: Option<PendingQuestion>,
     #[serde(skip)]
     folder: PathBuf,
 }
@@ -64,6 +70,10 @@ impl StartedChallenge {
         }
     }
 
+    pub(super) fn forget_help(&mut self) {
+        (self.hints, self.has_seen_solution, self.has_picked) = (0, false, false);
+    }
+
     fn in_folder(folder: &Path, id: &str, round: u32) -> Self {
         let known = read_started(folder)
             .into_iter()
@@ -73,6 +83,8 @@ impl StartedChallenge {
             round,
             hints: 0,
             has_seen_solution: false,
+            has_picked: false,
+            pending: None,
             since_ms: SystemClock.now_ms(),
             folder: folder.to_owned(),
         })

@@ -4,8 +4,8 @@ use std::io::Write as _;
 
 use anstyle::Style;
 use kvorum_challenges::internal::{
-    AnswerEdit, ChallengeDebrief, DesignChallenge, ForkOption, GoalResult, GoalStatus,
-    format_dollars, outline_store,
+    AnswerEdit, ChallengeDebrief, ChallengeReply, ChallengeStatus, DesignChallenge, GoalResult,
+    GoalStatus, format_dollars, outline_store,
 };
 use kvorum_design_check::internal::caption_with_wait;
 use kvorum_lessons::interview::internal::counterexample_steps;
@@ -15,6 +15,8 @@ use crate::exit::Stop;
 
 /// The width of a goal's status, with its margins, in columns.
 const STATUS_COLUMNS: usize = 12;
+pub(super) const CHOOSE_ADVICE: &str = "Reply with a number, or in words: ";
+pub(super) const CHOOSE_COMMAND: &str = "kvorum challenge answer \"...\"";
 
 fn print_status(
     status: &str,
@@ -121,24 +123,65 @@ pub(super) fn print_given_up(
         .try_for_each(|it| print_status("given up", ASIDE, it, terminal))
 }
 
-pub(super) fn print_fork(
-    sides: &[ForkOption],
-    own: &str,
+/// Prints the goals that are new or unmet, and one line for the others.
+pub(super) fn print_new_goals(goals: &[GoalResult], terminal: &mut Terminal) -> Result<(), Stop> {
+    let is_shown = |it: &&GoalResult| it.is_new || it.status != GoalStatus::Met;
+    let shown = Vec::from_iter(goals.iter().filter(is_shown).cloned());
+    print_goals(&shown, terminal)?;
+    match goals.len() - shown.len() {
+        0 => Ok(()),
+        1 => print_status("met", GOOD, "1 earlier requirement", terminal),
+        count => print_status(
+            "met",
+            GOOD,
+            &format!("{count} earlier requirements"),
+            terminal,
+        ),
+    }
+}
+
+/// Shows the failure that an earlier answer has prevented, on a store without that part.
+pub(super) fn print_prevented_failure(
+    challenge: &DesignChallenge,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    for side in sides {
-        writeln!(terminal)?;
-        match side.id == own {
-            true => terminal.title("The course forks here. This challenge chooses:")?,
-            false => terminal.suggest_command(
-                "To build the other store first: ",
-                &format!("kvorum challenge start {}", side.id),
-            )?,
-        }
-        print_status("keep", GOOD, side.keeps, terminal)?;
-        print_status("give up", ASIDE, side.gives_up, terminal)?;
+    terminal.title("In a store without your earlier answer")?;
+    print_goals(&challenge.judge_failure(), terminal)?;
+    writeln!(terminal)?;
+    terminal.print_prose(&challenge.ask())?;
+    Ok(writeln!(terminal)?)
+}
+
+/// Prints the first `count` hints.
+pub(super) fn print_hints(
+    hints: &[String],
+    count: usize,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    for (number, hint) in (1..=count).zip(hints) {
+        let lead = format!("Hint {number} of {}: ", hints.len());
+        terminal.print_item(&lead, lead.len(), Style::new(), hint)?;
     }
     Ok(())
+}
+
+pub(super) fn print_reply(reply: &ChallengeReply, terminal: &mut Terminal) -> Result<(), Stop> {
+    terminal.print_prose(&reply.edit.message)?;
+    for (number, choice) in (1..).zip(&reply.choices) {
+        terminal.print_item(format!("{number:3}. "), 5, Style::new(), choice)?;
+    }
+    Ok(())
+}
+
+/// Prints a reply that changed nothing on standard error, since its command fails.
+pub(super) fn note_reply(reply: &ChallengeReply, terminal: &mut Terminal) {
+    terminal.note(&reply.edit.message);
+    for (number, choice) in (1..).zip(&reply.choices) {
+        terminal.print_to_stderr(format_args!("{number:3}. {choice}"));
+    }
+    if !reply.choices.is_empty() {
+        terminal.note(&format!("{CHOOSE_ADVICE}`{CHOOSE_COMMAND}`"));
+    }
 }
 
 pub(super) fn print_store(title: &str, text: &str, terminal: &mut Terminal) -> Result<(), Stop> {
@@ -207,10 +250,18 @@ pub(super) fn print_offer(
     Ok(())
 }
 
-pub(super) fn print_debrief(
+pub(super) fn print_pass(
+    status: ChallengeStatus,
     debrief: &ChallengeDebrief,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
+    let outcome = match status {
+        ChallengeStatus::Seen => {
+            "This works. You saw the solution, so the challenge will come back."
+        }
+        _ => "Passed.",
+    };
+    terminal.print_item("", 0, GOOD, outcome)?;
     if let Some(cost) = debrief.cost_usd {
         terminal.print_prose(&format!(
             "Your design costs {} per month.",

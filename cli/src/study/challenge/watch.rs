@@ -3,9 +3,11 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_challenges::internal::next_challenge;
+
 use super::folder::{StartedChallenge, is_path};
+use super::start;
 use super::work::OpenChallenge;
-use super::{load_progress, start};
 use crate::console::terminal::{Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::study::watching::{InputMode, LOOK_TIME, SaveWatcher, Screen};
@@ -20,7 +22,7 @@ pub(super) fn watch_challenge(
         let mode = screen.input_mode();
         // Starting a challenge runs its design, so only an edit needs another run.
         let begin = |id: Option<&str>, terminal: &mut Terminal| {
-            let started = start(id, false, db, terminal)?.started;
+            let started = start(id, false, mode, db, terminal)?.started;
             Ok::<_, Stop>((started.read_design().ok(), started.path()))
         };
         let (mut checked, mut path) = match StartedChallenge::find(name) {
@@ -55,15 +57,14 @@ pub(super) fn watch_challenge(
                 match key {
                     Some('h') => open.hint(mode, terminal).map(drop),
                     Some('n') => {
-                        let next =
-                            load_progress(db, terminal)?.next_after(&open.challenge.outline.id);
+                        let next = next_challenge(&open.challenge.outline.id);
                         (checked, path) = begin(next.map(|it| it.id.as_str()), terminal)?;
                         saves = watch(&path);
                         Ok(())
                     }
                     _ => {
                         checked = text;
-                        open.check(false, mode, terminal).map(drop)
+                        open.check(mode, terminal).map(drop)
                     }
                 }
             };

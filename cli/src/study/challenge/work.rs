@@ -3,10 +3,8 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use anstyle::Style;
 use kvorum_challenges::internal::{
-    ChallengeProgress, ChallengeStatus, ChallengeVerdict, DesignChallenge, HintStyle, QuestionKind,
-    RunQuestion,
+    ChallengeProgress, ChallengeVerdict, DesignChallenge, HintStyle, next_challenge,
 };
 use kvorum_lessons::exercise::internal::rename_to_backup;
 use kvorum_lessons::internal::work::{ChallengeDraft, challenge_key};
@@ -14,10 +12,9 @@ use kvorum_quiz::internal::challenges::states;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
 use serde_json::json;
 
-use super::ask::{Wanted, choose};
 use super::folder::StartedChallenge;
 use super::{elapsed_ms_since, load_progress, report};
-use crate::console::terminal::{ASIDE, GOOD, Terminal, printable_path};
+use crate::console::terminal::{Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::files::{Existing, unwritable_file_error, write_atomically, write_file};
 use crate::study::record::{self, database_error, with_work};
@@ -29,6 +26,31 @@ pub(super) struct OpenChallenge<'a> {
     /// The design that the challenge opens with.
     pub(super) opening: String,
     pub(super) db: Option<&'a Path>,
+}
+
+pub(super) fn judge(
+    challenge: &DesignChallenge,
+    text: &str,
+    terminal: &Terminal,
+) -> ChallengeVerdict {
+    let spinner = terminal.spinner("Running the design".to_owned());
+    let verdict = challenge.judge(text);
+    spinner.finish_and_clear();
+    verdict
+}
+
+/// Saves a check that the learner has worked toward since `since_ms`, and returns its time.
+pub(super) fn record_check(
+    challenge: &DesignChallenge,
+    verdict: &ChallengeVerdict,
+    hints: u32,
+    since_ms: i64,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<i64, Stop> {
+    let (record, now_ms) = (record::open(db, terminal)?, SystemClock.now_ms());
+    let saved = challenge.record(&record, verdict, hints, elapsed_ms_since(since_ms), now_ms);
+    saved.map(|()| now_ms).map_err(database_error)
 }
 
 impl<'a> OpenChallenge<'a> {
@@ -91,53 +113,48 @@ impl<'a> OpenChallenge<'a> {
         match shared {
             Ok(false) => {}
             Ok(true) => terminal.note(
-                "you had a different draft of this challenge; it is under \"Other versions\" on the Progress page",
+                "you had a different draft of this challenge; it is under \"Other versions\" on the Settings page",
             ),
             Err(error) => terminal.note(&format!("the browser won't show this draft: {error}")),
         }
         Ok(())
     }
 
-    pub(super) fn judge(&self, text: &str, terminal: &Terminal) -> ChallengeVerdict {
-        let spinner = terminal.spinner("Running the design".to_owned());
-        let verdict = self.challenge.judge(text);
-        spinner.finish_and_clear();
-        verdict
-    }
-
-    pub(super) fn answer(&self, words: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
-        let edit = self.challenge.answer(&self.started.read_design()?, words);
-        if !edit.is_changed && !self.challenge.is_already_met() {
-            return Err(Stop::Usage(report::describe_edit(&edit)));
+    /// Applies an answer, or a reply to the question that the previous one led to. It fails if nothing changes.
+    pub(super) fn answer(&mut self, words: &str, terminal: &mut Terminal) -> Result<Exit, Stop> {
+        let (text, pending) = (self.started.read_design()?, self.started.pending.take());
+        let reply = self.challenge.reply(&text, words, pending.as_ref());
+        self.started.pending.clone_from(&reply.pending);
+        self.started.has_picked |= reply.is_picked;
+        if reply.edit.is_changed {
+            write_file(&self.started.path(), &reply.edit.text)?;
         }
-        write_file(&self.started.path(), &edit.text)?;
         self.save(terminal, |_| {})?;
-        terminal.print_prose(&report::describe_edit(&edit))?;
+        if reply.wants_help {
+            let advice = "For a hint, run `kvorum challenge hint`.";
+            terminal.note(&format!("{} {advice}", reply.edit.message));
+            return Ok(Exit::Usage);
+        }
+        let is_done = reply.edit.is_changed || self.challenge.is_already_met();
+        if !is_done {
+            report::note_reply(&reply, terminal);
+            return Ok(Exit::Usage);
+        }
+        report::print_reply(&reply, terminal)?;
+        if !reply.choices.is_empty() {
+            terminal.suggest_command(report::CHOOSE_ADVICE, report::CHOOSE_COMMAND)?;
+            return Ok(Exit::Done);
+        }
         writeln!(terminal)?;
-        report::print_store("Your store", &edit.text, terminal)?;
+        report::print_store("Your store", &reply.edit.text, terminal)?;
         terminal.suggest_command("To run it: ", "kvorum challenge check")?;
         Ok(Exit::Done)
     }
 
-    /// Runs the file and records the result. With `asks_first`, the learner predicts the run or traces a request.
-    pub(super) fn check(
-        &mut self,
-        asks_first: bool,
-        mode: InputMode,
-        terminal: &mut Terminal,
-    ) -> Result<Exit, Stop> {
-        let (text, mut guess) = (self.started.read_design()?, Vec::new());
-        let question = asks_first.then(|| self.challenge.question(&text)).flatten();
-        if let Some(question) = &question {
-            let wanted = if question.kind == QuestionKind::Trace {
-                Wanted::Order
-            } else {
-                Wanted::One
-            };
-            let options = question.options.iter().map(|it| (&it.id, &it.text));
-            guess = choose(&question.prompt, options, wanted, terminal)?.unwrap_or_default();
-        }
-        let verdict = self.judge(&text, terminal);
+    /// Runs the file and records the result.
+    pub(super) fn check(&mut self, mode: InputMode, terminal: &mut Terminal) -> Result<Exit, Stop> {
+        let text = self.started.read_design()?;
+        let verdict = judge(&self.challenge, &text, terminal);
         if !verdict.problems.is_empty() {
             let path = printable_path(&self.started.path());
             let mut lines =
@@ -145,12 +162,16 @@ impl<'a> OpenChallenge<'a> {
             lines.push("Fix the file, or run `kvorum challenge reset` to start over.".to_owned());
             return Err(Stop::Usage(lines.join("\n")));
         }
-        let (record, now_ms) = (record::open(self.db, terminal)?, SystemClock.now_ms());
-        let elapsed_ms = elapsed_ms_since(self.started.since_ms);
-        self.challenge
-            .record(&record, &verdict, self.started.hints, elapsed_ms, now_ms)
-            .map_err(database_error)?;
-        self.started.since_ms = now_ms;
+        let started = &mut self.started;
+        let hints = started.hints.max(started.has_picked.into());
+        started.since_ms = record_check(
+            &self.challenge,
+            &verdict,
+            hints,
+            started.since_ms,
+            self.db,
+            terminal,
+        )?;
         self.save(terminal, |draft| {
             if verdict.is_passed {
                 draft.passed = Some(text.clone());
@@ -162,39 +183,9 @@ impl<'a> OpenChallenge<'a> {
             terminal.title(&self.challenge.outline.title)?;
             report::print_goals(&verdict.goals, terminal)?;
             writeln!(terminal)?;
-            if let Some(question) = question.filter(|_| !guess.is_empty()) {
-                self.print_guess(&text, &question, &guess, terminal)?;
-            }
             self.print_outcome(&verdict, mode, terminal)?;
         }
         Ok(Exit::from_check(verdict.is_passed))
-    }
-
-    fn print_guess(
-        &self,
-        text: &str,
-        question: &RunQuestion,
-        guess: &[String],
-        terminal: &mut Terminal,
-    ) -> Result<(), Stop> {
-        let Some(graded) = self.challenge.grade_guess(text, guess) else {
-            return Ok(());
-        };
-        let is_trace = question.kind == QuestionKind::Trace;
-        terminal.title(if is_trace {
-            "Your trace"
-        } else {
-            "Your prediction"
-        })?;
-        report::print_answer(graded.is_right, &graded.explanation, terminal)?;
-        if is_trace && !graded.is_right {
-            let steps = graded
-                .answer
-                .iter()
-                .filter_map(|id| question.options.iter().find(|it| it.id == *id));
-            report::print_steps(steps.map(|it| (ASIDE, it.text.clone())), terminal)?;
-        }
-        Ok(writeln!(terminal)?)
     }
 
     fn print_outcome(
@@ -215,15 +206,8 @@ impl<'a> OpenChallenge<'a> {
             load_progress(self.db, terminal)?,
             &self.challenge.outline.id,
         );
-        let outcome = match progress.status(id) {
-            ChallengeStatus::Seen => {
-                "This works. You saw the solution, so the challenge will come back."
-            }
-            _ => "Passed.",
-        };
-        terminal.print_item("", 0, GOOD, outcome)?;
-        report::print_debrief(debrief, terminal)?;
-        match (progress.next_after(id).or(progress.recommend()), mode) {
+        report::print_pass(progress.status(id), debrief, terminal)?;
+        match (next_challenge(id).or(progress.recommend()), mode) {
             (None, _) => Ok(()),
             (Some(_), InputMode::ByKey) => {
                 terminal.suggest_command("\nFor the next challenge, press ", "n")
@@ -241,10 +225,7 @@ impl<'a> OpenChallenge<'a> {
         let count = hints.len() as u32;
         self.started.hints = self.started.hints.min(count) + 1;
         self.save(terminal, |_| {})?;
-        for (number, hint) in (1..=self.started.hints).zip(&hints) {
-            let lead = format!("Hint {number} of {count}: ");
-            terminal.print_item(&lead, lead.len(), Style::new(), hint)?;
-        }
+        report::print_hints(&hints, self.started.hints as usize, terminal)?;
         writeln!(terminal)?;
         if self.started.hints > count {
             terminal.title("One solution")?;
@@ -296,7 +277,7 @@ impl<'a> OpenChallenge<'a> {
         Ok(Exit::Done)
     }
 
-    pub(super) fn reset(&self, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    pub(super) fn reset(&mut self, terminal: &mut Terminal) -> Result<Exit, Stop> {
         let (path, opening) = (self.started.path(), self.challenge.opening());
         let mut backup = None;
         // The new file is written before the old one is renamed, so a full disk leaves the old one in place.
@@ -316,6 +297,7 @@ impl<'a> OpenChallenge<'a> {
         }
         terminal.print_prose(&sentences.join(" "))?;
         written?;
+        self.started.pending = None;
         self.save(terminal, |_| {})?;
         Ok(Exit::Done)
     }

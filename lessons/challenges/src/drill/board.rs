@@ -1,6 +1,8 @@
 //! The store that the learner draws.
 
-use kvorum_design::internal::{ListedPart, PartLookup, find_part, look_up_part, part_table};
+use kvorum_design::internal::{
+    ListedPart, PartBundle, PartLookup, find_part, look_up_part, part_table,
+};
 
 use super::brief::{DRILLS, PartNote};
 use crate::store::answer::{ANSWER_CHARS_MAX, AnswerEdit, apply_answer};
@@ -18,26 +20,28 @@ pub fn empty_store() -> String {
     COURSE.start.clone()
 }
 
-fn is_bundle(words: &[&str]) -> bool {
+fn find_bundle(words: &[&str]) -> Option<&'static PartBundle> {
     let PartLookup::Parts(parts) = look_up_part(&words.join(" ")) else {
-        return false;
+        return None;
     };
     let has = |name: &String| parts.iter().any(|it| it.name == *name);
-    parts.len() > words.len()
-        && part_table()
-            .bundles
-            .iter()
-            .any(|it| it.parts.iter().all(has))
+    let named = part_table()
+        .bundles
+        .iter()
+        .filter(|it| it.parts.iter().all(has));
+    named
+        .max_by_key(|it| it.parts.len())
+        .filter(|_| parts.len() > words.len())
 }
 
-/// Drops each name of a bundle, apart from any word that is a part itself. Returns whether there was one.
-fn drop_bundles(phrase: &mut String) -> bool {
-    let words = Vec::from_iter(phrase.split_whitespace());
-    let mut kept = words.clone();
-    for length in 1..=BUNDLE_WORDS_MAX.min(words.len()) {
-        for start in 0..=words.len() - length {
+/// Drops each name of a bundle, apart from any word that is a part itself. Returns those bundles.
+fn drop_bundles(phrase: &mut String) -> Vec<&'static PartBundle> {
+    let (mut kept, mut bundles) = (Vec::from_iter(phrase.split_whitespace()), Vec::new());
+    for length in 1..=BUNDLE_WORDS_MAX.min(kept.len()) {
+        for start in 0..=kept.len() - length {
             let window = &mut kept[start..start + length];
-            if is_bundle(window) {
+            if let Some(bundle) = find_bundle(window) {
+                bundles.push(bundle);
                 let others = window
                     .iter_mut()
                     .filter(|it| find_part(&it.to_lowercase()).is_none());
@@ -45,9 +49,27 @@ fn drop_bundles(phrase: &mut String) -> bool {
             }
         }
     }
-    let has_bundle = kept != words;
     *phrase = kept.join(" ");
-    has_bundle
+    bundles
+}
+
+/// Returns the parts that the named ones need from a bundle in one group, as "an LSM tree with compaction" has SSTables.
+fn implied_parts(design: &StoreDesign, bundles: &[&PartBundle]) -> Vec<String> {
+    let group = |name: &String| find_part(name).map(|it| &it.group);
+    let is_component = |it: &&&PartBundle| {
+        it.parts
+            .iter()
+            .all(|name| group(name) == group(&it.parts[0]))
+    };
+    let bundled = Vec::from_iter(bundles.iter().filter(is_component).flat_map(|it| &it.parts));
+    let idle = design
+        .listed_parts()
+        .into_iter()
+        .filter(|it| it.idle.is_some());
+    let needs = idle.flat_map(|it| &it.part.needs).flat_map(|it| &it.parts);
+    let mut implied = Vec::from_iter(needs.filter(|it| bundled.contains(it)).cloned());
+    implied.dedup();
+    implied
 }
 
 /// A sentence counts only for its most explicit part, but each entry of a list counts. Adds the entries that the whole
@@ -126,12 +148,14 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
         return apply_answer(text, words);
     }
     let mut phrases = Vec::from_iter(words.split([',', ';']).map(str::to_owned));
-    let bundles = phrases
-        .iter_mut()
-        .map(drop_bundles)
-        .filter(|it| *it)
-        .count();
+    let bundles = Vec::from_iter(phrases.iter_mut().flat_map(drop_bundles));
     let mut edit = apply_answer(text, &phrases.join(", "));
+    if let Ok(read) = StoreDesign::parse(&edit.text, "")
+        && let implied @ [_, ..] = &implied_parts(&read, &bundles)[..]
+    {
+        phrases.extend_from_slice(implied);
+        edit = apply_answer(text, &phrases.join(", "));
+    }
     if let [Ok(before), Ok(read)] = [text, &edit.text].map(|it| StoreDesign::parse(it, "")) {
         let mut after = read.clone();
         let unread = add_entries(&mut after, &before, &phrases);
@@ -142,33 +166,25 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
                 true => {
                     AnswerEdit::declined(text, "Another of your parts needs that one, so it stays.")
                 }
-                false => AnswerEdit {
-                    text: after.drawing.to_toml(),
-                    is_changed: true,
-                    message: [
-                        changes,
-                        substitute_notes(words, ""),
-                        companion_notes(&after.parts_beyond(&before), words),
-                    ]
-                    .concat()
-                    .join(" "),
-                    suggestions: Vec::new(),
-                },
+                false => {
+                    let companions = companion_notes(&after.parts_beyond(&before), words);
+                    AnswerEdit::changed(
+                        &after,
+                        &[changes, substitute_notes(words, ""), companions].concat(),
+                    )
+                }
             };
         }
         if edit.is_changed && phrases.len() > 1 && !unread.is_empty() {
             edit.message += &format!(" Nothing was added for \"{}\".", unread.join("\" or \""));
         }
     }
-    if bundles > 0 {
-        let done = if edit.is_changed {
-            format!("{} ", edit.message)
-        } else {
-            String::new()
+    if let Some(bundle) = bundles.first() {
+        let (title, done) = (&bundle.title, edit.message);
+        edit.message = match edit.is_changed {
+            true => format!("{title} stands for several parts, so name any others too. {done}"),
+            false => format!("{title} stands for several parts. Name each one."),
         };
-        edit.message = format!(
-            "{done}That name stands for several parts. Which parts does it have? Name each one."
-        );
         edit.suggestions.clear();
     }
     edit
@@ -204,10 +220,6 @@ pub fn outline_store(text: &str) -> Vec<(&'static str, String)> {
 impl StoreDesign {
     fn listed_parts(&self) -> Vec<ListedPart> {
         self.graph.store_parts(self.index)
-    }
-
-    pub(super) fn has(&self, name: &str) -> bool {
-        self.listed_parts().iter().any(|it| it.part.name == name)
     }
 
     /// Returns the parts that run, other than the built-in ones.

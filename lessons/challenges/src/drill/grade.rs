@@ -1,7 +1,9 @@
 //! Grades a drill, and records what the learner remembered.
 
 use kvorum_design_check::internal::provisionally;
-use kvorum_quiz::internal::drills::{PartSkill, drill_attempt, replaced_part_attempt};
+use kvorum_quiz::internal::drills::{
+    PartSkill, drill_attempt, replaced_part_attempt, trace_attempt,
+};
 use kvorum_quiz::{Attempt, RecordError, StudyStore};
 use serde::{Deserialize, Serialize};
 
@@ -222,6 +224,14 @@ impl Drill {
         }
         for GradedExplanation { part, is_right, .. } in &result.explanations {
             attempts.push(PartSkill::Explain.attempt(part.name, part.lesson(), *is_right, now_ms));
+        }
+        let traces = result.traces.iter().zip(&answers.traces);
+        for ((trace, chosen), request) in traces.zip(["write", "read"]) {
+            // A skipped trace shows no mistake.
+            if !chosen.is_empty() {
+                let mistake = (!trace.is_right).then_some(trace.explanation.as_str());
+                attempts.push(trace_attempt(request, mistake, self.id.lesson, now_ms));
+            }
         }
         attempts.push(Attempt {
             answer: result.completed.clone(),

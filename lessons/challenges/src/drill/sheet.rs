@@ -2,7 +2,6 @@
 
 use core::cmp::Reverse;
 
-use kvorum_quiz::internal::challenges::branch_of;
 use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
 use serde::Serialize;
 
@@ -62,9 +61,9 @@ pub fn store_sheets(
     now_ms: i64,
 ) -> Vec<StoreSheet> {
     let built = progress.stores();
-    let (branches, trunk): (Vec<_>, Vec<_>) = built.iter().partition(|it| {
-        [it.last.and_then(branch_of), progress.chosen_branch()].contains(&Some(it.branch))
-    });
+    let (branches, trunk): (Vec<_>, Vec<_>) = built
+        .iter()
+        .partition(|it| progress.first_built(it.branch).is_some());
     // Before the fork, all three stores are the same one.
     let trunk = trunk
         .iter()

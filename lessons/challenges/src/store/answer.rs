@@ -23,6 +23,12 @@ pub struct AnswerEdit {
     pub message: String,
     /// The names of the parts that the learner may have meant.
     pub suggestions: Vec<String>,
+    /// The ID of the question that the answer leaves open.
+    #[serde(skip)]
+    pub(crate) asks: Option<String>,
+    /// Whether the message says nothing about the learner's idea, because none was found.
+    #[serde(skip)]
+    pub(crate) is_unread: bool,
 }
 
 impl AnswerEdit {
@@ -32,6 +38,17 @@ impl AnswerEdit {
             message: message.to_owned(),
             ..Self::default()
         }
+    }
+
+    pub(crate) fn changed(design: &StoreDesign, sentences: &[String]) -> Self {
+        Self {
+            is_changed: true,
+            ..Self::declined(&design.drawing.to_toml(), &sentences.join(" "))
+        }
+    }
+
+    pub(crate) fn add_sentence(&mut self, sentence: &str) {
+        self.message = format!("{} {sentence}", self.message).trim().to_owned();
     }
 }
 
@@ -53,7 +70,7 @@ pub(crate) fn answer_in(text: &str, words: &str, challenge: &str) -> AnswerEdit 
 }
 
 impl StoreDesign {
-    pub(super) fn answer(&mut self, words: &str, challenge: &str) -> AnswerEdit {
+    pub(crate) fn answer(&mut self, words: &str, challenge: &str) -> AnswerEdit {
         if words.chars().count() > ANSWER_CHARS_MAX {
             return AnswerEdit::declined(
                 "",
@@ -85,16 +102,17 @@ impl StoreDesign {
             notes.extend(edited.apply(&edits, !challenge.is_empty()));
             notes.extend(companion_notes(&edited.parts_beyond(self), words));
             let changes = edited.changes_since(self);
+            let asks = edits.iter().find_map(|edit| match edit {
+                StoreEdit::Ask(id) => Some(id.clone()),
+                _ => None,
+            });
             if !changes.is_empty() {
                 *self = edited;
-                return AnswerEdit {
-                    text: self.drawing.to_toml(),
-                    is_changed: true,
-                    message: [changes, notes].concat().join(" "),
-                    suggestions: Vec::new(),
-                };
-            } else if !notes.is_empty() {
-                return AnswerEdit::declined("", &notes.join(" "));
+                let edit = AnswerEdit::changed(self, &[changes, notes].concat());
+                return AnswerEdit { asks, ..edit };
+            } else if !notes.is_empty() || asks.is_some() {
+                let edit = AnswerEdit::declined("", &notes.join(" "));
+                return AnswerEdit { asks, ..edit };
             }
         }
         let mut known = Vec::from_iter(
@@ -106,30 +124,28 @@ impl StoreDesign {
         known.sort();
         known.dedup();
         let already = format!(
-            "The store already has what Kvorum found in that answer: {}. Run it, or try other words if you meant more.",
+            "The store already has what Kvorum found in that answer: {}.",
             join_with_and(&known)
         );
         let (message, nearest): (&str, &[&PartSpec]) = match (&idea, &look_up_part(words)) {
-            (Some((_, nearest)), _) if nearest.is_empty() => (
-                "That can be a sound idea, but it isn't one of the store's parts. What would you change inside the store?",
-                &[],
-            ),
+            (Some((_, nearest)), _) if nearest.is_empty() => {
+                ("That isn't one of the store's parts.", &[])
+            }
             (Some((note, nearest)), _) => (note, nearest),
-            (_, PartLookup::Parts(_)) if readings.concat().is_empty() => (
-                "That is a whole store. Which of its parts do you need?",
-                &[],
-            ),
+            (_, PartLookup::Parts(_)) if readings.concat().is_empty() => {
+                ("That is a whole store. Name the part that you need.", &[])
+            }
             (_, PartLookup::Parts(_)) => ("The store already has that.", &[]),
             _ if !known.is_empty() => (&already, &[]),
             _ if !readings[..readings.len() - 1].concat().is_empty() => {
                 ("That leaves the store as it is.", &[])
             }
             _ if has_negation(words) => (
-                "Kvorum found no part to add in that answer, only what not to do. What would you do instead?",
+                "Kvorum found no part to add in that answer, only what not to do.",
                 &[],
             ),
             (_, PartLookup::Unclear { nearest } | PartLookup::NotRun { nearest, .. }) => (
-                "Kvorum found no part in that answer. If you think that your idea is right, try other words or its usual name.",
+                "Kvorum found no part in that answer. If your idea is right, other words or its usual name may work.",
                 &match words.split_whitespace().count() {
                     ..=MISSPELLED_WORDS_MAX => nearest.clone(),
                     _ => Vec::new(),
@@ -139,6 +155,7 @@ impl StoreDesign {
         let missing = nearest.iter().filter(|it| !self.parts().contains(it));
         AnswerEdit {
             suggestions: missing.map(|it| it.name.clone()).collect(),
+            is_unread: true,
             ..AnswerEdit::declined("", message)
         }
     }

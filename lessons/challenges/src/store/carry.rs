@@ -3,6 +3,8 @@
 use kvorum_design::internal::PARTS_SETTING;
 use kvorum_design_check::internal::CheckEffort;
 
+use super::StoreChallenge;
+use super::answer::answer_in;
 use super::course::{CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::first_unmet;
@@ -38,7 +40,7 @@ pub(super) fn carry_over(
     )
 }
 
-/// Solves the stages after `passed_id`, which the learner skipped or solved on the other branch.
+/// Solves the stages that the design from `passed_id` hasn't been through: the later ones, and those that once were later.
 fn catch_up(
     path: &[&CourseStage],
     passed_id: &str,
@@ -50,12 +52,9 @@ fn catch_up(
         return Ok((model_with_name(path, earlier.id())?, vec![note.to_owned()]));
     }
     let (mut design, effort) = (earlier.clone(), CheckEffort::Provisional);
-    for (index, stage) in path
-        .iter()
-        .enumerate()
-        .skip_while(|it| it.1.id != passed_id)
-        .skip(1)
-    {
+    let passed = path.iter().take_while(|it| it.id != passed_id).count();
+    let missed = path.iter().enumerate();
+    for (index, stage) in missed.filter(|it| it.0 > passed || it.1.came_after(passed_id)) {
         let is_met = |it: &StoreDesign| first_unmet(&stage.new_goals(), it, &effort).is_none();
         if !is_met(&design) {
             design.answer(&stage.answers[0].0, &stage.id);
@@ -73,6 +72,29 @@ fn catch_up(
         );
     }
     Ok((design, changes))
+}
+
+impl CourseStage {
+    /// Returns whether a release had this challenge after the one with this ID, which it now precedes.
+    pub(crate) fn came_after(&self, id: &str) -> bool {
+        self.formerly_after.iter().any(|it| it == id)
+    }
+
+    /// Returns whether a design lacks what this challenge's model answer adds.
+    pub(crate) fn is_missing_from(&self, text: &str) -> bool {
+        answer_in(text, &self.answers[0].0, &self.id).is_changed
+    }
+}
+
+impl StoreChallenge {
+    /// Returns a design that passed this challenge in a release, with the parts of the challenges that have moved before it.
+    pub(crate) fn update_solved(&self, text: &str) -> Option<(String, Vec<String>)> {
+        let id = &self.stage.id;
+        let is_outdated = self.path.iter().any(|it| it.came_after(id))
+            && !StoreDesign::parse(text, id).ok()?.is_from_settings();
+        let (design, changes) = is_outdated.then(|| catch_up(&self.path, id, text))?.ok()?;
+        (!changes.is_empty()).then(|| (design.drawing.to_toml(), changes))
+    }
 }
 
 fn model_with_name(path: &[&CourseStage], name: &str) -> Result<StoreDesign, String> {

@@ -10,7 +10,6 @@ use serde::Deserialize;
 use super::design::StoreDesign;
 use super::goal::StoreGoal;
 use crate::challenge::CHALLENGE_DATA;
-use crate::trace::TracedRequest;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -33,9 +32,12 @@ pub struct CourseStage {
     /// The IDs of the requirements that it adds, and of those that it gives up.
     pub goals: Vec<String>,
     pub gives_up: Vec<String>,
-    /// The figure to predict, or else the request to trace.
-    pub predict: Option<String>,
-    pub trace: Option<TracedRequest>,
+    /// Whether the question is what to remove, so that a part's name means its removal.
+    pub(super) asks_for_removal: bool,
+    /// A part that passes but that the steps don't explain, and the sentence that says so.
+    pub(super) alternative: Option<(String, String)>,
+    /// The challenges that came before this one in a release. Their saved designs may lack this one's part.
+    pub(crate) formerly_after: Vec<String>,
     pub hints: [String; 2],
     pub say: String,
     /// The words of each answer that passes, with the reason. The first one builds the model.

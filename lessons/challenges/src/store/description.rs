@@ -57,6 +57,7 @@ pub(super) struct Description {
     unless: Option<PhraseGroup>,
     pub(super) means: String,
     pub(super) reply: Option<String>,
+    pub(super) asks: Option<String>,
     rank: DescriptionRank,
 }
 
@@ -82,12 +83,14 @@ impl Description {
     }
 
     pub(super) fn applies(&self, words: &[AnswerWord], challenge: &str, terms: &Terms) -> bool {
-        let has_any = |group: &PhraseGroup| {
-            let mut starts = (0..words.len()).filter(|&it| words[it].is_affirmed);
+        let is_found = |group: &PhraseGroup, may_be_negated: bool| {
+            let mut starts = (0..words.len()).filter(|&it| may_be_negated || words[it].is_affirmed);
             starts.any(|at| match_group(group, &words[at..], terms, &|_| true))
         };
-        (self.is_expected_in(challenge)
-            || self.topic.as_ref().is_some_and(|it| it.iter().all(has_any)))
+        let has_any = |group: &PhraseGroup| is_found(group, false);
+        // "Don't put the copies together" is still about copies.
+        let is_on_topic = |topic: &Vec<PhraseGroup>| topic.iter().all(|it| is_found(it, true));
+        (self.is_expected_in(challenge) || self.topic.as_ref().is_some_and(is_on_topic))
             && self.when.iter().all(has_any)
             && !self.unless.iter().any(has_any)
     }

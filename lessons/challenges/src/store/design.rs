@@ -130,6 +130,21 @@ impl StoreDesign {
             .collect()
     }
 
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.parts().iter().any(|it| it.name == name)
+    }
+
+    /// Returns whether a leader or Paxos puts each key's writes in one order.
+    pub(crate) fn orders_writes(&self) -> bool {
+        let conflict = self.settings().get("conflict");
+        self.has("raft") || self.has("primary") || conflict.is_some_and(|it| it == "cas")
+    }
+
+    /// Returns whether a write needs only one of its replicas.
+    pub(crate) fn stays_writable(&self) -> bool {
+        self.has("sloppy quorums") || matches!(self.quorum_sizes(), Some([_, 1, _]))
+    }
+
     /// Returns the parts that `other` lacks.
     pub(crate) fn parts_beyond(&self, other: &Self) -> Vec<&'static PartSpec> {
         let (own, others) = (self.parts().into_iter(), other.parts());

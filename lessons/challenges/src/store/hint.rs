@@ -3,6 +3,7 @@
 use kvorum_design::internal::PARTS_SETTING;
 use kvorum_design_check::internal::CheckEffort;
 
+use super::answer::AnswerEdit;
 use super::course::{CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::first_unmet;
@@ -112,6 +113,19 @@ impl StoreChallenge {
             (None, _) => style.start_over(),
         };
         [first, second, last]
+    }
+
+    /// Returns words that make the design in `text` pass, and what they change.
+    pub(crate) fn model_answer(&self, text: &str) -> (String, AnswerEdit) {
+        let design = self.read(text).ok();
+        let found = design.and_then(|it| find_answer(&self.path, &it, &CheckEffort::default()));
+        if let Some((words, _)) = found {
+            let edit = self.stage.apply(text, &words);
+            return (words, edit);
+        }
+        let note = "That doesn't work with your other parts, so this is the course's own store.";
+        let edit = AnswerEdit::changed(&build_model(&self.path), &[note.to_owned()]);
+        (self.stage.answers[0].0.clone(), edit)
     }
 
     /// Returns a passing design that keeps as much of the learner's as it can.

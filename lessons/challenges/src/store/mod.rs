@@ -4,24 +4,26 @@
 //! |---|---|
 //! | `course` | Reads the stories and the model answers. |
 //! | `design` | Reads the learner's design. |
-//! | `wording`, `description`, `answer` | Turn the learner's words into changes to it. |
+//! | `wording`, `description`, `spelling`, `answer` | Turn the learner's words into changes to it. |
+//! | `exchange`, `choice` | Ask something back, and read the learner's choice. |
 //! | `goal` | Checks one requirement. |
 //! | `hint` | Finds what this design still needs. |
 //! | `carry` | Brings an earlier design up to this challenge. |
-//! | `question` | Asks for a prediction or a trace before the run. |
 
 pub(crate) mod answer;
 mod carry;
+mod choice;
 pub(crate) mod course;
 mod description;
 pub(crate) mod design;
+pub(crate) mod exchange;
 mod goal;
 mod hint;
-pub(crate) mod question;
+mod spelling;
 pub(crate) mod wording;
 
 use kvorum_design::internal::{DesignGraph, PartSpec, part_table};
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design_check::internal::{CheckEffort, join_with_and};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
 
@@ -113,13 +115,61 @@ impl StoreChallenge {
     }
 
     /// Returns a design in which the story's failure happens.
-    pub(crate) fn failing_design(&self) -> String {
+    fn failing_store(&self) -> StoreDesign {
         match self.is_already_met {
-            true => build_model(&self.path[..self.path.len() - 1])
-                .drawing
-                .to_toml(),
-            false => self.opening.text.clone(),
+            true => self.model_before(),
+            false => self.before.clone(),
         }
+    }
+
+    pub(crate) fn failing_design(&self) -> String {
+        self.failing_store().drawing.to_toml()
+    }
+
+    pub(crate) fn judge_failure(&self) -> Vec<GoalResult> {
+        let (design, goals) = (self.failing_store(), self.stage.new_goals());
+        Vec::from_iter(goals.iter().map(|it| GoalResult {
+            is_new: true,
+            ..it.judge(&design, &CheckEffort::default())
+        }))
+    }
+
+    /// Says which of the learner's parts already meet the new goals. A part counts if a goal fails without it.
+    pub(crate) fn explain_early_answer(&self) -> String {
+        let model = self.model_before();
+        let taught = Vec::from_iter(
+            self.known_solutions()
+                .flat_map(|it| it.parts_beyond(&model)),
+        );
+        let is_needed = |part: &&PartSpec| {
+            let mut without = self.before.clone();
+            taught.contains(part)
+                && without
+                    .answer(&format!("remove {}", part.name), "")
+                    .is_changed
+                && first_unmet(&self.stage.new_goals(), &without, &CheckEffort::Provisional)
+                    .is_some()
+        };
+        let needed = self.before.parts().into_iter().filter(is_needed);
+        let reason = match &Vec::from_iter(needed.map(|it| it.title.clone()))[..] {
+            [] => String::new(),
+            titles => format!(", because it has {}", join_with_and(titles)),
+        };
+        let note = self
+            .stage
+            .alternative_note(&self.before)
+            .unwrap_or_default();
+        format!("Your store already prevents this{reason}. {note}")
+            .trim()
+            .to_owned()
+    }
+
+    /// Returns the sentences that say how the design in `text` differs from the opening one.
+    pub(crate) fn changes(&self, text: &str) -> Vec<String> {
+        let design = self.read(text);
+        design
+            .map(|it| it.changes_since(&self.before))
+            .unwrap_or_default()
     }
 
     /// Returns the parts that the known answers and mistakes would add.

@@ -9,7 +9,9 @@ use std::sync::LazyLock;
 use kvorum_design::internal::{PartLookup, PartSpec, look_up_part, part_table, phrase_key};
 use serde::Deserialize;
 
+use super::course::COURSE;
 use super::description::{AnswerWord, CLAUSE_END, Description, DescriptionRank, NEGATION, Terms};
+use super::spelling::correct_spelling;
 use crate::challenge::CHALLENGE_DATA;
 use crate::system::offer::find_spec;
 
@@ -17,6 +19,8 @@ use crate::system::offer::find_spec;
 const PHRASE_WORDS_MAX: usize = 7;
 /// With more words than this beside the names, an incidental name doesn't answer a challenge.
 const UNREAD_WORDS_MAX: usize = 1;
+/// Outside a challenge, a shorter answer such as "merge them" says too little to tell which challenge it would answer.
+const STANDALONE_WORDS_MIN: usize = 4;
 
 /// One change to a store. A part can have any wording that a design file accepts.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,6 +31,8 @@ pub(super) enum StoreEdit {
     Set(String, String),
     /// Changes nothing, and says why.
     Reply(String),
+    /// Changes nothing, and asks the question with this ID.
+    Ask(String),
 }
 
 #[derive(Deserialize)]
@@ -108,6 +114,7 @@ struct Mentions {
 pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Vec<Vec<StoreEdit>> {
     let found = Mentions::find(answer, is_replicated);
     let (mut named, mut described) = (found.named, Vec::new());
+    named.retain(|it| !repeats_the_story(it, answer, challenge));
     let mut descriptions = Vec::from_iter(
         VOCABULARY
             .descriptions
@@ -119,6 +126,11 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
     for each in descriptions {
         let mut edits = Mentions::find(&each.means, is_replicated).named;
         edits.extend(each.reply.clone().map(StoreEdit::Reply));
+        let asks = each
+            .asks
+            .clone()
+            .filter(|_| !challenge.is_empty() && each.is_expected_in(challenge));
+        edits.extend(asks.map(StoreEdit::Ask));
         let is_answer =
             !challenge.is_empty() && each.is_expected_in(challenge) && !each.means.is_empty();
         match each.rank_in(challenge) {
@@ -139,12 +151,72 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
         }
         is_answered |= is_answer;
     }
+    if challenge.is_empty() && named.is_empty() && described.is_empty() {
+        described.extend(read_as_in_a_challenge(answer, is_replicated));
+    }
     let incidental =
         match challenge.is_empty() || !is_answered && found.unread_count <= UNREAD_WORDS_MAX {
             true => found.incidental,
             false => Vec::new(),
         };
     [vec![named], described, vec![found.asides, incidental]].concat()
+}
+
+/// Returns whether an edit only comes from a word that the challenge itself uses, as "zone" does in "use the safest zone".
+/// Such a word names a part only in a clause without other ideas.
+fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
+    let (StoreEdit::Add(word), Some(stage)) = (edit, COURSE.challenges.get(challenge)) else {
+        return false;
+    };
+    let goals = stage.goals.iter().map(|it| &COURSE.goals[it].text);
+    let mut told = goals
+        .chain([&stage.story])
+        .flat_map(|it| it.split(|c: char| !c.is_alphabetic()));
+    let is_plain = |clause: &Vec<String>| {
+        let words = Vec::from_iter(
+            clause
+                .iter()
+                .map(String::as_str)
+                .filter(|it| !is_padding(it)),
+        );
+        clause.contains(word) && matches!(look_up_part(&words.join(" ")), PartLookup::Parts(_))
+    };
+    told.any(|it| {
+        it.trim_end_matches('s')
+            .eq_ignore_ascii_case(word.trim_end_matches('s'))
+    }) && !split_clauses(answer).iter().any(is_plain)
+}
+
+/// Returns what the challenges would add for an answer, if all that can read it agree.
+fn read_as_in_a_challenge(answer: &str, is_replicated: bool) -> Option<Vec<StoreEdit>> {
+    if answer.split_whitespace().count() < STANDALONE_WORDS_MIN {
+        return None;
+    }
+    let mut meanings = COURSE.challenges.keys().filter_map(|challenge| {
+        let mut all = readings(answer, challenge, is_replicated);
+        // The last reading has only the names that were used in passing.
+        all.pop();
+        let mut first = all.into_iter().find(|it| !it.is_empty())?;
+        first.retain(|it| matches!(it, StoreEdit::Add(_) | StoreEdit::Set(..)));
+        Some(first)
+    });
+    let first = meanings.next()?;
+    meanings.all(|it| it == first).then_some(first)
+}
+
+/// Returns the parts that the first clause of an answer names, and whether it has no other words.
+pub(super) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
+    let first = split_clauses(answer).into_iter().next().unwrap_or_default();
+    let found = Mentions::find(&first.join(" "), false);
+    let edits = found.named.iter().chain(&found.incidental);
+    (
+        edits.flat_map(StoreEdit::added_parts).collect(),
+        found.unread_count == 0 && !has_negation(answer),
+    )
+}
+
+pub(super) fn is_padding(word: &str) -> bool {
+    VOCABULARY.padding.iter().any(|it| it == word)
 }
 
 /// Returns whether an answer says what not to do.
@@ -223,8 +295,8 @@ pub(crate) fn companion_notes(added: &[&PartSpec], answer: &str) -> Vec<String> 
         .collect()
 }
 
-/// Splits an answer into clauses of lowercase words, with small numbers as digits.
-fn split_clauses(answer: &str) -> Vec<Vec<String>> {
+/// Splits an answer into clauses of lowercase words, with small numbers as digits and the names of parts spelled right.
+pub(super) fn split_clauses(answer: &str) -> Vec<Vec<String>> {
     let mut text = answer.to_lowercase() + " ";
     for (from, to) in &VOCABULARY.spellings {
         text = text.replace(from, to);
@@ -240,7 +312,8 @@ fn split_clauses(answer: &str) -> Vec<Vec<String>> {
         .split([',', ';', ':', '(', ')', '!', '?', '\n', '—'])
         .map(|clause| {
             let words = clause.split(|it: char| !it.is_alphanumeric() && !"=-_.>+".contains(it));
-            Vec::from_iter(words.filter(|it| !it.is_empty()).map(to_digits))
+            let words = words.filter(|it| !it.is_empty()).map(correct_spelling);
+            Vec::from_iter(words.map(to_digits))
         });
     clauses.filter(|it| !it.is_empty()).collect()
 }
@@ -520,7 +593,7 @@ impl StoreEdit {
     /// Returns the edit's place in the order of application. Parts follow the table, where Raft comes after a primary.
     pub(super) fn rank(&self) -> usize {
         match self {
-            Self::Remove(_) | Self::Reset(_) | Self::Reply(_) => 0,
+            Self::Remove(_) | Self::Reset(_) | Self::Reply(_) | Self::Ask(_) => 0,
             Self::Add(wording) => match look_up_part(wording) {
                 PartLookup::Parts(parts) => {
                     1 + part_table()
@@ -540,7 +613,7 @@ impl StoreEdit {
         match self {
             Self::Remove(part) => format!("remove {part}"),
             Self::Reset(name) => format!("reset {name}"),
-            Self::Reply(_) => String::new(),
+            Self::Reply(_) | Self::Ask(_) => String::new(),
             Self::Add(part) => format!("add {part}"),
             Self::Set(name, value) => match name.as_str() {
                 "read" => format!("set R = {value}"),

@@ -1,0 +1,213 @@
+//! Plays one main challenge on the path. The learner types only answers, so the design needs no file.
+
+use std::io::Write as _;
+use std::path::Path;
+
+use kvorum_challenges::internal::{
+    ChallengeReply, DesignChallenge, HINT_COUNT, HintStyle, PendingQuestion,
+};
+use kvorum_quiz::{Clock as _, SystemClock};
+
+use super::work::{judge, record_check};
+use super::{load_progress, report};
+use crate::console::terminal::{ASIDE, TITLE, Terminal};
+use crate::exit::Stop;
+use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+
+/// How the learner left a challenge or a drill on the path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ChallengeEnd {
+    Passed,
+    /// The learner wants the steps that explain it first.
+    TeachMe,
+    /// The learner wants the unit's follow-up instead.
+    KnowIt,
+    Skipped,
+    Back,
+    Quit,
+}
+
+struct Attempt<'a> {
+    challenge: DesignChallenge,
+    db: Option<&'a Path>,
+    /// The learner's design.
+    text: String,
+    pending: Option<PendingQuestion>,
+    hints: usize,
+    has_picked: bool,
+    /// The time of the start or of the last run, in milliseconds since the Unix epoch.
+    since_ms: i64,
+}
+
+fn load_challenge(
+    id: &str,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<DesignChallenge, Stop> {
+    let progress = load_progress(db, terminal)?;
+    progress.challenge(id, 0).map_err(Stop::Usage)
+}
+
+/// Prints the hints that don't give the answer, for a challenge that no step explains.
+pub(crate) fn print_hints(
+    id: &str,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    let (hints, _) = load_challenge(id, db, terminal)?.model_help();
+    report::print_hints(&hints, HINT_COUNT - 1, terminal)
+}
+
+/// Plays a main challenge until the learner passes or leaves it. With `is_taught`, an empty line gives the model answer.
+pub(crate) fn play_on_path(
+    id: &str,
+    is_taught: bool,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<ChallengeEnd, Stop> {
+    let challenge = load_challenge(id, db, terminal)?;
+    let mut attempt = Attempt {
+        text: challenge.opening().text,
+        challenge,
+        db,
+        pending: None,
+        hints: 0,
+        has_picked: false,
+        since_ms: SystemClock.now_ms(),
+    };
+    if attempt.introduce(terminal)? {
+        return Ok(ChallengeEnd::Passed);
+    }
+    let keys = format!(
+        "Type your answer, or press Enter {}.\nh hint   k I know this   r restart   s skip   b back   q quit",
+        if is_taught {
+            "for the model answer"
+        } else {
+            "to be taught first"
+        }
+    );
+    let print_keys = |terminal: &mut Terminal| writeln!(terminal, "{ASIDE}{keys}{ASIDE:#}");
+    print_keys(terminal)?;
+    while let Some(line) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
+        let is_passed = match line.trim().to_lowercase().as_str() {
+            "q" | "quit" | "exit" => break,
+            "k" | "know" | "i know this" => return Ok(ChallengeEnd::KnowIt),
+            "s" | "skip" => return Ok(ChallengeEnd::Skipped),
+            "b" | "back" => return Ok(ChallengeEnd::Back),
+            "" | "teach me" if !is_taught => return Ok(ChallengeEnd::TeachMe),
+            "" | "teach me" => {
+                return Ok(match attempt.give_model_answer(terminal)? {
+                    true => ChallengeEnd::Passed,
+                    false => ChallengeEnd::Skipped,
+                });
+            }
+            "h" | "hint" => attempt.give_hint(terminal).map(|()| false)?,
+            "r" | "restart" | "start over" => attempt.restart(terminal).map(|()| false)?,
+            _ => {
+                let (text, pending) = (&attempt.text, attempt.pending.as_ref());
+                let reply = attempt.challenge.reply(text, &line, pending);
+                let wants_help = reply.wants_help;
+                let is_passed = attempt.accept(reply, terminal)?;
+                if wants_help {
+                    print_keys(terminal)?;
+                }
+                is_passed
+            }
+        };
+        if is_passed {
+            return Ok(ChallengeEnd::Passed);
+        }
+    }
+    Ok(ChallengeEnd::Quit)
+}
+
+impl Attempt<'_> {
+    /// Shows the story and its failure. Returns whether an earlier answer has passed the challenge.
+    fn introduce(&mut self, terminal: &mut Terminal) -> Result<bool, Stop> {
+        let (challenge, opening) = (&self.challenge, self.challenge.opening());
+        terminal.title(&challenge.outline.title)?;
+        terminal.print_prose(&challenge.story)?;
+        writeln!(terminal)?;
+        if !opening.changes.is_empty() {
+            terminal.print_prose(&opening.changes.join(" "))?;
+            writeln!(terminal)?;
+        }
+        if challenge.is_already_met() {
+            report::print_prevented_failure(challenge, terminal)?;
+            return self.run(terminal);
+        }
+        report::print_store("Your store", &self.text, terminal)?;
+        report::print_new_goals(&judge(challenge, &self.text, terminal).goals, terminal)?;
+        report::print_given_up(challenge, terminal)?;
+        writeln!(terminal)?;
+        terminal.print_item("", 0, TITLE, &challenge.ask())?;
+        Ok(false)
+    }
+
+    /// Shows a reply, and runs the store if it has changed and no question is open. Returns whether that passed.
+    fn accept(&mut self, reply: ChallengeReply, terminal: &mut Terminal) -> Result<bool, Stop> {
+        report::print_reply(&reply, terminal)?;
+        let was_asked = self.pending.is_some() && self.text != self.challenge.opening().text;
+        let is_ready =
+            reply.pending.is_none() && !reply.wants_help && (reply.edit.is_changed || was_asked);
+        (self.text, self.pending) = (reply.edit.text, reply.pending);
+        self.has_picked |= reply.is_picked;
+        if !is_ready {
+            return Ok(false);
+        }
+        writeln!(terminal)?;
+        self.run(terminal)
+    }
+
+    fn run(&mut self, terminal: &mut Terminal) -> Result<bool, Stop> {
+        let verdict = judge(&self.challenge, &self.text, terminal);
+        let hints = self.hints.max(self.has_picked.into()) as u32;
+        self.since_ms = record_check(
+            &self.challenge,
+            &verdict,
+            hints,
+            self.since_ms,
+            self.db,
+            terminal,
+        )?;
+        for problem in &verdict.problems {
+            terminal.print_prose(problem)?;
+        }
+        report::print_new_goals(&verdict.goals, terminal)?;
+        writeln!(terminal)?;
+        match &verdict.debrief {
+            Some(debrief) => {
+                let status = load_progress(self.db, terminal)?.status(&self.challenge.outline.id);
+                report::print_pass(status, debrief, terminal)?;
+            }
+            None => terminal.print_prose(
+                "Not yet. Type another change, r to take back your changes, or h for a hint.",
+            )?,
+        }
+        Ok(verdict.is_passed)
+    }
+
+    fn give_hint(&mut self, terminal: &mut Terminal) -> Result<(), Stop> {
+        self.hints = HINT_COUNT.min(self.hints + 1);
+        let hints = self.challenge.hints(&self.text, HintStyle::Page);
+        report::print_hints(&hints, self.hints, terminal)
+    }
+
+    fn restart(&mut self, terminal: &mut Terminal) -> Result<(), Stop> {
+        (self.text, self.pending) = (self.challenge.opening().text, None);
+        report::print_store("Your store", &self.text, terminal)?;
+        terminal.print_item("", 0, TITLE, &self.challenge.ask())
+    }
+
+    /// The model answer applies to the opening design, so the learner's wrong turns don't stay in their store.
+    fn give_model_answer(&mut self, terminal: &mut Terminal) -> Result<bool, Stop> {
+        let (words, edit) = self.challenge.model_answer(&self.challenge.opening().text);
+        terminal.print_prose(&format!(
+            "The model answer is \"{words}\". {}",
+            edit.message
+        ))?;
+        writeln!(terminal)?;
+        self.text = edit.text;
+        self.run(terminal)
+    }
+}

@@ -1,0 +1,167 @@
+//! The questions in `data/questions.toml`, and the comparison of a reply with their choices.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use kvorum_design::internal::phrase_key;
+use serde::Deserialize;
+
+use super::wording::{has_negation, is_padding, split_clauses};
+use crate::challenge::CHALLENGE_DATA;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct QuestionFile {
+    help: Vec<String>,
+    questions: BTreeMap<String, Question>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Question {
+    pub(super) ask: String,
+    #[serde(default)]
+    pub(super) is_strict: bool,
+    pub(super) then: Option<String>,
+    choices: Vec<WrittenChoice>,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum WrittenChoice {
+    Answer(String),
+    Table(Choice),
+}
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct Choice {
+    pub(super) text: String,
+    pub(super) means: Option<String>,
+    pub(super) reply: Option<String>,
+    pub(super) given: Option<String>,
+    pub(super) then: Option<String>,
+}
+
+static QUESTIONS: LazyLock<QuestionFile> = LazyLock::new(|| {
+    let text = CHALLENGE_DATA.text("lessons/challenges/data/questions.toml");
+    toml::from_str(text).expect("questions.toml must be valid")
+});
+
+pub(super) fn find_question(id: &str) -> Option<&'static Question> {
+    QUESTIONS.questions.get(id)
+}
+
+impl Question {
+    pub(super) fn choices(&self) -> Vec<Choice> {
+        Vec::from_iter(self.choices.iter().map(|it| match it {
+            WrittenChoice::Answer(words) => Choice::from_answer(words),
+            WrittenChoice::Table(choice) => choice.clone(),
+        }))
+    }
+}
+
+impl Choice {
+    pub(super) fn from_answer(words: &str) -> Self {
+        Self {
+            text: words.to_owned(),
+            means: Some(words.to_owned()),
+            ..Self::default()
+        }
+    }
+}
+
+/// Returns the words of each clause, without padding and plural endings.
+fn key_clauses(text: &str) -> Vec<Vec<String>> {
+    let to_key = |word: &String| match word.strip_suffix('s') {
+        Some(singular) if singular.len() > 2 => singular.to_owned(),
+        _ => word.clone(),
+    };
+    let keys = |clause: &Vec<String>| {
+        Vec::from_iter(clause.iter().filter(|it| !is_padding(it)).map(to_key))
+    };
+    split_clauses(text).iter().map(keys).collect()
+}
+
+fn key_words(text: &str) -> Vec<String> {
+    key_clauses(text).concat()
+}
+
+fn is_subsequence(part: &[String], whole: &[String]) -> bool {
+    let mut rest = whole.iter();
+    part.iter().all(|word| rest.any(|it| it == word))
+}
+
+/// Returns the choice that a reply clearly matches.
+///
+/// One changed word can reverse a choice, so similar words aren't enough. A reply has only words of the choice, in their
+/// order, or else the whole choice and few others. It may also repeat the question's words. It must have most of the words
+/// that tell the choice apart, and must not fit a second one.
+pub(super) fn match_choice<'a>(
+    reply: &str,
+    ask: &str,
+    choices: &'a [Choice],
+) -> Option<&'a Choice> {
+    let (said, asked) = (key_words(reply), key_words(ask));
+    let all = Vec::from_iter(choices.iter().map(|it| key_words(&it.text)));
+    if let Some(exact) = all.iter().position(|it| *it == said) {
+        return Some(&choices[exact]);
+    }
+    if has_negation(reply) {
+        return None;
+    }
+    let is_offered = |word: &String| all.iter().any(|it| it.contains(word));
+    let said = Vec::from_iter(
+        said.into_iter()
+            .filter(|it| is_offered(it) || !asked.contains(it)),
+    );
+    let mut fitting = all.iter().zip(choices).filter(|(own, _)| {
+        let extra = Vec::from_iter(said.iter().filter(|it| !own.contains(it)));
+        is_subsequence(&said, own)
+            || said.windows(own.len()).any(|it| it == own.as_slice())
+                && 2 * extra.len() <= own.len()
+                && !extra.into_iter().any(is_offered)
+    });
+    let (own, choice) = fitting.next()?;
+    // A word that several choices share, such as "add", doesn't tell them apart.
+    let is_telling = |word: &&String| all.iter().filter(|it| it.contains(word)).count() == 1;
+    let telling = Vec::from_iter(own.iter().filter(is_telling));
+    let covered = telling.iter().filter(|it| said.contains(it)).count();
+    let is_clear = 2 * covered > telling.len();
+    (is_clear && fitting.next().is_none()).then_some(choice)
+}
+
+/// Returns whether a reply is a request for help: it starts with one, or has no other words.
+pub(super) fn asks_for_help(reply: &str) -> bool {
+    let (said, requests) = (key_words(reply), help_requests());
+    let is_known = |word: &String| requests.iter().any(|it| it.contains(word));
+    // "Hints" also names a part, so it can start an answer.
+    let starts = |request: &Vec<String>| said.starts_with(request) && !is_name(request);
+    reply.trim() == "?"
+        || requests.iter().any(starts)
+        || said.iter().all(is_known) && requests.iter().any(|it| contains(&said, it))
+}
+
+/// Returns whether a reply that changes the store may ask for help all the same. `changes` says whether other words do.
+pub(super) fn may_ask_for_help(reply: &str, changes: impl Fn(&str) -> bool) -> bool {
+    let said = key_words(reply);
+    let is_ambiguous = |request: &Vec<String>| {
+        // If a word names a part, it is no request in an answer that works without it.
+        let is_other = |word: &&str| key_words(word) != *request;
+        let others = Vec::from_iter(reply.split_whitespace().filter(is_other));
+        contains(&said, request) && !(is_name(request) && changes(&others.join(" ")))
+    };
+    reply.contains('?') && !is_name(&said) || help_requests().iter().any(is_ambiguous)
+}
+
+fn help_requests() -> Vec<Vec<String>> {
+    QUESTIONS.help.iter().map(|it| key_words(it)).collect()
+}
+
+fn contains(words: &[String], phrase: &[String]) -> bool {
+    words.windows(phrase.len()).any(|it| it == phrase)
+}
+
+fn is_name(words: &[String]) -> bool {
+    phrase_key(&words.join(" ")).is_some()
+}

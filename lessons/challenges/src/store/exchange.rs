@@ -1,0 +1,307 @@
+//! The exchange about one answer. A challenge can ask something back, and the caller keeps that question for the next words.
+
+use kvorum_design::internal::{PartLookup, find_part, look_up_part};
+use serde::{Deserialize, Serialize};
+
+use super::answer::{ANSWER_CHARS_MAX, AnswerEdit, answer_in};
+use super::choice::{Choice, asks_for_help, find_question, match_choice, may_ask_for_help};
+use super::course::CourseStage;
+use super::design::StoreDesign;
+use super::wording::named_parts;
+
+/// The IDs of the questions that confirm an answer, and a removal.
+const INTENT_QUESTION: &str = "intent";
+const REMOVAL_QUESTION: &str = "removal";
+const NO_MATCH: &str = "That doesn't clearly match one choice.";
+
+/// The question that a challenge has asked. Callers only store it and send it back.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PendingQuestion {
+    challenge: String,
+    question: String,
+    /// The names of the parts that are nearest to an unreadable answer, which follow the question's own choices.
+    nearest: Vec<String>,
+    /// The answer that the question confirms.
+    answer: String,
+    /// Whether the learner needed the challenge's own choices to get here.
+    is_prompted: bool,
+}
+
+/// What a challenge says to the learner's words.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct ChallengeReply {
+    #[serde(flatten)]
+    pub edit: AnswerEdit,
+    /// The choices for the question that the message ends with, if it does.
+    pub choices: Vec<String>,
+    pub pending: Option<PendingQuestion>,
+    /// Whether the words ask for help, and so change nothing.
+    pub wants_help: bool,
+    /// Whether the words picked a change that Kvorum had suggested, which counts as a hint.
+    pub is_picked: bool,
+}
+
+impl From<AnswerEdit> for ChallengeReply {
+    fn from(mut edit: AnswerEdit) -> Self {
+        edit.suggestions.clear();
+        Self {
+            edit,
+            ..Self::default()
+        }
+    }
+}
+
+impl PendingQuestion {
+    fn ask(&self) -> &'static str {
+        find_question(&self.question).map_or("", |it| &it.ask)
+    }
+
+    fn choices(&self) -> Vec<Choice> {
+        let own = find_question(&self.question).map(|it| it.choices());
+        let nearest = self.nearest.iter().filter_map(|it| find_part(it));
+        let nearest = nearest.map(|it| Choice::from_answer(&format!("Add {}", it.title)));
+        own.into_iter().flatten().chain(nearest).collect()
+    }
+
+    /// Asks this question after an edit.
+    fn after(self, mut edit: AnswerEdit) -> ChallengeReply {
+        edit.add_sentence(self.ask());
+        ChallengeReply {
+            choices: self.choices().into_iter().map(|it| it.text).collect(),
+            pending: Some(self),
+            ..edit.into()
+        }
+    }
+}
+
+impl CourseStage {
+    /// Replies to the learner's words about the design in `text`. `pending` is from the previous reply.
+    pub(crate) fn reply(
+        &self,
+        text: &str,
+        words: &str,
+        pending: Option<&PendingQuestion>,
+    ) -> ChallengeReply {
+        let design = match StoreDesign::parse(text, &self.id) {
+            Ok(design) if words.chars().count() <= ANSWER_CHARS_MAX => design,
+            _ => return self.apply(text, words).into(),
+        };
+        // A question from another challenge or another release is no longer open.
+        let open = pending.filter(|it| it.challenge == self.id && !it.ask().is_empty());
+        if asks_for_help(words) {
+            return request_help(text, open);
+        }
+        if let Some(reply) = open.and_then(|it| self.choose(text, words, it)) {
+            return reply;
+        }
+        let edit = self.apply(text, words);
+        if !edit.is_changed {
+            return self.decline(&design, words, edit, open);
+        }
+        if may_ask_for_help(words, |others| self.apply(text, others).text == edit.text) {
+            let intent = PendingQuestion {
+                answer: words.to_owned(),
+                ..self.question(INTENT_QUESTION)
+            };
+            return intent.after(AnswerEdit::declined(text, ""));
+        }
+        match open.and_then(|it| self.compare_with_choices(text, words, &edit, it)) {
+            Some(reply) => reply,
+            None => self.follow_up(edit, false),
+        }
+    }
+
+    /// Applies an answer, and says if the steps explain another part than the one that it adds.
+    pub(super) fn apply(&self, text: &str, words: &str) -> AnswerEdit {
+        let mut edit = answer_in(text, words, &self.id);
+        let note = |text: &str| self.alternative_note(&StoreDesign::parse(text, &self.id).ok()?);
+        if let Some(new) = note(&edit.text).filter(|_| note(text).is_none()) {
+            edit.add_sentence(new);
+        }
+        edit
+    }
+
+    pub(super) fn alternative_note(&self, design: &StoreDesign) -> Option<&str> {
+        let (part, note) = self.alternative.as_ref()?;
+        design.has(part).then_some(note)
+    }
+
+    fn question(&self, id: &str) -> PendingQuestion {
+        PendingQuestion {
+            challenge: self.id.clone(),
+            question: id.to_owned(),
+            is_prompted: id == self.id,
+            ..PendingQuestion::default()
+        }
+    }
+
+    /// Returns the reply if the words are a number, or match a choice.
+    fn choose(&self, text: &str, words: &str, open: &PendingQuestion) -> Option<ChallengeReply> {
+        let choices = open.choices();
+        let number = words.trim().trim_end_matches(['.', ')']).parse::<usize>();
+        let choice = match number {
+            Ok(number) => number.checked_sub(1).and_then(|it| choices.get(it)),
+            Err(_) => Some(match_choice(words, open.ask(), &choices)?),
+        };
+        Some(match choice {
+            Some(choice) => self.pick(text, choice, open),
+            None => {
+                let advice = format!("Type a number from 1 to {}.", choices.len());
+                open.clone().after(AnswerEdit::declined(text, &advice))
+            }
+        })
+    }
+
+    fn pick(&self, text: &str, choice: &Choice, open: &PendingQuestion) -> ChallengeReply {
+        let means = choice.means.as_deref().unwrap_or_default();
+        if asks_for_help(means) {
+            return request_help(text, None);
+        }
+        let mut edit = match means {
+            "" => AnswerEdit::declined(text, ""),
+            _ => self.apply(text, &means.replace("{answer}", &open.answer)),
+        };
+        edit.add_sentence(choice.reply.as_deref().unwrap_or_default());
+        let then = find_question(&open.question).and_then(|it| it.then.as_ref());
+        edit.asks = choice.then.as_ref().or(then).cloned().or(edit.asks);
+        let is_picked = open.is_prompted && edit.is_changed;
+        let is_unanswered = means.is_empty() || !edit.is_changed && open.question == self.id;
+        let reply = match is_unanswered && edit.asks.is_none() {
+            true => open.clone().after(edit),
+            false => self.follow_up(edit, open.is_prompted),
+        };
+        ChallengeReply { is_picked, ..reply }
+    }
+
+    /// Asks what an edit leaves open, unless the store shows that the learner has already chosen.
+    fn follow_up(&self, mut edit: AnswerEdit, is_prompted: bool) -> ChallengeReply {
+        let Some(mut next) = edit.asks.take().map(|it| self.question(&it)) else {
+            return edit.into();
+        };
+        next.is_prompted |= is_prompted;
+        let is_given = |choice: &Choice| {
+            let given = choice.given.as_ref();
+            given.is_some_and(|it| !self.apply(&edit.text, it).is_changed)
+        };
+        let Some(means) = next
+            .choices()
+            .into_iter()
+            .find(is_given)
+            .and_then(|it| it.means)
+        else {
+            return next.after(edit);
+        };
+        let more = self.apply(&edit.text, &means);
+        if more.is_changed {
+            edit.add_sentence(&more.message);
+            (edit.text, edit.is_changed) = (more.text, true);
+        } else if !edit.is_changed {
+            edit.add_sentence("Your store already does that.");
+        }
+        edit.into()
+    }
+
+    /// Returns the reply to an answer that makes the same change as a choice, if the open question alters what it means.
+    fn compare_with_choices(
+        &self,
+        text: &str,
+        words: &str,
+        edit: &AnswerEdit,
+        open: &PendingQuestion,
+    ) -> Option<ChallengeReply> {
+        let is_same = |other: &str| self.apply(text, other).text == edit.text;
+        let choices = open.choices();
+        if choices
+            .iter()
+            .filter_map(|it| it.means.as_deref())
+            .any(is_same)
+        {
+            // A plain name takes back the earlier answer, and is also what the last hint says to type.
+            let is_vague = find_question(&open.question)?.is_strict
+                && !matches!(look_up_part(words), PartLookup::Parts(_));
+            return is_vague.then(|| open.clone().after(AnswerEdit::declined(text, NO_MATCH)));
+        }
+        // "The leader" names the same part as the choice "A primary", which also means what the learner said earlier.
+        let named = choices
+            .iter()
+            .find(|it| it.means.is_some() && !open.is_prompted && is_same(&it.text))?;
+        Some(self.pick(text, named, open))
+    }
+
+    /// Replies to words that change nothing.
+    fn decline(
+        &self,
+        design: &StoreDesign,
+        words: &str,
+        mut edit: AnswerEdit,
+        open: Option<&PendingQuestion>,
+    ) -> ChallengeReply {
+        if edit.asks.is_some() {
+            return self.follow_up(edit, false);
+        }
+        let text = edit.text.clone();
+        if !edit.is_unread {
+            return match open {
+                Some(open) => open.clone().after(edit),
+                None => edit.into(),
+            };
+        }
+        if let Some(reply) = self.remove_named(design, &text, words) {
+            return reply;
+        }
+        // The learner may have thought of one of the challenge's choices without seeing them.
+        let mut own = self.question(&self.id);
+        if let Some(choice) = match_choice(words, own.ask(), &own.choices()) {
+            return ChallengeReply {
+                is_picked: false,
+                ..self.pick(&text, choice, &own)
+            };
+        }
+        if let Some(open) = open.filter(|it| it.question != self.id) {
+            NO_MATCH.clone_into(&mut edit.message);
+            return open.clone().after(edit);
+        }
+        if !self.is_missing_from(&text) {
+            return edit.into();
+        }
+        let offered = Vec::from_iter(own.choices().into_iter().filter_map(|it| it.means));
+        let offered = Vec::from_iter(offered.iter().map(|it| self.apply(&text, it).text));
+        own.nearest = core::mem::take(&mut edit.suggestions);
+        own.nearest.retain(|name| {
+            let added = self.apply(&text, name);
+            added.is_changed && !offered.contains(&added.text)
+        });
+        own.after(edit)
+    }
+
+    /// If the challenge asks what to remove, a part's name is the answer. With other words, it may be the part to keep.
+    fn remove_named(
+        &self,
+        design: &StoreDesign,
+        text: &str,
+        words: &str,
+    ) -> Option<ChallengeReply> {
+        let (mut parts, is_plain) = named_parts(words);
+        parts.retain(|it| self.asks_for_removal && design.parts().contains(it));
+        let removals = Vec::from_iter(parts.iter().map(|it| format!("remove {}", it.name)));
+        let answer = removals.join(", ");
+        let edit = Some(self.apply(text, &answer)).filter(|it| it.is_changed)?;
+        let question = PendingQuestion {
+            answer,
+            ..self.question(REMOVAL_QUESTION)
+        };
+        Some(match is_plain {
+            true => edit.into(),
+            false => question.after(AnswerEdit::declined(text, "The store already has that.")),
+        })
+    }
+}
+
+fn request_help(text: &str, open: Option<&PendingQuestion>) -> ChallengeReply {
+    ChallengeReply {
+        pending: open.cloned(),
+        wants_help: true,
+        ..AnswerEdit::declined(text, "You asked for help, so the store is unchanged.").into()
+    }
+}
