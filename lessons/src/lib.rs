@@ -7,6 +7,7 @@
 
 mod catalogue;
 mod compat;
+mod directive;
 pub mod hunt;
 mod moved;
 mod paragraph;
@@ -15,14 +16,23 @@ mod reset;
 mod sources;
 mod syllabus;
 #[cfg(feature = "live")]
+mod units;
+#[cfg(feature = "live")]
 mod work;
 
 /// Items that Kvorum's other crates need. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::directive::{split_arguments, split_directive};
     pub use crate::moved::{MovedSection, current_anchor, moved_sections};
     pub use crate::reset::reset_changes;
     pub use crate::syllabus::{course_bank, section_text, syllabus};
+
+    /// The units of the path, which the lessons' directives define.
+    #[cfg(feature = "live")]
+    pub mod units {
+        pub use crate::units::*;
+    }
 
     /// The learner's work on this computer.
     #[cfg(feature = "live")]

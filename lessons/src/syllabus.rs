@@ -59,6 +59,16 @@ pub fn section_text(lesson: &Lesson, slug: &str) -> Option<(u8, &'static str)> {
     Some((lesson.number, section.text))
 }
 
+/// Returns the anchors of the deep dives in a lesson's text.
+#[cfg(feature = "live")]
+pub(crate) fn deep_dive_anchors(text: &str) -> Vec<String> {
+    let mut chapters = sections(text).into_iter();
+    let dives = chapters.find(|it| it.level == 2 && it.title == DEEP_DIVES);
+    let dives = sections(dives.map_or("", |it| it.text)).into_iter();
+    let dives = dives.filter(|it| it.level == 3);
+    dives.map(|it| heading_to_slug(it.title)).collect()
+}
+
 fn add_lesson(syllabus: &mut Syllabus, lesson: &Lesson) {
     let essentials = LessonPart::Essentials(lesson.number);
     let (mut part, mut chapter) = (essentials.clone(), "");

@@ -10,9 +10,8 @@ use crate::built::BOOK;
 const WHOLE: [&str; 2] = ["print.html", "toc.html"];
 
 /// The headings that every lesson has, in order.
-const SKELETON: [&str; 14] = [
+const SKELETON: [&str; 13] = [
     "## Essentials",
-    "## Challenges",
     "## In the interview",
     "### What to draw",
     "### A 60-second answer",
@@ -22,13 +21,16 @@ const SKELETON: [&str; 14] = [
     "## Deep dives",
     "## Code",
     "## Exercises",
-    "## Quiz",
+    "## Closing poll",
     "## Cheat sheet",
     "## Sources",
 ];
 
 /// The length of a lesson's summary and essentials together, in words.
 const ESSENTIALS_WORDS_MAX: usize = 1_500;
+/// The lessons that have one more topic, which are replica placement and monitoring, and their length in words.
+const LONGER_LESSONS: [u8; 2] = [3, 10];
+const LONGER_ESSENTIALS_WORDS_MAX: usize = 1_600;
 /// The minimum number of diagrams that a lesson must show outside collapsed sections.
 const DIAGRAMS_MIN: usize = 5;
 /// The length of one step of the essentials, in words of prose.
@@ -105,7 +107,6 @@ fn every_lesson_follows_the_standard_structure() {
         for directive in [
             format!("{{{{#poll {number} opening}}}}"),
             format!("{{{{#poll {number} closing}}}}"),
-            format!("{{{{#quiz {number}}}}}"),
             "{{#misconceptions ".to_owned(),
             "{{#source ".to_owned(),
             "{{#measured ".to_owned(),
@@ -120,7 +121,11 @@ fn every_lesson_follows_the_standard_structure() {
         assert!(asking >= 3, "{name}: {asking} labs ask for a prediction");
         labs_in_all += labs.len();
         let words = word_count(between(text, lesson.title, "## In the interview"));
-        assert!(words <= ESSENTIALS_WORDS_MAX, "{name}: {words} words");
+        let words_max = match LONGER_LESSONS.contains(&number) {
+            true => LONGER_ESSENTIALS_WORDS_MAX,
+            false => ESSENTIALS_WORDS_MAX,
+        };
+        assert!(words <= words_max, "{name}: {words} words");
         let deep_dives = between(text, "## Deep dives", "## Code");
         for section in deep_dives.split("\n### ").skip(1) {
             let (heading, rest) = section.split_once("\n\n").unwrap();

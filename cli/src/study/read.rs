@@ -4,6 +4,9 @@ mod part;
 
 pub use self::part::diagram;
 use kvorum_lessons::internal::section_text;
+use kvorum_lessons::internal::units::{step_text, summary_text};
+use kvorum_quiz::Bank;
+use kvorum_quiz::internal::path::UnitStep;
 
 use self::part::{Reader, split_into_parts};
 use crate::args::{ReadArgs, find_lesson};
@@ -41,6 +44,37 @@ pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
+/// Renders a section or the summary of a unit, without the steps under its heading. A lab's result starts a new page.
+///
+/// # Errors
+/// Returns [`Stop::Usage`] if the lesson has no text for the step.
+pub(crate) fn step_pages(
+    lesson: u8,
+    step: &UnitStep,
+    bank: &Bank,
+    columns: usize,
+) -> Result<Vec<String>, Stop> {
+    let text = kvorum_lessons::lesson(lesson).and_then(|lesson| match step {
+        UnitStep::Section { id } => step_text(lesson, id),
+        UnitStep::Summary => summary_text(lesson).map(str::to_owned),
+        _ => None,
+    });
+    let text = text.ok_or_else(|| {
+        Stop::Usage(format!(
+            "lesson {lesson} has no text for this step; run `kvorum read {lesson}` to read the whole lesson"
+        ))
+    })?;
+    let reader = Reader {
+        lesson,
+        columns,
+        bank,
+    };
+    let pages = reader.render_pages(&text);
+    Ok(Vec::from_iter(
+        pages.iter().map(|page| with_program_name(page).to_string()),
+    ))
+}
+
 /// Returns the Markdown that `name` stands for, and the number of its lesson. The two guides have no polls, questions or
 /// exercises, so their number is 0.
 fn find_text(name: &str) -> Result<(u8, &'static str), Stop> {
@@ -65,4 +99,36 @@ fn find_text(name: &str) -> Result<(u8, &'static str), Stop> {
             lesson.number
         ))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum_quiz::internal::path::units;
+
+    use super::*;
+
+    #[test]
+    fn every_step_of_the_path_has_text_and_only_a_lab_has_a_second_page() {
+        let bank = Bank::embedded().unwrap();
+        for unit in units() {
+            for step in &unit.steps {
+                let is_lab = match step {
+                    UnitStep::Section { id } => id.starts_with("lab-"),
+                    UnitStep::Summary => false,
+                    _ => continue,
+                };
+                let pages = step_pages(unit.lesson, step, &bank, 80).unwrap();
+                assert_eq!(pages.len(), 1 + usize::from(is_lab), "{step:?}");
+                assert!(!pages[0].contains("Result:"), "{step:?}");
+                assert!(!is_lab || pages[1].starts_with("Result:\n"), "{step:?}");
+                for hidden in ["{{#", "Challenge:", "Quick poll", "Make your prediction"] {
+                    assert!(!pages.concat().contains(hidden), "{step:?}: {hidden}");
+                }
+            }
+            for anchor in unit.optional.iter().chain(&unit.deep_dives) {
+                let name = format!("{}/{anchor}", unit.lesson);
+                assert!(find_text(&name).is_ok(), "{name}");
+            }
+        }
+    }
 }

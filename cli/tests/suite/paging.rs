@@ -13,7 +13,7 @@ fn piped_output_is_plain_text_and_includes_lab_results() {
         .says("Diagram: A key belongs to the first node clockwise from its hash.")
         .says("[Coordinator] --- hash ring")
         .says("n1   ")
-        .says("kvorum quiz --lesson 2");
+        .says("kvorum challenge start node-joins");
     let (question, result) = ran.out.split_once("\nResult:\n").unwrap();
     assert!(question.contains("moved: plan join n6") && !question.contains("83.2%"));
     assert!(result.lines().next().unwrap().ends_with("moved 83.2%"));
@@ -21,7 +21,7 @@ fn piped_output_is_plain_text_and_includes_lab_results() {
         // Code blocks aren't wrapped, so they may exceed 80 columns.
         let is_code = line.starts_with("    ");
         assert!(is_code || line.chars().count() <= 80, "{line}");
-        for markup in ["{{#", "**", "](", "\x1b", "```"] {
+        for markup in ["{{#", "say=", "**", "](", "\x1b", "```"] {
             assert!(!line.contains(markup), "{line}");
         }
     }

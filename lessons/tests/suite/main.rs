@@ -18,6 +18,7 @@ mod interviews_are_scored;
 mod learners_tests_run;
 mod object_arguments;
 mod older_designs;
+mod path_units;
 mod reading_times_fit;
 mod record_arguments;
 mod shrunk_cases_are_true;

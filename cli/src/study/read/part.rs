@@ -19,6 +19,9 @@ const PICTURE_LINES_MAX: usize = 60;
 /// The language to show when the book has the same code in several language tabs.
 const LANGUAGE: &str = "python";
 
+/// What separates a lab's script from its result when both are on one page.
+const PREDICTION_PROMPT: &str = "\nMake your prediction before you read on.\n\n";
+
 /// A part of a lesson's text.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Part {
@@ -26,6 +29,17 @@ pub enum Part {
     Prose(String),
     /// A line that contains a book directive, such as `{{#quiz 2}}`.
     Directive(String),
+}
+
+impl Part {
+    /// Returns the arguments of the directive, if this part is a lab.
+    fn lab_arguments(&self) -> Option<Arguments> {
+        let Self::Directive(line) = self else {
+            return None;
+        };
+        let lab = directive_on(line).filter(|it| it.name == "lab")?;
+        Arguments::parse(lab.rest).ok()
+    }
 }
 
 /// Splits a lesson into parts and inlines the included source files. For code in language tabs, keeps one language and
@@ -105,16 +119,12 @@ fn render_staff_practice() -> String {
         .collect()
 }
 
-/// Lists the challenges that a lesson's number or a challenge's ID names, as Markdown.
-fn render_challenges(names: &[String]) -> String {
-    let outlines = challenge_outlines().iter();
-    outlines
-        .filter(|it| {
-            let lesson = it.closes_lesson().map(|lesson| lesson.to_string());
-            names.contains(&it.id) || lesson.is_some_and(|lesson| names.contains(&lesson))
-        })
-        .map(|it| format!("- {}: `kvorum challenge start {}`\n", it.title, it.id))
-        .collect()
+/// Returns the title of the challenge with this ID and the command that starts it, as Markdown.
+fn render_challenge(id: &str) -> Option<String> {
+    let title = &challenge_outlines().iter().find(|it| it.id == id)?.title;
+    Some(format!(
+        "**Challenge: {title}.** To try it, run `kvorum challenge start {id}`."
+    ))
 }
 
 /// Renders the parts of one lesson for a given terminal width.
@@ -139,12 +149,35 @@ impl Reader<'_> {
         }
     }
 
+    /// Renders `markdown` as terminal text. A lab's result starts a new page, so that the reader can predict it first.
+    pub(super) fn render_pages(&self, markdown: &str) -> Vec<String> {
+        let (mut pages, mut page) = (Vec::new(), String::new());
+        for part in split_into_parts(markdown) {
+            let pieces = match part.lab_arguments() {
+                Some(arguments) => self.render_lab(&arguments),
+                None => vec![self.render_part(&part)],
+            };
+            for (at, piece) in pieces.iter().enumerate() {
+                if at > 0 {
+                    pages.push(std::mem::take(&mut page));
+                } else if !page.is_empty() && !piece.is_empty() {
+                    page.push('\n');
+                }
+                page.push_str(piece);
+            }
+        }
+        pages.push(page);
+        pages
+    }
+
     fn render_directive(&self, name: &str, arguments: &Arguments) -> String {
         let lesson = self.lesson;
         let told = match name {
-            "lab" => return self.render_lab(arguments),
+            "lab" => return self.render_lab(arguments).join(PREDICTION_PROMPT),
             "ring" => return self.render_ring(arguments),
-            "challenges" => Some(render_challenges(&arguments.words)),
+            "challenge" | "challenges" => {
+                arguments.words.first().and_then(|id| render_challenge(id))
+            }
             "diagram" => Some(diagram(arguments)),
             "level" => Some(format!("*For {} interviews*", arguments.words.join(" "))),
             "toy" | "curve" => {
@@ -199,12 +232,12 @@ impl Reader<'_> {
         )
     }
 
-    /// Runs a lab, and renders its question and script, followed by the results.
-    fn render_lab(&self, arguments: &Arguments) -> String {
+    /// Runs a lab. Returns its question and script, and then its results if it ran.
+    fn render_lab(&self, arguments: &Arguments) -> Vec<String> {
         let path = arguments.words.first().map_or("", String::as_str);
         let script = files().find(|(name, _)| *name == path);
         let Some((_, script)) = script else {
-            return String::new();
+            return Vec::new();
         };
         let title = arguments.setting("title").unwrap_or(path);
         let mut out = format!("{TITLE}Lab: {title}{TITLE:#}\n");
@@ -213,7 +246,7 @@ impl Reader<'_> {
         }
         let report = match run(path, script, &RunOptions::default()) {
             Ok(report) => report,
-            Err(error) => return format!("{out}{}\n", error.message),
+            Err(error) => return vec![format!("{out}{}\n", error.message)],
         };
         for (number, line) in (1..).zip(script.lines()) {
             if let Some(step) = report.steps.iter().find(|step| step.line == number) {
@@ -227,17 +260,17 @@ impl Reader<'_> {
                 }
             }
         }
-        out.push_str("\nMake your prediction before you read on.\n\nResult:\n");
+        let mut result = String::from("Result:\n");
         for step in &report.steps {
             let is_routine = step.label.is_none() && matches!(step.printed.trim(), "" | "ok");
             if !is_routine || step.source.starts_with("expect ") {
-                out.push_str(&self.render_step(step));
+                result.push_str(&self.render_step(step));
             }
         }
         if arguments.setting("picture") == Some("trace") {
-            out.push_str(&self.render_spacetime_diagram(&report));
+            result.push_str(&self.render_spacetime_diagram(&report));
         }
-        out
+        vec![out, result]
     }
 
     /// A step's command, wrapped and styled, and its width in columns before wrapping.

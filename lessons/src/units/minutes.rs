@@ -1,0 +1,51 @@
+//! Estimates how long a unit takes. The rates are assumptions, and haven't been measured with learners.
+
+use super::PathError;
+use super::parse::{Step, Unit};
+use super::steps::summary_of;
+use crate::directive::split_directive;
+
+const UNIT_MINUTES_MAX: usize = 15;
+const WORDS_PER_MINUTE: usize = 130;
+const PICTURE_SECONDS: usize = 15;
+const LAB_SECONDS: usize = 90;
+const CHALLENGE_SECONDS: usize = 180;
+const FOLLOW_UP_SECONDS: usize = 120;
+const QUESTION_SECONDS: usize = 60;
+const DRILL_SECONDS: usize = 420;
+
+/// Returns the unit's length to the nearest minute, and rejects a unit that is too long for one sitting.
+pub(super) fn unit_minutes(unit: &Unit<'_>) -> Result<usize, PathError> {
+    let steps = unit.steps.iter().map(|step| match step {
+        Step::Challenge { .. } => CHALLENGE_SECONDS,
+        Step::Section(section) => reading_seconds(&section.text),
+        Step::Question(_) => QUESTION_SECONDS,
+        Step::Summary => reading_seconds(summary_of(&unit.lesson.text)),
+        Step::Drill => DRILL_SECONDS,
+    });
+    let minutes = (steps.sum::<usize>() + FOLLOW_UP_SECONDS + 30) / 60;
+    if minutes > UNIT_MINUTES_MAX {
+        let message = format!(
+            "unit '{}' takes {minutes} minutes, and the limit is {UNIT_MINUTES_MAX}; split it, or make a step optional",
+            unit.id
+        );
+        return Err(unit.lesson.error(unit.line, message));
+    }
+    Ok(minutes)
+}
+
+fn reading_seconds(markdown: &str) -> usize {
+    let (mut words, mut seconds) = (0, 0);
+    for line in markdown.lines() {
+        match split_directive(line) {
+            Some(("lab", _)) => seconds += LAB_SECONDS,
+            Some(("diagram" | "ring" | "toy" | "curve", _)) => seconds += PICTURE_SECONDS,
+            Some(_) => {}
+            None => {
+                let is_word = |word: &&str| word.contains(char::is_alphanumeric);
+                words += line.split_whitespace().filter(is_word).count();
+            }
+        }
+    }
+    seconds + words * 60 / WORDS_PER_MINUTE
+}

@@ -1,0 +1,275 @@
+//! Checks that `quizzes/path.toml` matches the lessons, and that its generator reports each kind of mistake at its line.
+//!
+//! The lessons and the bank are read from disk, so the generator's output doesn't depend on what was last compiled.
+
+use std::path::{Path, PathBuf};
+
+use kvorum_lessons::internal::units::{LessonSource, generate_path, step_text, summary_text};
+use kvorum_lessons::{lesson, lessons};
+use kvorum_quiz::{Bank, BankFile};
+
+const ESSENTIALS: &str = "## Essentials";
+
+fn repository_file(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
+}
+
+fn read(path: &str) -> String {
+    std::fs::read_to_string(repository_file(path)).unwrap()
+}
+
+fn sources() -> Vec<LessonSource> {
+    let sources = lessons().iter().map(|lesson| LessonSource {
+        number: lesson.number,
+        page: lesson.folder(),
+        text: read(&format!("lessons/{}/lesson.md", lesson.folder())),
+    });
+    sources.collect()
+}
+
+/// Loads the ten lessons' questions, after `edit` has changed each file.
+fn bank_with(edit: impl Fn(String) -> String) -> Bank {
+    let names = lessons().map(|it| format!("quizzes/bank/{}.toml", it.folder()));
+    let texts = Vec::from_iter(names.iter().map(|name| edit(read(name))));
+    let files = names.iter().zip(&texts);
+    let files = Vec::from_iter(files.map(|(name, text)| BankFile { name, text }));
+    let (_, _, polls) = Bank::embedded_files();
+    let name = "quizzes/misconceptions.toml";
+    Bank::load(
+        &files,
+        &BankFile {
+            name,
+            text: &read(name),
+        },
+        &polls,
+    )
+    .unwrap()
+}
+
+fn bank() -> Bank {
+    bank_with(|text| text)
+}
+
+/// Returns the lessons with each of `edits` made once in lesson 3.
+fn edited(edits: &[(&str, &str)]) -> Vec<LessonSource> {
+    let mut sources = sources();
+    for (old, new) in edits {
+        assert!(sources[2].text.contains(old), "{old}");
+        sources[2].text = sources[2].text.replacen(old, new, 1);
+    }
+    sources
+}
+
+/// Checks that `edits` to lesson 3 are rejected with `message`, at the last line that starts with `line`.
+#[track_caller]
+fn rejects(edits: &[(&str, &str)], line: &str, message: &str) {
+    let sources = edited(edits);
+    let lines = (1..).zip(sources[2].text.lines());
+    let (number, _) = lines.filter(|it| it.1.starts_with(line)).last().unwrap();
+    let error = generate_path(&sources, &bank()).unwrap_err().to_string();
+    let place = format!("lessons/03-replication/lesson.md:{number}: ");
+    assert!(
+        error.starts_with(&place) && error.contains(message),
+        "expected {place}{message}, got {error}"
+    );
+}
+
+/// Returns the table that is generated for the unit with this ID.
+fn generated_unit(sources: &[LessonSource], id: &str) -> toml::Value {
+    let path: toml::Table = toml::from_str(&generate_path(sources, &bank()).unwrap()).unwrap();
+    let mut units = path["units"].as_array().unwrap().iter();
+    let unit = units.find(|unit| unit["id"].as_str() == Some(id));
+    unit.unwrap().clone()
+}
+
+#[test]
+fn the_list_of_units_is_current() {
+    let current = generate_path(&sources(), &bank()).unwrap_or_else(|error| panic!("{error}"));
+    if std::env::var_os("BLESS").is_some() && read("quizzes/path.toml") != current {
+        std::fs::write(repository_file("quizzes/path.toml"), &current).unwrap();
+    }
+    assert!(
+        read("quizzes/path.toml") == current,
+        "run: BLESS=1 cargo test --release -p kvorum-lessons --test suite path_units"
+    );
+}
+
+#[test]
+fn a_main_challenge_must_appear_once_and_after_its_predecessor() {
+    let (disk, zone) = ("{{#challenge dead-disk}}", "{{#challenge zone-outage}}");
+    rejects(&[(zone, "")], ESSENTIALS, "'zone-outage' is in none");
+    rejects(&[(zone, disk)], disk, "'dead-disk' is already on the path");
+    let swapped = [(zone, disk), (disk, zone)];
+    rejects(&swapped, zone, "'zone-outage' continues 'dead-disk'");
+    let system = "{{#challenge celebrity}}";
+    rejects(&[(zone, system)], system, "no main challenge 'celebrity'");
+}
+
+#[test]
+fn a_follow_up_must_be_a_graded_practice_question_about_a_step_of_its_unit() {
+    let follow_up = "{{#follow-up 1384086f";
+    for (id, message) in [
+        ("00000000", "isn't the first eight characters"),
+        // This question is about the unit before.
+        ("18f4225a", "isn't anchored in a step"),
+        ("9511edb5", "needs a written answer"),
+    ] {
+        let other = format!("{{{{#follow-up {id}");
+        rejects(&[(follow_up, &other)], &other, message);
+    }
+    let heading = "#### Disaster recovery targets\n";
+    let optional = format!("{heading}\n{{{{#optional}}}}\n");
+    rejects(&[(heading, &optional)], follow_up, "isn't anchored");
+
+    let id = "id = \"1384086f";
+    let reserved = bank_with(|text| text.replace(id, &format!("exam = true\n{id}")));
+    let error = generate_path(&sources(), &reserved).unwrap_err();
+    assert!(error.message.contains("reserved for the exam"), "{error}");
+    let text = read(&error.file);
+    let line = text.lines().nth(error.line - 1).unwrap();
+    assert!(line.starts_with(follow_up), "{error}");
+}
+
+#[test]
+fn every_core_concept_must_be_on_the_path() {
+    let heading = "### Multi-leader replication\n";
+    let optional = format!("{heading}\n{{{{#optional}}}}\n");
+    let message = "the concept 'Replication across data centers'";
+    rejects(&[(heading, &optional)], ESSENTIALS, message);
+}
+
+#[test]
+fn a_unit_must_have_four_questions() {
+    let renamed = [("### Why replicate data\n", "### Copies\n")];
+    rejects(&renamed, "{{#unit replicas", "has 3 questions, and needs 4");
+}
+
+#[test]
+fn each_addition_lengthens_a_unit_at_its_rate_up_to_the_limit() {
+    let heading = "### Choosing an architecture\n";
+    let minutes = |text: &str| {
+        let sources = edited(&[(heading, &format!("{heading}\n{text}\n"))]);
+        let unit = generated_unit(&sources, "regions");
+        unit["minutes"].as_integer().unwrap()
+    };
+    let before = minutes("");
+    assert_eq!(minutes(&"word ".repeat(260)), before + 2);
+    assert_eq!(minutes(&"{{#diagram x}}\n".repeat(4)), before + 1);
+    assert_eq!(minutes(&"{{#lab x.kv}}\n".repeat(2)), before + 3);
+    let words = |total: i64| "word ".repeat(130 * usize::try_from(total - before).unwrap());
+    assert_eq!(minutes(&words(15)), 15);
+    let longer = format!("{heading}\n{}\n", words(16));
+    rejects(&[(heading, &longer)], "{{#unit regions", "takes 16 minutes");
+}
+
+#[test]
+fn every_step_of_the_essentials_must_be_in_a_unit() {
+    let unit = "{{#unit leader";
+    let step = format!("### Between\n\nText.\n\n{unit}");
+    rejects(&[(unit, &step)], "### Between", "outside any unit");
+    let text = format!("Stray text.\n\n{unit}");
+    rejects(&[(unit, &text)], "Stray text.", "is in no step");
+    let early = format!("{{{{#challenge drill}}}}\n\n{unit}");
+    rejects(&[(unit, &early)], "{{#challenge drill", "outside any unit");
+    let late = [("## Code\n", "## Code\n\n{{#summary}}\n")];
+    rejects(&late, "{{#summary}}", "outside the essentials");
+}
+
+#[test]
+fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_once() {
+    let taken = "{{#unit ring";
+    rejects(&[("{{#unit leader", taken)], taken, "has the ID 'ring'");
+    let message = "unit 'leader' has no follow-up";
+    rejects(&[("{{#follow-up 004417d7", "")], "{{#unit quorums", message);
+    let message = "unit 'regions' has no follow-up";
+    rejects(&[("{{#follow-up 1384086f", "")], "{{#unit regions", message);
+    let summary = "{{#summary}}";
+    rejects(&[(summary, "")], ESSENTIALS, "no unit shows the summary");
+    let twice = format!("{summary}\n{summary}");
+    rejects(&[(summary, &twice)], summary, "already on the path");
+}
+
+#[test]
+fn unknown_and_invalid_settings_are_rejected() {
+    let unit = "{{#unit leader";
+    for (setting, message) in [
+        ("minutes=3", "unknown or repeated setting 'minutes=3'"),
+        ("long", "unknown or repeated setting 'long'"),
+        ("title=Twice", "unknown or repeated setting 'title="),
+        ("store=shoes", "no store 'shoes'"),
+        ("offer=dead-disk", "no system challenge 'dead-disk'"),
+        ("\"open", "missing closing quote"),
+    ] {
+        rejects(&[(unit, &format!("{unit} {setting}"))], unit, message);
+    }
+    for (old, new, message) in [
+        ("exercise=3.4", "exercise=3.99", "no exercise '3.99'"),
+        (" title=\"The leader dies\"", "", "add the setting title="),
+    ] {
+        rejects(&[(old, new)], unit, message);
+    }
+    for (old, new, message) in [
+        (unit, "{{#unit Leader", "start with an ID"),
+        ("{{#summary", "{{#summary short", "setting 'short'"),
+        (
+            "{{#challenge dead-disk",
+            "{{#challenge dead-disk x=1",
+            "setting 'x=1'",
+        ),
+        (
+            "{{#follow-up 004417d7 say",
+            "{{#follow-up 004417d7 tell",
+            "add the setting say=",
+        ),
+        ("{{#optional", "{{#optional now", "takes no arguments"),
+        (
+            "{{#diagram 03-replication/stale}}",
+            "{{#optional }}",
+            "right after",
+        ),
+    ] {
+        rejects(&[(old, new)], new, message);
+    }
+}
+
+#[test]
+fn the_easiest_question_so_far_interrupts_a_fifth_passive_step() {
+    // Without its lab, the unit has passive steps from "Single-leader replication" to "Electing a leader".
+    let sources = edited(&[("{{#lab 03-replication/failover.kv", "{{#diagram x")]);
+    let unit = generated_unit(&sources, "leader");
+    let steps = unit["steps"].as_array().unwrap();
+    let inserted = (0..steps.len()).filter(|at| steps[*at]["kind"].as_str() == Some("question"));
+    assert_eq!(Vec::from_iter(inserted), [4]);
+    // This is the only question of difficulty 1 about the first four steps. The later steps have three more.
+    assert_eq!(steps[4]["id"].as_str(), Some("c632db71"));
+    let questions = unit["questions"].as_array().unwrap();
+    assert_eq!(questions[0], unit["follow_up"]);
+    assert_eq!(questions.last(), Some(&steps[4]["id"]));
+}
+
+#[test]
+fn a_unit_asks_nothing_about_its_optional_steps() {
+    let has_question = |sources: &[LessonSource]| {
+        let unit = generated_unit(sources, "quorums");
+        let questions = unit["questions"].as_array().unwrap();
+        questions.contains(&"06e873e4".into())
+    };
+    let heading = "### The read path\n";
+    let optional = format!("{heading}\n{{{{#optional}}}}\n");
+    assert!(has_question(&sources()));
+    assert!(!has_question(&edited(&[(heading, &optional)])));
+}
+
+#[test]
+fn a_step_has_neither_its_subsections_nor_the_directives_of_the_path() {
+    let (replication, consistency) = (lesson(3).unwrap(), lesson(4).unwrap());
+    let step = step_text(replication, "single-leader-replication").unwrap();
+    assert!(step.contains("**failover**") && !step.contains("Replication lag"));
+    let step = step_text(replication, "why-replicate-data").unwrap();
+    assert!(step.trim().ends_with("{{#diagram 03-replication/stale}}"));
+    let step = step_text(consistency, "when-you-need-compare-and-set").unwrap();
+    assert!(step.starts_with("### The leader-based branch\n\n#### When you need"));
+    assert_eq!(step_text(replication, "request-routing"), None);
+    let summary = summary_text(replication).unwrap();
+    assert!(summary.contains("**replication factor**") && !summary.contains("##"));
+}
