@@ -535,3 +535,109 @@ type DesignReview = {
   /** The whole review, as text. */
   description: string;
 };
+
+/** What the path shows for a unit. */
+type UnitStatus = "new" | "needs_review" | "ready";
+
+type PathChallenge = {
+  id: string;
+  title: string;
+  is_passed: boolean;
+};
+
+type PathUnit = {
+  id: string;
+  /** Its position on the path, starting at 1. */
+  number: number;
+  lesson: number;
+  title: string;
+  href: string;
+  minutes: number;
+  /** Whether it is on the two-hour path. */
+  is_short: boolean;
+  /** The store that it shows. */
+  store: "carts" | "orders" | "cache";
+  status: UnitStatus;
+  /** Whether it is ticked off. Answers in practice can make a unit ready before that. */
+  is_done: boolean;
+  /** Whether today's plan has it. */
+  is_today: boolean;
+  challenges: Array<PathChallenge>;
+};
+
+type PathLesson = {
+  lesson: number;
+  title: string;
+  href: string;
+};
+
+type PathInterview = {
+  /** The date, such as `2026-12-19`. */
+  date: string;
+  days: number;
+};
+
+type PathSettings = {
+  /** `mid`, `senior` or `staff`. */
+  level: string;
+  coding_round: boolean;
+  project: boolean;
+};
+
+type PathReview = {
+  /** The id and the page of its first task. */
+  id: string;
+  href: string;
+  minutes: number;
+  /** The number of questions and spoken answers. */
+  count: number;
+};
+
+type PathTaskKind = "review" | "unit" | "drawing" | "mock" | "other";
+
+type PathTask = {
+  /** What to send as `put_off` in the `plan` call. */
+  id: string;
+  kind: PathTaskKind;
+  unit: string | null;
+  title: string;
+  href: string;
+  minutes: number;
+  is_today: boolean;
+  /** Whether it is done, or put off until tomorrow. */
+  is_done: boolean;
+};
+
+type PathDay = {
+  /** The date, such as `Tue 22 Dec`. */
+  day: string;
+  work: Array<string>;
+};
+
+/** The response to the `path` call. */
+type StudyPath = {
+  /** Whether the learner has neither studied nor made a plan. */
+  is_new: boolean;
+  /** The number of units on which the learner is ready. */
+  ready: number;
+  units: Array<PathUnit>;
+  lessons: Array<PathLesson>;
+  /** Whether the learner has chosen the two-hour path. */
+  is_short: boolean;
+  /** Whether the two-hour path comes first, by that choice or because the whole path won't fit. */
+  is_short_first: boolean;
+  /** The time for the units that aren't done, in minutes. */
+  minutes_left: number;
+  interview: PathInterview | null;
+  /** The day of the interview if it is over, such as `Sat 19 Dec 2026`. */
+  past_interview: string | null;
+  minutes_per_day: number;
+  settings: PathSettings;
+  is_day_done: boolean;
+  /** What is left of today's review. */
+  review: PathReview | null;
+  /** What Continue opens. */
+  next: PathTask;
+  today: Array<PathTask>;
+  ahead: Array<PathDay>;
+};

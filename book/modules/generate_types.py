@@ -1,4 +1,4 @@
-"""Generates the TypeScript types of the whiteboard's calls from the Rust types that are serialized.
+"""Generates the TypeScript types of the whiteboard's calls, and of the path, from the Rust types that are serialized.
 
     python3 book/modules/generate_types.py            rewrite book/generated/calls.d.ts
     python3 book/modules/generate_types.py --check    fail if that file is out of date
@@ -14,7 +14,13 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 OUTPUT = ROOT / "book/generated/calls.d.ts"
 RECORDS = runpy.run_path(str(ROOT / "bindings/generate_records.py"))
-FOLDERS = ["lessons/interviewer/src/design/board", "lessons/design-check/src", "lessons/load-model/src"]
+FOLDERS = [
+    "lessons/interviewer/src/design/board",
+    "lessons/design-check/src",
+    "lessons/load-model/src",
+    "book/study/src/quiz",
+    "quizzes/src/internal/path",
+]
 # The types of their fields follow.
 TYPES = [
     "OpenStoreRequest",
@@ -31,13 +37,15 @@ TYPES = [
     "CounterexampleStep",
     "ReviewQuestions",
     "DesignReview",
+    "StudyPath",
 ]
 GENERICS = {"Vec": "Array<{}>", "Option": "{} | null", "Default": "{}"}
 SCALARS = {
     "bool": "boolean",
     "[i32; 2]": "[number, number]",
+    "StoreName": '"carts" | "orders" | "cache"',
     "WrittenSettings": "Record<string, string>",
-    **dict.fromkeys(["f64", "u32", "u64", "usize"], "number"),
+    **dict.fromkeys(["f64", "i64", "u8", "u32", "u64", "usize"], "number"),
     **dict.fromkeys(["String", "&'static str"], "string"),
 }
 

@@ -185,29 +185,36 @@
     // The engine grades only this page's questions. The study module needs all of them.
     const loadBank = () => (name === "engine" ? JSON.parse(data?.textContent ?? "") : file("bank"));
 
+    /** Returns a worker that has its data files, and the question bank if `bankCall` is given. @param {string} [bankCall] */
+    const prepare = async (bankCall) => {
+      const [started, dataFiles, bank] = await Promise.all([
+        start(),
+        DATA_FILES[name] && file(DATA_FILES[name]),
+        bankCall && !running?.hasBank && loadBank(),
+      ]);
+      if (dataFiles && !started.hasData) {
+        await send(started, { call: "data/install", sent: dataFiles }, WAIT_MS_MAX);
+        started.hasData = true;
+      }
+      if (bankCall && !started.hasBank) {
+        await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
+        started.hasBank = true;
+      }
+      return started;
+    };
+
     const inTurn = queue();
+    /** @type {KvorumModule["preload"]} */
+    const preload = (bankCall) => inTurn(() => prepare(bankCall));
     /** @type {KvorumModule["exchange"]} */
     const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall, signal } = {}) =>
-      inTurn(async () => {
-        const [started, dataFiles, bank] = await Promise.all([
-          start(),
-          DATA_FILES[name] && file(DATA_FILES[name]),
-          bankCall && !running?.hasBank && loadBank(),
-        ]);
-        if (dataFiles && !started.hasData) {
-          await send(started, { call: "data/install", sent: dataFiles }, WAIT_MS_MAX);
-          started.hasData = true;
-        }
-        if (bankCall && !started.hasBank) {
-          await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
-          started.hasBank = true;
-        }
-        return send(started, request, timeoutMs, signal);
-      });
+      inTurn(async () => send(await prepare(bankCall), request, timeoutMs, signal));
 
     /** @type {KvorumModule["record"]} */
-    const record = (request, options) =>
-      window.kvorum.ledger.transact(async (lines) => {
+    const record = async (request, options) => {
+      // Every other use of the log waits for a transaction, so the download comes first.
+      await preload(options?.bankCall);
+      return window.kvorum.ledger.transact(async (lines) => {
         const sent = { ...request, ...zone(), log: lines.join("\n"), now_ms: Date.now() };
         // The plan module has no simulator, so it asks for the output of a prediction's script.
         for (const outputs = []; ; ) {
@@ -217,8 +224,9 @@
           outputs.push([query, await window.kvorum.ask("output", query)]);
         }
       });
+    };
 
-    return { exchange, record, preload: () => inTurn(start) };
+    return { exchange, record, preload };
   };
 
   const modules = { engine: makeModule("engine"), plan: makeModule("plan"), study: makeModule("study") };
@@ -246,7 +254,7 @@
   window.kvorum.examine = (call, sent) => (live ? post(`/api/${call}`, sent) : examine(call, sent));
   window.kvorum.study = (call, sent = {}) =>
     live
-      ? post(`/api/study/${call}`, { ...sent, ...zone() })
+      ? post(`/api/${call === "path" ? "internal/study" : "study"}/${call}`, { ...sent, ...zone() })
       : moduleFor(call).record({ call: `study/${call}`, sent }, { bankCall: "study/bank" });
 
   // For knobs: what is asked for while `work` runs is done once afterwards, so that no calls pile up.
@@ -274,5 +282,6 @@
 
   // The engine downloads after the page has loaded, so it doesn't delay the text. If the download fails, the first lab
   // tries again and reports it.
-  if (plain && document.querySelector(".lab")) window.kvorum.pageLoaded.then(modules.engine.preload).catch(() => {});
+  if (plain && document.querySelector(".lab"))
+    window.kvorum.pageLoaded.then(() => modules.engine.preload()).catch(() => {});
 })(window.kvorum);

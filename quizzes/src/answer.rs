@@ -15,6 +15,9 @@ const RANGE_RATIO_MAX: f64 = 1.25;
 /// The same limit for an estimate, which may be off by a factor of two.
 const ESTIMATE_RANGE_RATIO_MAX: f64 = 3.0;
 
+/// The relative difference that converting a quantity to another unit can cause.
+const ROUNDING_ERROR_MAX: f64 = 1e-9;
+
 /// A learner's answer. Positions are 1-based and refer to the order of [`DrawnQuestion::options`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -65,10 +68,14 @@ impl DrawnQuestion<'_> {
             Body::Predict { reads, .. } if self.question().has_steps() => {
                 self.parse_outcome(line, reads).ok_or_else(accepted)
             }
-            Body::Single(_) | Body::Multiple(_) => self
-                .parse_positions(line)
-                .map(AnswerInput::Choice)
-                .ok_or_else(accepted),
+            Body::Single(_) | Body::Multiple(_) => {
+                let chosen = self.parse_positions(line).map(AnswerInput::Choice);
+                let by_value = || Some(AnswerInput::Choice(vec![self.find_option_by_value(line)?]));
+                chosen
+                    .filter(|it| self.can_grade(it))
+                    .or_else(by_value)
+                    .ok_or_else(accepted)
+            }
             Body::Ordering { .. } => self
                 .parse_positions(line)
                 .map(AnswerInput::Order)
@@ -144,6 +151,27 @@ impl DrawnQuestion<'_> {
             )),
             None => Ok(()),
         }
+    }
+
+    /// Returns the position of the only option that is the quantity in `line`, such as `9,000 QPS` for `9k`.
+    fn find_option_by_value(&self, line: &str) -> Option<usize> {
+        let is_same = |option: &str| {
+            let option = option.trim_end_matches('.');
+            let (_, unit) = typed::parse_numeral(option.trim_start_matches('$'))?;
+            let unit = if option.starts_with('$') {
+                "dollars"
+            } else {
+                unit.trim()
+            };
+            let value = typed::parse_in_unit(option, unit).ok()?;
+            let given = typed::parse_in_unit(line, unit).ok()?;
+            Some((given - value).abs() <= ROUNDING_ERROR_MAX * value.abs())
+        };
+        let mut same = (1..)
+            .zip(self.options())
+            .filter(|(_, it)| is_same(it) == Some(true));
+        let (position, _) = same.next()?;
+        same.next().is_none().then_some(position)
     }
 
     /// Parses the option positions in `line`. The line may also be the full text of one option.
@@ -356,6 +384,32 @@ mod tests {
         for line in ["1", "2 ms", "option 1"] {
             assert_eq!(asked.reject_ambiguous_position(line), Ok(()));
             assert_eq!(asked.parse(line), Ok(super::AnswerInput::Choice(vec![1])));
+        }
+    }
+
+    #[test]
+    fn a_choice_accepts_an_options_quantity_in_another_notation() {
+        let bank = crate::Bank::embedded().unwrap();
+        let cases = [
+            ("9,000 QPS", "9k", true),
+            ("9,000 QPS", "9000", true),
+            ("9,000 QPS", "8k", false),
+            ("9,000 QPS", "9000 ms", false),
+            ("190", "190x", true),
+            ("20", "20x", true),
+            ("36 hours", "1.5 days", true),
+        ];
+        for (option, line, is_accepted) in cases {
+            let questions = bank.questions().iter();
+            let choices = questions.filter(|it| it.body.kind() == "single");
+            let mut drawn = choices.map(|it| crate::DrawnQuestion::new(it, 0));
+            let found = drawn.find_map(|asked| {
+                let index = asked.options().iter().position(|it| it == option)?;
+                Some((asked.parse(line).ok(), index + 1))
+            });
+            let (parsed, position) = found.expect(option);
+            let chosen = super::AnswerInput::Choice(vec![position]);
+            assert_eq!(parsed, is_accepted.then_some(chosen), "{line}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! The course's data files: the challenges, the interview scenarios and the classifier's weights.
+//! The course's data files: the path, the challenges, the interview scenarios and the classifier's weights.
 //!
 //! Each crate embeds its own files. The study module is checked in, and every rebuild adds megabytes to the history, so
 //! it's built with the `external-data` feature and gets the same files from the page instead.
@@ -71,7 +71,10 @@ impl DataFiles {
 }
 
 /// This crate's files.
-pub const QUIZ_DATA: DataFiles = DataFiles::new(&[(
-    "quizzes/challenges.toml",
-    include_bytes!("../challenges.toml"),
-)]);
+pub const QUIZ_DATA: DataFiles = DataFiles::new(&[
+    (
+        "quizzes/challenges.toml",
+        include_bytes!("../challenges.toml"),
+    ),
+    ("quizzes/path.toml", include_bytes!("../path.toml")),
+]);

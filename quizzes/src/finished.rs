@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 #[cfg(feature = "study")]
-use crate::store::{AttemptFilter, RecordError, StudyStore, rules};
+use crate::internal::path::DoneUnits;
+#[cfg(feature = "study")]
+use crate::store::{RecordError, StudyStore};
 use crate::{Attempt, AttemptKind};
 
 /// The end of the item id that marks a lesson as read.
@@ -38,20 +40,17 @@ pub fn lessons_finished_in<'a>(attempts: impl IntoIterator<Item = &'a Attempt>) 
     finishing.map(|attempt| attempt.lesson).collect()
 }
 
-/// Returns the lessons that the learner has marked as read, or whose closing poll they have answered.
+/// Returns the lessons that the learner has marked as read, whose closing poll they have answered, or whose units they
+/// have all done.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
 #[cfg(feature = "study")]
 pub fn finished_lessons(store: &dyn StudyStore) -> Result<BTreeSet<u8>, RecordError> {
-    let resets = store.resets()?;
-    let polls = store.attempts(&AttemptFilter {
-        kind: Some(AttemptKind::Poll),
-        ..AttemptFilter::default()
-    })?;
-    let polls = polls.iter().map(|poll| &poll.attempt);
-    let current = polls.filter(|poll| !rules::is_excluded_by_reset(&resets, poll));
-    Ok(lessons_finished_in(current))
+    let attempts = store.counted_attempts()?;
+    let mut finished = lessons_finished_in(&attempts);
+    finished.extend(DoneUnits::from_attempts(&attempts).finished_lessons());
+    Ok(finished)
 }
 
 /// Marks a lesson as read, unless it is already finished.

@@ -14,9 +14,9 @@
 //!   [`run_session`] and the book's pages use it. A session runs on any [`Terminal`], and its [`Mode`] selects
 //!   practice, review, an exam or a poll.
 //! - [`Learner`](learner::Learner) models how well each question is remembered, and the ability in each lesson.
-//! - [`Chooser`](choose::Chooser) picks the next question, and [`StudyPlan`](plan::StudyPlan) schedules each day's
+//! - [`Chooser`](choose::Chooser) picks the next question, and [`StudyPlan`](plan::StudyPlan) lists each day's
 //!   work.
-//! - [`Progress`] estimates how ready the learner is.
+//! - [`render_progress`] reports on how many units of the path the learner is ready.
 //! - [`vote()`] saves a poll vote, and [`grade_and_save_prediction()`] saves a prediction from a lab.
 //! - [`interview`] stores the scores of mock interviews.
 //! - [`speak`] provides questions to answer aloud in a minute, with the key points of a strong answer.

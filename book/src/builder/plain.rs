@@ -74,7 +74,13 @@ pub(super) fn add_static_site_files(
         files.insert(file.clone(), bytes.into());
         format!("data-{name}=\"{file}\"")
     });
-    let (modules, plan_calls) = (modules.join(" "), StudyCoach::CALLS.join(" "));
+    let modules = modules.join(" ");
+    let plan_calls = [
+        StudyCoach::CALLS.as_slice(),
+        &[kvorum_study::internal::PATH_CALL],
+    ]
+    .concat()
+    .join(" ");
     for (name, source) in [
         ("manifest.json", "site/manifest.json"),
         (HOST_SETTINGS, "site/serve.json"),

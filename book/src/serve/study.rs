@@ -1,4 +1,4 @@
-//! Handles `POST /api/study/*`, the calls of the home, review, progress and speaking pages.
+//! Handles `POST /api/study/*` and `/api/internal/study/path`, the calls of the home, review, progress and speaking pages.
 
 use std::sync::{Arc, LazyLock};
 
@@ -9,7 +9,7 @@ use axum::routing::post;
 use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
 use kvorum_quiz::{BankError, Clock as _, Prompt, SystemClock};
 use kvorum_stage::Declined;
-use kvorum_study::internal::WHITEBOARD_CALLS;
+use kvorum_study::internal::{PATH_CALL, WHITEBOARD_CALLS};
 use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, with_request_time_zone};
 use serde_json::Value;
 
@@ -52,9 +52,10 @@ pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(
     answers: &Arc<Answers>,
     work: &Arc<ServedWork>,
 ) -> Router<S> {
-    let routes = StudyCoach::CALLS.into_iter().chain(WHITEBOARD_CALLS).fold(
-        Router::new(),
-        |routes, call| {
+    let calls = StudyCoach::CALLS.into_iter().chain([PATH_CALL]);
+    let routes = calls
+        .chain(WHITEBOARD_CALLS)
+        .fold(Router::new(), |routes, call| {
             let handler = post(move |State(state), headers, bytes| async move {
                 let told = run_blocking(state, headers, bytes, move |state, sent| {
                     handle_study_call(state, call, sent)
@@ -67,8 +68,12 @@ pub(crate) fn study_routes<S: Clone + Send + Sync + 'static>(
                 "save-design" => handler.layer(DefaultBodyLimit::max(DESIGN_BODY_BYTES_MAX)),
                 _ => handler,
             };
-            routes.route(&format!("/api/study/{call}"), handler)
-        },
-    );
+            let group = if call == PATH_CALL {
+                "internal/study"
+            } else {
+                "study"
+            };
+            routes.route(&format!("/api/{group}/{call}"), handler)
+        });
     routes.with_state(Arc::new((Arc::clone(answers), Arc::clone(work))))
 }

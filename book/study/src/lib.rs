@@ -2,7 +2,8 @@
 //!
 //! `kvorum learn` links this crate natively. The static site loads it as a second WebAssembly module, so that a lesson
 //! only has to download the smaller module of [`kvorum_stage`]. The plan module is this crate without the simulator and the
-//! interviewer, and answers only [`quiz::StudyCoach::CALLS`]. The script `book/wasm/build` compiles all three.
+//! interviewer, and answers only `path` and [`quiz::StudyCoach::CALLS`].
+//! The script `book/wasm/build` compiles all three.
 
 #[cfg(any(target_arch = "wasm32", test))]
 mod clock;
@@ -20,6 +21,9 @@ pub mod quiz;
 pub mod internal {
     pub use crate::data::{encode_data_files, encode_plan_data_files};
     pub use crate::quiz::transfer::{export_json, import_with, lesson_to_reset};
+
+    /// The call that returns the path. The plan module answers it, and its route is internal.
+    pub const PATH_CALL: &str = "path";
 
     /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
     pub const WHITEBOARD_CALLS: [&str; 18] = [

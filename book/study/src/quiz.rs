@@ -1,13 +1,14 @@
 //! The calls of the home, review, progress and speaking pages. They keep no state besides the learner's store, so the
-//! server and the static site give the same responses. `summary` and `plan` also fix today's tasks.
+//! server and the static site give the same responses. Showing the plan also saves the day's time zone.
 //!
 //! | Call | Request | Response |
 //! |---|---|---|
+//! | `path` | | the units with their states, the number that are ready, and today's plan |
 //! | `summary` | | the plan's completion, the interview date, today's plan and the finished lessons |
-//! | `progress` | | the summary, plus readiness by lesson, the forecast, the history and weak topics |
-//! | `plan` | `date`, `minutes`, `coding_round`, `project`, `level` | the new summary; a `null` date clears it |
+//! | `progress` | | the summary, plus the number of ready units, the history, the weak topics and the released estimates |
+//! | `plan` | `date`, `minutes`, `coding_round`, `project`, `level`, `short`, and a task's id to `put_off` | the new summary; a `null` date clears it |
 //! | `read`, `finished` | `lesson`, `task` and a deep dive's `section` to mark as read | the finished lessons |
-//! | `next` | `mode`, `lesson`, `seed`, `asked` | the next question of a session |
+//! | `next` | `mode`, `lesson`, `seed`, `asked`, and a `unit` with an optional `question` | the next question of a session or a unit |
 //! | `hint` | `id`, `seed` | the hint, and the section to read |
 //! | `answer` | `id`, `seed`, `answer`, `hints`, `elapsed_ms`, `guess` | the verdict |
 //! | `mark` | `attempt`, `had` | the verdict for these key points; without `had`, the answer counts as correct |
@@ -21,7 +22,7 @@
 //! | `rename-design`, `delete-design` | `name`, and the new name as `to` | the renamed `design`, and all `designs` |
 //! | `challenge-list` | | the status of each challenge, and the one to do next |
 //! | `challenge-open` | `id`, `review` | the story, the goals, the offer and the learner's design |
-//! | `challenge-answer` | `id`, `round`, `text`, `words` | the design after the learner's answer |
+//! | `challenge-answer` | `id`, `round`, `text`, and `words` with any `pending`, or `wants_model` | the design after the answer, and the `choices` of any question |
 //! | `challenge-hints`, `challenge-question`, `challenge-solution` | `id`, `round`, `text` | the hints, the question before the run, or a solution for that design |
 //! | `challenge-check` | `id`, `round`, `text`, `is_preview`, `provisional`, `hints`, `elapsed_ms` | the verdict, which isn't recorded if it is `provisional` |
 //! | `drill-open` | `brief`, `lesson` | the drill's `id`, its brief and an empty store |
@@ -38,7 +39,9 @@ mod challenge;
 mod drill;
 mod links;
 mod overview;
+mod path;
 mod review;
+mod schedule;
 mod speaking;
 #[cfg(test)]
 mod tests;
@@ -79,7 +82,7 @@ struct StudyContext<'a> {
 }
 
 impl StudyCoach {
-    /// The names of the calls, except for those of the whiteboard.
+    /// The names of the calls, except for `path` and those of the whiteboard.
     pub const CALLS: [&str; 13] = [
         "summary", "progress", "plan", "read", "finished", "next", "hint", "answer", "mark",
         "prompts", "spoken", "export", "import",
@@ -115,7 +118,8 @@ impl StudyCoach {
         };
         match call {
             "summary" => overview::summary_json(context),
-            "progress" => overview::progress_json(context),
+            "path" => path::path_json(context),
+            "progress" => path::progress_json(context),
             "plan" => overview::set_plan(context, sent),
             "read" => overview::mark_as_read(context, sent),
             "finished" => overview::finished_lessons_json(context),

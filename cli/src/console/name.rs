@@ -81,12 +81,19 @@ fn replace_program_name(text: &str, name: &str) -> String {
         told.push_str(&rest[..at]);
         rest = &rest[at + WRITTEN.len()..];
         let is_renamed = lead.is_some_and(|lead| told.ends_with(lead));
-        told.push_str(match starts_with_command_or_option(rest) && !is_renamed {
+        let is_command = starts_with_command_or_option(rest) || is_bare_command(&told, rest);
+        told.push_str(match is_command && !is_renamed {
             true => name,
             false => WRITTEN,
         });
     }
     told + rest
+}
+
+/// Returns whether the `kvorum` between `before` and `rest` is a command without arguments, on a line of its own.
+fn is_bare_command(before: &str, rest: &str) -> bool {
+    let start = before.rsplit('\n').next().unwrap_or_default();
+    ["    ", "Command: "].contains(&start) && rest.starts_with('\n')
 }
 
 /// Returns whether `rest`, the text after `kvorum`, starts with a subcommand or an option. If it doesn't, the word
@@ -179,6 +186,13 @@ mod tests {
                     /tmp/kvorum or kvorum-exercises";
         assert_eq!(replace_program_name(text, "java -jar kvorum.jar"), told);
         assert_eq!(replace_program_name(told, "java -jar kvorum.jar"), told);
+    }
+
+    #[test]
+    fn the_program_name_alone_is_replaced_only_on_a_commands_line() {
+        let text = "This is kvorum\n    kvorum\nCommand: kvorum\n";
+        let told = "This is kvorum\n    ./kv\nCommand: ./kv\n";
+        assert_eq!(replace_program_name(text, "./kv"), told);
     }
 
     #[test]

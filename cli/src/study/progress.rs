@@ -3,7 +3,9 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_quiz::{Clock as _, Progress, SystemClock, render_report};
+use kvorum_quiz::internal::path::{PathProgress, units};
+use kvorum_quiz::{Clock as _, Progress, SystemClock, render_progress};
+use serde_json::json;
 
 use crate::args::{ProgressOperation, ProgressOptions};
 use crate::console::name::with_program_name;
@@ -40,14 +42,28 @@ fn show_progress(json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     let record = record::open_to_read(db, terminal)?;
     let bank = record::bank()?;
     let now_ms = SystemClock.now_ms();
-    let offers = available_exercises(db, terminal)?;
-    let progress =
-        Progress::with_offers(&record, &bank, now_ms, &offers).map_err(record::quiz_error)?;
     if json {
-        writeln!(terminal, "{}", serde_json::json!(progress))?;
+        let offers = available_exercises(db, terminal)?;
+        let released = Progress::with_offers(&record, &bank, now_ms, &offers);
+        let mut report = json!(released.map_err(record::quiz_error)?);
+        let path = PathProgress::load(&record, &bank, now_ms).map_err(record::database_error)?;
+        report["ready"] = json!(path.ready_count());
+        report["unit_count"] = json!(units().len());
+        let rows = units().iter().map(|unit| {
+            json!({
+                "id": unit.id,
+                "lesson": unit.lesson,
+                "title": unit.title,
+                "status": path.status(unit),
+                "is_done": path.is_done(unit),
+            })
+        });
+        report["units"] = rows.collect();
+        writeln!(terminal, "{report}")?;
     } else {
         let (columns, colour) = (terminal.columns(), terminal.is_coloured());
-        let text = render_report(&progress, now_ms, columns, colour);
+        let text = render_progress(&record, &bank, now_ms, columns, colour);
+        let text = text.map_err(record::quiz_error)?;
         write!(terminal, "{}", with_program_name(&text))?;
     }
     Ok(Exit::Done)

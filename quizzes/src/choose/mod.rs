@@ -8,6 +8,7 @@
 //! - A longer session includes a prediction, although those take more time.
 //! - Lessons are introduced in course order.
 //! - A new question about a part that the learner hasn't read waits until no other new question is left.
+//! - A review rotates the questions of each unit that is done, and starts with the units that aren't ready.
 //! - Questions reserved for the final exam are never asked elsewhere.
 //!
 //! `kvorum quiz simulate` compares these rules with other schedules.
@@ -22,13 +23,14 @@ use kvorum::base::rng::Rng;
 use uuid::Uuid;
 
 pub use call_for::ExerciseCall;
-pub use placement::{Depth, PlacementStep, is_known, next_placement, placement_question};
+pub use placement::{PlacementStep, next_placement};
 pub use value::{question_value, recall_gain};
 
 use crate::bank::{Bank, Body, Question};
 use crate::error::QuizError;
 use crate::internal::concepts::importance;
-use crate::internal::syllabus::{LessonPart, Syllabus, taught_parts};
+use crate::internal::path::{DueQuestion, PathProgress, ReviewCause};
+use crate::internal::syllabus::{LessonPart, Syllabus, TaughtSections};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
 use crate::plan::is_upcoming;
@@ -37,6 +39,7 @@ use crate::store::StudyStore;
 
 pub use crate::compat::aliases::choose::{gain, horizon, placing, worth};
 pub use crate::compat::first_release::choose::Purpose;
+pub use crate::compat::placement::{Depth, is_known, placement_question};
 
 /// The maximum number of consecutive questions from one lesson, as long as other lessons have questions left.
 const IN_A_ROW_MAX: usize = 2;
@@ -65,7 +68,7 @@ pub(crate) const USUAL_DAYS: i64 = 21;
 pub enum QuestionPool {
     /// All questions except those reserved for the exam.
     Practice,
-    /// Only previously answered questions that are due for review.
+    /// Only the questions that are due for review.
     Review,
     /// The questions reserved for the final exam.
     Exam,
@@ -104,6 +107,8 @@ pub struct Chooser<'a> {
     called_for: BTreeMap<Uuid, String>,
     /// The unseen questions about parts of lessons that the learner hasn't read.
     untaught: BTreeSet<Uuid>,
+    /// The learner's progress on the path. Without it, every question is reviewed on its own schedule.
+    path: Option<PathProgress>,
 }
 
 /// A question's priority. The fields are compared in order, and the highest score wins.
@@ -111,6 +116,8 @@ pub struct Chooser<'a> {
 struct Score {
     /// False if the question's lesson has already had `IN_A_ROW_MAX` consecutive questions.
     has_room: bool,
+    /// Whether it reviews a unit that isn't ready.
+    is_urgent: bool,
     worth: f64,
 }
 
@@ -137,17 +144,18 @@ impl<'a> Chooser<'a> {
         let interview_ms = record.plan()?.map(|plan| plan.interview_ms);
         let interview_ms = recall_target_ms(interview_ms, now_ms);
         let learner = record.learner()?;
-        let taught = taught_parts(record, &learner, bank)?;
+        let taught = TaughtSections::load(record, &learner, bank)?;
         let is_untaught = |question: &&&Question| {
             let part = Syllabus::for_bank(bank).part_for(&question.anchor);
             // Practice is also a way to start a lesson, so it may ask about the essentials at any time.
             let is_open =
                 purpose != QuestionPool::Exam && part == LessonPart::Essentials(question.lesson);
-            learner.state(question).is_none() && !is_open && !taught.contains(&part)
+            learner.state(question).is_none() && !is_open && !taught.covers(&question.anchor)
         };
         let untaught = candidates.iter().filter(is_untaught);
         Ok(Self {
             untaught: untaught.map(|question| question.id).collect(),
+            path: Some(PathProgress::load(record, bank, now_ms)?),
             ..Self::for_learner(candidates, learner, purpose, interview_ms, seed)
         })
     }
@@ -176,6 +184,7 @@ impl<'a> Chooser<'a> {
             brought_back: BTreeSet::new(),
             called_for: BTreeMap::new(),
             untaught: BTreeSet::new(),
+            path: None,
         }
     }
 
@@ -222,8 +231,14 @@ impl<'a> Chooser<'a> {
         let (question, reason) = match self.next_missed_question() {
             Some(question) => (question, "you missed it a few questions ago".to_owned()),
             None => {
-                let question = self.best_question(now_ms)?;
-                (question, self.explain_choice(question, now_ms))
+                let due = match self.purpose {
+                    QuestionPool::Review => self.due_questions(now_ms),
+                    QuestionPool::Practice | QuestionPool::Exam => BTreeMap::new(),
+                };
+                let question = self.best_question(&due, now_ms)?;
+                let reason = due.get(&question.id).and_then(|it| it.cause.explain());
+                let reason = reason.unwrap_or_else(|| self.explain_choice(question, now_ms));
+                (question, reason)
             }
         };
         self.chosen.insert(question.id);
@@ -237,6 +252,9 @@ impl<'a> Chooser<'a> {
     /// Updates the learner model and the session history with an answer to `question`.
     pub fn record_answer(&mut self, question: &Question, right: bool, hints: u32, now_ms: i64) {
         self.learner.record_answer(question, right, hints, now_ms);
+        if let Some(path) = &mut self.path {
+            path.record_answer(question, right, hints, now_ms);
+        }
         if let Some(at) = self.candidates.iter().position(|it| it.id == question.id) {
             self.review_values[at] = None;
             self.asked.push((self.candidates[at], right));
@@ -252,10 +270,18 @@ impl<'a> Chooser<'a> {
     /// Returns the number of questions that are due for review and haven't been chosen in this session.
     #[must_use]
     pub fn due_count(&self, now_ms: i64) -> usize {
-        let left = self.candidates.iter();
-        left.filter(|question| !self.chosen.contains(&question.id))
-            .filter(|question| self.learner.is_due(question, now_ms))
-            .count()
+        let due = self.due_questions(now_ms).into_values();
+        let left = due.filter(|it| !self.chosen.contains(&it.question.id));
+        left.map(|it| 1 + usize::from(it.then.is_some())).sum()
+    }
+
+    /// Returns the candidates that a review can ask now.
+    fn due_questions(&self, now_ms: i64) -> BTreeMap<Uuid, DueQuestion<'a>> {
+        let due = match &self.path {
+            Some(path) => path.due_among(&self.candidates, &self.learner, now_ms),
+            None => DueQuestion::by_recall(self.candidates.iter().copied(), &self.learner, now_ms),
+        };
+        due.into_iter().map(|it| (it.question.id, it)).collect()
     }
 
     /// Returns the learner model, including this session's answers.
@@ -297,7 +323,11 @@ impl<'a> Chooser<'a> {
             .collect()
     }
 
-    fn best_question(&mut self, now_ms: i64) -> Option<&'a Question> {
+    fn best_question(
+        &mut self,
+        due: &BTreeMap<Uuid, DueQuestion<'a>>,
+        now_ms: i64,
+    ) -> Option<&'a Question> {
         let crowded = self.overrepresented_lesson();
         let again: BTreeSet<Uuid> = match self.purpose {
             QuestionPool::Exam => BTreeSet::new(),
@@ -310,7 +340,8 @@ impl<'a> Chooser<'a> {
         let is_prediction = |question: &Question| matches!(question.body, Body::Predict { .. });
         let needs_prediction = self.asked.len() >= BEFORE_PREDICTION
             && !self.asked.iter().any(|(asked, _)| is_prediction(asked));
-        let has_taught_left = !self.untaught.is_empty()
+        let has_taught_left = self.purpose != QuestionPool::Review
+            && !self.untaught.is_empty()
             && self.candidates.iter().any(|question| {
                 let id = &question.id;
                 self.learner.state(question).is_none()
@@ -325,7 +356,7 @@ impl<'a> Chooser<'a> {
                 || (has_taught_left
                     && self.untaught.contains(&question.id)
                     && !again.contains(&question.id))
-                || (self.purpose == QuestionPool::Review && !self.learner.is_due(question, now_ms))
+                || (self.purpose == QuestionPool::Review && !due.contains_key(&question.id))
             {
                 continue;
             }
@@ -336,6 +367,9 @@ impl<'a> Chooser<'a> {
             }
             let score = Score {
                 has_room: crowded != Some(question.lesson),
+                is_urgent: due
+                    .get(&question.id)
+                    .is_some_and(|it| matches!(it.cause, ReviewCause::NotReady(_))),
                 worth: luck * self.question_value(at, importance, now_ms),
             };
             if best.is_none_or(|(most, _)| score > most) {
@@ -379,7 +413,7 @@ impl<'a> Chooser<'a> {
     /// Returns a weight from 0 to 1 that holds back unseen questions. Lessons are introduced in order, and each starts
     /// with its easier questions.
     fn new_question_weight(&self, question: &Question) -> f64 {
-        if self.learner.state(question).is_some() {
+        if self.purpose == QuestionPool::Review || self.learner.state(question).is_some() {
             return 1.0;
         }
         let is_met = |lesson: u8| self.learner.lesson(lesson).answers >= ANSWERS_TO_OPEN;

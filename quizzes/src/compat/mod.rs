@@ -3,3 +3,11 @@
 pub(crate) mod aliases;
 pub(crate) mod design_challenges;
 pub(crate) mod first_release;
+#[cfg(feature = "study")]
+pub(crate) mod placement;
+#[cfg(feature = "study")]
+pub(crate) mod progress;
+#[cfg(feature = "study")]
+pub(crate) mod readiness;
+#[cfg(feature = "study")]
+pub(crate) mod plan;

@@ -19,6 +19,7 @@ pub const DRILL_MINUTES: u32 = 5;
 const DRILL_GAP_MS: u64 = DAY_MS.unsigned_abs() / 2;
 const DRILL_PREFIX: &str = "drill/";
 const PART_PREFIX: &str = "part/";
+const TRACE_SUFFIX: &str = "/trace";
 /// The answer that is saved for a part whose job the learner's store does in another way.
 const REPLACED: &str = "replaced";
 
@@ -59,6 +60,22 @@ pub fn replaced_part_attempt(part: &str, lesson: u8, at_ms: i64) -> Attempt {
     }
 }
 
+/// Returns the record of tracing a `write` or a `read` through a drawn store. Its answer describes the `mistake`.
+#[must_use]
+pub fn trace_attempt(request: &str, mistake: Option<&str>, lesson: u8, at_ms: i64) -> Attempt {
+    let item = format!("{PART_PREFIX}{request}{TRACE_SUFFIX}");
+    Attempt {
+        answer: mistake.unwrap_or_default().to_owned(),
+        right: mistake.is_none(),
+        ..Attempt::new(AttemptKind::Mock, item, lesson, at_ms)
+    }
+}
+
+/// Returns the request that `attempt` traces, if it is such a record.
+pub(crate) fn traced_request(attempt: &Attempt) -> Option<&str> {
+    item_after(PART_PREFIX, attempt)?.strip_suffix(TRACE_SUFFIX)
+}
+
 /// Returns the record of a finished drill that covered the lessons up to `lesson`. Its answer is the drawn design.
 #[must_use]
 pub fn drill_attempt(brief: &str, lesson: u8, at_ms: i64) -> Attempt {
@@ -83,7 +100,7 @@ pub fn is_drill(attempt: &Attempt) -> bool {
     item_after(DRILL_PREFIX, attempt).is_some()
 }
 
-/// Returns whether `attempt` is a drill's record of one part.
+/// Returns whether `attempt` is a drill's record of one part or one trace.
 #[must_use]
 pub fn is_part_answer(attempt: &Attempt) -> bool {
     item_after(PART_PREFIX, attempt).is_some()
@@ -118,6 +135,7 @@ fn studied_lesson(attempt: &Attempt) -> Option<u8> {
         Some(_) => lesson < LESSON_COUNT,
         None => {
             finishes_lesson(attempt)
+                || super::path::ends_lesson(attempt)
                 || attempt.right && challenge_id(attempt).is_some_and(ends_lesson)
         }
     };

@@ -11,18 +11,16 @@ pub mod designs;
 #[cfg(feature = "study")]
 pub mod drills;
 #[cfg(feature = "study")]
+pub mod path;
+#[cfg(feature = "study")]
+pub mod path_plan;
+#[cfg(feature = "study")]
 pub mod syllabus;
 #[cfg(feature = "study")]
 pub mod work;
 
 #[cfg(feature = "study")]
 pub use crate::data_files::{DataFile, DataFiles, QUIZ_DATA};
-#[cfg(feature = "study")]
-pub use crate::plan::activity::Activity;
-#[cfg(feature = "study")]
-pub use crate::plan::daily::later_days;
-#[cfg(feature = "study")]
-pub use crate::plan::reading::{ChallengeLength, OVERVIEW_LENGTH, challenge_length};
 #[cfg(feature = "study")]
 pub use crate::plan_options::{PlanLevel, plan_level, set_plan_level};
 #[cfg(feature = "record")]

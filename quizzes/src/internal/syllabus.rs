@@ -1,4 +1,4 @@
-//! Says which part of a lesson teaches each question, so that the plan asks only about what the learner has read.
+//! Says which part of a lesson teaches each question, so that the quiz asks only about what the learner has met.
 //!
 //! This crate can't read the lessons. `kvorum-lessons` derives the [`Syllabus`] from their text, and the caller attaches
 //! it to the bank. Without one, there are no deep dives, and every question belongs to its lesson's essentials.
@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::path::{DoneUnits, Unit, units};
 use crate::bank::{Bank, Prompt};
 use crate::finished::finishes_lesson;
 use crate::learner::Learner;
 use crate::plan::ShortReading;
-use crate::store::{Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore, rules};
+use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 
 /// A learner who has answered this many of a lesson's questions has met its essentials, even without a read mark.
 pub(crate) const ANSWERS_FAMILIAR: u32 = 8;
@@ -152,25 +153,48 @@ pub(crate) fn familiar_parts(learner: &Learner, bank: &Bank) -> Vec<LessonPart> 
     familiar.map(LessonPart::Essentials).collect()
 }
 
-/// Returns the parts that the learner has read, or practiced enough to have met.
-pub(crate) fn taught_parts(
-    store: &dyn StudyStore,
-    learner: &Learner,
-    bank: &Bank,
-) -> Result<BTreeSet<LessonPart>, RecordError> {
-    let resets = store.resets()?;
-    let polls = store.attempts(&AttemptFilter {
-        kind: Some(AttemptKind::Poll),
-        ..AttemptFilter::default()
-    })?;
-    let polls = polls.iter().map(|poll| &poll.attempt);
-    let current = polls.filter(|poll| !rules::is_excluded_by_reset(&resets, poll));
-    let mut parts = parts_read_in(current, &bank.syllabus);
-    parts.extend(familiar_parts(learner, bank));
-    Ok(parts)
+/// The sections that the learner has met.
+pub(crate) struct TaughtSections<'b> {
+    syllabus: &'b Syllabus,
+    parts: BTreeSet<LessonPart>,
+    done: Vec<&'static Unit>,
 }
 
-/// Returns the prompts for a session of `count` spoken answers. These are the ones about what the learner has read, if
+impl<'b> TaughtSections<'b> {
+    pub(crate) fn load(
+        store: &dyn StudyStore,
+        learner: &Learner,
+        bank: &'b Bank,
+    ) -> Result<Self, RecordError> {
+        let attempts = store.counted_attempts()?;
+        let ticked = DoneUnits::from_attempts(&attempts);
+        let done = Vec::from_iter(units().iter().filter(|unit| ticked.contains(unit)));
+        let mut parts = parts_read_in(&attempts, &bank.syllabus);
+        for lesson in ticked.finished_lessons() {
+            parts.extend([LessonPart::Essentials, LessonPart::ModelAnswer].map(|it| it(lesson)));
+        }
+        // On the path, a lesson's answers may all be about its first units.
+        let is_on_path = |part: &LessonPart| {
+            let mut done = done.iter();
+            done.any(|unit| *part == LessonPart::Essentials(unit.lesson))
+        };
+        let familiar = familiar_parts(learner, bank).into_iter();
+        parts.extend(familiar.filter(|part| !is_on_path(part)));
+        Ok(Self {
+            syllabus: &bank.syllabus,
+            parts,
+            done,
+        })
+    }
+
+    /// Returns whether the section at `anchor` is in a unit that is done, or in a part that was read or practiced.
+    pub(crate) fn covers(&self, anchor: &str) -> bool {
+        self.parts.contains(&self.syllabus.part_for(anchor))
+            || self.done.iter().any(|unit| unit.plays(anchor))
+    }
+}
+
+/// Returns the prompts for a session of `count` spoken answers. These are the ones about what the learner has met, if
 /// that is enough for the session, and otherwise all of them.
 ///
 /// # Errors
@@ -182,9 +206,9 @@ pub fn prompts_to_practice(
     lesson: Option<u8>,
     count: usize,
 ) -> Result<Vec<Prompt>, RecordError> {
-    let taught = taught_parts(store, &store.learner()?, bank)?;
+    let taught = TaughtSections::load(store, &store.learner()?, bank)?;
     let is_covered = crate::plan_options::lesson_filter(store, lesson)?;
-    let is_taught = |prompt: &&Prompt| taught.contains(&bank.syllabus.part_for(&prompt.anchor));
+    let is_taught = |prompt: &&Prompt| taught.covers(&prompt.anchor);
     let chosen = prompts.iter().filter(|prompt| is_covered(prompt.lesson));
     let chosen = Vec::from_iter(chosen.filter(is_taught).cloned());
     Ok(match chosen.len() >= count {

@@ -1,112 +1,53 @@
 //! The learner's progress report. It is computed from the progress database and the question bank, and is never stored.
 
 mod history;
-mod readiness;
-mod render;
-
-use std::collections::BTreeMap;
+pub(crate) mod render;
+mod weak;
 
 use serde::Serialize;
 
-pub use history::Trend;
-pub use readiness::Readiness;
-pub(crate) use readiness::{PlannedWork, ReadinessInputs};
-pub use render::{render_progress, render_report};
+pub use history::{StudyDay, StudyHistory, StudyTotals};
+pub use render::render_progress;
+pub use weak::{WeakMisconception, WeakTopic};
 
 use crate::bank::Bank;
-use crate::error::QuizError;
-use crate::learner::Learner;
-use crate::lesson::STAFF_CHAPTER;
-use crate::lesson::lesson_title;
-use crate::plan::{Offer, StudyPlan};
+use crate::internal::path::PathProgress;
 use crate::plan_options::bank_for_level;
-use crate::store::{AttemptKind, Calibration, InterviewPlan, LessonCount, StudyStore};
+use crate::store::{RecordError, StudyStore};
 
-/// The learner's progress report, which is rendered as text or serialized as JSON.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Progress {
-    /// The learner's expected score right now on an exam of unseen questions.
-    pub readiness: Readiness,
-    /// The number of first answers that `readiness` is based on. With none, it is a default estimate for a typical
-    /// learner.
-    pub measured: u32,
-    /// The lesson whose questions would improve readiness most, or `None` if no question is new or due.
-    pub raises: Option<Raise>,
-    /// The current interview date and daily study time, if the learner has set them.
-    pub plan: Option<InterviewPlan>,
-    /// The number of questions that are due for review.
-    pub due: u32,
-    /// The study streak and recent daily answer counts.
-    pub trend: Trend,
-    /// A comparison of the predicted and actual rates of correct answers.
-    pub calibration: Vec<Calibration>,
-    /// The progress in each lesson that has questions or answers, in lesson order.
-    pub lessons: Vec<LessonProgress>,
-    /// The misconceptions that the latest answers still reveal, most frequent first.
-    pub weak: Vec<WeakMisconception>,
-    /// The study plan's next step.
-    pub next: NextStep,
+pub use crate::compat::progress::{LessonProgress, Progress, Raise, Trend, render_report};
+pub use crate::compat::readiness::Readiness;
+pub(crate) use crate::compat::readiness::{PlannedWork, ReadinessInputs};
+
+/// What `kvorum progress` and the Progress page show.
+#[derive(Clone, Debug)]
+pub struct ProgressReport {
+    /// The state of each unit, and the figure for readiness.
+    pub path: PathProgress,
+    /// The number of questions that a review would ask.
+    pub due: usize,
+    /// What the learner has done on each recent day, and in all.
+    pub history: StudyHistory,
+    /// The topics that the latest answers got wrong.
+    pub weak: Vec<WeakTopic>,
 }
 
-/// The learner's progress in one lesson.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct LessonProgress {
-    /// The lesson number.
-    pub lesson: u8,
-    /// The lesson's title.
-    pub title: &'static str,
-    /// The learner's expected score right now on unseen exam questions about this lesson.
-    pub readiness: Readiness,
-    /// The number of questions that are due for review.
-    pub due: u32,
-    /// The number of practice questions in the lesson, which excludes exam questions.
-    pub questions: u32,
-    /// The number of practice questions answered at least once.
-    pub seen: u32,
-    /// The number of practice questions whose latest answer was correct.
-    pub known: u32,
-    /// The total number of quiz answers, including repeats.
-    pub asked: u32,
-    /// The total number of correct quiz answers.
-    pub right: u32,
-    /// The number of exercises attempted.
-    pub exercises_tried: u32,
-    /// The number of exercises passed.
-    pub exercises_passed: u32,
-    /// The time spent on the lesson's exercises, in minutes.
-    pub exercise_minutes: u64,
-    /// The time of the latest answer or exercise check, in milliseconds since the Unix epoch.
-    pub last_ms: Option<i64>,
-}
-
-/// A misconception that the learner's latest answers still reveal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct WeakMisconception {
-    /// The misconception's id.
-    pub id: String,
-    /// A one-line statement of the misconception.
-    pub name: String,
-    /// The correction.
-    pub truth: String,
-    /// A link to the lesson section that covers the misconception.
-    pub anchor: String,
-    /// The number of items whose latest answer reveals the misconception.
-    pub open: u32,
-    /// The total number of answers that have revealed the misconception.
-    pub shown: u32,
-}
-
-/// The lesson whose questions would improve the learner's readiness most.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Raise {
-    /// The lesson number.
-    pub lesson: u8,
-    /// The number of the lesson's questions that are new or due for review.
-    pub questions: u32,
-    /// The expected increase in the overall exam score from learning those questions, from 0 to 1.
-    pub gain: f64,
-    /// The command to run.
-    pub command: String,
+impl ProgressReport {
+    /// Computes the learner's progress as of `now_ms`.
+    ///
+    /// # Errors
+    /// Returns [`RecordError`] if the store can't be read.
+    pub fn load(store: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, RecordError> {
+        let attempts = store.counted_attempts()?;
+        let path = PathProgress::from_attempts(&attempts, bank, now_ms);
+        let planned = bank_for_level(store, bank)?;
+        Ok(Self {
+            due: path.due_questions(&planned, &store.learner()?).len(),
+            history: StudyHistory::from_attempts(store, &attempts, now_ms)?,
+            weak: weak::weak_topics(store, &attempts, bank)?,
+            path,
+        })
+    }
 }
 
 /// The recommended next step, with the command that starts it.
@@ -119,154 +60,11 @@ pub struct NextStep {
 }
 
 impl NextStep {
-    /// Returns the step that ends a quiz session. It defers to the plan, which also knows the learner's exercises.
-    pub(crate) fn follow_plan() -> Self {
+    /// Returns the step that ends a quiz session or a report.
+    pub(crate) fn continue_path() -> Self {
         Self {
-            text: "follow today's study plan.".to_owned(),
-            command: "kvorum plan".to_owned(),
+            text: "continue on the path.".to_owned(),
+            command: "kvorum".to_owned(),
         }
     }
-}
-
-impl Progress {
-    /// Computes the learner's progress as of `now_ms`, with a next step that is never an exercise.
-    ///
-    /// # Errors
-    /// Returns [`QuizError::Record`] if the progress database can't be read.
-    pub fn gather(record: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, QuizError> {
-        Self::with_offers(record, bank, now_ms, &[])
-    }
-
-    /// Computes the learner's progress as of `now_ms`. The next step comes from the study plan, which chooses its
-    /// exercises from `offers`.
-    ///
-    /// # Errors
-    /// Returns [`QuizError::Record`] if the progress database can't be read.
-    pub fn with_offers(
-        record: &dyn StudyStore,
-        bank: &Bank,
-        now_ms: i64,
-        offers: &[Offer],
-    ) -> Result<Self, QuizError> {
-        let learner = record.learner()?;
-        let quiz = index_by_lesson(record.lesson_counts(AttemptKind::Quiz)?);
-        let exercises = index_by_lesson(record.lesson_counts(AttemptKind::Exercise)?);
-        let planned = &*bank_for_level(record, bank)?;
-        // Below the staff level, that chapter has a row if the learner has tried it, but it affects nothing else.
-        let is_extra = |lesson| lesson == STAFF_CHAPTER && !planned.lessons().contains(&lesson);
-        let mut numbers = planned.lessons();
-        numbers.extend(quiz.keys().chain(exercises.keys()));
-        let mut lessons = Vec::new();
-        for lesson in numbers {
-            let Some(title) = lesson_title(lesson) else {
-                continue;
-            };
-            let mut progress = LessonProgress {
-                lesson,
-                title,
-                ..LessonProgress::from_questions(lesson, bank, &learner, now_ms)
-            };
-            if let Some(quiz) = quiz.get(&lesson) {
-                (progress.asked, progress.right) = (quiz.asked, quiz.right);
-                progress.last_ms = Some(quiz.last_ms);
-            }
-            if let Some(exercises) = exercises.get(&lesson) {
-                progress.exercises_tried = exercises.distinct;
-                progress.exercises_passed = exercises.ever_known;
-                progress.exercise_minutes = record.exercise_ms(lesson)?.div_ceil(60_000);
-                progress.last_ms = progress.last_ms.max(Some(exercises.last_ms));
-            }
-            progress.last_ms = progress.last_ms.map(|last_ms| last_ms.min(now_ms));
-            if is_extra(lesson) {
-                progress.due = 0;
-            }
-            lessons.push(progress);
-        }
-        let counted = &lessons[..lessons.partition_point(|row| !is_extra(row.lesson))];
-        let plan = record.plan()?;
-        Ok(Self {
-            readiness: Readiness::for_learner(&learner, planned, None, now_ms),
-            measured: learner.course().answers,
-            raises: most_improvable_lesson(&learner, planned, counted, now_ms),
-            plan,
-            due: lessons.iter().map(|lesson| lesson.due).sum(),
-            trend: Trend::from_store(record, now_ms)?,
-            calibration: record.calibration()?,
-            next: StudyPlan::current(record, planned, now_ms, offers)?.next_step(),
-            weak: weak_misconceptions(record, bank)?,
-            lessons,
-        })
-    }
-}
-
-fn index_by_lesson(counts: Vec<LessonCount>) -> BTreeMap<u8, LessonCount> {
-    counts
-        .into_iter()
-        .map(|count| (count.lesson, count))
-        .collect()
-}
-
-impl LessonProgress {
-    /// Computes a lesson's readiness and question counts, using only the questions that are still in the bank.
-    fn from_questions(lesson: u8, bank: &Bank, learner: &Learner, now_ms: i64) -> Self {
-        let mut progress = Self {
-            readiness: Readiness::for_learner(learner, bank, Some(lesson), now_ms),
-            ..Self::default()
-        };
-        for question in bank.lesson_questions(lesson) {
-            if question.is_exam {
-                continue;
-            }
-            progress.questions += 1;
-            progress.due += u32::from(learner.is_due(question, now_ms));
-            if let Some(state) = learner.state(question) {
-                progress.seen += 1;
-                progress.known += u32::from(state.last_right);
-            }
-        }
-        progress
-    }
-}
-
-fn weak_misconceptions(
-    record: &dyn StudyStore,
-    bank: &Bank,
-) -> Result<Vec<WeakMisconception>, QuizError> {
-    let counts = record.weak_misconceptions()?;
-    Ok(counts
-        .into_iter()
-        .filter_map(|count| {
-            let misconception = bank.misconception(&count.misconception)?;
-            Some(WeakMisconception {
-                id: misconception.id.clone(),
-                name: misconception.name.clone(),
-                truth: misconception.truth.clone(),
-                anchor: misconception.anchor.clone(),
-                open: count.open,
-                shown: count.shown,
-            })
-        })
-        .collect())
-}
-
-/// Finds the lesson that would improve readiness most if the learner knew all its questions. The earliest lesson wins a
-/// tie.
-fn most_improvable_lesson(
-    learner: &Learner,
-    bank: &Bank,
-    lessons: &[LessonProgress],
-    now_ms: i64,
-) -> Option<Raise> {
-    let share = |grounds: ReadinessInputs| Readiness::from_lesson_inputs(bank, &[grounds]).share;
-    let raises = lessons.iter().map(|lesson| {
-        let grounds = ReadinessInputs::for_learner(learner, bank, lesson.lesson, now_ms);
-        Raise {
-            lesson: lesson.lesson,
-            questions: lesson.questions - lesson.seen + lesson.due,
-            gain: (share(grounds.with_min_recall(1.0)) - share(grounds)) / lessons.len() as f64,
-            command: format!("kvorum quiz --lesson {}", lesson.lesson),
-        }
-    });
-    let open = raises.filter(|raise| raise.questions > 0);
-    open.reduce(|best, next| if next.gain > best.gain { next } else { best })
 }

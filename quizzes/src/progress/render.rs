@@ -1,32 +1,24 @@
 //! Renders the progress report as terminal text.
 
-use super::{LessonProgress, Progress, Trend};
+use super::{NextStep, ProgressReport, StudyDay, StudyHistory, WeakTopic};
 use crate::bank::Bank;
 use crate::error::QuizError;
-use crate::lesson::lesson_title;
+use crate::internal::path::{PathProgress, Unit, UnitStatus, units};
+use crate::lesson::{STAFF_CHAPTER, lesson_title};
 use crate::plan::{day_text, days_between, format_days_from_now, is_upcoming};
-use crate::screen_text::{ScreenText, Tone, to_percent};
-use crate::store::{Calibration, DayCount, StudyStore};
+use crate::screen_text::{ScreenText, Tone, count_with_noun};
+use crate::store::{AttemptKind, InterviewPlan, StudyStore};
 
-/// The maximum number of misconceptions to list. A longer list wouldn't tell the learner where to focus.
+/// The maximum number of weak topics to list. A longer list wouldn't tell the learner where to focus.
 const WEAK_SHOWN_MAX: usize = 5;
-/// The minimum number of answers needed to show how accurate the predictions were.
-const CALIBRATION_ANSWERS_MIN: u32 = 20;
+/// The columns that a unit's row needs besides the title, for its number, its status and the spaces between them.
+const ROW_COLUMNS: usize = 19;
 
-/// The note shown instead of the usual explanation until the learner has answered a question.
-const NOT_MEASURED: &str = "You haven't answered any questions yet, so this is a default estimate. For a better \
-    one, take the placement test: kvorum quiz --place";
+const READY_RULE: &str = "You are ready on a unit once you have answered two of its questions in a row correctly, \
+    without a hint. Reviews keep it ready.";
 
-/// The width of a readiness bar in columns, in a normal and in a narrow terminal.
-const BAR_COLUMNS: usize = 20;
-const BAR_COLUMNS_NARROW: usize = 8;
-/// Terminals with fewer columns than this use the narrow layout.
-const NARROW: usize = 64;
-/// The columns that a lesson's row needs besides the title and the bar, for the lesson number, score and counts.
-const COUNT_COLUMNS: usize = 33;
-
-/// Renders the learner's progress at `now_ms` for a terminal that is `width` columns wide. The report shows the
-/// readiness for each lesson, the trend, remaining misconceptions, prediction accuracy and the next step.
+/// Renders the learner's progress at `now_ms` for a terminal that is `width` columns wide. The report shows the number
+/// of ready units, the state of each unit, the history and the weak topics.
 ///
 /// # Errors
 /// Returns [`QuizError::Record`] if the progress database can't be read.
@@ -37,73 +29,61 @@ pub fn render_progress(
     width: usize,
     colour: bool,
 ) -> Result<String, QuizError> {
-    let progress = Progress::gather(record, bank, now_ms)?;
-    Ok(render_report(&progress, now_ms, width, colour))
-}
-
-/// Renders a report that was gathered at `now_ms`, like [`render_progress`].
-#[must_use]
-pub fn render_report(progress: &Progress, now_ms: i64, width: usize, colour: bool) -> String {
+    let report = ProgressReport::load(record, bank, now_ms)?;
     let mut text = ScreenText::new(width, colour);
-    let readiness = progress.readiness;
-    text.push_heading(&format!(
-        "Estimated exam score: {}% (90% interval: {} to {}%)",
-        to_percent(readiness.share),
-        to_percent(readiness.low),
-        to_percent(readiness.high)
-    ));
-    text.push_paragraphs(match progress.measured {
-        0 => NOT_MEASURED,
-        _ => {
-            "This is how you would score today on questions that you haven't seen, including lucky guesses."
-        }
-    });
-    text.push_paragraphs(&describe_interview_status(progress, now_ms))
+    let streak_days = report.history.streak_days;
+    let status = describe_status(record.plan()?, report.due, streak_days, now_ms);
+    text.push_heading(&report.path.figure())
+        .push_paragraphs(READY_RULE)
+        .push_paragraphs(&status)
         .push_raw("\n");
-    for lesson in &progress.lessons {
-        render_lesson_row(&mut text, lesson);
+    let exercises = record.lesson_counts(AttemptKind::Exercise)?;
+    for lesson in 1..=STAFF_CHAPTER {
+        let own = Vec::from_iter(units().iter().filter(|unit| unit.lesson == lesson));
+        let exercises = exercises.iter().find(|count| count.lesson == lesson);
+        if own.is_empty() && exercises.is_none() {
+            continue;
+        }
+        let title = lesson_title(lesson).unwrap_or_default();
+        text.push_heading(&format!("Lesson {lesson}: {title}"));
+        for unit in own {
+            render_unit_row(&mut text, unit, &report.path);
+        }
+        if let Some(count) = exercises {
+            let (passed, tried) = (count.ever_known, count.distinct);
+            let minutes = record.exercise_ms(lesson)?.div_ceil(60_000);
+            let line = format!("exercises: {passed} passed, {tried} attempted, {minutes} min");
+            text.push_indented("     ", "     ", &line);
+        }
     }
-    let legend = "# lower bound, = 90% interval; known: your last answer was correct";
-    text.push_indented("    ", "    ", legend);
-    if progress.trend.days.iter().any(|day| day.answers > 0) {
-        text.push_raw("\n")
-            .push_labeled("Trend", &render_trend(&progress.trend));
-    }
-    if !progress.weak.is_empty() {
-        text.push_raw("\n")
-            .push_heading("Misconceptions to work on");
-    }
-    let weak = progress.weak.iter().take(WEAK_SHOWN_MAX);
-    let weak = weak.map(|weak| format!("\"{}\" {}", weak.name, weak.truth));
-    text.push_list("Misconception", "  - ", &weak.collect::<Vec<_>>());
-    render_calibration(&mut text, &progress.calibration);
-    text.push_raw("\n");
-    render_next_step(&mut text, progress);
-    text.into_text()
+    render_history(&mut text, &report.history);
+    render_weak_topics(&mut text, &report.weak);
+    render_next_step(&mut text, &NextStep::continue_path());
+    Ok(text.into_text())
 }
 
-/// Renders the lesson with the most room to improve, and the study plan's next step.
-fn render_next_step(text: &mut ScreenText, progress: &Progress) {
-    if let Some(raise) = progress.raises.as_ref().filter(|_| progress.measured > 0) {
-        let title = lesson_title(raise.lesson).unwrap_or_default();
-        let what = format!("lesson {}, {title}.", raise.lesson);
-        text.push_labeled("Most room to improve", &what);
-    }
-    text.push_labeled("Next", &progress.next.text);
-    text.push_raw(&format!("    {}\n", progress.next.command));
+pub(crate) fn render_next_step(text: &mut ScreenText, next: &NextStep) {
+    text.push_raw("\n").push_labeled("Next", &next.text);
+    text.push_raw(&format!("    {}\n", next.command));
 }
 
-fn describe_interview_status(progress: &Progress, now_ms: i64) -> String {
-    let due = match progress.due {
+/// Describes the interview's date, the due reviews and the streak.
+pub(crate) fn describe_status(
+    plan: Option<InterviewPlan>,
+    due: usize,
+    streak_days: u32,
+    now_ms: i64,
+) -> String {
+    let due = match due {
         0 => "Nothing is due for review.".to_owned(),
         1 => "1 question is due for review.".to_owned(),
         due => format!("{due} questions are due for review."),
     };
-    let streak = match progress.trend.streak_days {
+    let streak = match streak_days {
         0 | 1 => String::new(),
         days => format!(" You have studied {days} days in a row."),
     };
-    let day = match progress.plan {
+    let day = match plan {
         Some(plan) if is_upcoming(plan.interview_ms, now_ms) => {
             let days = format_days_from_now(days_between(now_ms, plan.interview_ms));
             let on = day_text(plan.interview_ms);
@@ -114,52 +94,49 @@ fn describe_interview_status(progress: &Progress, now_ms: i64) -> String {
     format!("{day}{due}{streak}")
 }
 
-fn render_lesson_row(text: &mut ScreenText, lesson: &LessonProgress) {
-    let readiness = lesson.readiness;
-    let bar = match text.width() < NARROW {
-        true => BAR_COLUMNS_NARROW,
-        false => BAR_COLUMNS,
+fn render_unit_row(text: &mut ScreenText, unit: &Unit, path: &PathProgress) {
+    let longest = units().iter().map(|it| it.title.chars().count()).max();
+    let columns = longest.unwrap_or(0).min(text.width() - ROW_COLUMNS);
+    let status = match path.status(unit) {
+        UnitStatus::New => "to do".into(),
+        UnitStatus::NeedsReview => text.colorize(Tone::Bad, "needs review"),
+        UnitStatus::Ready => text.colorize(Tone::Good, "ready"),
     };
-    let columns = |share: f64| (share * bar as f64).round() as usize;
-    let (low, high) = (columns(readiness.low), columns(readiness.high).min(bar));
-    let sure = "#".repeat(low);
-    let unsure = "=".repeat(high.saturating_sub(low));
-    let empty = ".".repeat(bar - high.max(low));
-    let title_columns = text.width().saturating_sub(bar + COUNT_COLUMNS).max(8);
-    let title = truncate(lesson.title, title_columns);
-    let share = to_percent(readiness.share);
-    let mut counts = format!("{share:>3}%  {}/{} known", lesson.known, lesson.questions);
-    if lesson.due > 0 {
-        let due = format!(", {} due", lesson.due);
-        if title_columns + bar + 6 + counts.len() + due.len() <= text.width() {
-            counts.push_str(&due);
-        }
+    let (number, title) = (unit.number, truncate(&unit.title, columns));
+    text.push_raw(&format!("{number:>3}  {title:<columns$}  {status}\n"));
+}
+
+fn render_history(text: &mut ScreenText, history: &StudyHistory) {
+    let totals = history.totals;
+    let done = [
+        (totals.challenges, "challenge", " passed"),
+        (totals.drawings, "drawing", " from memory"),
+        (totals.interviews, "mock interview", ""),
+    ];
+    let done = done.into_iter().filter(|(count, ..)| *count > 0);
+    let done = Vec::from_iter(done.map(|(count, noun, end)| count_with_noun(count, noun) + end));
+    let has_answers = history.days.iter().any(|day| day.answers > 0);
+    if has_answers || !done.is_empty() {
+        text.push_raw("\n").push_heading("History");
     }
-    let row = format!(
-        "{:>3} {title:<title_columns$} {}{unsure}{empty} {counts}\n",
-        lesson.lesson,
-        text.colorize(Tone::Good, &sure)
-    );
-    text.push_raw(&row);
-    if lesson.exercises_tried > 0 {
-        let (passed, tried) = (lesson.exercises_passed, lesson.exercises_tried);
-        let minutes = lesson.exercise_minutes;
-        text.push_raw(&format!(
-            "    exercises: {passed} passed, {tried} attempted, {minutes} min\n"
-        ));
+    if !done.is_empty() {
+        text.push_labeled("In all", &format!("{}.", done.join(", ")));
+    }
+    if has_answers {
+        text.push_labeled("Trend", &render_trend(&history.days));
     }
 }
 
 /// Renders a sparkline of the daily scores, followed by weekly totals such as `last week 63% of 40 correct`.
-fn render_trend(trend: &Trend) -> String {
+fn render_trend(days: &[StudyDay]) -> String {
     const MARKS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
-    let mark = |day: &DayCount| match (8 * day.right).checked_div(day.answers) {
+    let mark = |day: &StudyDay| match (8 * day.right).checked_div(day.answers) {
         None => '.',
         Some(eighth) => MARKS[(eighth as usize).min(7)],
     };
-    let marks: String = trend.days.iter().map(mark).collect();
+    let marks: String = days.iter().map(mark).collect();
     let weeks = ["3 weeks ago", "2 weeks ago", "last week", "this week"];
-    let told = trend.days.chunks(7).zip(weeks).filter_map(|(days, name)| {
+    let told = days.chunks(7).zip(weeks).filter_map(|(days, name)| {
         let answers: u32 = days.iter().map(|day| day.answers).sum();
         let right: u32 = days.iter().map(|day| day.right).sum();
         let share = (100 * right).checked_div(answers)?;
@@ -170,22 +147,16 @@ fn render_trend(trend: &Trend) -> String {
     format!("{marks}  {legend}\n{}.", told.join(", "))
 }
 
-fn render_calibration(text: &mut ScreenText, calibration: &[Calibration]) {
-    let answers: u32 = calibration.iter().map(|one| one.answers).sum();
-    if answers < CALIBRATION_ANSWERS_MIN {
-        return;
+pub(crate) fn render_weak_topics(text: &mut ScreenText, weak: &[WeakTopic]) {
+    if !weak.is_empty() {
+        text.push_raw("\n").push_heading("Weak topics");
     }
-    text.push_raw("\n")
-        .push_heading("How accurate the estimates were");
-    for one in calibration {
-        let held = format!(
-            "predicted {}% correct, actual {}% ({} answers)",
-            to_percent(one.foretold),
-            to_percent(one.right),
-            one.answers
-        );
-        text.push_indented("  ", "    ", &held);
-    }
+    let lines = weak.iter().take(WEAK_SHOWN_MAX).map(|topic| {
+        let quote = if topic.is_misconception { "\"" } else { "" };
+        let (name, truth) = (&topic.mistake.name, &topic.mistake.truth);
+        format!("{quote}{name}{quote} {truth}")
+    });
+    text.push_list("Topic", "  - ", &Vec::from_iter(lines));
 }
 
 fn truncate(title: &str, columns: usize) -> String {

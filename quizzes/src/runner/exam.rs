@@ -45,7 +45,7 @@ pub(super) fn run_exam(mut session: QuizSession<'_>, bank: &Bank) -> Result<Summ
         }
         score.count_answer(answered);
     }
-    let next = NextStep::follow_plan();
+    let next = NextStep::continue_path();
     let summary = score.into_summary(chosen, ending, next);
     let mut text = session.new_screen_text();
     render_report(&mut text, &summary);
@@ -85,10 +85,9 @@ fn ask_all_questions<'b>(
         let Some(pick) = chooser.next(session.clock.now_ms()) else {
             break;
         };
-        let heading = Heading {
+        let heading = Heading::Numbered {
             number,
             of: chosen,
-            is_upper_bound: false,
             reason: None,
         };
         if let Some(answered) = session.ask_question(pick.question, &heading, false)? {

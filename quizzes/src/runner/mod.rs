@@ -13,11 +13,13 @@ mod practice;
 mod session;
 mod speech;
 mod terminal;
+mod unit;
 
 use serde::Serialize;
 
 pub use speech::{run_speaking, speaking_sheet};
 pub use terminal::{Line, Lines, Terminal};
+pub use unit::{ask_follow_ups, ask_step_question};
 
 use crate::bank::Bank;
 use crate::choose::{ExerciseCall, QuestionPool};
@@ -40,7 +42,7 @@ pub enum Mode {
     Exam,
     /// Asks the opening or closing poll question of this lesson.
     Poll(u8),
-    /// Asks an easy question from each lesson, to find where the learner should start.
+    /// Asks the follow-ups of the short path, to find the units that the learner can skip.
     Placement,
 }
 

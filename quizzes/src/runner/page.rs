@@ -14,14 +14,17 @@ const ROWS_BESIDE: usize = 4;
 /// The minimum number of text rows per page, even on a very short screen.
 const ROWS_MIN: usize = 8;
 
-/// The contents of the heading above a question, such as "Question 2 of 10".
-pub(super) struct Heading<'h> {
-    pub number: usize,
-    pub of: usize,
-    /// Whether the session may end before question number `of`.
-    pub is_upper_bound: bool,
-    /// The reason that this question was chosen, if it should be shown.
-    pub reason: Option<&'h str>,
+/// The heading above a question.
+pub(super) enum Heading<'h> {
+    /// A place in a session, such as "Question 2 of 10".
+    Numbered {
+        number: usize,
+        of: usize,
+        /// The reason that this question was chosen, if it should be shown.
+        reason: Option<&'h str>,
+    },
+    /// The title of a unit's step.
+    Titled(&'h str),
 }
 
 /// Describes a session's scope, such as `lesson 2, Consistent Hashing` or `all lessons`.
@@ -77,22 +80,22 @@ pub(super) fn render_question(
     asked: &DrawnQuestion<'_>,
     heading: &Heading<'_>,
 ) {
-    let Heading { number, reason, .. } = heading;
-    let of = match heading.is_upper_bound {
-        true => format!("at most {}", heading.of),
-        false => heading.of.to_string(),
-    };
     let (lesson, difficulty) = (asked.question().lesson, asked.question().difficulty);
     text.push_raw("\n");
-    text.push_heading(&match text.is_for_screen_reader() {
-        true => {
+    text.push_heading(&match heading {
+        Heading::Titled(title) => (*title).to_owned(),
+        Heading::Numbered { number, of, .. } if text.is_for_screen_reader() => {
             format!("Question {number} of {of}. Lesson {lesson}. Difficulty {difficulty} of 5.")
         }
-        false => {
+        Heading::Numbered { number, of, .. } => {
             format!("Question {number} of {of}  (lesson {lesson}, difficulty {difficulty} of 5)")
         }
     });
-    if let Some(reason) = reason {
+    if let Heading::Numbered {
+        reason: Some(reason),
+        ..
+    } = heading
+    {
         text.push_paragraphs(&format!("Why now: {reason}."));
     }
     text.push_optional_blank_line();

@@ -1,13 +1,13 @@
-//! Runs the placement test in a terminal. Feedback is brief, because the lessons provide the explanations.
+//! Runs the placement test in a terminal. Feedback is brief, because the units provide the explanations.
 
 use super::Summary;
 use super::page::{self, Heading};
 use super::session::{Interruption, QuizSession, ScoreSheet, to_ending};
 use crate::bank::{Bank, Question};
-use crate::choose::{PlacementStep, is_known, next_placement};
+use crate::choose::{PlacementStep, next_placement};
 use crate::error::QuizError;
+use crate::internal::path::{PathProgress, mark_placement_asked, units};
 use crate::learner::Learner;
-use crate::plan_options::bank_for_level;
 use crate::progress::NextStep;
 use crate::screen_text::count_with_noun;
 
@@ -15,53 +15,36 @@ pub(super) fn run_placement_test(
     mut session: QuizSession<'_>,
     bank: &Bank,
 ) -> Result<Summary, QuizError> {
-    let bank = &*bank_for_level(session.record, bank)?;
     let learner = session.record.learner()?;
     if let Some(first) = next_placement(bank, &learner, &[]) {
-        let most = count_with_noun(first.of, "question");
+        let length = count_with_noun(first.of, "question");
         let mut text = session.new_screen_text();
-        text.push_heading(&match first.at_least == first.of {
-            true => format!("Placement test: {most}"),
-            false => format!("Placement test: {} to {most}", first.at_least),
-        });
+        text.push_heading(&format!("Placement test: {length}"));
         text.push_paragraphs(
-            "You get an easy question from each lesson, then a harder one for each that you got right. The test ends \
-             early if you miss two of the harder ones. It's fine to guess.",
+            "These are an interviewer's follow-ups on the main units. A right answer takes its unit off your path, so \
+             don't guess. Type n if you don't know.",
         );
         session.write(text)?;
     }
     let mut placement = PlacementRound::default();
     let ending = to_ending(placement.ask_all_questions(&mut session, bank, &learner))?;
-    let learner = session.record.learner()?;
-    let lessons = bank.lessons();
-    let known = lessons
-        .iter()
-        .filter(|lesson| is_known(&learner, bank, **lesson));
-    let known: Vec<String> = known.map(u8::to_string).collect();
-    let skipped = match known.as_slice() {
-        [] => String::new(),
-        all if all.len() == lessons.len() => {
-            "You already know the basics of every lesson.".to_owned()
-        }
-        [one] => format!("Your plan shortens lesson {one} to its cheat sheet."),
-        [most @ .., last] => format!(
-            "Your plan shortens lessons {} and {last} to their cheat sheets.",
-            most.join(", ")
-        ),
-    };
     let summary = placement
         .score
-        .into_summary(placement.shown, ending, NextStep::follow_plan());
+        .into_summary(placement.shown, ending, NextStep::continue_path());
     let mut text = session.new_screen_text();
     text.push_raw("\n").push_heading(&match summary.answered {
         0 if summary.chosen == 0 => {
-            "You have already answered questions from every lesson.".to_owned()
+            "You have already answered every question of the placement test.".to_owned()
         }
         0 => "No questions answered.".to_owned(),
         answered => format!("{} of {answered} correct. All saved.", summary.right),
     });
-    if !skipped.is_empty() {
-        text.push_paragraphs(&skipped);
+    let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
+    let done = units().iter().filter(|it| it.is_short && path.is_done(it));
+    let done = Vec::from_iter(done.map(|unit| &unit.title));
+    if !done.is_empty() {
+        text.push_paragraphs("Your path skips these units, and reviews will ask about them:")
+            .push_list("Unit", "  - ", &done);
     }
     page::render_next_step(&mut text, &summary.next);
     session.write(text)?;
@@ -97,10 +80,11 @@ impl PlacementRound {
         step: PlacementStep<'_>,
     ) -> Result<Option<bool>, Interruption> {
         self.shown = step.number;
-        let heading = Heading {
+        let id = step.question.id.to_string();
+        mark_placement_asked(session.record, &id, session.clock.now_ms())?;
+        let heading = Heading::Numbered {
             number: step.number,
             of: step.of,
-            is_upper_bound: step.at_least < step.of,
             reason: None,
         };
         let Some(answered) = session.ask_question(step.question, &heading, false)? else {

@@ -6,6 +6,7 @@ use super::{Ending, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
 use crate::error::QuizError;
+use crate::internal::path::PathProgress;
 use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, count_with_noun, printable_path};
 
@@ -39,7 +40,7 @@ pub(super) fn run_practice(
         practice.print_welcome(&mut session)?;
     }
     let ending = to_ending(practice.ask_all_questions(&mut session))?;
-    let next = NextStep::follow_plan();
+    let next = NextStep::continue_path();
     let Practice { chosen, score, .. } = practice;
     let summary = score.into_summary(chosen, ending, next);
     let mut text = session.new_screen_text();
@@ -55,6 +56,8 @@ pub(super) fn run_practice(
         }
         _ => render_score(&mut text, &summary),
     }
+    let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
+    text.push_paragraphs(&path.figure());
     page::render_next_step(&mut text, &summary.next);
     session.write(text)?;
     Ok(summary)
@@ -98,23 +101,16 @@ impl Practice<'_> {
             number += 1;
             // Repeating missed questions can push the count above the estimate.
             self.chosen = self.chosen.max(number);
-            let heading = Heading {
+            let heading = Heading::Numbered {
                 number,
                 of: self.chosen,
-                is_upper_bound: false,
                 reason: Some(&pick.reason),
             };
             let Some(mut answered) = session.ask_question(pick.question, &heading, true)? else {
                 continue;
             };
-            let mut read = session.ask_self_assessment(&mut answered);
+            let mut read = session.show_feedback(&mut answered);
             let now_ms = session.clock.now_ms();
-            if read.is_ok() {
-                let mut verdict = session.new_screen_text();
-                page::render_verdict(&mut verdict, &answered)?;
-                read = session.print_paged(verdict);
-            }
-            session.remember_prediction_script(&answered.asked);
             // Look ahead on a copy of the chooser to see whether this is the last question, because a missed one may be
             // repeated.
             let mut ahead = self.chooser.clone();

@@ -209,9 +209,17 @@ impl<'s> QuizSession<'s> {
         }))
     }
 
-    /// Remembers the script of a prediction question, so that pressing `s` shows its run.
-    pub(super) fn remember_prediction_script(&mut self, asked: &DrawnQuestion<'_>) {
-        self.predicted = asked.script();
+    /// Shows the verdict, after the self-assessment of a short answer. Pressing `s` then shows a prediction's run.
+    pub(super) fn show_feedback(
+        &mut self,
+        answered: &mut AnsweredQuestion<'_>,
+    ) -> Result<(), Interruption> {
+        self.ask_self_assessment(answered)?;
+        let mut verdict = self.new_screen_text();
+        page::render_verdict(&mut verdict, answered)?;
+        self.print_paged(verdict)?;
+        self.predicted = answered.asked.script();
+        Ok(())
     }
 
     /// Prompts until the learner gives a valid answer, and returns it with the number of hints used. With piped input,

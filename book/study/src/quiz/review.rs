@@ -1,16 +1,18 @@
 //! The calls of a question session. The page remembers what the session has asked, and sends that with each `next`.
 
 use kvorum::base::hash::hash64_with;
-use kvorum_quiz::choose::{Chooser, QuestionPool, is_known, next_placement};
+use kvorum_quiz::choose::{Chooser, QuestionPool, next_placement};
+use kvorum_quiz::internal::path::{self, UNIT_QUESTIONS_MAX, Unit, find_unit, units};
 use kvorum_quiz::{
-    Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, bank_for_level,
-    exercise, lesson_title,
+    Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, exercise,
+    lesson_title,
 };
 use kvorum_stage::Declined;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::links::{lesson_link, with_section_link};
+use super::links::with_section_link;
+use super::path::load_progress;
 use super::{ELAPSED_MS_MAX, StudyContext, store_error, validate_lesson};
 
 /// The maximum number of questions in one session.
@@ -24,6 +26,7 @@ enum RoundMode {
     Review,
     Exam,
     Placement,
+    Unit,
 }
 
 #[derive(Deserialize)]
@@ -34,14 +37,21 @@ pub(super) struct NextRequest {
     seed: Option<u32>,
     #[serde(default)]
     asked: Vec<RoundEntry>,
+    unit: Option<String>,
+    /// One of the unit's questions, to ask between its steps.
+    question: Option<String>,
 }
 
-/// A question that the session has asked. `right` is `None` if it was skipped.
+/// A question that the session has asked. `right` is `None` if it was skipped. A unit needs only the ID.
 #[derive(Deserialize)]
-struct RoundEntry {
-    id: String,
-    right: Option<bool>,
+#[serde(untagged, expecting = "a question's ID, or an object with its `id`")]
+enum RoundEntry {
+    Id(String),
+    Graded { id: String, right: Option<bool> },
 }
+
+/// The questions that a session has asked, each with whether its answer was right.
+type Asked<'b> = [(&'b Question, Option<bool>)];
 
 #[derive(Deserialize)]
 pub(super) struct HintRequest {
@@ -69,8 +79,7 @@ pub(super) struct RegradeRequest {
 }
 
 fn find_question<'b>(bank: &'b Bank, id: &str) -> Result<&'b Question, Declined> {
-    let question = id.parse().ok().and_then(|id| bank.question(id));
-    question.ok_or_else(|| {
+    path::find_question(bank, id).ok_or_else(|| {
         Declined::new(
             Declined::UNKNOWN,
             format!("question {id} is not in the question bank; start a new session"),
@@ -94,10 +103,11 @@ pub(super) fn next_question(
         return Err(Declined::new(Declined::TOO_LARGE, message));
     }
     let lesson = validate_lesson(request.lesson)?;
-    let asked = request
-        .asked
-        .iter()
-        .map(|entry| Ok((find_question(bank, &entry.id)?, entry.right)));
+    let unit = requested_unit(request)?;
+    let asked = request.asked.iter().map(|entry| match entry {
+        RoundEntry::Id(id) => Ok((find_question(bank, id)?, None)),
+        RoundEntry::Graded { id, right } => Ok((find_question(bank, id)?, *right)),
+    });
     let asked: Vec<_> = asked.collect::<Result<_, Declined>>()?;
     let seed = request
         .seed
@@ -116,27 +126,26 @@ pub(super) fn next_question(
     let done = asked.len();
     let mut step =
         json!({ "seed": seed, "number": done + 1, "of": done, "question": null, "reason": null });
+    if let Some(unit) = unit {
+        let progress = load_progress(context)?;
+        let asked = Vec::from_iter(asked.iter().map(|(it, _)| it.id.to_string()));
+        let next = request.question.as_deref();
+        if let Some(id) = next.or_else(|| progress.next_question(unit, &asked)) {
+            step["question"] = draw(find_question(bank, id)?);
+            step["of"] = json!(UNIT_QUESTIONS_MAX.max(done + 1));
+        }
+        if next.is_none() {
+            path::mark_follow_up_asked(store, unit, now_ms).map_err(store_error)?;
+        }
+        step["status"] = json!(progress.status(unit));
+        step["ready"] = json!(progress.ready_count());
+        return Ok(step);
+    }
     let pool = match request.mode {
-        RoundMode::Practice => QuestionPool::Practice,
+        RoundMode::Practice | RoundMode::Unit => QuestionPool::Practice,
         RoundMode::Review => QuestionPool::Review,
         RoundMode::Exam => QuestionPool::Exam,
-        RoundMode::Placement => {
-            let bank = &*bank_for_level(store, bank).map_err(store_error)?;
-            let learner = store.learner().map_err(store_error)?;
-            if let Some(next) = next_placement(bank, &learner, &asked) {
-                step["question"] = draw(next.question);
-                step["of"] = json!(next.of);
-                step["at_least"] = json!(next.at_least);
-            } else {
-                let (known, rest): (Vec<u8>, Vec<u8>) = bank
-                    .lessons()
-                    .into_iter()
-                    .partition(|lesson| is_known(&learner, bank, *lesson));
-                let start = rest.first().map(|lesson| lesson_link(bank, *lesson));
-                step["placed"] = json!({ "known": known, "start": start });
-            }
-            return Ok(step);
-        }
+        RoundMode::Placement => return placement_step(context, &asked, step, draw),
     };
     let calls = exercise::priority_topics(store, context.exercises).map_err(store_error)?;
     let chooser_seed = u64::from(seed) + ((done as u64) << u32::BITS);
@@ -153,6 +162,56 @@ pub(super) fn next_question(
         step["of"] = json!(of.max(done + 1));
         step["reason"] = json!((pool != QuestionPool::Exam).then_some(pick.reason));
     }
+    Ok(step)
+}
+
+/// Returns the unit whose questions are requested, if the mode is `unit`.
+fn requested_unit(request: &NextRequest) -> Result<Option<&'static Unit>, Declined> {
+    let id = match (request.mode == RoundMode::Unit, &request.unit) {
+        (true, Some(id)) if request.lesson.is_none() => id,
+        (false, None) if request.question.is_none() => return Ok(None),
+        _ => {
+            let message = r#"to ask about a unit, send the mode "unit" and its ID as "unit", without a "lesson""#;
+            return Err(Declined::new(Declined::MALFORMED, message));
+        }
+    };
+    let unknown = |what: String| Declined::new(Declined::UNKNOWN, what + "; reload the page");
+    let unit = find_unit(id).ok_or_else(|| unknown(format!("there is no unit {id:.60}")))?;
+    match &request.question {
+        Some(question) if !unit.questions.iter().any(|it| question.starts_with(it)) => Err(
+            unknown(format!("the unit {id} has no question {question:.60}")),
+        ),
+        _ => Ok(Some(unit)),
+    }
+}
+
+/// Adds the placement test's next question to `step`, or its result if it is over.
+fn placement_step(
+    context: &StudyContext<'_>,
+    asked: &Asked<'_>,
+    mut step: Value,
+    draw: impl Fn(&Question) -> Value,
+) -> Result<Value, Declined> {
+    let learner = context.store.learner().map_err(store_error)?;
+    if let Some(next) = next_placement(context.bank, &learner, asked) {
+        let id = next.question.id.to_string();
+        path::mark_placement_asked(context.store, &id, context.now_ms).map_err(store_error)?;
+        step["question"] = draw(next.question);
+        step["of"] = json!(next.of);
+        step["at_least"] = json!(next.at_least);
+        return Ok(step);
+    }
+    let progress = load_progress(context)?;
+    let short = Vec::from_iter(units().iter().filter(|unit| unit.is_short));
+    let lessons = short.chunk_by(|one, next| one.lesson == next.lesson);
+    let known = lessons.filter(|own| own.iter().all(|unit| progress.is_done(unit)));
+    let done = short.iter().filter(|unit| progress.is_done(unit));
+    let start = units().iter().find(|unit| !progress.is_done(unit));
+    step["placed"] = json!({
+        "known": Vec::from_iter(known.map(|own| own[0].lesson)),
+        "units": Vec::from_iter(done.map(|unit| &unit.title)),
+        "start": start.map(|it| json!({ "lesson": it.lesson, "title": it.title, "href": it.href() })),
+    });
     Ok(step)
 }
 

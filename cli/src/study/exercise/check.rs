@@ -10,7 +10,7 @@ use kvorum_lessons::exercise::{
 };
 use kvorum_quiz::{Clock as _, SystemClock};
 
-use super::course::{Course, print_next_exercise, print_readiness_gain};
+use super::course::{Course, print_next_exercise};
 use super::{InputMode, debug, environment_error, levels};
 use crate::console::name::with_program_name;
 use crate::console::numbers::count_with_noun;
@@ -67,10 +67,6 @@ pub(super) fn save_and_print_result(
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let before = match checked.failure {
-        None => Course::load(&workshop, db, terminal)?,
-        Some(_) => Course::default(),
-    };
     let level = levels::current_level(sheet.exercise, &workshop);
     save_result(sheet, checked, &mut workshop, db, terminal)?;
     if levels::show_revealed_levels(sheet, checked, level, &workshop, terminal)? {
@@ -98,7 +94,6 @@ pub(super) fn save_and_print_result(
             levels::print_current_level(sheet.exercise, sheet.language, &workshop, terminal)?;
             let course = Course::load(&workshop, db, terminal)?;
             writeln!(terminal)?;
-            print_readiness_gain(sheet.exercise, &before, &course, terminal)?;
             debug::suggest_torture_command(sheet.exercise, terminal)?;
             let next = course.recommend_next(Some(sheet.exercise));
             print_next_exercise(next.as_ref(), InputMode::ByCommand, terminal)?;

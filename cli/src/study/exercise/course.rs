@@ -9,7 +9,7 @@ use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, coding_round,
 use kvorum_quiz::choose::ExerciseCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::plan::Offer;
-use kvorum_quiz::{AttemptKind, Clock as _, LessonProgress, Progress, Record, SystemClock};
+use kvorum_quiz::{AttemptKind, Record};
 
 use super::InputMode;
 use crate::console::terminal::{COMMAND, Terminal};
@@ -27,7 +27,8 @@ const WEAK_BELOW: f64 = 0.6;
 #[derive(Debug, Default)]
 pub(crate) struct CourseLearner {
     items: BTreeMap<String, ItemState>,
-    lessons: Vec<LessonProgress>,
+    /// For each lesson, the number of practice questions answered, and of those whose latest answer was correct.
+    scores: BTreeMap<u8, (u32, u32)>,
     plans_coding_round: bool,
 }
 
@@ -60,11 +61,19 @@ impl CourseLearner {
             return Ok(Self::default());
         }
         let record = record::open_to_read(db, terminal)?;
-        let progress = Progress::gather(&record, &record::bank()?, SystemClock.now_ms());
+        let learner = record.learner().map_err(record::database_error)?;
+        let mut scores = BTreeMap::new();
+        for question in record::bank()?.questions().iter().filter(|it| !it.is_exam) {
+            if let Some(state) = learner.state(question) {
+                let (seen, known) = scores.entry(question.lesson).or_insert((0, 0));
+                *seen += 1;
+                *known += u32::from(state.last_right);
+            }
+        }
         let items = record.items(AttemptKind::Exercise);
         Ok(Self {
             items: items.map_err(record::database_error)?,
-            lessons: progress.map_err(record::quiz_error)?.lessons,
+            scores,
             plans_coding_round: kvorum_quiz::plans_coding_round(&record)
                 .map_err(record::database_error)?,
         })
@@ -77,8 +86,7 @@ impl CourseLearner {
 
     /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
     pub(crate) fn describe_score_if_weak(&self, lesson: u8) -> Option<String> {
-        let LessonProgress { seen, known, .. } =
-            self.lessons.iter().find(|one| one.lesson == lesson)?;
+        let (seen, known) = self.scores.get(&lesson)?;
         let is_weak = *seen >= MET_MIN && f64::from(*known) < WEAK_BELOW * f64::from(*seen);
         is_weak.then(|| format!("{known} of {seen} questions correct"))
     }
@@ -124,16 +132,6 @@ impl Course {
         all.find(|other| {
             card.builds_on.contains(&other.id) && self.exercise_status(other) != CourseState::Passed
         })
-    }
-
-    /// Returns the learner's readiness for a lesson, in percent.
-    pub(super) fn readiness_percent(&self, lesson: u8) -> Option<f64> {
-        let lesson = self
-            .learner
-            .lessons
-            .iter()
-            .find(|one| one.lesson == lesson)?;
-        Some((100.0 * lesson.readiness.share).round())
     }
 
     /// Returns the learner's quiz score as text if the lesson is weak, or `None` otherwise.
@@ -207,26 +205,6 @@ pub(crate) fn available_exercises(
         |id| course.learner.has_passed(id),
         |id| course.learner.items.contains_key(id) || course.begun.contains(&id),
     ))
-}
-
-/// Prints the learner's readiness for the exercise's lesson, and the previous value if passing the exercise raised it.
-pub(super) fn print_readiness_gain(
-    exercise: &Exercise,
-    before: &Course,
-    after: &Course,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    let lesson = exercise.card.lesson();
-    let Some(ready) = after.readiness_percent(lesson) else {
-        return Ok(());
-    };
-    let before = before
-        .readiness_percent(lesson)
-        .filter(|before| *before < ready);
-    let before = before.map_or_else(String::new, |before| format!(", up from {before}%"));
-    let text = format!("Your readiness for lesson {lesson} is {ready}%{before}.");
-    terminal.print_prose(&text)?;
-    Ok(())
 }
 
 /// Prints the recommended next exercise and how to start it.

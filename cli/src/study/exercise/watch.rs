@@ -15,7 +15,7 @@ use kvorum_lessons::exercise::{Checked, Exercise, Happened, Language, Sheet, Wor
 
 use self::bench::{CheckUpdate, CheckWorker};
 use super::check::{print_failure, print_success, progress_line, save_result};
-use super::course::{Course, CourseState, print_next_exercise, print_readiness_gain};
+use super::course::{Course, CourseState, print_next_exercise};
 use super::{
     InputMode, aid, current_exercise, environment_error, find_solution_file, levels, list,
     open_workspace, write_starter,
@@ -169,10 +169,8 @@ impl Watch<'_> {
                     &self.workshop,
                     terminal,
                 )?;
-                let course = Course::load(&self.workshop, self.db, terminal)?;
-                let before = std::mem::replace(&mut self.course, course);
+                self.course = Course::load(&self.workshop, self.db, terminal)?;
                 writeln!(terminal)?;
-                print_readiness_gain(exercise, &before, &self.course, terminal)?;
                 print_next_exercise(
                     self.course.recommend_next(Some(exercise)).as_ref(),
                     asking,

@@ -1,4 +1,5 @@
-//! Estimates readiness, which is the learner's expected score right now on an exam of unseen questions.
+//! Estimates the learner's score right now on an exam of unseen questions. Released reports call it readiness, and no
+//! screen shows it.
 //!
 //! The estimate combines two signals. One is the ability shown by first answers. The other is the practiced material
 //! that the learner still remembers, part of which transfers to new questions. The weights are fitted to simulated

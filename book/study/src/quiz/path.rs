@@ -1,0 +1,147 @@
+//! The calls that report the learner's place on the path, and the one figure for readiness.
+
+#[cfg(test)]
+mod learner;
+#[cfg(test)]
+mod tests;
+
+use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::internal::path::{PathProgress, ProgressReport, Unit, UnitStatus, units};
+use kvorum_quiz::lesson_title;
+use kvorum_stage::Declined;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::links::with_section_link;
+use super::schedule::PathSchedule;
+use super::{StudyContext, overview, store_error};
+
+/// `carts`, `orders` or `cache`.
+type StoreName = &'static str;
+
+/// The response to the `path` call.
+#[derive(Serialize)]
+struct StudyPath {
+    /// Whether the learner has neither studied nor made a plan.
+    is_new: bool,
+    /// The number of units on which the learner is ready.
+    ready: usize,
+    units: Vec<PathUnit>,
+    lessons: Vec<PathLesson>,
+    #[serde(flatten)]
+    schedule: PathSchedule,
+}
+
+#[derive(Serialize)]
+struct PathUnit {
+    id: &'static str,
+    /// Its position on the path, starting at 1.
+    number: u8,
+    lesson: u8,
+    title: &'static str,
+    href: String,
+    minutes: u32,
+    /// Whether it is on the two-hour path.
+    is_short: bool,
+    /// The store that it shows.
+    store: StoreName,
+    status: UnitStatus,
+    /// Whether it is ticked off. Answers in practice can make a unit ready before that.
+    is_done: bool,
+    /// Whether today's plan has it.
+    is_today: bool,
+    challenges: Vec<PathChallenge>,
+}
+
+#[derive(Serialize)]
+struct PathChallenge {
+    id: &'static str,
+    title: &'static str,
+    is_passed: bool,
+}
+
+#[derive(Serialize)]
+struct PathLesson {
+    lesson: u8,
+    title: &'static str,
+    href: String,
+}
+
+impl PathUnit {
+    fn new(unit: &'static Unit, progress: &PathProgress, is_today: bool) -> Self {
+        let challenges = unit.challenges().filter_map(|id| {
+            let outline = challenge_outlines().iter().find(|it| it.id == id)?;
+            Some(PathChallenge {
+                id,
+                title: &outline.title,
+                is_passed: progress.has_passed(id),
+            })
+        });
+        Self {
+            id: &unit.id,
+            number: unit.number,
+            lesson: unit.lesson,
+            title: &unit.title,
+            href: unit.href(),
+            minutes: unit.minutes,
+            is_short: unit.is_short,
+            store: &unit.store,
+            status: progress.status(unit),
+            is_done: progress.is_done(unit),
+            is_today,
+            challenges: challenges.collect(),
+        }
+    }
+}
+
+fn path_lessons() -> Vec<PathLesson> {
+    let lessons = units().chunk_by(|one, next| one.lesson == next.lesson);
+    let lessons = lessons.map(|own| PathLesson {
+        lesson: own[0].lesson,
+        title: lesson_title(own[0].lesson).unwrap_or_default(),
+        href: format!("{}.html", own[0].page),
+    });
+    lessons.collect()
+}
+
+pub(super) fn load_progress(context: &StudyContext<'_>) -> Result<PathProgress, Declined> {
+    PathProgress::load(context.store, context.bank, context.now_ms).map_err(store_error)
+}
+
+pub(super) fn path_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    let progress = load_progress(context)?;
+    let settings = context.store.plan().map_err(store_error)?;
+    let schedule = overview::plan_json(context)?;
+    let units = units().iter().map(|unit| {
+        let is_today = schedule
+            .today
+            .iter()
+            .any(|task| task.unit == Some(&unit.id));
+        PathUnit::new(unit, &progress, is_today)
+    });
+    Ok(json!(StudyPath {
+        is_new: progress.is_new() && settings.is_none(),
+        ready: progress.ready_count(),
+        units: units.collect(),
+        lessons: path_lessons(),
+        schedule,
+    }))
+}
+
+/// Answers the `progress` call, whose released fields come from [`overview::progress_json`].
+pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+    let mut response = overview::progress_json(context)?;
+    let report = ProgressReport::load(context.store, context.bank, context.now_ms);
+    let report = report.map_err(store_error)?;
+    response["ready"] = json!(report.path.ready_count());
+    response["unit_count"] = json!(units().len());
+    response["totals"] = json!(report.history.totals);
+    let weak = report.weak.iter();
+    response["weak"] = Value::from_iter(weak.map(|it| with_section_link(it, &it.mistake.anchor)));
+    let rows = response["history"].as_array_mut().into_iter().flatten();
+    for (row, day) in rows.zip(&report.history.days) {
+        row["challenges"] = json!(day.challenges);
+        row["drawings"] = json!(day.drawings);
+    }
+    Ok(response)
+}

@@ -1,0 +1,325 @@
+//! Tests which units are done and ready, through the calls that the pages make.
+
+use std::collections::BTreeSet;
+
+use kvorum_quiz::internal::drills::{drill_attempt, trace_attempt};
+use kvorum_quiz::internal::path::{UNIT_QUESTIONS_MAX, Unit, find_question, find_unit, units};
+use kvorum_quiz::{Attempt, AttemptKind, StudyStore, mock_completed};
+use serde_json::{Value, json};
+
+use super::learner::Reply::{DontKnow, Guess, Right, RightWithHint, Skip};
+use super::learner::{Learner, coach};
+
+/// The number of simulated learners who guess.
+const GUESSERS: u64 = 24;
+/// The most units on which a learner who guesses may be ready, on average.
+const GUESSED_UNITS_MAX: f64 = 3.0;
+
+fn unit(id: &str) -> &'static Unit {
+    find_unit(id).unwrap()
+}
+
+fn state(status: &str, is_done: bool) -> (String, bool) {
+    (status.to_owned(), is_done)
+}
+
+fn done_units(learner: &mut Learner<'_>) -> Vec<String> {
+    let path = learner.call("path", json!({}));
+    let rows = path["units"].as_array().unwrap().iter();
+    let done = rows.filter(|row| row["is_done"] == true);
+    Vec::from_iter(done.map(|row| row["id"].as_str().unwrap().to_owned()))
+}
+
+#[test]
+fn a_learner_who_passes_every_challenge_but_guesses_is_ready_on_few_units() {
+    let coach = coach();
+    let first_seed: u64 = std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap());
+    let (mut after_path, mut after_reviews) = (0, 0);
+    for seed in first_seed..first_seed + GUESSERS {
+        let mut learner = Learner::new(&coach, seed);
+        for unit in units() {
+            learner.play(unit, Guess);
+        }
+        assert_eq!(done_units(&mut learner).len(), units().len());
+        after_path += learner.ready();
+        for _ in 0..14 {
+            learner.wait_days(1);
+            learner.review(&[Guess]);
+        }
+        after_reviews += learner.ready();
+    }
+    let means = [after_path, after_reviews].map(|sum| sum as f64 / GUESSERS as f64);
+    println!("ready after the path, and after two weeks of reviews: {means:?}");
+    let is_few = means.iter().all(|mean| *mean <= GUESSED_UNITS_MAX);
+    assert!(is_few, "SEED={first_seed}: {means:?}");
+}
+
+#[test]
+fn a_learner_who_answers_correctly_is_ready_on_every_unit_after_the_due_reviews() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    let mut done = 0;
+    for day in units().chunks(3) {
+        learner.review(&[Right]);
+        for unit in day {
+            learner.play(unit, Right);
+            done += 1;
+        }
+        assert_eq!(learner.ready(), done);
+        learner.wait_days(1);
+    }
+    learner.wait_days(60);
+    assert!(learner.ready() < 10, "readiness fades without reviews");
+    let due = learner.call("next", json!({ "mode": "review" }))["of"].take();
+    assert_eq!(learner.review(&[Right]).len(), due);
+    assert_eq!(learner.ready(), 30);
+    let finished = learner.call("finished", json!({}))["finished"].take();
+    assert_eq!(finished, json!(Vec::from_iter(1..=10)));
+}
+
+#[test]
+fn a_unit_asks_until_it_is_ready_or_has_asked_enough() {
+    let (coach, unit) = (coach(), unit("leader"));
+    for (replies, count, status) in [
+        (&[Right][..], 2, "ready"),
+        (&[DontKnow, Right], 3, "ready"),
+        (&[RightWithHint, Right], 3, "ready"),
+        (&[Right, RightWithHint, Right], 3, "needs_review"),
+        (&[DontKnow], UNIT_QUESTIONS_MAX, "needs_review"),
+    ] {
+        let mut learner = Learner::new(&coach, 1);
+        let asked = learner.follow_ups(unit, replies);
+        assert_eq!(asked[0], unit.follow_up);
+        assert_eq!(BTreeSet::from_iter(&asked).len(), count, "{replies:?}");
+        assert_eq!(learner.state(unit), state(status, true), "{replies:?}");
+    }
+    let mut learner = Learner::new(&coach, 1);
+    learner.follow_ups(unit, &[Skip]);
+    assert_eq!(learner.state(unit), state("new", false));
+}
+
+#[test]
+fn every_unit_can_ask_as_many_questions_as_it_may() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in units() {
+        let asked = learner.follow_ups(unit, &[DontKnow]);
+        assert_eq!(asked.len(), UNIT_QUESTIONS_MAX, "{}", unit.id);
+        for id in asked {
+            let question = find_question(&coach.bank, &id).unwrap();
+            assert!(!question.is_exam, "{id}");
+        }
+    }
+}
+
+#[test]
+fn a_repeated_question_counts_only_on_a_later_day() {
+    let (coach, unit) = (coach(), unit("leader"));
+    let mut learner = Learner::new(&coach, 1);
+    let asked = learner.follow_ups(unit, &[DontKnow]);
+    for id in &asked {
+        learner.answer(id, Right);
+    }
+    assert_eq!(learner.ready(), 0);
+    for _ in 0..2 {
+        learner.wait_days(1);
+        learner.answer(&asked[0], Right);
+    }
+    assert_eq!(learner.ready(), 0, "one question isn't enough");
+    learner.answer(&asked[1], Right);
+    assert_eq!(learner.ready(), 1);
+    learner.answer(&asked[2], DontKnow);
+    assert_eq!(learner.ready(), 0);
+}
+
+#[test]
+fn a_passed_challenge_or_a_follow_up_met_in_practice_hides_no_unit() {
+    let (coach, unit) = (coach(), unit("quorums"));
+    let mut learner = Learner::new(&coach, 1);
+    assert_eq!(learner.call("path", json!({}))["is_new"], true);
+    learner.pass_challenges(unit);
+    learner.answer(&unit.follow_up, Right);
+    assert_eq!(learner.state(unit), state("new", false));
+    let path = learner.call("path", json!({}));
+    assert_eq!(path["is_new"], false);
+    assert_eq!(path["units"][9]["challenges"][0]["is_passed"], true);
+    assert_eq!(path["units"][9]["href"], "03-replication.html#unit-quorums");
+    learner.answer(&unit.questions[1], Right);
+    assert_eq!(learner.state(unit), state("ready", false));
+    assert_eq!(learner.follow_ups(unit, &[Right]).len(), 1);
+    assert_eq!(learner.state(unit), state("ready", true));
+}
+
+#[test]
+fn earlier_passes_reading_and_testing_out_tick_off_units_but_make_none_ready() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    let mut save = |kind, item: &str, lesson, exam, hints| {
+        let attempt = Attempt::new(kind, item, lesson, learner.now_ms);
+        let passed = Attempt {
+            right: true,
+            exam,
+            hints,
+            ..attempt
+        };
+        learner.store.append(&passed).unwrap();
+        done_units(&mut learner)
+    };
+    let pass = AttemptKind::Mock;
+    assert!(save(pass, "challenge/dead-disk", 3, false, 0).is_empty());
+    let done = save(pass, "challenge/zone-outage", 3, false, 0);
+    assert_eq!(done, ["replicas"]);
+    assert_eq!(save(AttemptKind::Exercise, "easy", 6, false, 0), done);
+    assert_eq!(save(AttemptKind::Exercise, "helped", 6, true, 1), done);
+    let done = save(AttemptKind::Exercise, "hardest", 6, true, 0);
+    assert_eq!(done[1..], ["failure-detection", "slow-nodes"]);
+    learner.call("read", json!({ "lesson": 9, "task": "sheet" }));
+    learner.call("read", json!({ "lesson": 7 }));
+    assert_eq!(
+        done_units(&mut learner)[3..],
+        ["version-vectors", "merging"]
+    );
+    assert_eq!(learner.ready(), 0);
+    assert_eq!(learner.review(&[Right]).len(), 2 * 5);
+    assert_eq!(learner.ready(), 5);
+}
+
+#[test]
+fn a_reset_starts_only_its_lessons_units_over() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for id in ["ring", "quorums"] {
+        learner.play(unit(id), Right);
+    }
+    learner.call("reset", json!({ "lesson": 3 }));
+    learner.answer(&unit("quorums").follow_up, DontKnow);
+    assert_eq!(done_units(&mut learner), ["ring"]);
+    assert_eq!(learner.ready(), 1);
+}
+
+#[test]
+fn placement_asks_the_short_paths_follow_ups_and_only_a_right_answer_skips_a_unit() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    let request = json!({ "mode": "placement" });
+    let asked = learner.session(request.clone(), &[Right, Skip, Right, DontKnow]);
+    let short = Vec::from_iter(units().iter().filter(|unit| unit.is_short));
+    let follow_ups = Vec::from_iter(short.iter().map(|unit| unit.follow_up.as_str()));
+    assert_eq!(asked, follow_ups);
+    learner.answer(&short[1].follow_up, Right);
+    assert_eq!(done_units(&mut learner), [&*short[0].id, &*short[2].id]);
+    assert_eq!(learner.ready(), 0);
+    let placed = learner.call("next", request)["placed"].take();
+    assert_eq!(placed["start"]["href"], units()[1].href());
+    assert_eq!(placed["units"], json!([short[0].title, short[2].title]));
+
+    assert_eq!(learner.review(&[Right]).len(), 2);
+    assert_eq!(learner.ready(), 2);
+    learner.wait_days(5);
+    let reviewed = learner.review(&[Right]);
+    let is_unmet = |id: &String| follow_ups[3..].contains(&id.as_str());
+    assert!(!reviewed.is_empty() && !reviewed.iter().any(is_unmet));
+}
+
+#[test]
+fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
+    let (coach, unit) = (coach(), unit("leader"));
+    let mut learner = Learner::new(&coach, 1);
+    let mut asked = learner.follow_ups(unit, &[Right]);
+    learner.wait_days(1);
+    assert!(learner.review(&[Right]).is_empty(), "nothing is due yet");
+    learner.wait_days(2);
+    let missed = learner.review(&[DontKnow]);
+    assert!(missed.len() == 1 && !asked.contains(&missed[0]));
+    assert_eq!(learner.state(unit), state("needs_review", true));
+    assert!(learner.review(&[Right]).is_empty());
+    learner.wait_days(1);
+    assert_eq!(learner.review(&[Right]), missed);
+    assert_eq!(learner.state(unit), state("ready", true));
+    asked.extend(missed);
+    learner.wait_days(5);
+    let next = learner.review(&[Right]);
+    assert!(next.len() == 1 && !asked.contains(&next[0]));
+    assert!(unit.questions.contains(&next[0]));
+}
+
+#[test]
+fn a_review_starts_with_the_units_that_are_not_ready() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in &units()[..6] {
+        learner.play(unit, Right);
+    }
+    let missed = learner.follow_ups(unit("merging"), &[DontKnow]);
+    learner.wait_days(3);
+    let asked = learner.review(&[Right]);
+    assert_eq!((&asked[..2], asked.len()), (&missed[..2], 8));
+}
+
+#[test]
+fn speaking_asks_about_the_units_that_are_done() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    learner.play(unit("compaction"), Right);
+    let prompt = learner.call("prompts", json!({ "count": 1 }))["prompts"][0].take();
+    let (page, heading) = prompt["anchor"].as_str().unwrap().split_once('#').unwrap();
+    let steps = format!("{:?}", unit("compaction").steps);
+    assert!(page == "05-lsm-tree" && steps.contains(heading), "{prompt}");
+}
+
+#[test]
+fn the_history_shows_the_building_and_a_wrong_trace_is_a_weak_topic() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    learner.pass_challenges(unit("replicas"));
+    learner.play(unit("replicas"), Right);
+    let now_ms = learner.now_ms;
+    for attempt in [
+        drill_attempt("cart", 3, now_ms),
+        trace_attempt("write", Some("You left out a step."), 3, now_ms),
+        trace_attempt("read", Some("You left out a step."), 3, now_ms),
+        trace_attempt("read", None, 3, now_ms + 1),
+    ] {
+        learner.store.append(&attempt).unwrap();
+    }
+    let report = learner.call("progress", json!({}));
+    let today =
+        json!({ "date": "2026-11-28", "answers": 2, "right": 2, "challenges": 2, "drawings": 1 });
+    assert_eq!(report["history"][27], today);
+    assert_eq!(
+        (&report["ready"], &report["unit_count"]),
+        (&json!(1), &json!(30))
+    );
+    let weak = Vec::from_iter(
+        report["weak"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| &it["href"]),
+    );
+    assert_eq!(weak, ["03-replication.html#the-write-path"]);
+    let interview = mock_completed("kv", false, now_ms, now_ms);
+    learner.store.append(&interview).unwrap();
+    assert_eq!(
+        learner.call("progress", json!({}))["totals"],
+        json!({ "challenges": 2, "drawings": 1, "interviews": 1 })
+    );
+}
+
+#[test]
+fn a_bad_request_about_a_unit_is_declined_and_marks_nothing() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    let requests: [Value; 6] = [
+        json!({ "mode": "unit" }),
+        json!({ "mode": "unit", "unit": "nowhere" }),
+        json!({ "mode": "unit", "unit": "ring", "lesson": 2 }),
+        json!({ "mode": "unit", "unit": "ring", "asked": ["gone"] }),
+        json!({ "mode": "unit", "unit": "ring", "question": unit("cap").follow_up }),
+        json!({ "mode": "review", "unit": "ring" }),
+    ];
+    for sent in requests {
+        assert!(learner.try_call("next", sent.clone()).is_err(), "{sent}");
+    }
+    assert_eq!(learner.call("path", json!({}))["is_new"], true);
+}

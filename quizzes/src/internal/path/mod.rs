@@ -1,0 +1,23 @@
+//! The path through the course: its units, which of them the learner has done, and on which they are ready.
+//!
+//! Nothing here is stored. [`PathProgress`] replays the answer log, so a record of any release keeps its credit.
+
+mod done;
+mod marks;
+mod progress;
+mod readiness;
+mod review;
+mod unit;
+
+pub(crate) use done::DoneUnits;
+pub(crate) use marks::{PATH_REVISION, ends_lesson};
+pub use marks::{is_unit_mark, mark_follow_up_asked, mark_placement_asked, mark_unit_read};
+pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitStatus};
+pub use readiness::READY_RECALL_MIN;
+pub use review::due_reviews;
+pub(crate) use review::{DueQuestion, ReviewCause};
+pub use unit::{Unit, UnitStep, find_question, find_unit, unit_of_challenge, units};
+
+pub use crate::progress::{ProgressReport, StudyDay, StudyHistory, StudyTotals, WeakTopic};
+#[cfg(feature = "record")]
+pub use crate::runner::{ask_follow_ups, ask_step_question};

@@ -1,0 +1,176 @@
+//! The learner's place on the path, and the one figure for readiness.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use super::done::{DoneUnits, units_by_question};
+use super::readiness::UnitAnswers;
+use super::unit::{Unit, find_question, short_id, units};
+use crate::bank::{Bank, Question};
+use crate::internal::challenges::states_in;
+use crate::plan_options::is_plan_option;
+use crate::store::documents::is_document;
+use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
+use crate::typed::local_day_number;
+
+/// The most questions at the end of a unit, including the follow-up. With more, guessing would often make it ready.
+pub const UNIT_QUESTIONS_MAX: usize = 3;
+
+/// What the path shows for a unit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UnitStatus {
+    /// It is neither done nor ready.
+    New,
+    /// It is done, but not ready.
+    #[serde(rename = "needs_review")]
+    NeedsReview,
+    /// Its last two questions were answered correctly without a hint, and not long ago. It needn't be done.
+    Ready,
+}
+
+/// The learner's progress on the path at one moment.
+#[derive(Clone, Debug)]
+pub struct PathProgress {
+    pub(super) now_ms: i64,
+    is_new: bool,
+    passed_challenges: BTreeSet<String>,
+    pub(crate) done: DoneUnits,
+    /// One entry for each unit.
+    answers: Vec<UnitAnswers>,
+}
+
+/// Returns the unit's questions, except for those of the exam, and those about optional steps that are new.
+fn askable_questions(
+    unit: &'static Unit,
+    bank: &Bank,
+    answered: &BTreeSet<&str>,
+) -> Vec<&'static str> {
+    let is_askable = |id: &&str| {
+        find_question(bank, id).is_some_and(|question| {
+            let is_met = !unit.omits(&question.anchor) || answered.contains(id);
+            *id == unit.follow_up || is_met && !question.is_exam
+        })
+    };
+    let ids = unit.questions.iter().map(String::as_str);
+    ids.filter(is_askable).collect()
+}
+
+impl PathProgress {
+    /// Reads the learner's progress as of `now_ms`.
+    ///
+    /// # Errors
+    /// Returns [`RecordError`] if the store can't be read.
+    pub fn load(store: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, RecordError> {
+        let attempts = store.counted_attempts()?;
+        Ok(Self::from_attempts(&attempts, bank, now_ms))
+    }
+
+    /// Replays the attempts that count, oldest first.
+    pub(crate) fn from_attempts(attempts: &[Attempt], bank: &Bank, now_ms: i64) -> Self {
+        let quiz = || attempts.iter().filter(|it| it.kind == AttemptKind::Quiz);
+        let answered = BTreeSet::from_iter(quiz().map(|it| short_id(&it.item)));
+        let unanswered = |unit| UnitAnswers::new(askable_questions(unit, bank, &answered));
+        let mut answers = Vec::from_iter(units().iter().map(unanswered));
+        let index = units_by_question();
+        for it in quiz() {
+            if let Some((id, units)) = index.get_key_value(short_id(&it.item)) {
+                for unit in units {
+                    answers[unit.index()].add(id, it.right, it.hints, it.at_ms);
+                }
+            }
+        }
+        let states = states_in(attempts, now_ms).into_iter();
+        let passed = states.filter_map(|(id, state)| state.is_passed.then_some(id));
+        Self {
+            now_ms,
+            is_new: attempts
+                .iter()
+                .all(|it| is_document(it) || is_plan_option(it)),
+            passed_challenges: passed.collect(),
+            done: DoneUnits::from_attempts(attempts),
+            answers,
+        }
+    }
+
+    /// Adds an answer that was given after the progress was loaded. It doesn't tick off a unit.
+    pub(crate) fn record_answer(&mut self, asked: &Question, right: bool, hints: u32, at_ms: i64) {
+        let uuid = asked.id.to_string();
+        for unit in units() {
+            if let Some(id) = unit.questions.iter().find(|id| *id == short_id(&uuid)) {
+                self.answers[unit.index()].add(id, right, hints, at_ms);
+            }
+        }
+    }
+
+    pub(super) fn answers(&self, unit: &Unit) -> &UnitAnswers {
+        &self.answers[unit.index()]
+    }
+
+    /// Returns whether the learner has studied nothing yet. Settings and saved designs don't count.
+    #[must_use]
+    pub fn is_new(&self) -> bool {
+        self.is_new
+    }
+
+    /// Returns what the path shows for `unit`.
+    #[must_use]
+    pub fn status(&self, unit: &Unit) -> UnitStatus {
+        if self.answers(unit).is_ready(self.now_ms) {
+            UnitStatus::Ready
+        } else if self.is_done(unit) {
+            UnitStatus::NeedsReview
+        } else {
+            UnitStatus::New
+        }
+    }
+
+    /// Returns whether `unit` is ticked off, so that the path goes on with a later one.
+    #[must_use]
+    pub fn is_done(&self, unit: &Unit) -> bool {
+        self.done.contains(unit)
+    }
+
+    /// Returns when `unit` was first ticked off, in milliseconds since the Unix epoch.
+    #[must_use]
+    pub fn done_at_ms(&self, unit: &Unit) -> Option<i64> {
+        self.done.done_at_ms(unit)
+    }
+
+    /// Returns whether the learner has passed the challenge with this ID.
+    #[must_use]
+    pub fn has_passed(&self, challenge: &str) -> bool {
+        self.passed_challenges.contains(challenge)
+    }
+
+    /// Returns the number of units on which the learner is ready.
+    #[must_use]
+    pub fn ready_count(&self) -> usize {
+        let all = self.answers.iter();
+        all.filter(|it| it.is_ready(self.now_ms)).count()
+    }
+
+    /// Returns the figure for readiness as a sentence, such as "Ready on 7 of 30 units."
+    #[must_use]
+    pub fn figure(&self) -> String {
+        let (ready, all) = (self.ready_count(), units().len());
+        format!("Ready on {ready} of {all} units.")
+    }
+
+    /// Returns the question to ask at the end of `unit`, or `None` if the unit is over. `asked` has the IDs of the
+    /// questions that this sitting has asked, and this progress must include their answers.
+    #[must_use]
+    pub fn next_question(&self, unit: &Unit, asked: &[String]) -> Option<&'static str> {
+        let asked = Vec::from_iter(asked.iter().map(|id| short_id(id)));
+        let Some(start) = asked.iter().position(|id| *id == unit.follow_up) else {
+            return Some(&units()[unit.index()].follow_up);
+        };
+        let answers = self.answers(unit);
+        if answers.is_ready(self.now_ms) || asked.len() - start >= UNIT_QUESTIONS_MAX {
+            return None;
+        }
+        let mut rotation = answers.rotation(local_day_number(self.now_ms));
+        rotation.find(|id| !asked.contains(id))
+    }
+}

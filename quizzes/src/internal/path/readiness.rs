@@ -1,0 +1,98 @@
+//! Decides from the answers about one unit whether the learner is ready on it, and what its review asks next.
+
+use crate::learner::ItemState;
+use crate::typed::local_day_number;
+
+/// A unit stays ready while the predicted recall of its latest question is at least this. It is uncalibrated.
+pub const READY_RECALL_MIN: f64 = 0.8;
+
+/// The latest answer that counts, to one question.
+#[derive(Clone, Copy, Debug)]
+struct LatestAnswer {
+    question: &'static str,
+    /// The learner's date, as the number of days since the Unix epoch.
+    day: i64,
+    /// Whether it was right without a hint.
+    is_unaided: bool,
+    state: ItemState,
+}
+
+/// The learner's answers about one unit.
+#[derive(Clone, Debug)]
+pub(super) struct UnitAnswers {
+    /// The questions that the unit may ask, in their order.
+    askable: Vec<&'static str>,
+    /// One entry for each answered question, oldest first.
+    latest: Vec<LatestAnswer>,
+}
+
+impl UnitAnswers {
+    pub(super) fn new(askable: Vec<&'static str>) -> Self {
+        Self {
+            askable,
+            latest: Vec::new(),
+        }
+    }
+
+    /// Adds an answer, unless the same question was already answered that day, when its key was shown.
+    pub(super) fn add(&mut self, question: &'static str, right: bool, hints: u32, at_ms: i64) {
+        let day = local_day_number(at_ms);
+        let before = self.find(question).copied();
+        if before.is_some_and(|it| it.day == day) {
+            return;
+        }
+        self.latest.retain(|it| it.question != question);
+        self.latest.push(LatestAnswer {
+            question,
+            day,
+            is_unaided: right && hints == 0,
+            state: ItemState::after_answer(before.map(|it| it.state), right, hints, at_ms),
+        });
+    }
+
+    fn find(&self, question: &str) -> Option<&LatestAnswer> {
+        self.latest.iter().find(|it| it.question == question)
+    }
+
+    pub(super) fn is_ready(&self, now_ms: i64) -> bool {
+        matches!(&self.latest[..], [.., before, last] if before.is_unaided
+            && last.is_unaided
+            && last.state.memory.recall(now_ms) >= READY_RECALL_MIN)
+    }
+
+    /// Returns the questions that can still count on `day`, in the order to ask them: those that were missed, then the
+    /// new ones, and then those that were asked longest ago.
+    pub(super) fn rotation(&self, day: i64) -> impl Iterator<Item = &'static str> {
+        let answered = move |is_unaided: bool| {
+            let all = self.latest.iter();
+            let some = all.filter(move |it| it.is_unaided == is_unaided && it.day != day);
+            some.map(|it| it.question)
+                .filter(|id| self.askable.contains(id))
+        };
+        let new = self.askable.iter().filter(|id| self.find(id).is_none());
+        answered(false).chain(new.copied()).chain(answered(true))
+    }
+
+    /// Returns the question for a review, if the unit isn't ready or its latest question is due. After a miss, the unit
+    /// waits for the next day. Otherwise, a learner could guess until two guesses in a row were right.
+    pub(super) fn next_review(&self, now_ms: i64) -> Option<&'static str> {
+        let today = local_day_number(now_ms);
+        let mut answers = self.latest.iter();
+        let has_missed_today = answers.any(|it| it.day == today && !it.is_unaided);
+        let is_fresh = |it: &LatestAnswer| it.day == today || !it.state.is_due(now_ms);
+        let is_kept_up = self.is_ready(now_ms) && self.latest.last().is_some_and(is_fresh);
+        self.rotation(today)
+            .next()
+            .filter(|_| !has_missed_today && !is_kept_up)
+    }
+
+    /// Returns the questions of today's review, if every answer is right.
+    pub(super) fn planned_review(&self, now_ms: i64) -> Vec<&'static str> {
+        let (mut ahead, mut questions) = (self.clone(), Vec::new());
+        while let Some(question) = ahead.next_review(now_ms) {
+            ahead.add(question, true, 0, now_ms);
+            questions.push(question);
+        }
+        questions
+    }
+}

@@ -1,0 +1,130 @@
+//! Lists the questions that a review asks.
+//!
+//! A unit that is done is reviewed as a whole, with one of its questions at a time. Any other question, such as one
+//! about a deep dive, comes back on its own schedule once the learner has answered it.
+
+use std::collections::BTreeSet;
+
+use super::progress::PathProgress;
+use super::unit::{Unit, units};
+use crate::bank::{Bank, Question};
+use crate::learner::Learner;
+use crate::plan_options::lesson_filter;
+use crate::store::{RecordError, StudyStore};
+
+/// Why a question is due.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ReviewCause {
+    /// The question's own recall has fallen.
+    Recall,
+    /// It is the next question of a unit that isn't ready.
+    NotReady(&'static Unit),
+    /// It is the next question of a ready unit whose latest question is due.
+    Fading(&'static Unit),
+}
+
+/// A question that a review can ask now.
+#[derive(Clone, Debug)]
+pub(crate) struct DueQuestion<'b> {
+    pub question: &'b Question,
+    pub cause: ReviewCause,
+    /// The question that follows a right answer, if its unit needs two.
+    pub then: Option<&'b Question>,
+}
+
+impl ReviewCause {
+    /// Says why a unit's question is asked now.
+    pub(crate) fn explain(self) -> Option<String> {
+        match self {
+            Self::Recall => None,
+            Self::NotReady(unit) => Some(format!("you aren't ready on \"{}\"", unit.title)),
+            Self::Fading(unit) => Some(format!("this keeps you ready on \"{}\"", unit.title)),
+        }
+    }
+}
+
+impl<'b> DueQuestion<'b> {
+    /// Returns the `questions` whose own recall has fallen enough for a review.
+    pub(crate) fn by_recall(
+        questions: impl Iterator<Item = &'b Question>,
+        learner: &Learner,
+        now_ms: i64,
+    ) -> Vec<Self> {
+        let due = questions.filter(|question| learner.is_due(question, now_ms));
+        Vec::from_iter(due.map(|question| Self {
+            question,
+            cause: ReviewCause::Recall,
+            then: None,
+        }))
+    }
+}
+
+/// Returns a question's short ID as a number, which is faster to look up than its text.
+fn parse_short_id(id: &str) -> Option<u32> {
+    u32::from_str_radix(id, 16).ok()
+}
+
+impl PathProgress {
+    /// Returns the `candidates` that are due at `now_ms`.
+    pub(crate) fn due_among<'b>(
+        &self,
+        candidates: &[&'b Question],
+        learner: &Learner,
+        now_ms: i64,
+    ) -> Vec<DueQuestion<'b>> {
+        let find = |id: &&str| {
+            let (start, mut all) = (parse_short_id(id)?, candidates.iter().copied());
+            all.find(|question| question.id.as_fields().0 == start)
+        };
+        let mut due = Vec::new();
+        // The questions that have no schedule of their own.
+        let mut unscheduled = BTreeSet::new();
+        for unit in units() {
+            if !self.is_done(unit) {
+                // The learner hasn't met this unit, so the miss left nothing to review.
+                if self.done.was_missed_in_placement(unit) {
+                    unscheduled.extend(parse_short_id(&unit.follow_up));
+                }
+                continue;
+            }
+            unscheduled.extend(unit.questions.iter().filter_map(|id| parse_short_id(id)));
+            let answers = self.answers(unit);
+            let planned = answers.planned_review(now_ms);
+            due.extend(planned.first().and_then(find).map(|question| DueQuestion {
+                question,
+                cause: match answers.is_ready(now_ms) {
+                    true => ReviewCause::Fading(unit),
+                    false => ReviewCause::NotReady(unit),
+                },
+                then: planned.get(1).and_then(find),
+            }));
+        }
+        let others = candidates.iter().copied();
+        let others = others.filter(|it| !unscheduled.contains(&it.id.as_fields().0));
+        due.extend(DueQuestion::by_recall(others, learner, now_ms));
+        due
+    }
+
+    /// Returns the questions of `bank` that a review would ask, if every answer were right.
+    pub(crate) fn due_questions<'b>(&self, bank: &'b Bank, learner: &Learner) -> Vec<&'b Question> {
+        let candidates = Vec::from_iter(bank.questions().iter().filter(|it| !it.is_exam));
+        let due = self.due_among(&candidates, learner, self.now_ms);
+        let questions = due.iter().flat_map(|it| [Some(it.question), it.then]);
+        questions.flatten().collect()
+    }
+}
+
+/// Returns the questions that a review would ask at `now_ms`, if every answer were right.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn due_reviews<'b>(
+    store: &dyn StudyStore,
+    bank: &'b Bank,
+    now_ms: i64,
+) -> Result<Vec<&'b Question>, RecordError> {
+    let is_covered = lesson_filter(store, None)?;
+    let mut due = PathProgress::load(store, bank, now_ms)?.due_questions(bank, &store.learner()?);
+    due.retain(|question| is_covered(question.lesson));
+    Ok(due)
+}

@@ -1,0 +1,169 @@
+//! The list of units. This crate can't read the lessons, so it reads `quizzes/path.toml`, which is generated from them.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+use crate::bank::{Bank, Question};
+use crate::data_files::QUIZ_DATA;
+
+/// The path names a question by this many hexadecimal digits from the start of its UUID.
+const SHORT_ID_DIGITS: usize = 8;
+
+/// A consecutive slice of a lesson, which ends with an interviewer's follow-up.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Unit {
+    /// Its position on the path, starting at 1.
+    #[serde(skip)]
+    pub number: u8,
+    /// Its name in addresses and calls.
+    pub id: String,
+    /// The lesson that it is a slice of.
+    pub lesson: u8,
+    /// The lesson's page, without an extension.
+    pub page: String,
+    /// The failure or the topic that it is about.
+    pub title: String,
+    /// Whether it is on the two-hour path.
+    pub is_short: bool,
+    /// The estimated time to play it, in minutes.
+    pub minutes: u32,
+    /// The store that it shows: `carts`, `orders` or `cache`.
+    pub store: String,
+    /// The numbers of the exercises that its end links to.
+    pub exercises: Vec<String>,
+    /// The IDs of the system challenges that its end offers.
+    pub offers: Vec<String>,
+    /// The ID of an earlier unit that explains those of its challenges that none of its own steps explains.
+    #[serde(default)]
+    pub builds_on: Option<String>,
+    /// The sentence to say in an interview.
+    pub say: String,
+    /// The ID of the question that ends it.
+    pub follow_up: String,
+    /// What the path plays before the follow-up, in order.
+    pub steps: Vec<UnitStep>,
+    /// The anchors of the steps that the path leaves to the book.
+    pub optional: Vec<String>,
+    /// The anchors of the lesson's deep dives, if this is its last unit.
+    pub deep_dives: Vec<String>,
+    /// The IDs of all questions that count for it, in the order to ask them.
+    pub questions: Vec<String>,
+}
+
+/// One step of a unit.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(tag = "kind", rename_all = "lowercase")]
+pub enum UnitStep {
+    /// A failure on the learner's store.
+    Challenge {
+        /// The challenge's ID.
+        id: String,
+    },
+    /// A part of the lesson's text.
+    Section {
+        /// The heading's anchor.
+        id: String,
+    },
+    /// A question between two sections.
+    Question {
+        /// The question's ID.
+        id: String,
+    },
+    /// The lesson's summary.
+    Summary,
+    /// The drawing from memory.
+    Drill,
+}
+
+impl Unit {
+    /// Returns the unit's address, relative to the site's root.
+    #[must_use]
+    pub fn href(&self) -> String {
+        format!("{}.html#unit-{}", self.page, self.id)
+    }
+
+    /// Returns the IDs of its challenges, in order.
+    pub fn challenges(&self) -> impl Iterator<Item = &str> {
+        self.steps.iter().filter_map(|step| match step {
+            UnitStep::Challenge { id } => Some(id.as_str()),
+            _ => None,
+        })
+    }
+
+    /// Returns its follow-up. Only a custom bank lacks it.
+    #[must_use]
+    pub fn find_follow_up<'b>(&self, bank: &'b Bank) -> Option<&'b Question> {
+        find_question(bank, &self.follow_up)
+    }
+
+    /// Returns whether an anchor such as `03-replication#raft` names one of the sections that the unit plays.
+    pub(crate) fn plays(&self, anchor: &str) -> bool {
+        let is_section = |heading: &str| {
+            let mut steps = self.steps.iter();
+            steps.any(|step| matches!(step, UnitStep::Section { id } if id == heading))
+        };
+        self.heading_in(anchor).is_some_and(is_section)
+    }
+
+    /// Returns whether `anchor` names one of its optional steps.
+    pub(crate) fn omits(&self, anchor: &str) -> bool {
+        let heading = self.heading_in(anchor);
+        self.optional.iter().any(|it| Some(it.as_str()) == heading)
+    }
+
+    fn heading_in<'a>(&self, anchor: &'a str) -> Option<&'a str> {
+        anchor.strip_prefix(self.page.as_str())?.strip_prefix('#')
+    }
+
+    pub(super) fn index(&self) -> usize {
+        usize::from(self.number) - 1
+    }
+}
+
+#[derive(Deserialize)]
+struct PathFile {
+    units: Vec<Unit>,
+}
+
+static UNITS: LazyLock<Vec<Unit>> = LazyLock::new(|| {
+    let text = QUIZ_DATA.text("quizzes/path.toml");
+    let file: PathFile = toml::from_str(text).expect("path.toml must be valid");
+    let numbered = (1..).zip(file.units);
+    Vec::from_iter(numbered.map(|(number, unit)| Unit { number, ..unit }))
+});
+
+/// Returns every unit, in the order of the path.
+#[must_use]
+pub fn units() -> &'static [Unit] {
+    &UNITS
+}
+
+/// Returns the unit with this ID.
+#[must_use]
+pub fn find_unit(id: &str) -> Option<&'static Unit> {
+    units().iter().find(|unit| unit.id == id)
+}
+
+/// Returns the unit that plays a main challenge.
+#[must_use]
+pub fn unit_of_challenge(id: &str) -> Option<&'static Unit> {
+    let mut units = units().iter();
+    units.find(|unit| unit.challenges().any(|it| it == id))
+}
+
+/// Returns the question with this UUID, or with these first eight digits of it.
+#[must_use]
+pub fn find_question<'b>(bank: &'b Bank, id: &str) -> Option<&'b Question> {
+    if id.len() != SHORT_ID_DIGITS {
+        return bank.question(id.parse().ok()?);
+    }
+    let start = u32::from_str_radix(id, 16).ok()?;
+    let mut questions = bank.questions().iter();
+    questions.find(|question| question.id.as_fields().0 == start)
+}
+
+/// Returns the ID that the path uses for the question with this UUID.
+pub(super) fn short_id(id: &str) -> &str {
+    id.get(..SHORT_ID_DIGITS).unwrap_or(id)
+}

@@ -1,0 +1,77 @@
+//! Asks a unit's questions in a terminal. They are steps of the path, so they have no welcome and no score.
+
+use super::page::Heading;
+use super::session::{Interruption, QuizSession, to_ending};
+use super::{Ending, SessionOptions, Terminal};
+use crate::bank::{Bank, Question};
+use crate::clock::Clock;
+use crate::error::QuizError;
+use crate::internal::path::{PathProgress, Unit, find_question, mark_follow_up_asked};
+use crate::record::Record;
+
+/// Asks the follow-up of `unit`, and then further questions until the unit is over.
+///
+/// # Errors
+/// Returns [`QuizError`] if the session can't continue. All answers given before the error have been saved.
+pub fn ask_follow_ups(
+    terminal: &mut dyn Terminal,
+    clock: &dyn Clock,
+    bank: &Bank,
+    record: &Record,
+    options: &SessionOptions<'_>,
+    unit: &Unit,
+) -> Result<Ending, QuizError> {
+    mark_follow_up_asked(record, unit, clock.now_ms())?;
+    let mut session = QuizSession::new(terminal, clock, record, options);
+    to_ending(ask_until_over(&mut session, bank, unit))
+}
+
+/// Asks the question with this ID between two steps of a unit. It does nothing if a custom bank lacks the question.
+///
+/// # Errors
+/// Returns [`QuizError`] if the question can't be asked, or the answer can't be saved.
+pub fn ask_step_question(
+    terminal: &mut dyn Terminal,
+    clock: &dyn Clock,
+    bank: &Bank,
+    record: &Record,
+    options: &SessionOptions<'_>,
+    id: &str,
+) -> Result<Ending, QuizError> {
+    let mut session = QuizSession::new(terminal, clock, record, options);
+    let question = find_question(bank, id);
+    to_ending(question.map_or(Ok(()), |it| ask(&mut session, it, "Quick check")))
+}
+
+fn ask_until_over(
+    session: &mut QuizSession<'_>,
+    bank: &Bank,
+    unit: &Unit,
+) -> Result<(), Interruption> {
+    let mut asked = Vec::new();
+    loop {
+        let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
+        let next = path.next_question(unit, &asked);
+        let Some(question) = next.and_then(|id| find_question(bank, id)) else {
+            return Ok(());
+        };
+        let title = match asked.is_empty() {
+            true => "Interviewer's follow-up",
+            false => "Another question",
+        };
+        ask(session, question, title)?;
+        asked.push(question.id.to_string());
+    }
+}
+
+fn ask(
+    session: &mut QuizSession<'_>,
+    question: &Question,
+    title: &str,
+) -> Result<(), Interruption> {
+    let Some(mut answered) = session.ask_question(question, &Heading::Titled(title), true)? else {
+        return Ok(());
+    };
+    session.show_feedback(&mut answered)?;
+    session.pause_after_feedback(false, &mut answered)
+}
