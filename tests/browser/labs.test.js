@@ -250,7 +250,7 @@ inLab("a picture shows the delays that the question is about", ELECTION, named("
   assert.match(await lab.locator(".lab-verdict").innerText(), /The result is 9 ms\./);
 });
 
-inLab("a picture shows the zones", "02-consistent-hashing.html", named("owners.kv"), async (lab) => {
+inLab("a picture shows the zones", "03-replication.html", named("owners.kv"), async (lab) => {
   await lab.locator(".site").first().waitFor();
   assert.deepEqual(await lab.locator(".site").allInnerTexts(), ["Zone 1", "Zone 2", "Zone 3"]);
 });
