@@ -6,10 +6,14 @@ import { buildSync } from "esbuild";
 
 const BOOK = new URL("../", import.meta.url);
 const BUNDLES = {
+  challenge: "generated/site/apps/challenges/store-challenge.js",
+  "challenge-page": "generated/site/apps/challenges/main.js",
   frame: "generated/frame.js",
   labs: "generated/labs.js",
   narrator: "generated/narrator.js",
   home: "generated/site/apps/home/main.js",
+  progress: "generated/site/apps/progress/main.js",
+  settings: "generated/site/apps/settings/main.js",
   "store-kit": "generated/site/apps/whiteboard/store-kit.js",
   whiteboard: "generated/site/apps/whiteboard/whiteboard.js",
   "whiteboard-page": "generated/site/apps/whiteboard/main.js",

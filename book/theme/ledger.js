@@ -9,8 +9,8 @@
   const FINISHED_KEY = "answers/finished";
   // Earlier releases kept the log under this key in local storage.
   const OLD_KEY = "kvorum-answers";
-  // The log also holds each day's plan under this item id. Those entries aren't answers.
-  const DAY_PLAN_ITEM = "plan/day";
+  // The log also holds the plan's settings, and the marks of the units that were reached. Those entries aren't answers.
+  const MARK_ITEMS = /^(plan|unit)\//;
   // The entries of the saved designs start with this. They aren't answers either.
   const DESIGN_ITEMS = "design/";
   const FILE = "kvorum-answers.jsonl";
@@ -147,7 +147,7 @@
   const reminder = async () => {
     const stored = live ? [] : [EXPORTED_KEY, WORK_SINCE_KEY].map(storage.get);
     const [all, exported, workMs] = await Promise.all([current(), ...stored]);
-    const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => item !== DAY_PLAN_ITEM);
+    const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => !MARK_ITEMS.test(item));
     // A corrected grade is a second line for the same answer.
     const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
     const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
@@ -233,8 +233,6 @@
   };
 
   window.kvorum.ledger = {
-    hasPlan: async () =>
-      (await current()).some((line) => line.startsWith('{"plan"') || line.includes(`"${DAY_PLAN_ITEM}"`)),
     hasDesigns: async () => live || (await current()).some((line) => line.includes(`"item":"${DESIGN_ITEMS}`)),
     isEmpty: async () => (await current()).length === 0,
     read: async () => attemptsIn(await current()),

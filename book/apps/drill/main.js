@@ -10,6 +10,10 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   const LESSON_MAX = 10;
   const STAGES = ["Draw it from memory", "Trace two requests", "Explain the parts"];
+  /** A page beside this one. It has no scheme, host or folder, so a link can't send the learner to another site. */
+  const OWN_PAGE = /^[\w-]+\.html([?#]\S*)?$/;
+  /** The page that follows the drill, if the drill is a step of a unit. */
+  const onward = new URLSearchParams(location.search).get("then");
 
   /** @type {OpenedDrill} */
   let drill;
@@ -86,6 +90,8 @@ window.kvorum.appStarted = (async (kvorum) => {
   };
 
   const open = async () => {
+    if (onward !== null && !OWN_PAGE.test(onward))
+      throw new Error("In this page's address, `then` must name a page of the course, such as index.html.");
     await drafts.refresh();
     await (history.state?.drill ? restore(history.state.drill) : choose());
     resumed.hidden = !base;
@@ -139,7 +145,8 @@ window.kvorum.appStarted = (async (kvorum) => {
       (_, at) => new Option(at ? `Lessons 1 to ${at + 1}` : "Lesson 1", `${at + 1}`, false, at + 1 === id.lesson),
     );
     const select = element("select", { ariaLabel: "Start a drill on other lessons" }, ...options);
-    select.onchange = () => location.assign(`drill.html?lesson=${select.value}`);
+    const then = onward ? `&then=${encodeURIComponent(onward)}` : "";
+    select.onchange = () => location.assign(`drill.html?lesson=${select.value}${then}`);
     return select;
   };
 
@@ -250,7 +257,7 @@ window.kvorum.appStarted = (async (kvorum) => {
         if (part && failures.length < questions.parts.length) return explaining(part);
         result = await grade();
       }
-      return kvorum.drillResult(drill, result, store, board);
+      return kvorum.drillResult(drill, result, store, board, onward);
     });
   await show();
 })(window.kvorum);

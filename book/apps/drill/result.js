@@ -1,7 +1,7 @@
 // The end of a drill: the run of the learner's store beside the model, and the feedback on each answer.
 "use strict";
 
-window.kvorum.drillResult = async (drill, result, store, board) => {
+window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   const { element, study, storeKit, parts } = window.kvorum;
   const { action, aside, counted, fold, heading, link } = parts;
   const { forgotten, extra, goals } = result;
@@ -39,9 +39,9 @@ window.kvorum.drillResult = async (drill, result, store, board) => {
 
   /** @type {PartMarks} */
   const marks = Object.fromEntries(forgotten.map((it) => [it.name, "bad"]));
-  const [model, summary] = await Promise.all([
+  const [model, path] = await Promise.all([
     storeKit.stillStore({ text: result.model, store: drill.store, name: "Model", marks }),
-    study("summary"),
+    onward ? undefined : study("path"),
   ]);
   // On a phone the picture is below the fold, so the first failure waits until it can be seen.
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && play(missed[0]), {
@@ -111,6 +111,8 @@ window.kvorum.drillResult = async (drill, result, store, board) => {
           element("ul", {}, ...extra.map((it) => element("li", {}, `${it.title}: ${it.price}`))),
         )
       : "",
-    parts.nextStep(summary, again, link("See your store", "progress.html", "kv-button plain")),
+    onward
+      ? parts.row(parts.continueLink(onward))
+      : parts.nextStep(path, again, link("See your cheat sheet", "progress.html#cheat-sheet", "kv-button plain")),
   ];
 };

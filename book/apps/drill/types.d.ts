@@ -54,18 +54,13 @@ interface DrillDraft {
   elapsed_ms: number;
 }
 
-type PartStanding = "untested" | "known" | "due" | "missed";
-
-interface StoreSheet {
-  title: string;
-  text: string;
-  store: string;
-  parts: (PartNote & { recall: PartStanding; explain: PartStanding })[];
-  write: string[];
-  read: string[];
-}
-
 interface Kvorum {
-  drillResult(drill: OpenedDrill, result: DrillResult, store: MountedStore, board: HTMLElement): Promise<Children>;
-  ownStores(hasStore: boolean): HTMLElement;
+  /** `onward` is the page that Continue opens, if the drill is a step of a unit. */
+  drillResult(
+    drill: OpenedDrill,
+    result: DrillResult,
+    store: MountedStore,
+    board: HTMLElement,
+    onward: string | null,
+  ): Promise<Children>;
 }

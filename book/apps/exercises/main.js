@@ -70,7 +70,7 @@ window.kvorum.appStarted = (async ({ live, element, load }) => {
     await loadBackend();
     const [task] = await Promise.all([
       exercises.backend.open({ exercise, language }),
-      load("editor.js", ...scripts("draft", "levels", "results", "task", "workspace")),
+      load("editor.js", "apps/study/parts.js", ...scripts("draft", "levels", "results", "task", "workspace")),
     ]);
     if (wanted() !== exercise) return;
     openAnchor = task.exercise;
@@ -123,7 +123,7 @@ window.kvorum.appStarted = (async ({ live, element, load }) => {
   if (address.searchParams.has("exercise")) {
     address.hash ||= address.searchParams.get("exercise") ?? "";
     address.searchParams.delete("exercise");
-    // Only the plan links to a task in this way. The history entry remembers that across a reload.
+    // Only the path links to a task in this way. The history entry remembers that across a reload.
     history.replaceState({ isPlanned: true }, "", address);
   }
   addEventListener("hashchange", route);

@@ -110,7 +110,7 @@ interface WorkspaceLifetime {
 }
 
 interface WorkspaceHost {
-  /** Whether the learner came from today's plan. */
+  /** Whether the learner came from the path. */
   isPlanned: boolean;
   hasPassed(): boolean;
   onPass(): void;

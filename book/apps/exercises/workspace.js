@@ -41,10 +41,8 @@
       }
       if (!told.passed) return;
       host.onPass();
-      if (host.isPlanned) {
-        const onward = element("a", { className: "kv-button", href: "index.html" }, "Back to Today");
-        outcome.firstElementChild?.after(element("p", {}, onward));
-      } else if (host.next)
+      if (host.isPlanned) outcome.firstElementChild?.after(element("p", {}, window.kvorum.parts.continueLink()));
+      else if (host.next)
         outcome.append(element("p", {}, "Next: ", element("a", { href: host.next.href }, host.next.title)));
     };
 
@@ -148,8 +146,8 @@
       {},
       element(
         "a",
-        { className: "back", href: host.isPlanned ? "index.html" : "#all" },
-        host.isPlanned ? "Today" : "All exercises",
+        { className: "back", href: host.isPlanned ? "index.html?path" : "#all" },
+        host.isPlanned ? "Path" : "All exercises",
       ),
       title,
       ...(task.kind === "hunt" ? [] : [element("div", { role: "group", ariaLabel: "Language" }, ...languages)]),

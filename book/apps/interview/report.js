@@ -183,9 +183,9 @@
         ...listed("What to study next", report.study.map(studyItem)),
         refusal,
         parts.row(
-          parts.action(`Practice "${report.replay.title}"`, replay, true),
+          parts.continueLink(),
+          parts.action(`Practice "${report.replay.title}"`, replay),
           link("Start another interview", "interview.html", "kv-button plain"),
-          link("Back to Today", "index.html", "kv-button plain"),
         ),
       );
     };

@@ -1,10 +1,11 @@
-// The review page asks one round of questions. The Rust scheduler chooses each question, and the Rust grader marks it.
+// The review page asks one round of questions: the due ones, unless its address names another mode. The Rust scheduler
+// chooses each question, and the Rust grader marks it.
 "use strict";
 
 window.kvorum.appStarted = (async (kvorum) => {
   const { element, button, prose, study, answerForm } = kvorum;
   await kvorum.load("apps/study/parts.js", "apps/review/keys.js", "apps/review/summary.js");
-  const { aside, counted, heading, link, ...parts } = kvorum.parts;
+  const { aside, link, ...parts } = kvorum.parts;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="review"]'));
 
   const COUNT_DEFAULT = 10;
@@ -14,7 +15,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   const MODES = { practice: "Practice", review: "Review", exam: "Exam", placement: "Placement" };
   const INTRODUCTIONS = {
     placement:
-      "The placement test has one or two questions per lesson. If you don't know an answer, say so instead of guessing.",
+      "The placement test asks the follow-up questions of the two-hour path. A correct answer checks off its unit, so don't guess.",
     exam: "The exam has no hints, and it shows the answers at the end.",
   };
 
@@ -31,36 +32,6 @@ window.kvorum.appStarted = (async (kvorum) => {
     // The same seed and the same progress give the same round.
     const seed = parts.wholeNumber("seed", SEED_MAX);
     return { mode, lesson: parts.wholeNumber("lesson", LESSON_MAX), count, seed, results: [] };
-  };
-
-  const chooser = async () => {
-    /** @type {StudySummary} */
-    const { due, lessons, needs_placement } = await study("summary");
-    /** @param {string} query @param {string} title @param {string} [note] */
-    const choice = (query, title, note = "", href = `review.html?${query}`) =>
-      element("li", {}, element("a", { href }, element("b", {}, title), element("small", {}, note)));
-    /** @param {Children} choices */
-    const list = (...choices) => element("ul", { className: "link-list review-choices" }, ...choices);
-    const placement = choice("mode=placement", "Placement test", "Shorten the lessons that you already know.");
-    const dueNote = due === 0 ? "Nothing is due right now." : `Refresh ${counted(due, "question")} before you forget.`;
-    return [
-      element(
-        "p",
-        { className: "lead" },
-        "Kvorum asks what will help most in your interview, starting with the core concepts. ",
-        link("How the quiz works", "quiz.html"),
-      ),
-      list(
-        needs_placement ? placement : "",
-        choice("mode=practice", "Practice", `Answer ${COUNT_DEFAULT} questions that are chosen for you.`),
-        choice("mode=review", "Due for review", dueNote),
-        choice("", "Draw it from memory", "Build your store on an empty board, in five minutes.", "drill.html"),
-        choice("mode=exam", "Exam", "Test yourself on questions that you haven't seen."),
-        needs_placement ? "" : placement,
-      ),
-      heading("Practice one lesson"),
-      list(...lessons.map(({ lesson, title }) => choice(`mode=practice&lesson=${lesson}`, `${lesson}. ${title}`))),
-    ];
   };
 
   /** @param {string} script */
@@ -183,8 +154,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   };
 
   const render = async () => {
-    const mode = new URLSearchParams(location.search).get("mode");
-    if (!mode) return chooser();
+    const mode = new URLSearchParams(location.search).get("mode") || "review";
     round ??= history.state?.round ?? newRound(mode);
     if (!round.step?.question && !round.isOver) {
       const skipped = mode === "placement" ? false : null;
@@ -194,6 +164,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       }));
       if (asked.length < round.count)
         round.step = await study("next", { mode, lesson: round.lesson, seed: round.step?.seed ?? round.seed, asked });
+      if (!round.step?.question) await parts.leaveTask(mode === "review" ? "review" : undefined);
       round.isOver = !round.step?.question;
       remember();
     }

@@ -2,33 +2,33 @@
 "use strict";
 
 (({ element, prose, study, feedback, stemParts, parts }) => {
-  const { aside, counted, heading, link, percent } = parts;
+  const { aside, counted, heading, link } = parts;
   const EMPTY = {
     review: ["Nothing is due for review", "Each question comes back when you are about to forget it."],
     exam: ["No exam questions are left", "You have seen all the questions that are reserved for the exam."],
     practice: ["No questions right now", "There is nothing to practice here at the moment."],
-    placement: ["Placement is complete", "Kvorum already has enough answers to plan your study."],
+    placement: ["Placement is complete", "You have already answered its questions."],
   };
 
-  /** @param {ReviewStep["placed"]} placed */
-  const placement = (placed) => {
-    if (!placed) return "";
-    const lessons = new Intl.ListFormat("en").format(placed.known.map(String));
-    const known =
-      placed.known.length > 0 ? `Your plan shortens lesson${placed.known.length > 1 ? "s" : ""} ${lessons}. ` : "";
-    const { start } = placed;
-    if (!start) return element("p", {}, known, "You can go straight to practice.");
-    return element("p", {}, known, "Start with ", link(`lesson ${start.lesson}, ${start.title}`, start.href), ".");
-  };
+  const otherPractice = () =>
+    element(
+      "nav",
+      { className: "review-more", ariaLabel: "More practice" },
+      link("Answer aloud", "speaking.html"),
+      link("Draw your store from memory", "drill.html"),
+      link("More questions", "review.html?mode=practice"),
+      link("Take an exam", "review.html?mode=exam"),
+    );
 
   window.kvorum.roundSummary = async (round, changed) => {
-    /** @type {StudySummary} */
-    const summary = await study("summary");
     const { results, mode } = round;
+    /** @type {StudyPath} */
+    const path = await study("path");
+    const onward = [parts.nextStep(path), otherPractice()];
     if (results.length === 0)
       return [
         element("div", { className: "study-result" }, heading(EMPTY[mode][0]), element("p", {}, EMPTY[mode][1])),
-        parts.nextStep(summary),
+        ...onward,
       ];
 
     const title = heading("");
@@ -71,16 +71,14 @@
       return item;
     };
 
-    const { share, low, high } = summary.readiness;
-    const readiness = `Your readiness is now ${percent(share)} (likely ${percent(low)} to ${percent(high)}). `;
+    const placed = round.step?.placed?.units ?? [];
+    const outcome =
+      placed.length > 0
+        ? `The path now skips what you know: ${placed.join("; ")}.`
+        : `You are ready on ${path.ready} of ${path.units.length} units.`;
     return [
-      element("div", { className: "study-result" }, title, placement(round.step?.placed)),
-      parts.nextStep(
-        summary,
-        ...(mode === "placement" ? [] : [link("Another round", location.href, "kv-button plain")]),
-      ),
-      parts.completion(summary),
-      summary.measured > 0 ? aside(readiness, link("See your progress", "progress.html")) : "",
+      element("div", { className: "study-result" }, title, element("p", {}, outcome)),
+      ...onward,
       await parts.exportReminder(),
       heading("Your answers"),
       element("ol", { className: "review-results" }, ...results.map(resultItem)),

@@ -173,7 +173,8 @@ window.kvorum.appStarted = (async (kvorum) => {
     session ??= await study("prompts", wanted);
     const { seconds = 0, prompts = [] } = session ?? {};
     if (position < prompts.length) return [promptCard(prompts[position], seconds, prompts.length)];
-    const summary = await study("summary");
+    await parts.leaveTask();
+    const path = await study("path");
     const items = results.map(({ prompt, score }) =>
       element(
         "li",
@@ -189,8 +190,7 @@ window.kvorum.appStarted = (async (kvorum) => {
         { className: "study-result" },
         heading(`You answered ${counted(results.length, "question")} aloud`),
       ),
-      parts.nextStep(summary, link("Another round", location.pathname + location.search, "kv-button plain")),
-      parts.completion(summary),
+      parts.nextStep(path, link("Another round", location.pathname + location.search, "kv-button plain")),
       element("ol", { className: "speaking-results" }, ...items),
     ];
   };

@@ -1,71 +1,51 @@
-// The home page. A new visitor sees the guided tour, and a returning visitor sees today's plan.
-import { element, kvorum } from "../kvorum.js";
-import { renderToday } from "./today.js";
+// The home page. A first visit shows the guided tour, and every other visit shows the path beside the learner's store.
+import { readPreference, writePreference } from "../frame/preferences.js";
+import { kvorum } from "../kvorum.js";
+import { createPathView } from "./path-view.js";
 import { showWelcome } from "./welcome.js";
 
+const TOUR_SEEN_KEY = "kvorum-tour-seen";
+
 const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="home"]'));
-const welcome = [...root.children];
-let isTourStarted = false;
+const query = new URLSearchParams(location.search);
+/** @type {ReturnType<typeof createPathView> | undefined} */
+let view;
 
-const loadParts = () => kvorum.load("apps/study/parts.js");
+const leaveTour = () => writePreference(TOUR_SEEN_KEY, "yes");
 
-function restoreWelcome() {
-  document.documentElement.classList.remove("has-plan");
-  if (!welcome[0].isConnected) root.replaceChildren(...welcome);
-  if (!isTourStarted) showWelcome(root, () => askForDate());
-  isTourStarted = true;
-}
-
-/** @param {StudySummary} [summary] */
-async function showPlan(summary) {
-  document.documentElement.classList.add("has-plan");
-  await loadParts();
-  const render = async () => renderToday(summary ?? (await kvorum.study("summary")), { askForDate, showPlan });
-  await kvorum.parts.screen(root, render);
-}
-
-/** @param {StudySummary} [before] The learner's current plan, if they have one. */
-async function askForDate(before) {
-  // The study module downloads while the visitor chooses a date. Saving the date reports any failure.
-  if (!before) kvorum.study("finished").catch(() => {});
-  await loadParts();
-  const { action, dateForm, focus } = kvorum.parts;
-  const form = dateForm(before, before ? "Save" : "Make my plan", async (summary) => {
-    await showPlan(summary);
-    focus(root);
+/** @param {StudyPath} [known] The path, if it has just been read. */
+async function showPath(known) {
+  leaveTour();
+  document.documentElement.classList.add("has-path");
+  await kvorum.load("apps/study/parts.js");
+  await kvorum.parts.screen(root, async () => {
+    const path = known ?? (await kvorum.study("path"));
+    view = createPathView(path);
+    return view.render();
   });
-  const back = async () => {
-    await (before ? showPlan() : restoreWelcome());
-    root.querySelector("button")?.focus();
-  };
-  form.querySelector(".study-row")?.append(action("Back", back));
-  document.documentElement.classList.add("has-plan");
-  root.replaceChildren(
-    element("h1", { tabIndex: -1 }, "When is your interview?"),
-    element("p", { className: "lead" }, "Kvorum plans each day until then. You can change this later."),
-    form,
-  );
-  focus(root);
+  view?.showStore();
 }
+
+const showTour = () => showWelcome(root, leaveTour);
 
 async function start() {
-  if (new URLSearchParams(location.search).has("plan")) {
+  if (query.has("tour")) return showTour();
+  if (query.has("path") || query.has("plan")) {
     history.replaceState(null, "", location.pathname);
-    const summary = await kvorum.study("summary").catch(() => undefined);
-    return askForDate(summary?.is_new ? undefined : summary);
+    await showPath();
+    if (query.has("plan")) view?.editPlan();
+    return;
   }
-  if (!kvorum.live) return (await kvorum.ledger.isEmpty()) ? restoreWelcome() : showPlan();
-  // The server responds at once, so the welcome stays in place until it does. The plan reports any failure.
-  const summary = await kvorum.study("summary").catch(() => undefined);
-  return summary?.is_new ? restoreWelcome() : showPlan(summary);
+  if (readPreference(TOUR_SEEN_KEY)) return showPath();
+  if (!kvorum.live) return (await kvorum.ledger.isEmpty()) ? showTour() : showPath();
+  // The server responds at once, so the welcome stays in place until it does. The path reports any failure.
+  /** @type {StudyPath | undefined} */
+  const path = await kvorum.study("path").catch(() => undefined);
+  return path?.is_new ? showTour() : showPath(path);
 }
 
-// On a phone, a few finished tasks push the next one off the screen.
-kvorum.appStarted = start().then(() => root.querySelector(".home-plan .is-next")?.scrollIntoView({ block: "nearest" }));
-// The Back button can restore the page from memory, with a plan that is out of date.
+kvorum.appStarted = start();
+// The Back button can restore the page from memory, with a path that is out of date.
 addEventListener("pageshow", (event) => event.persisted && location.reload());
-// A phone keeps the page open for days, and a task may have been finished in another tab or in the terminal.
-document.addEventListener(
-  "visibilitychange",
-  () => !document.hidden && root.querySelector(".home-today") && showPlan(),
-);
+// A phone keeps the page open for days, and a unit may have been finished in another tab or in the terminal.
+document.addEventListener("visibilitychange", () => document.hidden || view?.refresh());

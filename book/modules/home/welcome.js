@@ -3,7 +3,7 @@ import { button, element, prose } from "../kvorum.js";
 import { CONCLUSION, SETUP, STEPS } from "./tour.js";
 import { createTourCluster } from "./tour-cluster.js";
 
-const FIRST_CHALLENGE = "challenges.html?challenge=power-failure";
+const FIRST_UNIT = "01-single-node.html#unit-requirements";
 
 /** @param {string} text @param {() => unknown} onclick @param {boolean} [isPrimary] */
 const action = (text, onclick, isPrimary) =>
@@ -16,11 +16,14 @@ const scriptBefore = (index) => [
   ...STEPS[index].before,
 ];
 
-/** @param {HTMLElement} root @param {() => void} askForDate */
-export function showWelcome(root, askForDate) {
+/** @param {HTMLElement} root @param {() => void} onLeave Called when the visitor goes on to the first unit. */
+export function showWelcome(root, onLeave) {
   const panel = /** @type {HTMLElement} */ (root.querySelector(".tour-text"));
   const run = createTourCluster(/** @type {Element} */ (root.querySelector(".tour-cluster")));
-  const firstChallenge = () => element("a", { href: FIRST_CHALLENGE }, "Start building");
+  /** @param {string} [className] */
+  const firstUnit = (className = "") => element("a", { href: FIRST_UNIT, className, onclick: onLeave }, "Start unit 1");
+  /** @param {string} [className] */
+  const wholePath = (className = "") => element("a", { href: "index.html?path", className }, "See the path");
 
   /** @param {number} done The number of questions answered. @param {string} title @param {string} text @param {HTMLElement[]} buttons */
   const show = (done, title, text, buttons) => {
@@ -75,12 +78,11 @@ export function showWelcome(root, askForDate) {
   };
 
   const conclude = () => {
-    const start = Object.assign(firstChallenge(), { className: "kv-button" });
-    show(STEPS.length, CONCLUSION.title, CONCLUSION.text, [start, action("Make a study plan", askForDate)]);
+    show(STEPS.length, CONCLUSION.title, CONCLUSION.text, [firstUnit("kv-button"), wholePath("kv-button plain")]);
     shortcuts?.replaceChildren();
   };
 
-  // The simulator is larger than everything that a plan needs, so it downloads only for a visitor who starts the tour.
+  // The simulator is larger than everything that the path needs, so it downloads only for a visitor who starts the tour.
   const label = "Crash a node";
   const begin = whileBusy(async () => {
     crash.textContent = "Loading the simulator…";
@@ -89,5 +91,5 @@ export function showWelcome(root, askForDate) {
   const crash = action(label, begin, true);
   panel.querySelector(".tour-buttons")?.replaceChildren(crash);
   const shortcuts = root.querySelector(".home-shortcuts");
-  shortcuts?.replaceChildren("Or skip ahead: ", firstChallenge(), " · ", button("Make a study plan", askForDate));
+  shortcuts?.replaceChildren("Or skip ahead: ", firstUnit(), " · ", wholePath());
 }

@@ -12,6 +12,8 @@ const LINKED_NAME = "Shared design";
 const FIRST_EXAMPLE = "key-value-store";
 const place = /** @type {HTMLElement} */ (document.querySelector('[data-app="whiteboard"]'));
 
+const showChallenges = () => document.getElementById("system-challenges")?.scrollIntoView();
+
 async function start() {
   const [{ designs: examples }, draft] = await Promise.all([
     callEditor("gallery"),
@@ -109,9 +111,10 @@ async function start() {
   designs.title = "New design, examples and your saved designs";
   const back = element(
     "a",
-    { href: "practice.html", className: "wb-button is-icon wb-back", ariaLabel: "Back to Practice" },
+    { href: "index.html?path", className: "wb-button is-icon wb-back", ariaLabel: "Back to the path" },
     icon("previous"),
   );
+  const challenges = textButton("Challenges", showChallenges, "wb-challenges-button");
   const frame = div("wb-page");
   place.replaceChildren(alert, frame);
   board = await kvorum.whiteboard({
@@ -120,9 +123,10 @@ async function start() {
     isExample: library.current() === example,
     fillsPage: true,
     store: { command: fresh },
-    title: div("wb-page-title", back, designs, name),
+    title: div("wb-page-title", back, designs, challenges, name),
     commands: [
       { label: "Copy link", run: copyLink },
+      { label: "System challenges", run: showChallenges },
       { label: "Help", run: () => document.getElementById("how-to-use-it")?.scrollIntoView() },
     ],
     onChange({ text }) {
@@ -136,7 +140,9 @@ async function start() {
   });
   // An interview links to a load run, which an open store would hide.
   if (location.hash.startsWith("#file=")) board.openStore(undefined);
-  board.focus();
+  // The board has pushed the list down since the browser scrolled to it.
+  if (location.hash === "#system-challenges") showChallenges();
+  else board.focus();
   addEventListener("hashchange", async () => {
     const design = await linked();
     if (design) open(design, false, true);

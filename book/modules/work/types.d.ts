@@ -41,7 +41,7 @@ interface KvorumWork {
   transfer(call: "export" | "import" | "reset", sent?: object): Promise<any>;
   /** Returns the work's lines for an export, without using WebAssembly. */
   exportLines(): Promise<string[]>;
-  /** Returns the sections of the Progress page that list the conflict copies, and that reset the course. */
+  /** Returns the sections of the Settings page that list the conflict copies, and that reset the course. */
   versionsSection(): HTMLElement;
   resetSection(lessons: { lesson: number; title: string }[], onReset: () => Promise<unknown>): HTMLElement;
 }

@@ -67,13 +67,20 @@ fn the_language_reference_covers_every_verb_keyword_and_setting() {
 }
 
 #[test]
-fn the_course_map_names_and_links_all_ten_lessons() {
-    let contents = BOOK.page("learn.html");
+fn the_table_of_contents_names_and_links_all_ten_lessons() {
+    let contents = BOOK.page("reference.html");
     for lesson in kvorum_lessons::lessons() {
         let title = lesson.title.replace('&', "&amp;");
         assert!(contents.contains(&title), "{title}");
         let link = format!("href=\"{}.html\"", lesson.folder());
         assert!(contents.contains(&link), "{title}");
+    }
+}
+
+#[test]
+fn the_pages_that_the_path_replaced_redirect_home() {
+    for name in ["learn.html", "practice.html"] {
+        assert!(BOOK.redirects[name].contains("URL=index.html\""), "{name}");
     }
 }
 

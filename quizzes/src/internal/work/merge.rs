@@ -92,7 +92,7 @@ pub fn merge_work(
         count => Some(format!("{count} imported drafts differ")),
     };
     merge.notes.extend(differing.map(|it| {
-        format!("{it} from yours, so Kvorum kept both. To choose, see \"Other versions\" on the Progress page.")
+        format!("{it} from yours, so Kvorum kept both. To choose, see \"Other versions\" on the Settings page.")
     }));
     merge.changes = items;
     merge

@@ -1,0 +1,86 @@
+// The learner's store, with a tab for each of the three that the path builds.
+import { button, element, kvorum } from "../kvorum.js";
+
+/** @type {[PathUnit["store"], string][]} */
+const STORES = [
+  ["carts", "Carts"],
+  ["orders", "Orders"],
+  ["cache", "Cache"],
+];
+
+/** @param {MediaQueryList} narrow Matches while the store is below the path, and so has no limit on its height. */
+export function createStorePanel(narrow) {
+  const picture = element("div", { className: "path-picture", id: "path-picture", role: "tabpanel" });
+  /** @type {PathUnit["store"] | undefined} */
+  let chosen;
+  let isStarted = false;
+  /** The passed challenges that the picture is based on. */
+  let passed = "";
+
+  const mount = async () => {
+    const store = chosen;
+    if (!isStarted || !store) return;
+    // Each request has its own box, so a slow one can't replace the picture of a later one.
+    const box = element("div");
+    const status = element("p", { role: "status" }, "Loading your store…");
+    picture.replaceChildren(box, status);
+    try {
+      await kvorum.load("apps/challenges/store-challenge.js");
+      await kvorum.mountLearnerStore(box, { store, isNarrow: narrow.matches ? undefined : false });
+      status.remove();
+    } catch (error) {
+      status.replaceChildren(
+        element("span", { className: "refused" }, kvorum.parts.sentence(error.message)),
+        kvorum.parts.action("Try again", mount),
+      );
+    }
+  };
+
+  /** @param {number} index */
+  const choose = (index) => {
+    [chosen] = STORES[index];
+    for (const [at, tab] of tabs.entries())
+      [tab.ariaSelected, tab.tabIndex] = [`${at === index}`, at === index ? 0 : -1];
+    picture.ariaLabel = STORES[index][1];
+    mount();
+  };
+  const tabs = STORES.map(([, title], at) => button(title, () => choose(at), { className: "", role: "tab" }));
+  const tabList = element("div", { role: "tablist", ariaLabel: "Your stores" }, ...tabs);
+  tabList.onkeydown = ({ key }) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[key];
+    if (!step) return;
+    const index = (STORES.findIndex(([store]) => store === chosen) + step + STORES.length) % STORES.length;
+    choose(index);
+    tabs[index].focus();
+  };
+  const header = element("header", {}, element("h2", {}, "Your store"), tabList);
+  const box = element("section", { className: "path-store" }, header, picture);
+
+  return {
+    box,
+    /** @param {StudyPath} path */
+    update({ units, next }) {
+      for (const [at, [store, title]] of STORES.entries()) {
+        const own = units.filter((unit) => unit.store === store);
+        const isBegun = at === 0 || own.some((unit) => unit.challenges.some((it) => it.is_passed));
+        const from = element("span", { className: "from" }, `, from lesson ${own[0].lesson}`);
+        tabs[at].replaceChildren(title, isBegun ? "" : from);
+      }
+      const before = passed;
+      passed = units.flatMap((unit) => unit.challenges.flatMap((it) => (it.is_passed ? it.id : []))).join();
+      if (chosen && passed === before) return;
+      const upcoming = units.find(({ id }) => id === next.unit)?.store;
+      choose(STORES.findIndex(([store]) => store === (chosen ?? upcoming ?? "carts")));
+    },
+    /** The picture needs the simulator, which is many times larger than the path, so it loads once it can be seen. */
+    start() {
+      const observer = new IntersectionObserver((entries) => {
+        if (!entries.some((it) => it.isIntersecting)) return;
+        observer.disconnect();
+        isStarted = true;
+        mount();
+      });
+      observer.observe(picture);
+    },
+  };
+}

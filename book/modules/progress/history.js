@@ -1,0 +1,86 @@
+// The learner's answers on each day, and their mock interviews.
+import { element, kvorum } from "../kvorum.js";
+
+const SCALE_STEP_ANSWERS = 10;
+const format = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", timeZone: "UTC" });
+/** @param {StudyDay} day */
+const dateOf = ({ date }) => format.format(new Date(date));
+
+/** @param {StudyDay} day */
+const isActive = (day) => day.answers + day.challenges + day.drawings > 0;
+
+/** @param {StudyDay} day */
+function describe(day) {
+  const { counted } = kvorum.parts;
+  const facts = [
+    day.challenges > 0 && `${counted(day.challenges, "challenge")} passed`,
+    day.drawings > 0 && `${counted(day.drawings, "drawing")} from memory`,
+    (day.answers > 0 || !isActive(day)) && `${day.right} of ${day.answers} correct`,
+  ];
+  return `${dateOf(day)}: ${facts.filter(Boolean).join(", ")}`;
+}
+
+/** @param {StudyDay[]} days */
+function chartOf(days) {
+  const top = SCALE_STEP_ANSWERS * Math.ceil(Math.max(1, ...days.map((day) => day.answers)) / SCALE_STEP_ANSWERS);
+  /** @param {string} className @param {number} answers */
+  const bar = (className, answers) => {
+    const part = element("div", { className });
+    part.style.height = `${(100 * answers) / top}%`;
+    return part;
+  };
+  /** @param {string} className @param {string[]} labels */
+  const axis = (className, labels) =>
+    element("div", { className, ariaHidden: "true" }, ...labels.map((label) => element("span", {}, label)));
+  const columns = days.map((day) =>
+    element("div", { title: describe(day) }, bar("missed", day.answers - day.right), bar("correct", day.right)),
+  );
+  const active = days.filter(isActive).map(describe);
+  const chart = element(
+    "figure",
+    { className: "progress-chart" },
+    axis("scale", [`${top}`, `${top / 2}`, "0"]),
+    element(
+      "div",
+      { className: "days", role: "img", ariaLabel: "Answers per day. The numbers are listed below." },
+      ...columns,
+    ),
+    axis("dates", [dateOf(days[0]), dateOf(days[days.length >> 1]), "Today"]),
+    element(
+      "figcaption",
+      {},
+      "Answers per day:\u2003",
+      element("span", { className: "correct" }),
+      "correct\u2003",
+      element("span", { className: "missed" }),
+      "wrong",
+    ),
+  );
+  const list = element("ul", {}, ...active.reverse().map((text) => element("li", {}, text)));
+  return element("div", {}, chart, kvorum.parts.fold("The numbers for each day", list));
+}
+
+/** @param {ProgressReport} report @returns {Children} */
+export function historySection({ history, interviews, totals }) {
+  const { aside, counted } = kvorum.parts;
+  const sums = aside(
+    `So far: ${counted(totals.challenges, "challenge")} passed, ${counted(totals.drawings, "drawing")} from memory and ${counted(totals.interviews, "mock interview")}.`,
+  );
+  const chart = history.some(isActive) ? chartOf(history) : aside("You haven't studied in the last four weeks.");
+  if (interviews.length === 0) return [sums, chart];
+  const items = interviews.map(({ begun_ms, scenario, marks }) =>
+    element(
+      "li",
+      {},
+      element("b", {}, `${new Date(begun_ms).toLocaleDateString("en", { dateStyle: "medium" })}, ${scenario}: `),
+      marks.map(([dimension, score]) => `${dimension} ${score}`).join(", "),
+    ),
+  );
+  return [
+    sums,
+    chart,
+    element("h3", {}, "Mock interviews"),
+    aside("Each score is from 1 to 4."),
+    element("ul", {}, ...items),
+  ];
+}

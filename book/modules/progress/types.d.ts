@@ -1,0 +1,38 @@
+// The responses of the study calls `progress` and `drill-store`, as far as the pages use them.
+
+interface StudyDay {
+  date: string;
+  answers: number;
+  right: number;
+  challenges: number;
+  drawings: number;
+}
+
+interface ProgressReport {
+  /** Whether the learner has built a store, in a challenge or a drill. */
+  has_store: boolean;
+  lessons: { lesson: number; title: string }[];
+  totals: { challenges: number; drawings: number; interviews: number };
+  history: StudyDay[];
+  weak: { name: string; is_misconception: boolean; truth: string; href: string; heading: string | null }[];
+  interviews: { begun_ms: number; scenario: string; marks: [string, number][] }[];
+}
+
+type PartStanding = "untested" | "known" | "due" | "missed";
+
+interface StoreSheet {
+  title: string;
+  text: string;
+  store: string;
+  parts: {
+    name: string;
+    title: string;
+    href: string;
+    failure: string;
+    price: string;
+    recall: PartStanding;
+    explain: PartStanding;
+  }[];
+  write: string[];
+  read: string[];
+}
