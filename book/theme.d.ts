@@ -528,7 +528,8 @@ interface KvorumModule {
   exchange(request: object, options?: { timeoutMs?: number; bankCall?: string; signal?: AbortSignal }): Promise<any>;
   /** Sends a request with the answer log, and saves what it adds. It is repeated if another tab wrote meanwhile. */
   record(request: object, options?: { timeoutMs?: number; bankCall?: string }): Promise<any>;
-  preload(): Promise<unknown>;
+  /** Starts the worker with its data files, and with the question bank if `bankCall` is given. */
+  preload(bankCall?: string): Promise<unknown>;
 }
 
 type StorageRead = <Result>(request: IDBRequest<Result>) => Promise<Result>;
@@ -572,10 +573,9 @@ interface SavedAttempt {
 }
 
 interface KvorumLedger {
-  /** Returns whether the log has no answer, interview date or read mark. */
-  hasPlan(): Promise<boolean>;
   /** Returns false if the learner has no saved designs, without loading the study module. */
   hasDesigns(): Promise<boolean>;
+  /** Returns whether the log has no answer, interview date or read mark. */
   isEmpty(): Promise<boolean>;
   read(): Promise<SavedAttempt[]>;
   add(attempts: object[]): Promise<void>;
@@ -625,8 +625,6 @@ interface Kvorum extends PlayerParts {
   storage: KvorumStorage;
   ledger: KvorumLedger;
   fit(part: ParentNode): void;
-  /** Shows all steps of a lesson at once, until the next page load. */
-  revealAll(): void;
   /** Returns the query that requests a file of this page's build. It rejects if the host now has another build. */
   buildQuery(): Promise<string>;
   /** Makes the study call "read" or "finished", without the study module if possible. */

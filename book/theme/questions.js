@@ -134,12 +134,15 @@
   const feedback = (question, verdict, regrade) => {
     const partial = verdict.partial && !verdict.is_regraded ? ` (${verdict.partial.hit} of ${verdict.partial.of})` : "";
     const right = verdict.by_magnitude ? "✓ Correct order of magnitude" : "✓ Correct";
-    const heading = element(
-      "p",
-      { className: verdict.right ? "verdict is-right" : "verdict is-wrong" },
-      (verdict.is_regraded ? "✓ Counted as correct" : verdict.right ? right : "✗ Not quite") + partial,
-    );
-    if (!verdict.right && verdict.attempt && question.kind !== "short")
+    const isUnanswered = verdict.line === "";
+    const heading = isUnanswered
+      ? element("p", { className: "verdict" }, "Here is the answer")
+      : element(
+          "p",
+          { className: verdict.right ? "verdict is-right" : "verdict is-wrong" },
+          (verdict.is_regraded ? "✓ Counted as correct" : verdict.right ? right : "✗ Not quite") + partial,
+        );
+    if (!verdict.right && !isUnanswered && verdict.attempt && question.kind !== "short")
       heading.append(" ", hadThat(verdict.attempt, regrade));
     const keyed = keyItems(question, verdict.key).map(displayed);
     const notes = verdict.notes.map((note) =>
@@ -307,9 +310,7 @@
           answer: (sent) => examine("answer", { id, ...sent }),
           mark: (sent) => examine("mark", { id, ...sent }),
           answered(verdict, isNew) {
-            form.classList.remove("is-unanswered");
-            form.oninput = null;
-            if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
+            if (verdict.is_proposed) return;
             outcome.append(where, script ? element("p", {}, player) : "");
             bar.replaceChildren(
               button("Answer again", again),
@@ -321,12 +322,6 @@
           },
         },
       );
-      // A lesson's main button skips the question until there is an answer to check.
-      form.classList.add("is-unanswered");
-      form.oninput = () => {
-        form.classList.remove("is-unanswered");
-        bar.querySelector("[type=submit]")?.setAttribute("data-main", "");
-      };
       section.querySelector("form")?.remove();
       section.append(form);
       return restore;

@@ -95,6 +95,20 @@ pub fn save_dont_know_answer(
     })
 }
 
+/// Saves "I don't know", and returns a verdict with the correct answer and its explanation.
+///
+/// # Errors
+/// Returns [`QuizError`] if the question can't be graded or the answer can't be saved.
+pub fn save_and_explain_dont_know(
+    record: &dyn AnswerStore,
+    asked: &DrawnQuestion<'_>,
+    circumstances: &Circumstances,
+) -> Result<RecordedVerdict, QuizError> {
+    let verdict = asked.grade_dont_know()?;
+    let attempt = save_dont_know_answer(record, asked, circumstances)?;
+    Ok(RecordedVerdict { attempt, verdict })
+}
+
 /// Saves the learner's self-assessment of a short answer, which gives it its grade. `had` lists the 1-based
 /// numbers of the key points that they made.
 ///

@@ -20,7 +20,6 @@ export const readLesson = async (browser, server, name) => {
     // The page's clock runs ahead at the end, which starts any download that waits for a timer.
     await page.clock.install();
     await page.goto(server.home + name);
-    await page.evaluate(() => window.kvorum.revealAll());
 
     const first = page.locator(".lab[data-ask]").first();
     await first.locator(".lab-choice").first().click();

@@ -1,4 +1,4 @@
-// The frame of the static site: its destinations, lesson steps, search and themes, and a new visitor's tour.
+// The frame of the static site: its destinations, chapters, search and themes, and a new visitor's tour.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { lessonsOf } from "./downloads.js";
@@ -26,21 +26,28 @@ const press = (page, name) => page.getByRole("button", { name, exact: true }).cl
 const shows = (page, selector, hasText) =>
   page.locator(selector, { hasText }).filter({ visible: true }).first().waitFor();
 const visibleSteps = (page) => page.locator(".lesson-step").filter({ visible: true });
-const position = async (page) => Number(await page.locator(".lesson-progress").getAttribute("aria-valuenow"));
 
 for (const [device, settings] of Object.entries({ phone: PHONE, laptop: LAPTOP }))
-  onPage(`a ${device} has the five destinations in one bar`, "learn.html", settings, async (page) => {
+  onPage(`a ${device} has the five destinations in one bar`, "reference.html", settings, async (page) => {
     const links = page.locator(".destinations a");
-    assert.deepEqual(await links.allInnerTexts(), ["Today", "Learn", "Practice", "Interview", "Progress"]);
+    assert.deepEqual(await links.allInnerTexts(), ["Path", "Review", "Interview", "Whiteboard", "Code"]);
     const { y, height } = await page.locator(".destinations").boundingBox();
     assert.ok(device === "phone" ? Math.abs(y + height - PHONE.viewport.height) < 1 : y < 20, `the bar is at ${y} px`);
-    for (const name of ["Practice", "Interview", "Progress", "Today", "Learn"]) {
-      await links.getByText(name).click();
-      await shows(page, '.destinations [aria-current="page"]', name);
+    // A phone's whiteboard has its own bar, so it comes last.
+    for (const name of ["Review", "Interview", "Code", "Path", "Settings", "Book", "Whiteboard"]) {
+      await page.locator(".top-bar").getByRole("link", { name, exact: true }).click();
+      await page.locator('.top-bar [aria-current="page"]', { hasText: name }).waitFor({ state: "attached" });
     }
-    await page.getByRole("link", { name: "Reference", exact: true }).click();
-    await shows(page, "main a", "Glossary");
+    assert.equal(await page.locator("#system-challenges ~ .challenge-list li").count(), 16);
   });
+
+onPage("the pages that the path replaced lead home", "reference.html", LAPTOP, async (page) => {
+  for (const name of ["learn.html#the-two-answers", "practice.html"]) {
+    await page.goto(server.home + name, { waitUntil: "commit" });
+    await page.waitForURL(/index\.html/);
+    await shows(page, ".tour-title", "Three servers");
+  }
+});
 
 onPage(
   "a new visitor on a phone makes a correct prediction in two taps",
@@ -58,7 +65,7 @@ onPage(
 );
 
 onPage(
-  "the tour grades with the engine, and then offers the first challenge and a plan",
+  "the tour grades with the engine, and then leads into the first unit without a form",
   "index.html",
   { reducedMotion: "reduce" },
   async (page) => {
@@ -75,89 +82,26 @@ onPage(
     }
     await shows(page, ".tour-text", "R + W > N");
     assert.deepEqual(await violations(page), []);
-    await press(page, "Make a study plan");
-    await shows(page, "button", "2 weeks");
-    await press(page, "Back");
-    await page.getByRole("link", { name: "Start building" }).click();
-    await shows(page, "button", "Watch it fail");
+    await page.getByRole("link", { name: "Start unit 1" }).click();
+    await shows(page, ".lesson-step :is(h3, h4)", "Functional requirements");
+    // The tour is shown once, although nothing has been saved yet.
+    await page.goto(`${server.home}index.html`);
+    await shows(page, ".path-next", "Requirements");
     await page.goto(new URL("index.html?plan", page.url()).href);
     await shows(page, "button", "2 weeks");
   },
 );
 
-onPage("a lesson shows one step at a time, and resumes where the reader left it", LESSON, PHONE, async (page) => {
-  assert.deepEqual([await visibleSteps(page).count(), await position(page)], [1, 1]);
-  for (let step = 1; step < 4; step += 1) await page.locator(".step-buttons button").last().click();
-  const fourth = await visibleSteps(page).innerText();
-  await press(page, "Back");
-  assert.deepEqual([await visibleSteps(page).count(), await position(page)], [1, 3]);
-  await page.goBack();
-  await page.locator('.lesson-progress[aria-valuenow="4"]').waitFor();
-  assert.equal(await visibleSteps(page).innerText(), fourth);
-  await page.keyboard.press("ArrowRight");
-  assert.equal(await position(page), 5);
-
-  // A link to one step, as from a quiz question, doesn't move the saved position.
-  await page.goto(`${server.home}learn.html`);
-  await page.goto(`${server.home}${LESSON}#sloppy-quorums`);
-  await shows(page, ".lesson-step :is(h3, h4)", "Sloppy quorums");
-  await page.locator(".lesson-exit").click();
-  await page.getByRole("link", { name: "Continue lesson 3" }).click();
-  await shows(page, ".resume-notice", "You left off here");
-  assert.equal(await position(page), 5);
-  await page.getByRole("link", { name: "Start from the beginning" }).click();
-  await shows(page, "h1", "Replication");
-});
-
-onPage("finishing a lesson fills in its part of the course map", `${LESSON}#quiz`, PHONE, async (page) => {
-  await press(page, "Finish the lesson");
+onPage("marking a chapter as read ticks off its units", LESSON, PHONE, async (page) => {
+  await press(page, "Mark as read");
   await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
-  await page.locator(".lesson-exit").click();
-  await shows(page, ".course-status", "1 of 10 lessons finished");
-  assert.match(await page.locator(".course-map .is-finished").textContent(), /Replication/);
   assert.deepEqual(await violations(page), []);
-});
-
-onPage("the right arrow key also finishes a lesson", `${LESSON}#quiz`, LAPTOP, async (page) => {
-  await page.keyboard.press("ArrowRight");
-  await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
-  const counts = [];
-  await page.exposeFunction("report", (text) => counts.push(text));
-  await page.addInitScript(() => {
-    const report = () =>
-      /** @type {any} */ (window).report(document.querySelector(".course-status")?.textContent ?? "");
-    new MutationObserver(report).observe(document, { subtree: true, childList: true });
-  });
-  await page.locator(".lesson-exit").click();
-  await shows(page, ".course-status", "1 of 10 lessons finished");
-  assert.ok(!counts.some((text) => text.includes("0 of 10")), "the map counted before it knew");
-});
-
-onPage("the main button skips a question, or checks it and then moves on", LESSON, PHONE, async (page) => {
-  const step = page.locator('.lesson-step:has(.question[data-kind="single"])').first();
-  const main = page.locator(".step-buttons button").last();
-  await page.goto(`${server.home}${LESSON}#${await step.locator(".question-title").getAttribute("id")}`);
-  await shows(page, ".step-buttons button", "Skip");
-  const start = await position(page);
-  await step.locator("input").first().check();
-  await press(page, "Check");
-  await step.locator(".verdict").waitFor();
-  const [verdict, bar] = [await step.locator(".verdict").boundingBox(), await main.boundingBox()];
-  assert.ok(verdict.y > 0 && verdict.y + verdict.height < bar.y, `the verdict is at ${verdict.y} px`);
-  assert.equal(await position(page), start);
-  await press(page, "Next");
-  assert.equal(await position(page), start + 1);
-});
-
-onPage("an incomplete answer gets its advice in view", "01-single-node.html", PHONE, async (page) => {
-  await page.setViewportSize({ width: 390, height: 664 });
-  const step = page.locator('.lesson-step:has(.question[data-kind="ordering"])').first();
-  await page.goto(`${server.home}01-single-node.html#${await step.locator(".question-title").getAttribute("id")}`);
-  await step.locator("fieldset li").first().click();
-  await press(page, "Check");
-  const advice = await step.locator(".refused").boundingBox();
-  const bar = await page.locator(".step-buttons").boundingBox();
-  assert.ok(advice.y + advice.height <= bar.y, `the advice is at ${advice.y} px`);
+  await page.getByRole("link", { name: "Back to the path" }).click();
+  const { units } = await page.evaluate(() => window.kvorum.study("path"));
+  assert.deepEqual(
+    units.filter(({ is_done }) => is_done),
+    units.filter(({ lesson }) => lesson === 3),
+  );
 });
 
 onPage("the overview can be checked off after its labs", "five-minutes.html?task=overview", PHONE, async (page) => {
@@ -165,34 +109,48 @@ onPage("the overview can be checked off after its labs", "five-minutes.html?task
   await page.waitForURL(/01-single-node/);
 });
 
-onPage("the single-page view shows every step, and is remembered", LESSON, LAPTOP, async (page) => {
-  const count = await page.locator(".lesson-step").count();
-  await page.locator(".lesson-outline summary").click();
-  await press(page, "Show as a single page");
-  await page.goto(`${server.home}learn.html`);
-  await page.goto(server.home + LESSON);
-  assert.equal(await visibleSteps(page).count(), count);
+onPage("a reader who chose the single-page view keeps it for headings", LESSON, LAPTOP, async (page) => {
+  await page.evaluate(() => localStorage.setItem("kvorum-lesson-view", "page"));
+  await page.goto(`${server.home}latency.html`);
+  await page.goto(`${server.home}${LESSON}#split-brain`);
+  assert.equal(await visibleSteps(page).count(), await page.locator(".lesson-step").count());
 });
 
-onPage("every step of the essentials fits on two phone screens", LESSON, PHONE, async (page) => {
-  const tall = [];
-  for (const name of lessonsOf(site)) {
+onPage("every step of a unit fits on two phone screens, and its picture on a laptop", LESSON, PHONE, async (page) => {
+  const problems = [];
+  for (const name of lessonsOf(site).filter((name) => !name.startsWith("11-"))) {
     await page.goto(server.home + name);
-    const steps = await page.locator('.lesson-step[data-part="Essentials"]').count();
-    assert.ok(steps >= 10, name);
-    for (let step = 1; step <= steps; step += 1) {
-      const height = await page.evaluate(async () => {
+    for (const viewport of [PHONE.viewport, { width: 1366, height: 650 }]) {
+      await page.setViewportSize(viewport);
+      const steps = await page.evaluate(async () => {
+        const units = [...document.querySelectorAll("[data-unit]")].map((it) =>
+          JSON.parse(it.getAttribute("data-unit")),
+        );
+        const sections = units.flatMap(({ steps }) => steps).filter(({ kind }) => kind === "section");
+        const sizes = [];
         await document.fonts.ready;
-        const { height } = /** @type {Element} */ (
-          document.querySelector(".lesson-step:not([hidden])")
-        ).getBoundingClientRect();
-        document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
-        return height;
+        for (const anchor of [...sections.map(({ id }) => id), ...units.flatMap(({ optional }) => optional)]) {
+          history.replaceState({ view: "path" }, "", `#${anchor}`);
+          dispatchEvent(new PopStateEvent("popstate"));
+          const step = document.querySelector(".lesson-step:not([hidden])");
+          const picture = step.querySelector(".step-picture");
+          const clipped = picture ? picture.scrollHeight - picture.clientHeight : 0;
+          sizes.push({
+            anchor,
+            height: step.getBoundingClientRect().height,
+            clipped,
+            isOwn: !!step.querySelector(`[id="${anchor}"]`),
+          });
+        }
+        return sizes;
       });
-      if (height > STEP_SCREENS_MAX * PHONE.viewport.height) tall.push(`${name}, step ${step}: ${height} px`);
+      assert.ok(steps.length >= 10 && steps.every(({ isOwn }) => isOwn), name);
+      for (const { anchor, height, clipped } of steps)
+        if (viewport === PHONE.viewport ? height > STEP_SCREENS_MAX * viewport.height : clipped > 1)
+          problems.push(`${name}#${anchor} at ${viewport.width} px: ${height} px high, ${clipped} px clipped`);
     }
   }
-  assert.deepEqual(tall, []);
+  assert.deepEqual(problems, []);
 });
 
 onPage("the address of a section that moved leads to its page", `${LESSON}#hedged-reads`, LAPTOP, async (page) => {
@@ -212,12 +170,12 @@ onPage(
     assert.equal(await visibleSteps(page).count(), await page.locator(".lesson-step").count());
     await page.locator("li:has(#hedged-reads) a").click();
     await shows(page, "h1", "Hedged reads");
-    await page.locator(".destinations").getByText("Learn").click();
-    await shows(page, ".lesson-list", "Consistent Hashing");
+    await page.getByRole("link", { name: "Book", exact: true }).click();
+    await shows(page, "main a", "Consistent Hashing");
   },
 );
 
-onPage("paper gets every step, in dark text", LESSON, { colorScheme: "dark" }, async (page) => {
+onPage("paper gets every step, in dark text", `${LESSON}#unit-leader`, { colorScheme: "dark" }, async (page) => {
   await page.emulateMedia({ media: "print" });
   assert.equal(await visibleSteps(page).count(), await page.locator(".lesson-step").count());
   const color = await page.locator("main h1").evaluate((heading) => getComputedStyle(heading).color);
@@ -248,7 +206,7 @@ onPage("search puts the definition of a term first", "latency.html?search=tombst
 
 onPage(
   "the theme follows the system until the reader switches it",
-  "learn.html",
+  "reference.html",
   { colorScheme: "dark" },
   async (page) => {
     const isDark = () => page.evaluate(() => Number(getComputedStyle(document.body).color.match(/\d+/)?.[0]) > 128);
@@ -263,7 +221,15 @@ onPage(
 
 for (const colorScheme of ["light", "dark"])
   onPage(`the frame's own pages pass axe, ${colorScheme}`, "index.html", { ...PHONE, colorScheme }, async (page) => {
-    for (const name of ["index", "learn", "practice", "reference", "03-dive-hedged-reads", "03-code", "03-sources"]) {
+    for (const name of [
+      "index",
+      "reference",
+      "progress",
+      "settings",
+      "03-dive-hedged-reads",
+      "03-code",
+      "03-sources",
+    ]) {
       await page.goto(`${server.home}${name}.html`);
       assert.deepEqual(await violations(page), [], name);
     }

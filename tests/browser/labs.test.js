@@ -24,7 +24,7 @@ const kindsOfLabs = (html) =>
 
 /**
  * Runs in the page. It goes to each lab and gives the longest answer, and returns what the reader can't see at that point.
- * In a lesson, it never scrolls. On other pages, it scrolls only to the lab.
+ * In a unit, it never scrolls. On other pages, it scrolls only to the lab.
  */
 async function answerEveryLab() {
   const WAIT_FRAMES_MAX = 3600;
@@ -38,12 +38,14 @@ async function answerEveryLab() {
     inner.left >= outer.left - 1 &&
     inner.right <= outer.right + 1;
   /** Returns the part of the screen that no bar covers. */
-  const freeArea = () => {
-    const bars = [...document.querySelectorAll(".top-bar, .lesson-bar, .destinations, .step-buttons")]
+  const freeArea = (box = { left: 0 }) => {
+    const bars = [...document.querySelectorAll(".top-bar, .lesson-bar, .unit-bar, .destinations, .step-buttons")]
       .filter((bar) => /fixed|sticky/.test(getComputedStyle(bar).position) && bar.checkVisibility())
       .map(boxOf);
     const top = Math.max(0, ...bars.filter((it) => it.top < innerHeight / 2).map((it) => it.bottom));
-    const bottom = Math.min(innerHeight, ...bars.filter((it) => it.top > innerHeight / 2).map((it) => it.top));
+    // On a laptop, a unit's buttons are only below its text.
+    const below = bars.filter((it) => it.top > innerHeight / 2 && it.right > box.left);
+    const bottom = Math.min(innerHeight, ...below.map((it) => it.top));
     return { top, bottom, left: 0, right: innerWidth };
   };
 
@@ -63,7 +65,7 @@ async function answerEveryLab() {
       const report = (problem) => problems.push(`${name} at ${innerWidth} px, ${when}: ${problem}`);
       for (const selector of selectors) {
         const boxes = all(selector).map(boxOf);
-        if (boxes.length === 0 || !boxes.every((box) => isInside(box, freeArea())))
+        if (boxes.length === 0 || !boxes.every((box) => isInside(box, freeArea(box))))
           report(`${selector} is out of view`);
       }
       const [[picture], [caption]] = [all(".lab-picture"), all(".lab-caption > span")];
@@ -79,8 +81,11 @@ async function answerEveryLab() {
       if (lines < 1 || lines > CAPTION_LINES_MAX) report(`the caption “${caption.textContent}” has ${lines} lines`);
     };
 
-    const step = /** @type {HTMLElement | null} */ (lab.closest(".lesson-step"));
-    if (step?.hidden) location.hash = step.firstElementChild?.id ?? "";
+    // This opens the lab's step if a unit has it, and otherwise the whole chapter.
+    const heading = lab.closest(".lesson-step")?.firstElementChild;
+    if (heading) history.replaceState({ view: "path" }, "", `#${heading.id}`);
+    dispatchEvent(new PopStateEvent("popstate"));
+    const step = document.documentElement.classList.contains("is-stepped");
     await waitFor(".lab-picture");
     const [player] = all(".lab-player");
     if (!step) {
@@ -101,7 +106,10 @@ async function answerEveryLab() {
       continue;
     }
     check("before the answer", [".lab-picture", ".lab-question", ".lab-choice"]);
-    const covered = all(".node").filter((node) => boxOf(node).bottom > boxOf(all(".prediction")[0]).top);
+    const question = boxOf(all(".prediction")[0]);
+    const covered = all(".node").filter(
+      (node) => boxOf(node).bottom > question.top && boxOf(node).left < question.right,
+    );
     if (covered.length > 0) problems.push(`${name} at ${innerWidth} px: the question covers a node`);
     choices[0].click();
     await waitFor(".lab-verdict");

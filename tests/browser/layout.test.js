@@ -19,8 +19,9 @@ for (const [path, text] of server.files)
 
 /** Each page, with the part of it that appears last. */
 const FIRST_VISIT = {
-  "index.html": ".home-shortcuts button",
-  "03-replication.html": ".step-buttons",
+  "index.html": ".home-shortcuts a",
+  "03-replication.html": ".lesson-bar",
+  "03-replication.html#unit-leader": ".step-buttons",
   "03-dive-hedged-reads.html": ".lab-picture",
   "03-code.html": ".tab-list",
   "play.html": '.bench[aria-busy="false"]',
@@ -31,10 +32,10 @@ const FIRST_VISIT = {
   "whiteboard.html": '.whiteboard[aria-busy="false"]',
 };
 const LATER_VISIT = {
-  "index.html": ".home-plan",
-  "learn.html": ".lesson-list .is-finished",
+  "index.html": ".path-next",
   "exercises.html": ".passed",
-  "progress.html": "text=saved only in this browser. The browser",
+  "progress.html": "#weak-topics",
+  "settings.html": ".work-reset",
   "interview.html": ".iv-start",
   "interview.html?id=kv-1": "[data-box]",
 };
@@ -93,7 +94,7 @@ for (const viewport of [
   /** @param {string} title @param {(page: Page) => Promise<string[]>} findShifts */
   const staysStill = (title, findShifts) =>
     test(`at ${viewport.width} px, nothing moves ${title}`, async (context) => {
-      const { page, wrong, close } = await open(`${server.home}practice.html`, { viewport, stepped: true });
+      const { page, wrong, close } = await open(`${server.home}reference.html`, { viewport, stepped: true });
       context.after(close);
       await page.addInitScript(observeShifts);
       // As on a slow network, the page is painted before each script arrives. A page that is being left can't paint.
@@ -129,16 +130,15 @@ for (const viewport of [
     await page.evaluate("performance.now = () => 0; undefined");
     await button("It succeeds").click();
     await page.getByText("Watch the messages").waitFor();
-    const shortcut = await placeOf(button("Make a study plan"), "tour");
+    const shortcut = await placeOf(page.getByRole("link", { name: "See the path" }), "tour");
     await page.evaluate("{ let now = 0; performance.now = () => (now += 1000); } undefined");
     await button("Next").waitFor();
-    assert.deepEqual(await placeOf(button("Make a study plan"), "tour-answered"), shortcut);
+    assert.deepEqual(await placeOf(page.getByRole("link", { name: "See the path" }), "tour-answered"), shortcut);
 
-    await page.goto(`${server.home}03-replication.html#quiz`);
-    await button("Finish the lesson").click();
+    await page.goto(`${server.home}03-replication.html#finish`);
+    await button("Mark as read").click();
     await page.locator(".lesson-end.is-finished").waitFor();
-    // The click itself changes the label of the outline, and with it its width.
-    return (await shifts(page)).filter((shift) => !/lesson-outline/.test(shift));
+    return shifts(page);
   });
 }
 
@@ -149,7 +149,7 @@ for (const [stalled, name] of [
   test(`${name} still appears if a download stalls`, async (context) => {
     const unchanged = await host(site);
     context.after(unchanged.close);
-    const { page, close } = await open(`${unchanged.home}practice.html`);
+    const { page, close } = await open(`${unchanged.home}reference.html`);
     context.after(close);
     await page.route(stalled, () => {});
     await Promise.all([page.waitForRequest(stalled), page.goto(unchanged.home + name, { waitUntil: "commit" })]);

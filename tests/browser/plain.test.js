@@ -294,7 +294,6 @@ onPage(
     let diagrams = 0;
     for (const name of names) {
       await page.goto(address(name));
-      await page.evaluate(() => window.kvorum.revealAll());
       await page.evaluate(() => document.fonts.ready);
       diagrams += await page.locator(".diagram-svg").count();
       for (const problem of await page.evaluate(unreadableLabels)) wrong.push(`${name}: ${problem}`);
@@ -348,7 +347,11 @@ for (const [how, start] of Object.entries({
     await page.goto(server.home + LESSON);
     await unfold(page, "second-ack.kv");
     await page.goto(`${server.home}progress.html`);
-    await shows(page, ".study-figures", "Readiness");
+    await shows(page, "h2", "Weak topics");
+    await page.goto(`${server.home}index.html?path`);
+    await shows(page, ".path h1", "Ready on 0 of 30 units");
+    await shows(page, ".path-picture", "Hash map");
+    await page.getByRole("link", { name: "Study offline" }).click();
     await shows(page, ".offline-copy", "The course is available offline");
     assert.equal(await answerFirst(page, "predict"), 1);
   });
@@ -463,7 +466,7 @@ test("the engine downloads after the page has loaded, and a lab's picture doesn'
       allowed.then(() => postMessage.call(this, message));
     };
   });
-  await page.goto(server.home + LESSON);
+  await page.goto(`${server.home}${LESSON}#unit-leader`);
   assert.equal(await page.locator("body[data-engine-requested]").getAttribute("data-engine-requested"), "true");
   assert.equal(await page.locator(".lab .node").count(), 0, "a lab in a hidden step was drawn");
 

@@ -17,7 +17,6 @@ try {
   await page.goto(`${server.home}03-replication.html`);
 
   const lab = page.locator('.lab[data-name="second-ack.kv"]');
-  await page.evaluate(() => window.kvorum.revealAll());
   await lab.locator(".lab-main").click();
   await lab.locator(".lab-caption > small:not(:empty)").waitFor();
 

@@ -12,7 +12,6 @@ for (const width of [360, 768, 1440]) {
     for (const name of pagesOf(site)) {
       await page.goto(pathToFileURL(join(site, name)).href);
       await page.evaluate(async () => {
-        window.kvorum.revealAll();
         const part = document.querySelector(".toy") ?? document.querySelector(".lab-run, .sandbox");
         if (!part) return;
         part.setAttribute("open", "");

@@ -63,7 +63,7 @@ const removeDrafts = async () => {
       await served("internal/work/swap", { key, expected });
 };
 
-// Makes a browser context show each lesson as a single page, so that a test can reach any part of it.
+// Makes the address of a heading open its whole chapter, so that a test can reach any part of it.
 export const showWholeLessons = (context) =>
   context.addInitScript(() => {
     try {
@@ -76,8 +76,8 @@ export const showWholeLessons = (context) =>
 // Waits until the page shows its content, which it hides while it loads.
 export const revealed = (page) => page.locator("html:not(.is-starting, .is-loading)").waitFor({ state: "attached" });
 
-// A page of the book on which nothing may go wrong behind the reader's back. With `stepped`, a lesson shows one step at a
-// time, as it does for a new reader. Animations are off unless a test sets `reducedMotion` to "no-preference".
+// A page of the book on which nothing may go wrong behind the reader's back. With `stepped`, a heading's address opens
+// its step, as it does for a new reader. Animations are off unless a test sets `reducedMotion` to "no-preference".
 /** @param {string} name @param {{ stepped?: boolean, [setting: string]: any }} [options] */
 export const open = async (name, { stepped = false, ...settings } = {}) => {
   launching ??= launch();
@@ -120,7 +120,6 @@ export const visit = async (names, settings, check) => {
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 export const violations = async (page, /** @type {string[]} */ extraRules = []) => {
   await revealed(page);
-  await page.evaluate(() => window.kvorum?.revealAll?.());
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe);
   const rules = Object.fromEntries(["label-content-name-mismatch", ...extraRules].map((id) => [id, { enabled: true }]));
   const { violations } = await page.evaluate(

@@ -2,7 +2,6 @@
 import { kvorum } from "../kvorum.js";
 import { markChallenges } from "./challenge-marks.js";
 import { enhanceCodeBlocks } from "./code-blocks.js";
-import { showCourseProgress } from "./course-map.js";
 import { markDestination } from "./destinations.js";
 import { startLesson } from "./lesson.js";
 import { followMovedAnchors } from "./moved-anchors.js";
@@ -17,13 +16,12 @@ enableSearch();
 enhanceCodeBlocks();
 checkOffReading();
 
-kvorum.revealAll = () => kvorum.fit(document);
 // The page for printing contains every other page, and shows only their text.
 const isWholeBook = document.body.classList.contains("whole-book");
 const steps = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".lesson-step")]);
 if (steps.length > 0 && !isWholeBook) startLesson(steps);
-else addEventListener("load", () => kvorum.fit(document));
-if (!isWholeBook) {
-  showCourseProgress();
-  markChallenges();
+else {
+  document.documentElement.classList.remove("is-stepped");
+  addEventListener("load", () => kvorum.fit(document));
 }
+if (!isWholeBook) markChallenges();

@@ -19,15 +19,15 @@ export function writePreference(key, value) {
   }
 }
 
-/** @typedef {{ anchor: string, fraction: number }} ReadingPosition A step, and how much of the lesson is before it. */
+/** @typedef {{ anchor: string, taught: string[] }} ReadingPosition A step, and the challenges that wait for their explanation. */
 
 /** @param {number} lesson @returns {ReadingPosition | undefined} */
 export function readPosition(lesson) {
-  const [anchor, fraction] = readPreference(`kvorum-lesson-${lesson}`)?.split(" ") ?? [];
-  return anchor ? { anchor, fraction: Number(fraction) || 0 } : undefined;
+  const [anchor, ...taught] = readPreference(`kvorum-lesson-${lesson}`)?.split(" ") ?? [];
+  return anchor ? { anchor, taught } : undefined;
 }
 
 /** @param {number} lesson @param {ReadingPosition | undefined} position */
 export function writePosition(lesson, position) {
-  writePreference(`kvorum-lesson-${lesson}`, position ? `${position.anchor} ${position.fraction.toFixed(2)}` : null);
+  writePreference(`kvorum-lesson-${lesson}`, position ? [position.anchor, ...position.taught].join(" ") : null);
 }

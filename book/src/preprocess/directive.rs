@@ -1,6 +1,8 @@
 //! Parses directives such as `{{#lab 02-consistent-hashing/move.kv picture=trace}}` and the info strings of code
 //! fences. Both consist of words and `name=value` settings. Values that contain spaces must be quoted.
 
+use kvorum_lessons::internal::{split_arguments, split_directive};
+
 /// The words and `name=value` settings after a directive's or a fence's name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Arguments {
@@ -17,7 +19,7 @@ impl Arguments {
     /// Returns a message if a quote is not closed.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut arguments = Self::default();
-        for token in tokenize(text)? {
+        for token in split_arguments(text)? {
             match token.split_once('=') {
                 Some((name, value)) if !name.is_empty() => {
                     arguments.settings.push((name.into(), value.into()));
@@ -63,38 +65,6 @@ impl Arguments {
     }
 }
 
-fn tokenize(text: &str) -> Result<Vec<String>, String> {
-    let mut found = Vec::new();
-    let mut token = String::new();
-    let mut begun = false;
-    let mut quoted = false;
-    for character in text.chars() {
-        match character {
-            '"' => {
-                quoted = !quoted;
-                begun = true;
-            }
-            c if c.is_whitespace() && !quoted => {
-                if begun {
-                    found.push(core::mem::take(&mut token));
-                    begun = false;
-                }
-            }
-            c => {
-                token.push(c);
-                begun = true;
-            }
-        }
-    }
-    if quoted {
-        return Err("missing closing quote".into());
-    }
-    if begun {
-        found.push(token);
-    }
-    Ok(found)
-}
-
 /// A directive that fills a whole line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directive<'a> {
@@ -107,9 +77,7 @@ pub struct Directive<'a> {
 /// Parses `line` as a directive. Returns `None` unless the directive is the only text on the line.
 #[must_use]
 pub fn directive_on(line: &str) -> Option<Directive<'_>> {
-    let inner = line.trim().strip_prefix("{{#")?.strip_suffix("}}")?;
-    let (name, rest) = inner.split_once(char::is_whitespace).unwrap_or((inner, ""));
-    Some(Directive { name, rest })
+    split_directive(line).map(|(name, rest)| Directive { name, rest })
 }
 
 /// An opening code fence.

@@ -13,9 +13,7 @@ use super::lesson_files::{LESSON_BYTES_MAX, lesson_text, read_lesson};
 use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
-use super::{
-    challenges, exercises, figures, interactive_figure, poll, quiz, reading_time, source, tabs,
-};
+use super::{challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units};
 use crate::{BookError, LoadLab, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
@@ -28,7 +26,7 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
-const DIRECTIVES: [&str; 16] = [
+const DIRECTIVES: [&str; 21] = [
     "#lesson",
     "#lab",
     "#load",
@@ -45,6 +43,11 @@ const DIRECTIVES: [&str; 16] = [
     "#source",
     "#bank",
     "#simulation",
+    "#unit",
+    "#challenge",
+    "#summary",
+    "#optional",
+    "#follow-up",
 ];
 
 /// The opening of a `#measured` directive, which can appear anywhere in a line.
@@ -187,7 +190,6 @@ impl Expansion {
                 self.depth -= 1;
                 let expanded = expanded?;
                 Ok(match path.rsplit('/').next() {
-                    Some("lesson.md") => reading_time::add_reading_time(&path, &expanded),
                     Some("cheatsheet.md") => {
                         format!("<div class=\"cheatsheet\">\n\n{expanded}\n</div>")
                     }
@@ -214,6 +216,9 @@ impl Expansion {
                 .map(|lab| lab.to_html())
                 .map_err(|wrong| place.error(wrong)),
             "challenges" => challenges::render_challenges(place, &arguments.words),
+            "unit" => units::render_unit(place, &arguments.words),
+            "challenge" => units::render_challenge(place, &arguments.words),
+            "summary" | "optional" | "follow-up" => Ok(String::new()),
             "diagram" => {
                 WhiteboardDiagram::load(&arguments, |path| read_lesson(&self.lessons, path))
                     .and_then(|diagram| diagram.to_html())

@@ -1,5 +1,5 @@
-//! Turns each expanded lesson into pages. The lesson's own page keeps the essentials, the interview section and the quiz,
-//! as a sequence of steps with questions between them. Each deep dive, the code and the sources move to pages of their own.
+//! Turns each expanded lesson into pages. The lesson's own page keeps the essentials and the interview section, as a sequence
+//! of steps with questions between them. Each deep dive, the code and the sources move to pages of their own.
 
 use std::path::Path;
 
@@ -9,17 +9,16 @@ use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 
 use super::headings::{PageHeading, parse_headings};
 use super::moved_links::HeadingAddresses;
-use super::question_places::{ReadingStep, place_questions};
+use super::question_places::{ReadingStep, is_in_chapter, place_questions};
 use super::quiz::render_page_question;
 use crate::BookError;
 
 const ESSENTIALS: &str = "Essentials";
 const DEEP_DIVES: &str = "Deep dives";
-/// The sections that are shown as steps, with the name of their part in the progress bar and the lowest level of heading
-/// that starts a step. All other sections are in the last step.
-const STEPPED_SECTIONS: [(&str, &str, usize); 4] = [
+/// The sections that are cut into steps, with the name of their part in the chapter's contents and the lowest level of
+/// heading that starts a step. All other sections are in the last step.
+const STEPPED_SECTIONS: [(&str, &str, usize); 3] = [
     (ESSENTIALS, ESSENTIALS, 4),
-    ("Challenges", "Challenges", 3),
     ("In the interview", "Interview", 3),
     ("Quiz", "Quiz", 2),
 ];
@@ -168,7 +167,7 @@ impl<'a> LessonText<'a> {
         addresses: &mut HeadingAddresses,
         bank: &Bank,
     ) -> Result<(String, Vec<SectionPage>), BookError> {
-        let questions = Vec::from_iter(bank.questions());
+        let questions = Vec::from_iter(bank.questions().iter().filter(|it| is_in_chapter(it)));
         let mut steps = vec![(ESSENTIALS, self.reading_step(0..1))];
         let (mut last_step, mut links, mut pages) = (String::new(), String::new(), Vec::new());
         for (section, heading) in self.headings.iter().enumerate() {

@@ -6,7 +6,9 @@
 //! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | the script, with its output and diagrams collapsed |
 //! | `{{#result}}` ... `{{#end}}`, right after a lab | text that stays hidden until the reader answers or skips the lab |
 //! | `{{#load 02-x/hot-key}}` | a load lab from that lesson's `load-labs.toml` |
-//! | `{{#challenges 2}}`, `{{#challenges celebrity}}` | links to the lesson's challenges, or to one by its ID |
+//! | `{{#challenges systems}}`, `{{#challenges celebrity}}` | links to the system challenges, or to one by its ID |
+//! | `{{#unit ID}}`, `{{#challenge ID}}` | a link to that unit of the path, or to that challenge's step |
+//! | `{{#summary}}`, `{{#optional}}`, `{{#follow-up ID}}` | nothing, because only the path uses them |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
 //! | `{{#ring nodes=5 tokens=1}}` | the hash ring of a cluster with these settings, drawn by the engine |
@@ -46,9 +48,9 @@ mod place;
 mod poll;
 mod question_places;
 mod quiz;
-mod reading_time;
 mod source;
 mod tabs;
+mod units;
 
 pub use directive::{Arguments, Directive, directive_on};
 pub(crate) use expand::Tally;

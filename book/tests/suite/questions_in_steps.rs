@@ -1,6 +1,7 @@
 //! Checks where the built lessons ask their questions.
 
 use kvorum_quiz::Bank;
+use kvorum_quiz::internal::path::{UnitStep, units};
 
 use super::built::BOOK;
 
@@ -22,22 +23,21 @@ fn first_id(step: &str) -> &str {
 }
 
 #[test]
-fn the_reader_does_something_at_least_every_third_step() {
-    let activities = ["lab\"", "poll\"", "toy ", "challenge", "question\""];
-    let is_active = |step: &&str| {
-        activities
-            .iter()
-            .any(|it| step.contains(&format!("class=\"{it}")))
-    };
-    let mut gaps = Vec::new();
-    for lesson in kvorum_lessons::chapters() {
-        let steps = steps_of(&lesson.folder());
-        assert!(steps.len() > 10, "{}", lesson.title);
-        for run in steps.windows(3).filter(|run| !run.iter().any(is_active)) {
-            gaps.push(format!("{}#{}", lesson.folder(), first_id(run[1])));
+fn a_chapter_links_to_its_units_and_has_all_their_steps() {
+    for unit in units() {
+        let page = BOOK.page(&format!("{}.html", unit.page));
+        let anchors = unit.steps.iter().filter_map(|step| match step {
+            UnitStep::Challenge { id } => Some(format!("challenge-{id}")),
+            UnitStep::Section { id } => Some(id.clone()),
+            UnitStep::Question { id } => Some(format!("question-{id}")),
+            UnitStep::Summary | UnitStep::Drill => None,
+        });
+        let others = unit.optional.iter().chain(&unit.deep_dives).cloned();
+        for anchor in anchors.chain(others).chain([format!("unit-{}", unit.id)]) {
+            let count = page.matches(&format!(" id=\"{anchor}\"")).count();
+            assert_eq!(count, 1, "{}#{anchor}", unit.page);
         }
     }
-    assert!(gaps.is_empty(), "anchor a question at or before: {gaps:#?}");
 }
 
 #[test]
@@ -90,11 +90,11 @@ fn every_question_that_is_meant_for_a_page_is_asked_once() {
 fn a_lesson_says_how_many_questions_there_are_to_practice() {
     let bank = Bank::embedded().unwrap();
     let count = bank
-        .lesson_questions(2)
+        .lesson_questions(11)
         .iter()
         .filter(|it| !it.is_exam)
         .count();
-    let page = BOOK.page("02-consistent-hashing.html");
+    let page = BOOK.page("11-staff-follow-ups.html");
     assert!(page.contains(&format!("This lesson has {count} questions")));
-    assert!(page.contains("<code>kvorum quiz --lesson 2</code>"));
+    assert!(page.contains("<code>kvorum quiz --lesson 11</code>"));
 }

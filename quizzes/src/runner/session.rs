@@ -14,8 +14,8 @@ use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
 use crate::grade::AnswerVerdict;
 use crate::keep::{
-    Circumstances, RecordedVerdict, grade_and_save_answer, regrade_as_correct,
-    save_dont_know_answer, save_self_assessment,
+    Circumstances, grade_and_save_answer, regrade_as_correct, save_and_explain_dont_know,
+    save_self_assessment,
 };
 use crate::progress::NextStep;
 use crate::record::{Record, RecordError};
@@ -196,10 +196,7 @@ impl<'s> QuizSession<'s> {
         };
         let recorded = match input {
             Some(input) => grade_and_save_answer(self.record, &asked, &input, &circumstances)?,
-            None => RecordedVerdict {
-                verdict: asked.grade_dont_know().map_err(QuizError::from)?,
-                attempt: save_dont_know_answer(self.record, &asked, &circumstances)?,
-            },
+            None => save_and_explain_dont_know(self.record, &asked, &circumstances)?,
         };
         Ok(Some(AnsweredQuestion {
             asked,

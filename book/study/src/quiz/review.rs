@@ -3,6 +3,7 @@
 use kvorum::base::hash::hash64_with;
 use kvorum_quiz::choose::{Chooser, QuestionPool, next_placement};
 use kvorum_quiz::internal::path::{self, UNIT_QUESTIONS_MAX, Unit, find_unit, units};
+use kvorum_quiz::internal::save_and_explain_dont_know;
 use kvorum_quiz::{
     Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, exercise,
     lesson_title,
@@ -250,8 +251,8 @@ pub(super) fn grade_answer(
         exam: question.is_exam,
     };
     let Some(line) = &request.answer else {
-        let attempt = kvorum_quiz::save_dont_know_answer(context.store, &asked, &circumstances)?;
-        return Ok(json!({ "attempt": attempt, "right": false }));
+        let recorded = save_and_explain_dont_know(context.store, &asked, &circumstances)?;
+        return Ok(with_section_link(recorded, &question.anchor));
     };
     let input = asked.parse(line).map_err(Declined::impossible)?;
     let recorded =

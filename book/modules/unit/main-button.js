@@ -1,4 +1,4 @@
-// A lesson's main button. It leads through the activity of the current step before it turns to the next step.
+// A unit's main button. It leads through the activity of the current step before it turns to the next step.
 // An activity marks its next action with `data-main`, and has the class `is-unanswered` until the reader responds.
 import { button } from "../kvorum.js";
 
@@ -11,9 +11,9 @@ export function createMainButton(advance) {
   const main = button("", () => (action() ? action()?.click() : advance()), { className: "kv-button" });
 
   const update = () => {
-    const isUnanswered = Boolean(step?.querySelector(".is-unanswered"));
-    main.textContent = action()?.textContent ?? (isUnanswered ? "Skip" : onwardLabel);
-    main.classList.toggle("is-quiet", isUnanswered);
+    const label = action()?.textContent ?? onwardLabel;
+    if (main.textContent !== label) main.textContent = label;
+    main.classList.toggle("is-quiet", Boolean(step?.querySelector(".is-unanswered")));
   };
   const observer = new MutationObserver(update);
 
@@ -23,8 +23,9 @@ export function createMainButton(advance) {
     follow(section, label) {
       [step, onwardLabel] = [section, label];
       observer.disconnect();
-      for (const activity of section.querySelectorAll(".prediction, .quiz"))
-        observer.observe(activity, { subtree: true, childList: true, attributeFilter: ["class", "data-main"] });
+      // A lab's picture changes with every frame, and has no action.
+      const activity = section.querySelector(".prediction") ?? section;
+      observer.observe(activity, { subtree: true, childList: true, attributeFilter: ["class", "data-main"] });
       update();
     },
   };

@@ -1,0 +1,56 @@
+// A unit's step that plays a failure on the learner's store. Its code downloads only when the step opens.
+import { button, element, kvorum } from "../kvorum.js";
+import { createSection, failureMessage } from "./section.js";
+
+/** @param {Extract<UnitStepOutline, { kind: "challenge" }>} outline @param {UnitControls} controls @returns {UnitStep} */
+export function createChallengeStep({ id, title, reading }, controls) {
+  const anchor = `challenge-${id}`;
+  const section = createSection();
+  section.classList.add("is-challenge");
+  /** @type {{ destroy(): void } | undefined} */
+  let mounted;
+  /** The element that the challenge fills. Each visit has its own, so that a slow download can't fill a later one. @type {HTMLElement | undefined} */
+  let stage;
+
+  /** @param {{ change: string, met: number, total: number }} result */
+  const announcePass = ({ change, met, total }) =>
+    controls.announce(
+      element(
+        "p",
+        { className: "unit-notice is-good" },
+        `✓ ${change} Your store meets ${met} of ${total} requirements. `,
+        element("a", { href: `#${anchor}` }, "Replay the run"),
+      ),
+    );
+
+  const enter = async () => {
+    const own = element("div", { className: "unit-stage" });
+    stage = own;
+    section.replaceChildren(element("h2", { className: "unit-hidden-title" }, title), own);
+    try {
+      await kvorum.load("apps/challenges/store-challenge.js");
+      if (stage !== own) return;
+      const teaching = controls.teaching(anchor);
+      const challenge = await kvorum.mountStoreChallenge(own, {
+        id,
+        reading: reading ?? undefined,
+        isTaught: teaching === "taught",
+        onTeachMe: teaching === "unexplained" ? undefined : () => controls.teach(anchor),
+        onPassed: announcePass,
+        onContinue: controls.advance,
+      });
+      if (stage === own) mounted = challenge;
+      else challenge.destroy();
+    } catch (error) {
+      if (stage !== own) return;
+      own.classList.add("has-failed");
+      own.append(failureMessage(error), button("Skip", controls.advance, { className: "kv-button" }));
+    }
+  };
+
+  const leave = () => {
+    mounted?.destroy();
+    [mounted, stage] = [undefined, undefined];
+  };
+  return { kind: "challenge", anchor, section, enter, leave };
+}

@@ -1,0 +1,69 @@
+// A unit's last step: the sentence to say in the interview, the learner's readiness, optional work, and Continue.
+import { element, kvorum, prose } from "../kvorum.js";
+import { createSection, failureMessage, mainAction } from "./section.js";
+
+const HOME = "index.html?path";
+
+/** @param {UnitOutline} unit @returns {UnitLink[]} */
+function optionalLinks({ extras, optional, deep_dives }) {
+  const steps = optional.map((anchor) => {
+    const title = document.getElementById(anchor)?.textContent ?? "";
+    return { title, note: "Optional step", href: `#${anchor}` };
+  });
+  // The chapter keeps each deep dive's anchor beside the link to its page.
+  const dives = deep_dives.flatMap((anchor) => {
+    const link = document.getElementById(anchor)?.parentElement?.querySelector("a");
+    return link ? { title: link.querySelector("b")?.textContent ?? "", note: "Deep dive", href: link.href } : [];
+  });
+  return [...extras, ...steps, ...dives];
+}
+
+/** @param {PathUnit | undefined} unit */
+function describeStatus(unit) {
+  if (unit?.status === "ready") return "You're ready on this unit.";
+  return unit?.is_done ? "Review will ask you about this unit again." : "Answer the follow-up to finish this unit.";
+}
+
+/** @param {UnitOutline} unit @returns {UnitStep} */
+export function createEndStep(unit) {
+  const links = optionalLinks(unit).map(({ title, note, href }) =>
+    element("li", {}, element("a", { href }, element("b", {}, title), " ", element("small", {}, note))),
+  );
+  const standing = element("div", { className: "unit-standing", ariaLive: "polite" });
+  const more = element(
+    "aside",
+    { className: "step-picture unit-more", ariaLabel: "Optional" },
+    element("h3", {}, "If you have more time"),
+    element("ul", { className: "link-list" }, ...links),
+  );
+  const section = createSection(
+    element("h2", {}, "In the interview, say"),
+    element("blockquote", {}, element("p", {}, ...prose(unit.say))),
+    standing,
+    links.length > 0 ? more : "",
+  );
+  section.classList.toggle("has-picture", links.length > 0);
+
+  const enter = async () => {
+    standing.replaceChildren(mainAction("Loading…", () => {}));
+    try {
+      /** @type {StudyPath} */
+      const { ready, units, next, is_day_done, interview } = await kvorum.study("path");
+      const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));
+      const lead = is_day_done && interview ? "That completes today's plan. If you have more time: " : "Next: ";
+      standing.replaceChildren(
+        element("p", {}, element("b", {}, `Ready on ${ready} of ${units.length} units`)),
+        element("div", { className: "unit-dots", ariaHidden: "true" }, ...dots),
+        element("p", {}, describeStatus(units.find(({ id }) => id === unit.id))),
+        element("p", {}, lead, element("b", {}, ...prose(next.title)), ` (${next.minutes} min)`),
+        mainAction("Continue", () => location.assign(next.href)),
+      );
+    } catch (error) {
+      standing.replaceChildren(
+        failureMessage(error),
+        mainAction("Back to the path", () => location.assign(HOME)),
+      );
+    }
+  };
+  return { kind: "end", anchor: `end-${unit.id}`, section, enter };
+}

@@ -1,0 +1,169 @@
+// Plays the units of a chapter, one step at a time. The address names the current step, so links and the Back button work,
+// and a unit resumes where the learner left it.
+import { readPosition, writePosition } from "../frame/preferences.js";
+import { button, element, kvorum } from "../kvorum.js";
+import { createUnitBar } from "./bar.js";
+import { createMainButton } from "./main-button.js";
+import { createRoute } from "./route.js";
+import { createSteps } from "./steps.js";
+
+/** @typedef {{ outline: UnitOutline, steps: UnitStep[], optional: UnitStep[], route: ReturnType<typeof createRoute> }} PlayedUnit */
+/** @typedef {{ unit: PlayedUnit, step: UnitStep, isResumed?: boolean }} UnitPlace */
+
+/** These elements use the Enter and arrow keys themselves. */
+const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable], .step-picture *, dialog *";
+
+/**
+ * @param {number} lesson @param {HTMLElement[]} sections The chapter's sections.
+ * @param {(anchor: string) => void} showChapter Leaves the path, and shows the chapter at this anchor.
+ */
+export function createUnitPlayer(lesson, sections, showChapter) {
+  const taught = new Set(readPosition(lesson)?.taught);
+  /** @type {UnitPlace | undefined} */
+  let current;
+  /** The last step on a unit's route that was shown. An optional step returns to it. @type {UnitPlace | undefined} */
+  let lastOnRoute;
+  /** The lines above the current step, and the one that waits for the next step. @type {HTMLElement[]} */
+  let notices = [];
+  /** @type {HTMLElement | undefined} */
+  let announcement;
+
+  /** @type {UnitControls} */
+  const controls = {
+    advance: () => turn(1),
+    teaching(anchor) {
+      if (taught.has(anchor)) return "taught";
+      return current?.unit.route.explanation(anchor).some(({ kind }) => kind === "section") ? "offered" : "unexplained";
+    },
+    teach(anchor) {
+      if (!current) return;
+      taught.add(anchor);
+      announcement = element("p", { className: "unit-notice" }, "Here is how it works. Then you can fix your store.");
+      goTo({ unit: current.unit, step: current.unit.route.explanation(anchor)[0] });
+    },
+    announce(notice) {
+      announcement = notice;
+    },
+  };
+
+  /** @type {PlayedUnit[]} */
+  const units = [...document.querySelectorAll("[data-unit]")].map((marker) => {
+    const outline = JSON.parse(marker.getAttribute("data-unit") ?? "");
+    const { steps, optional } = createSteps(outline, controls);
+    return { outline, steps, optional, route: createRoute(steps, taught) };
+  });
+
+  /** @param {PlayedUnit} unit @returns {UnitPlace} */
+  const resume = (unit) => {
+    const route = unit.route.list();
+    const saved = route.find(({ anchor }) => anchor === readPosition(lesson)?.anchor);
+    return { unit, step: saved ?? route[0], isResumed: saved !== undefined && saved !== route[0] };
+  };
+
+  /** Returns the step that has an anchor. @param {string} anchor @returns {UnitPlace | undefined} */
+  const find = (anchor) => {
+    const named = units.find(({ outline }) => anchor === `unit-${outline.id}`);
+    if (named) return resume(named);
+    const places = units.flatMap((unit) => [...unit.steps, ...unit.optional].map((step) => ({ unit, step })));
+    const target = document.getElementById(anchor);
+    return (
+      places.find(({ step }) => step.anchor === anchor) ??
+      places.find(({ step }) => step.kind !== "summary" && step.section.contains(target))
+    );
+  };
+
+  const close = () => {
+    current?.step.leave?.();
+    if (current && !sections.includes(current.step.section)) current.step.section.remove();
+    for (const notice of notices) notice.remove();
+    [current, notices] = [undefined, []];
+  };
+
+  /** @param {UnitPlace} place */
+  const noticesFor = ({ unit, isResumed }) => {
+    const [first] = unit.route.list();
+    const restart = element("a", { href: `#${first.anchor}` }, "Start the unit over");
+    restart.onclick = () => writePosition(lesson, undefined);
+    return [
+      announcement,
+      isResumed && element("p", { className: "unit-notice" }, "You left off here. ", restart),
+    ].filter((it) => it instanceof HTMLElement);
+  };
+
+  /** @param {UnitPlace} place */
+  const show = (place) => {
+    const { unit, step } = place;
+    if (current?.step === step) return;
+    close();
+    current = place;
+    if (step.kind !== "optional") lastOnRoute = { unit, step };
+    const route = unit.route.list();
+    const layout = step.section.classList.contains("has-picture") ? "picture" : "text";
+    document.documentElement.dataset.step = step.kind === "challenge" ? "challenge" : layout;
+    for (const section of sections) section.hidden = section !== step.section;
+    if (!sections.includes(step.section)) sections[0].before(step.section);
+    notices = noticesFor(place);
+    announcement = undefined;
+    step.section.before(...notices);
+    updateBar(unit.outline, route, step);
+    back.hidden = route.indexOf(step) <= 0;
+    step.enter?.();
+    follow(step.section, step.kind === "optional" ? "Back to the unit" : "Next");
+    kvorum.fit(step.section);
+    const heading = /** @type {HTMLElement} */ (step.section.firstElementChild);
+    heading.tabIndex = -1;
+    heading.focus({ preventScroll: true });
+    scrollTo(0, 0);
+    // The questions need a download in the static site, which starts one step early. Asking reports any failure.
+    const next = route[route.indexOf(step) + 1]?.kind;
+    if (kvorum.plain && step.kind !== "challenge" && (next === "question" || next === "follow-up"))
+      kvorum.study("finished").catch(() => {});
+  };
+
+  /** Moves to a step. Unlike a link to it, this changes the place at which the unit resumes. @param {UnitPlace} place */
+  const goTo = (place) => {
+    const { anchor, kind } = place.step;
+    history.pushState({ view: "path" }, "", `#${anchor}`);
+    show(place);
+    if (kind === "end") taught.clear();
+    writePosition(lesson, kind === "end" ? undefined : { anchor, taught: [...taught] });
+  };
+
+  /** @param {1 | -1} direction */
+  const turn = (direction) => {
+    if (!current) return;
+    const { unit, step } = current;
+    if (step.kind === "optional") return goTo(lastOnRoute?.unit === unit ? lastOnRoute : resume(unit));
+    const route = unit.route.list();
+    const other = route[route.indexOf(step) + direction];
+    if (other) goTo({ unit, step: other });
+  };
+
+  const { bar, update: updateBar } = createUnitBar(() => {
+    const isInChapter = current && sections.includes(current.step.section);
+    const steps = isInChapter ? [current?.step] : (current?.unit.steps ?? []);
+    showChapter(steps.find((it) => it?.kind === "section" || it?.kind === "optional")?.anchor ?? "");
+  });
+  const back = button("Back", () => turn(-1), { className: "kv-button plain" });
+  const { main, follow } = createMainButton(controls.advance);
+  const content = /** @type {HTMLElement} */ (document.getElementById("mdbook-content"));
+  content.before(bar);
+  content.after(element("nav", { className: "step-buttons", ariaLabel: "Steps" }, back, main));
+
+  addEventListener("keydown", (event) => {
+    const { key, target } = event;
+    const hasModifier = event.altKey || event.ctrlKey || event.metaKey || event.shiftKey;
+    if (!current || current.step.kind === "challenge" || hasModifier || event.defaultPrevented) return;
+    const isFree = target instanceof Element && !target.matches(CONTROLS);
+    if (!isFree && (key === "Enter" || (target !== main && target !== back))) return;
+    const choices = [...current.step.section.querySelectorAll(".lab-choice")].filter((it) => it.checkVisibility());
+    const choice = choices[Number(key) - 1];
+    if (choice instanceof HTMLElement) choice.click();
+    else if (key === "Enter" && !event.repeat) main.click();
+    else if (key === "ArrowRight" || key === "ArrowLeft") turn(key === "ArrowRight" ? 1 : -1);
+    else return;
+    event.preventDefault();
+  });
+
+  return { find, show, close };
+}

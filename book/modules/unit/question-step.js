@@ -1,0 +1,127 @@
+// A unit's graded questions: one between its steps, or the interviewer's follow-ups at its end. Rust chooses and grades them.
+import { element, kvorum, prose } from "../kvorum.js";
+import { createSection, failureMessage, mainAction } from "./section.js";
+
+/**
+ * Returns a question with its form. The unit's main button says "I don't know" until there is an answer to check.
+ * @param {QuizQuestion} question @param {(right: boolean) => HTMLElement} onAnswered Returns the action that leads on.
+ */
+function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswered) {
+  const shownAt = performance.now();
+  const { form, bar, outcome, attempt, restore } = kvorum.answerForm(
+    { kind, accepts, options: options.map(prose) },
+    {
+      hint: async () => prose((await kvorum.study("hint", { id, seed })).hint),
+      answer: (sent) => kvorum.study("answer", { id, seed, ...sent }),
+      mark: (sent) => kvorum.study("mark", sent),
+      answered(verdict) {
+        form.classList.remove("is-unanswered");
+        form.oninput = null;
+        if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
+        bar.replaceChildren(onAnswered(verdict.right));
+        outcome.focus({ preventScroll: true });
+        outcome.scrollIntoView({ block: "nearest" });
+      },
+    },
+  );
+  const giveUp = mainAction("I don't know", () =>
+    attempt(async () => {
+      const elapsed_ms = Math.round(performance.now() - shownAt);
+      restore({ ...(await kvorum.study("answer", { id, seed, answer: null, elapsed_ms })), line: "" });
+    }),
+  );
+  bar.append(giveUp);
+  form.classList.add("is-unanswered", "step-picture");
+  form.oninput = () => {
+    form.classList.remove("is-unanswered");
+    bar.querySelector("[type=submit]")?.setAttribute("data-main", "");
+  };
+  const card = element(
+    "section",
+    { className: "question" },
+    element("div", { className: "stem" }, ...kvorum.stemParts(stem)),
+    script ? element("pre", {}, element("code", {}, script.trim())) : "",
+    form,
+  );
+  Object.assign(card.dataset, { id, kind });
+  return card;
+}
+
+/**
+ * @param {Pick<UnitStep, "kind" | "anchor">} identity
+ * @param {(asked: { id: string, right: boolean }[]) => string} titleOf
+ * @param {(asked: { id: string, right: boolean }[]) => Promise<ReviewStep | undefined>} fetchNext
+ * @param {UnitControls} controls
+ * @returns {UnitStep}
+ */
+function createAskingStep(identity, titleOf, fetchNext, controls) {
+  /** @type {{ id: string, right: boolean }[]} */
+  const asked = [];
+  const [title, box] = [
+    element("h2", { className: "question-title", tabIndex: -1 }),
+    element("div", { className: "quiz" }),
+  ];
+  const section = createSection(title, box);
+  section.classList.add("has-picture");
+  let isStarted = false;
+
+  const askNext = async () => {
+    const before = [...box.children];
+    title.textContent ||= titleOf(asked);
+    box.prepend(mainAction("Loading…", () => {}));
+    try {
+      const [step] = await Promise.all([fetchNext(asked), kvorum.load("apps/review/keys.js")]);
+      const question = step?.question;
+      if (!question) {
+        box.replaceChildren(...before);
+        return section.isConnected && controls.advance();
+      }
+      const index = asked.length;
+      const card = createCard(question, (right) => {
+        asked[index] = { id: question.id, right };
+        return mainAction("Next", askNext);
+      });
+      title.textContent = titleOf(asked);
+      box.replaceChildren(card);
+      // The player handles Enter, except while there is an answer to check.
+      const keys = kvorum.questionKeys();
+      section.onpointerdown = keys.onpointerdown;
+      section.onkeydown = (event) => {
+        if (event.key !== "Enter" || card.querySelector("[type=submit]")) keys.onkeydown(event);
+      };
+      if (!section.isConnected) return;
+      // On a phone, focusing the field would open a keyboard that covers the question.
+      const field = matchMedia("(pointer: fine)").matches ? card.querySelector(".typed :is(input, textarea)") : null;
+      (field instanceof HTMLElement ? field : title).focus({ preventScroll: true });
+      scrollTo(0, 0);
+    } catch (error) {
+      const skip = element("button", { className: "unit-link", onclick: controls.advance }, "Skip the question");
+      box.replaceChildren(failureMessage(error), skip, mainAction("Try again", askNext));
+    }
+  };
+
+  const enter = () => {
+    if (!isStarted) askNext();
+    isStarted = true;
+  };
+  return { ...identity, section, enter };
+}
+
+/** @param {UnitOutline} unit @param {string} id @param {UnitControls} controls */
+export const createQuestionStep = (unit, id, controls) =>
+  createAskingStep(
+    { kind: "question", anchor: `ask-${id}` },
+    () => "Check your understanding",
+    async (asked) =>
+      asked.length > 0 ? undefined : kvorum.study("next", { mode: "unit", unit: unit.id, question: id }),
+    controls,
+  );
+
+/** @param {UnitOutline} unit @param {UnitControls} controls */
+export const createFollowUpStep = (unit, controls) =>
+  createAskingStep(
+    { kind: "follow-up", anchor: `follow-up-${unit.id}` },
+    (asked) => (asked.length > 0 ? "The interviewer asks another question" : "The interviewer follows up"),
+    (asked) => kvorum.study("next", { mode: "unit", unit: unit.id, asked }),
+    controls,
+  );

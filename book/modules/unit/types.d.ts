@@ -1,0 +1,51 @@
+// The types that the unit player's modules share.
+
+/** A unit of the path, from `book/src/preprocess/units.rs`. */
+interface UnitOutline {
+  id: string;
+  number: number;
+  /** The number of units on the path. */
+  count: number;
+  /** The chapter's number and title. */
+  chapter: string;
+  title: string;
+  minutes: number;
+  say: string;
+  steps: UnitStepOutline[];
+  /** The anchors of the optional steps and of the deep dives. */
+  optional: string[];
+  deep_dives: string[];
+  /** The exercises and the system challenges. */
+  extras: UnitLink[];
+}
+
+type UnitStepOutline =
+  | { kind: "summary" | "drill" }
+  | { kind: "section" | "question"; id: string }
+  | { kind: "challenge"; id: string; title: string; reading: { text: string; href: string } | null };
+
+interface UnitLink {
+  title: string;
+  note: string;
+  href: string;
+}
+
+/** One screen of a unit. A step that isn't part of the chapter's text is on the page only while it is shown. */
+interface UnitStep {
+  kind: UnitStepOutline["kind"] | "optional" | "follow-up" | "end";
+  anchor: string;
+  section: HTMLElement;
+  /** Starts the step after it has appeared. */
+  enter?(): void;
+  leave?(): void;
+}
+
+/** What a step can ask of the player. */
+interface UnitControls {
+  advance(): void;
+  /** Returns whether steps follow that explain the challenge at `anchor`, and whether the learner asked for them. */
+  teaching(anchor: string): "unexplained" | "offered" | "taught";
+  teach(anchor: string): void;
+  /** Shows a line above the next step. */
+  announce(notice: HTMLElement): void;
+}

@@ -1,0 +1,194 @@
+// The path in the browser: a learner who only presses Continue finishes it, and a unit works by keyboard and on a phone.
+// By default, Continue plays the first two units and lesson 3. EXHAUSTIVE=1 plays all of them.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { solveChallenge } from "./boards.js";
+import { host, staticSite } from "./programs.js";
+import { folder, open, revealed, violations } from "./served.js";
+import { EXHAUSTIVE } from "./sweeps.js";
+import { mainButton, playUnit, pressMain } from "./units.js";
+
+const LESSON = "03-replication.html";
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
+const LAPTOP = { viewport: { width: 1366, height: 650 } };
+/** The most reviews, drawings and spoken answers between two units. */
+const DETOURS_MAX = 12;
+
+// Each browser context has its own progress in the static site.
+const server = await host(staticSite(folder));
+after(server.close);
+
+const onPage = (title, name, settings, body) =>
+  test(title, async (context) => {
+    const { page, wrong, close } = await open(server.home + name, { stepped: true, ...settings });
+    context.after(close);
+    await body(page);
+    assert.deepEqual(wrong, []);
+  });
+
+const readPath = (page) => page.evaluate(() => window.kvorum.study("path"));
+const shows = (page, selector, hasText) =>
+  page.locator(selector, { hasText }).filter({ visible: true }).first().waitFor();
+const anchorOf = (page) => new URL(page.url()).hash.slice(1);
+
+/** Presses Continue, and skips any review, drawing or spoken answer, until a unit or the mock interview opens. */
+const continueToUnit = async (page) => {
+  const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue|Skip.*|Not now)$/ });
+  for (let detours = 0; detours < DETOURS_MAX; detours += 1) {
+    const before = page.url();
+    await onward.first().click();
+    await page.waitForURL((url) => url.href !== before, { timeout: 5_000 }).catch(() => {});
+    await revealed(page);
+    if (/\/\d\d-[^#]*#(?!end-|unit-)|interview\.html/.test(page.url())) return;
+  }
+  assert.fail(`Continue doesn't lead on from ${page.url()}`);
+};
+
+onPage("Continue alone finishes the path, and passes its challenges", "index.html?path", LAPTOP, async (page) => {
+  const { units } = await readPath(page);
+  const played = units.filter(({ number, lesson }) => EXHAUSTIVE || number <= 2 || lesson === 3);
+  for (const unit of played) {
+    const isNext = unit.number === 1 || played.some(({ number }) => number === unit.number - 1);
+    if (isNext) await continueToUnit(page);
+    else await page.goto(server.home + unit.href);
+    await shows(page, ".unit-bar", `Unit ${unit.number} of ${units.length}`);
+    const { anchors } = await playUnit(page);
+    assert.deepEqual(anchors.slice(-2), [`follow-up-${unit.id}`, `end-${unit.id}`]);
+    await shows(page, ".unit-standing", `Ready on 0 of ${units.length} units`);
+  }
+  const after = (await readPath(page)).units.filter(({ is_done }) => is_done);
+  assert.deepEqual(
+    after.map(({ id }) => id),
+    played.map(({ id }) => id),
+  );
+  assert.deepEqual(
+    after.flatMap(({ challenges }) => challenges.filter(({ is_passed }) => !is_passed)),
+    [],
+  );
+  if (!EXHAUSTIVE) return;
+  await continueToUnit(page);
+  assert.match(page.url(), /interview\.html/);
+});
+
+onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#unit-quorums`, LAPTOP, async (page) => {
+  const teach = page.getByRole("button", { name: "Teach me" });
+  await teach.waitFor();
+  for (let tabs = 0; !(await teach.evaluate((it) => it === document.activeElement)); tabs += 1) {
+    assert.ok(tabs < 3, "Teach me is too many tabs away");
+    await page.keyboard.press("Tab");
+  }
+  await page.keyboard.press("Enter");
+  await shows(page, "h3", "Leaderless replication and quorums");
+  const [text, picture] = await Promise.all(
+    ["> p", ".step-picture"].map((it) => page.locator(`.lesson-step:not([hidden]) ${it}`).first().boundingBox()),
+  );
+  assert.ok(text.x + text.width < picture.x && picture.y + picture.height <= LAPTOP.viewport.height);
+  assert.deepEqual(await violations(page), []);
+
+  // A reload keeps the challenge behind the steps that explain it.
+  await page.reload();
+  const answerQuestion = async () => {
+    await shows(page, ".step-buttons", "I don't know");
+    const kind = await page.locator(".unit-step .question").getAttribute("data-kind");
+    if (kind !== "single") return pressMain(page, { hasKeyboardOnly: true }).catch(() => {});
+    await page.keyboard.press("1");
+    await page.keyboard.press("Enter");
+    await shows(page, ".verdict", /Correct|Not quite/);
+  };
+  while (!anchorOf(page).startsWith("challenge-")) {
+    if (anchorOf(page).startsWith("ask-")) await answerQuestion();
+    await pressMain(page, { hasKeyboardOnly: true });
+  }
+  await shows(page, ".store-challenge [data-main]", /answer/i);
+  await page.keyboard.type("W = 2 and R = 2");
+  await page.keyboard.press("Enter");
+  await shows(page, ".store-challenge [data-main]", "Continue");
+  await page.keyboard.press("Enter");
+  await shows(page, ".unit-notice.is-good", "requirements");
+  while (!anchorOf(page).startsWith("end-")) await pressMain(page, { hasKeyboardOnly: true });
+  await shows(page, ".step-buttons", "Continue");
+  assert.deepEqual(await violations(page), []);
+});
+
+onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {
+  await solveChallenge(page, "keep three copies");
+  await pressMain(page);
+  await shows(page, ".unit-notice.is-good", "Replay the run");
+  const { anchors } = await playUnit(page);
+  assert.ok(!anchors.includes("challenge-dead-disk"), anchors.join());
+});
+
+onPage("I know this goes to the follow-up, and a miss is explained", `${LESSON}#unit-regions`, PHONE, async (page) => {
+  const question = page.locator(".unit-step .question");
+  await page.getByRole("link", { name: "I know this" }).click();
+  await shows(page, "h2", "The interviewer follows up");
+  const first = await question.getAttribute("data-id");
+  assert.equal((await readPath(page)).units.filter(({ is_done }) => is_done).length, 0);
+  assert.equal(await pressMain(page), "I don't know");
+  await shows(page, ".verdict-box", "In an interview, say");
+  assert.deepEqual(await violations(page), []);
+  await pressMain(page);
+  await shows(page, "h2", "another question");
+  assert.notEqual(await question.getAttribute("data-id"), first);
+  await playUnit(page);
+  await shows(page, ".unit-standing", "Review will ask you about this unit again");
+  await shows(page, ".unit-more a", "Deep dive");
+});
+
+onPage("an incomplete answer gets its advice in view", "02-consistent-hashing.html", PHONE, async (page) => {
+  await page.goto(`${server.home}02-consistent-hashing.html#follow-up-uneven-load`);
+  await page.locator('.unit-step .question[data-kind="ordering"] fieldset li').first().click();
+  await mainButton(page).getByText("Check").click();
+  const advice = await page.locator(".unit-step .refused").boundingBox();
+  const bar = await page.locator(".step-buttons").boundingBox();
+  assert.ok(advice.y + advice.height <= bar.y, `the advice is at ${advice.y} px`);
+});
+
+onPage("a unit resumes where the learner left it", `${LESSON}#unit-leader`, PHONE, async (page) => {
+  const visibleSteps = page.locator(".lesson-step").filter({ visible: true });
+  const position = async () => Number(await page.locator(".unit-progress").getAttribute("aria-valuenow"));
+  assert.deepEqual([await visibleSteps.count(), await position()], [1, 1]);
+  for (let step = 1; step < 3; step += 1) await page.keyboard.press("ArrowRight");
+  const third = anchorOf(page);
+  await page.getByRole("button", { name: "Back", exact: true }).click();
+  assert.deepEqual([await visibleSteps.count(), await position()], [1, 2]);
+  await page.goBack();
+  await page.locator('.unit-progress[aria-valuenow="3"]').waitFor({ state: "attached" });
+  await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("ArrowLeft");
+
+  // A link to one step, as from a quiz question, doesn't move the saved position.
+  await page.goto(`${server.home}latency.html`);
+  await page.goto(`${server.home}${LESSON}#electing-a-leader`);
+  await shows(page, ".lesson-step h4", "Electing a leader");
+  assert.equal(await visibleSteps.count(), 1);
+  await page.getByRole("link", { name: "Back to the path" }).click();
+  await page.goto(`${server.home}${LESSON}#unit-leader`);
+  await shows(page, ".unit-notice", "You left off here");
+  assert.equal(anchorOf(page), third);
+  await page.getByRole("link", { name: "Start the unit over" }).click();
+  await page.locator('.unit-progress[aria-valuenow="1"]').waitFor({ state: "attached" });
+});
+
+onPage("the chapter has every step, and leads to the path and back", LESSON, LAPTOP, async (page) => {
+  const hiddenSteps = () => page.locator(".lesson-step[hidden]").count();
+  assert.equal(await hiddenSteps(), 0);
+  await page.locator(".lesson-outline summary").click();
+  await page.locator(".lesson-outline").getByText("Electing a leader").click();
+  await page.reload();
+  assert.equal(await hiddenSteps(), 0);
+  await page.getByRole("link", { name: /^Unit 11/ }).click();
+  await shows(page, ".unit-bar", "A second region");
+  await page.getByRole("link", { name: "I know this" }).click();
+  await page.getByRole("button", { name: "Read as a chapter" }).click();
+  assert.deepEqual([await hiddenSteps(), await page.locator(".unit-step").count()], [0, 0]);
+  await page.goBack();
+  await shows(page, "h2", "The interviewer follows up");
+
+  // An optional step opens by itself, and returns to the step that linked to it.
+  await page.goto(`${server.home}${LESSON}#end-quorums`);
+  await page.locator(".unit-more a", { hasText: "a stale replica" }).click();
+  await shows(page, ".unit-bar", "Optional step");
+  while ((await pressMain(page)) !== "Back to the unit");
+  assert.equal(anchorOf(page), "end-quorums");
+});
