@@ -27,13 +27,20 @@ struct PlacedChallenge<'u> {
     line: usize,
 }
 
+/// Checks that each unit has its own ID, and builds only on an earlier unit.
 fn check_unit_ids(units: &[Unit<'_>]) -> Result<(), PathError> {
-    let mut ids = BTreeSet::new();
-    let repeated = units.iter().find(|unit| !ids.insert(unit.id.as_str()));
-    repeated.map_or(Ok(()), |unit| {
-        let message = format!("an earlier unit has the ID '{}'; choose another", unit.id);
-        Err(unit.lesson.error(unit.line, message))
-    })
+    let mut earlier = BTreeSet::new();
+    for unit in units {
+        if let Some(base) = unit.builds_on.as_ref().filter(|it| !earlier.contains(*it)) {
+            let message = format!("no earlier unit has the ID '{base}'; correct builds-on=");
+            return Err(unit.lesson.error(unit.line, message));
+        }
+        if !earlier.insert(&unit.id) {
+            let message = format!("an earlier unit has the ID '{}'; choose another", unit.id);
+            return Err(unit.lesson.error(unit.line, message));
+        }
+    }
+    Ok(())
 }
 
 /// Returns the challenges in the order of the path, and rejects any that is unknown or repeated.

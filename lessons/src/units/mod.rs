@@ -5,7 +5,7 @@
 //!
 //! | Directive | Meaning |
 //! |---|---|
-//! | `{{#unit ID title="..." exercise=3.1,8.2 offer=retry-storm store=orders short}}` | Starts a unit. Only the ID and the title are required. |
+//! | `{{#unit ID title="..." exercise=3.1,8.2 offer=retry-storm store=orders builds-on=leader short}}` | Starts a unit. Only the ID and the title are required. `builds-on` names an earlier unit that explains its challenges. |
 //! | `{{#challenge ID}}`, `{{#challenge drill}}` | Plays a main challenge, or the drawing from memory. |
 //! | `{{#summary}}` | Shows the chapter's summary. |
 //! | `{{#optional}}` | Follows a heading, and leaves its step off the path. |

@@ -41,6 +41,8 @@ pub(super) struct Unit<'l> {
     pub store: String,
     pub exercises: Vec<String>,
     pub offers: Vec<String>,
+    /// An earlier unit that explains the challenges which none of this unit's steps do.
+    pub builds_on: Option<String>,
     pub steps: Vec<Step>,
     pub optional: Vec<String>,
     pub deep_dives: Vec<String>,
@@ -203,12 +205,13 @@ impl<'l> UnitParser<'l> {
             store: (arguments.take_setting("store")).unwrap_or_else(|| STORES[0].to_owned()),
             exercises: arguments.take_list("exercise"),
             offers: arguments.take_list("offer"),
+            builds_on: arguments.take_setting("builds-on"),
             steps: Vec::new(),
             optional: Vec::new(),
             deep_dives: Vec::new(),
             follow_up: FollowUp::default(),
         };
-        arguments.finish("an ID, title=, exercise=, offer=, store= and short")?;
+        arguments.finish("an ID, title=, exercise=, offer=, store=, builds-on= and short")?;
         check_settings(&unit)?;
         Ok(unit)
     }

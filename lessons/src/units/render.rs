@@ -51,6 +51,8 @@ pub(super) fn render_unit(unit: &Unit<'_>, minutes: usize, questions: &[String])
         ("deep_dives", render_list(&unit.deep_dives)),
         ("questions", render_list(questions)),
     ];
+    let builds_on = unit.builds_on.as_ref().map(|id| ("builds_on", quote(id)));
+    let fields = fields.into_iter().chain(builds_on);
     let lines = fields.map(|(name, value)| format!("{name} = {value}\n"));
-    format!("\n[[units]]\n{}", lines.concat())
+    format!("\n[[units]]\n{}", String::from_iter(lines))
 }

@@ -196,6 +196,7 @@ fn unknown_and_invalid_settings_are_rejected() {
         ("minutes=3", "unknown or repeated setting 'minutes=3'"),
         ("long", "unknown or repeated setting 'long'"),
         ("title=Twice", "unknown or repeated setting 'title="),
+        ("builds-on=quorums", "no earlier unit has the ID 'quorums'"),
         ("store=shoes", "no store 'shoes'"),
         ("offer=dead-disk", "no system challenge 'dead-disk'"),
         ("\"open", "missing closing quote"),
