@@ -253,9 +253,9 @@ fn a_unit_asks_nothing_about_its_optional_steps() {
     let has_question = |sources: &[LessonSource]| {
         let unit = generated_unit(sources, "quorums");
         let questions = unit["questions"].as_array().unwrap();
-        questions.contains(&"06e873e4".into())
+        questions.contains(&"f50ada1f".into())
     };
-    let heading = "### The read path\n";
+    let heading = "### The write path\n";
     let optional = format!("{heading}\n{{{{#optional}}}}\n");
     assert!(has_question(&sources()));
     assert!(!has_question(&edited(&[(heading, &optional)])));
