@@ -159,13 +159,12 @@ fn a_folder_from_an_earlier_release_keeps_working() {
 }
 
 #[test]
-fn the_fork_names_both_sides_and_a_system_challenge_lists_its_settings() {
+fn a_branch_says_what_it_gives_up_and_a_system_challenge_lists_its_settings() {
     let place = Place::new();
     fits(
         &place
             .run(&["challenge", "start", "accept-writes"])
-            .says("given up")
-            .says("start last-item"),
+            .says("given up"),
     );
     fits(
         &place
@@ -176,6 +175,53 @@ fn the_fork_names_both_sides_and_a_system_challenge_lists_its_settings() {
         .run(&["challenge", "answer", "wal"])
         .ends_with(2)
         .complains("edit the design");
+}
+
+fn last_attempt(place: &Place) -> Value {
+    let export = place.run(&["progress", "export"]).out;
+    let line = export.lines().rfind(|it| it.starts_with("{\"attempt\""));
+    serde_json::from_str::<Value>(line.unwrap()).unwrap()["attempt"].take()
+}
+
+#[test]
+fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
+    let place = Place::new();
+    let answer = |words| place.run(&["challenge", "answer", words]);
+    place.run(&["challenge", "start"]).ends_with(0);
+    let start = place.read(FIRST);
+    answer("xyzzy")
+        .ends_with(2)
+        .complains("3. Add a write-ahead log");
+    place.run(&["challenge", "reset"]).ends_with(0);
+    answer("3").ends_with(2).complains("no part");
+    answer("what is a write-ahead log?")
+        .ends_with(2)
+        .complains("challenge hint");
+    assert_eq!(place.read(FIRST), start);
+    fits(&answer("3").ends_with(0).says("Added: Write-ahead log"));
+    place.run(&["challenge", "check"]).ends_with(0);
+    assert_eq!(last_attempt(&place)["hints"], 1);
+}
+
+#[test]
+fn an_early_answer_passes_the_later_challenge_without_a_check() {
+    let place = Place::new();
+    place.run(&["challenge", "start", "full-disk"]).ends_with(0);
+    place
+        .run(&["challenge", "answer", "hash slots"])
+        .says("more common");
+    place.run(&["challenge", "check"]).ends_with(0);
+    let started = place
+        .run(&["challenge", "start", "node-joins"])
+        .ends_with(0);
+    fits(
+        &started
+            .says("missed")
+            .says("already prevents this")
+            .says("Passed."),
+    );
+    let attempt = last_attempt(&place);
+    assert!(attempt["item"] == "challenge/node-joins" && attempt["right"] == true);
 }
 
 #[test]
@@ -207,7 +253,7 @@ fn a_drill_counts_only_once_it_has_run() {
 
 #[cfg(unix)]
 #[test]
-fn watching_runs_each_save_and_a_check_asks_before_its_run() {
+fn watching_runs_each_save_and_a_check_asks_nothing() {
     use crate::command::pty::Typist;
 
     let place = Place::new();
@@ -226,8 +272,6 @@ fn watching_runs_each_save_and_a_check_asks_before_its_run() {
     assert_eq!(watch.ends().0, Some(0));
 
     let mut check = Typist::start(place.command(&["challenge", "check", FIRST]), 80);
-    assert!(!check.sees("> ").contains("Passed"));
-    check.types("1\r");
-    check.sees("Your prediction");
+    check.sees("Passed.");
     assert_eq!(check.ends().0, Some(0));
 }

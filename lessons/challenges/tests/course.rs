@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 use kvorum::base::rng::Rng;
 use kvorum::script::StepResult;
 use kvorum_challenges::internal::{
-    ChallengeProgress, ChallengeStatus, CourseStage, DesignChallenge, DesignOrigin, GoalStatus,
-    HintStyle, QuestionKind, SystemChallenge, answer_from_memory, apply_answer, course_stages,
-    empty_store, find_outline, judge_store, model_design,
+    ChallengeProgress, ChallengeReply, ChallengeStatus, CourseStage, DesignChallenge, DesignOrigin,
+    GoalStatus, HintStyle, PendingQuestion, answer_from_memory, apply_answer, chosen_branch,
+    course_stages, empty_store, find_outline, fork_json, judge_store, model_design,
 };
 use kvorum_design::internal::DesignDrawing;
 use kvorum_design_check::internal::provisionally;
 use kvorum_quiz::MemoryStudyStore;
-use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
 use kvorum_quiz::internal::challenges::{ChallengeAttempt, branch_of, course_order, record};
+use serde_json::json;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -65,9 +65,9 @@ fn missed(challenge: &DesignChallenge, text: &str) -> Vec<String> {
 fn follow_hint(challenge: &DesignChallenge, text: &str) -> String {
     let hint = challenge.hints(text, HintStyle::Page).pop().unwrap();
     println!("{}: {hint}", challenge.outline.id);
-    hint.split('"')
-        .nth(1)
-        .map_or(text.to_owned(), |words| challenge.answer(text, words).text)
+    hint.split('"').nth(1).map_or(text.to_owned(), |words| {
+        challenge.reply(text, words, None).edit.text
+    })
 }
 
 #[derive(Default)]
@@ -102,7 +102,10 @@ impl Learner {
         let challenge = self.open(id);
         self.pass(
             &challenge,
-            &challenge.answer(&challenge.opening().text, words).text,
+            &challenge
+                .reply(&challenge.opening().text, words, None)
+                .edit
+                .text,
         );
     }
 
@@ -119,9 +122,9 @@ impl Learner {
 }
 
 /// Plays every challenge. `attempt` returns the learner's own words, after which the hints have to finish the job.
-fn play(first: StoreBranch, mut attempt: impl FnMut(&CourseStage) -> String) -> Learner {
+fn play(mut attempt: impl FnMut(&CourseStage) -> String) -> Learner {
     let mut learner = Learner::default();
-    for outline in course_order(Some(first)) {
+    for outline in course_order() {
         let (id, challenge) = (&outline.id, learner.open(&outline.id));
         let (opening, goals) = (
             challenge.opening(),
@@ -138,11 +141,13 @@ fn play(first: StoreBranch, mut attempt: impl FnMut(&CourseStage) -> String) -> 
             "{id} has no failure to play"
         );
         assert_eq!(
-            challenge.story.contains("already prevents"),
+            challenge.ask().contains("already prevents"),
             !fails(&opening.text),
             "{id}"
         );
-        let edit = challenge.answer(&opening.text, &attempt(stage(id)));
+        let edit = challenge
+            .reply(&opening.text, &attempt(stage(id)), None)
+            .edit;
         println!("{id}: {:?} {}", opening.changes, edit.message);
         learner.pass(&challenge, &follow_hint(&challenge, &edit.text));
     }
@@ -157,21 +162,18 @@ fn play(first: StoreBranch, mut attempt: impl FnMut(&CourseStage) -> String) -> 
 }
 
 #[test]
-fn the_hints_build_all_three_stores_from_either_side_of_the_fork() {
+fn the_hints_build_all_three_stores() {
     let drawn = [
         "write-ahead log, sstables, compaction, bloom filters, tombstones, hash ring, virtual nodes, replication, zones, quorums, sloppy quorums, version vectors, idempotency keys, gossip, hinted handoff, read repair, merkle trees",
         "write-ahead log, sstables, compaction, bloom filters, hash ring, partition map, replication, zones, raft, leases, idempotency keys",
         "ttls, eviction, hash ring, replication, zones, primary, idempotency keys",
     ];
-    for first in StoreBranch::FORK {
-        let progress = briefly(|| play(first, |_| String::new())).progress();
-        assert_eq!(progress.chosen_branch(), Some(first));
-        for (store, drawn) in progress.stores().iter().zip(drawn) {
-            assert_eq!(
-                [&store.text, &store.model].map(|it| parts(it).join(", ")),
-                [drawn; 2]
-            );
-        }
+    let progress = briefly(|| play(|_| String::new())).progress();
+    for (store, drawn) in progress.stores().iter().zip(drawn) {
+        assert_eq!(
+            [&store.text, &store.model].map(|it| parts(it).join(", ")),
+            [drawn; 2]
+        );
     }
 }
 
@@ -184,18 +186,14 @@ fn no_choice_of_answers_leads_to_a_dead_end() {
     for seed in seeds {
         println!("SEED={seed}");
         let mut rng = Rng::from_seed(seed);
-        briefly(|| {
-            play(StoreBranch::FORK[seed as usize % 2], |it| {
-                it.answers[rng.index(it.answers.len())].0.clone()
-            })
-        });
+        briefly(|| play(|it| it.answers[rng.index(it.answers.len())].0.clone()));
     }
 }
 
 #[test]
 fn every_known_answer_passes_and_every_mistake_fails() {
     let mut flaws = Vec::new();
-    for outline in course_order(None) {
+    for outline in course_order() {
         let (stage, challenge) = (stage(&outline.id), Learner::default().open(&outline.id));
         assert!(
             stage.story.split(' ').count() <= 45,
@@ -204,12 +202,9 @@ fn every_known_answer_passes_and_every_mistake_fails() {
         );
         for (known, should_pass) in [(&stage.answers, true), (&stage.mistakes, false)] {
             for (words, _) in known {
-                let edit = challenge.answer(&challenge.opening().text, words);
+                let edit = challenge.reply(&challenge.opening().text, words, None).edit;
                 let missed = briefly(|| missed(&challenge, &edit.text));
-                if !edit.is_changed
-                    || missed.is_empty() != should_pass
-                    || should_pass && challenge.question(&edit.text).is_none()
-                {
+                if !edit.is_changed || missed.is_empty() != should_pass {
                     flaws.push(format!(
                         "{}: {words}: {} {missed:?}",
                         stage.id, edit.message
@@ -264,7 +259,7 @@ fn size_tiered_compaction_passes_on_either_branch() {
 
 #[test]
 fn an_earlier_requirement_still_counts_and_the_hints_name_it() {
-    let challenge = Learner::default().open("lost-write");
+    let challenge = Learner::default().open("deleted-key");
     let text = apply_answer(
         &model_design(Leaderless, "").to_toml(),
         "conflict = lww-wall",
@@ -298,7 +293,10 @@ fn answers_in_other_words_make_the_changes_that_they_mean() {
             let challenge = opened
                 .entry(id)
                 .or_insert_with(|| Learner::default().open(id));
-            challenge.answer(&challenge.opening().text, words).message
+            challenge
+                .reply(&challenge.opening().text, words, None)
+                .edit
+                .message
         };
         if !message.starts_with(expected) {
             flaws.push(format!("{line}\n    {message}"));
@@ -310,7 +308,7 @@ fn answers_in_other_words_make_the_changes_that_they_mean() {
 #[test]
 fn no_wrong_or_negated_answer_passes() {
     let (mut flaws, wrong) = (Vec::new(), include_str!("wrong-answers.txt"));
-    for outline in course_order(None) {
+    for outline in course_order() {
         let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
         let listed = wrong
             .lines()
@@ -325,7 +323,9 @@ fn no_wrong_or_negated_answer_passes() {
             .map(|it| it.replace("{}", words))
         });
         for words in listed.map(str::to_owned).chain(negated) {
-            let edit = challenge.answer(&challenge.opening().text, &words);
+            let edit = challenge
+                .reply(&challenge.opening().text, &words, None)
+                .edit;
             if edit.is_changed
                 && briefly(|| missed(&challenge, &edit.text)).is_empty()
                 && missed(&challenge, &edit.text).is_empty()
@@ -376,41 +376,368 @@ fn a_store_keeps_what_the_learner_built_and_announces_what_it_gains() {
 }
 
 #[test]
-fn the_storage_challenges_continue_the_chosen_branch_and_the_other_starts_from_the_trunk() {
+fn the_storage_challenges_continue_the_cart_store_whichever_store_came_first() {
     let mut learner = Learner::default();
-    assert_eq!(learner.progress().fork("last-item").len(), 2);
+    assert_eq!(
+        fork_json(&learner.progress(), "last-item")[1]["branch"],
+        "leader"
+    );
     briefly(|| {
         learner.answer("stale-read", "quorums, gossip");
         learner.answer("last-item", "raft");
+        learner.answer("full-memory", "sstables, size-tiered compaction");
     });
-    assert!(learner.progress().fork("accept-writes").is_empty());
-    assert!(parts(&learner.open("full-memory").opening().text).contains(&"raft"));
-    let other = parts(&learner.open("accept-writes").opening().text);
-    assert!(other.contains(&"gossip") && !other.contains(&"raft"));
+    assert_eq!(fork_json(&learner.progress(), "accept-writes"), json!([]));
+    assert_eq!(chosen_branch(&learner.progress()), Some(Leader));
+    for id in ["accept-writes", "cold-reads", "dead-node"] {
+        let text = briefly(|| learner.open(id).opening().text);
+        assert!(
+            parts(&text).contains(&"gossip") && !parts(&text).contains(&"raft"),
+            "{id}"
+        );
+        assert_eq!(text.contains("tiered"), id != "accept-writes", "{id}");
+    }
+    let orders = briefly(|| parts(&learner.open("extra-hop").opening().text));
+    assert!(orders.contains(&"raft") && orders.contains(&"sstables"));
 }
 
 #[test]
-fn the_answer_to_a_question_depends_on_the_design() {
-    let mut learner = Learner::default();
-    let challenge = learner.open("node-joins");
-    for (words, right) in [("a ring", "up"), ("hash slots", "same")] {
-        let text = challenge.answer(&challenge.opening().text, words).text;
-        let result = challenge.grade_guess(&text, &["up".to_owned()]).unwrap();
+fn storage_that_a_release_added_to_the_order_store_stays_there() {
+    let learner = Learner::default();
+    let design = |id| model_design(Leader, id).to_toml().replace("db", "shop");
+    for id in ["last-item", "fast-reads", "full-memory"] {
+        learner.import_pass(id, &design(id));
+    }
+    let progress = learner.progress();
+    assert_eq!(progress.stores()[1].text, design("full-memory"));
+    briefly(|| {
+        let challenge = learner.open("full-memory");
         assert_eq!(
-            (result.is_right, &*result.answer[0]),
-            (right == "up", right)
+            missed(&challenge, &progress.opening_design(&challenge).text),
+            [""; 0]
+        );
+        assert!(!learner.open("cold-reads").opening().text.contains("raft"));
+    });
+}
+
+/// Returns a learner with the passes in `earlier-order.jsonl` up to `last_id`. Release 0db0bad0 made them, in its own order.
+fn learner_of_earlier_order(last_id: &str) -> Learner {
+    let learner = Learner::default();
+    for line in include_str!("earlier-order.jsonl").lines() {
+        let (id, design): (String, String) = serde_json::from_str(line).unwrap();
+        learner.import_pass(&id, &design.replace("shop", "db"));
+        if id == last_id {
+            break;
+        }
+    }
+    learner
+}
+
+#[test]
+fn a_finished_store_from_the_earlier_order_keeps_every_part() {
+    let learner = learner_of_earlier_order("lost-write");
+    let (progress, stores) = (learner.progress(), learner.progress().stores());
+    for store in [&stores[0], &stores[2]] {
+        assert_eq!(parts(&store.text), parts(&store.model));
+    }
+    assert!(stores[0].text.contains("tiered"));
+    for id in ["compaction", "stale-replica", "deleted-key", "full-cache"] {
+        briefly(|| {
+            let challenge = learner.open(id);
+            let opening = progress.opening_design(&challenge);
+            assert_eq!(opening.origin, DesignOrigin::Solved);
+            assert!(opening.changes[0].contains("caught up"), "{id}");
+            assert_eq!(missed(&challenge, &opening.text), [""; 0], "{id}");
+        });
+    }
+}
+
+#[test]
+fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
+    for (last, moved, next, kept) in [
+        ("compaction", "cold-reads", Some("dead-node"), "compaction"),
+        (
+            "stale-replica",
+            "lost-write",
+            Some("long-outage"),
+            "read repair",
+        ),
+        ("deleted-key", "lost-write", None, "tombstones"),
+        ("full-cache", "old-sessions", None, "eviction"),
+    ] {
+        briefly(|| {
+            let mut learner = learner_of_earlier_order(last);
+            let fails_only_its_own = |learner: &Learner, id: &str| {
+                let challenge = learner.open(id);
+                let opening = challenge.opening();
+                assert_eq!(missed(&challenge, &opening.text), stage(id).goals, "{id}");
+                assert!(parts(&opening.text).contains(&kept), "{id}");
+                opening.changes
+            };
+            assert_eq!(fails_only_its_own(&learner, moved), [""; 0]);
+            // A learner who skips the moved challenge is told that the store has gained its part.
+            assert!(next.is_none_or(|it| !fails_only_its_own(&learner, it).is_empty()));
+            learner.answer(moved, &stage(moved).answers[0].0);
+            assert!(next.is_none_or(|it| fails_only_its_own(&learner, it).is_empty()));
+            let stores = learner.progress().stores();
+            let store = stores.iter().find(|it| it.last == Some(moved)).unwrap();
+            assert!(parts(&store.text).contains(&kept));
+        });
+    }
+}
+
+#[test]
+fn an_early_answer_is_named_and_the_failure_plays_without_it() {
+    for (earlier, words, id, reason) in [
+        (
+            "full-disk",
+            "consistent hashing",
+            "node-joins",
+            "it has Hash ring.",
+        ),
+        (
+            "full-disk",
+            "hash slots",
+            "uneven-ring",
+            "Fixed partitions are a sound choice. The steps explain the more common one",
+        ),
+        (
+            "full-memory",
+            "an LSM tree",
+            "cold-reads",
+            "it has Bloom filters.",
+        ),
+    ] {
+        briefly(|| {
+            let mut learner = Learner::default();
+            learner.answer(earlier, words);
+            let challenge = learner.open(id);
+            assert!(challenge.ask().contains(reason), "{}", challenge.ask());
+            assert_eq!(challenge.judge_failure()[0].status, GoalStatus::Missed);
+            learner.pass(&challenge, &challenge.opening().text);
+        });
+    }
+}
+
+#[test]
+fn an_unreadable_answer_gets_choices_that_pass_and_more_that_do_not() {
+    let mut first_passes = BTreeMap::<usize, usize>::new();
+    for outline in course_order() {
+        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
+        let offer = challenge.reply(&challenge.opening().text, "xyzzy", None);
+        assert!(offer.choices.len() >= 3 && !offer.edit.is_changed, "{id}");
+        let passes = briefly(|| passing_choices(&challenge, &offer));
+        assert!(
+            !passes.is_empty() && 2 * passes.len() <= offer.choices.len(),
+            "{id}: {passes:?}"
+        );
+        *first_passes.entry(passes[0]).or_default() += 1;
+    }
+    assert!(
+        first_passes.values().all(|it| *it <= 9),
+        "one position gives the answer away: {first_passes:?}"
+    );
+}
+
+/// Returns the numbers of the choices that pass, either at once or through a further question.
+fn passing_choices(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<usize> {
+    let passes = |number: &usize| {
+        let choose = |words: &str| challenge.reply(&asked.edit.text, words, asked.pending.as_ref());
+        let (reply, by_text) = (
+            choose(&number.to_string()),
+            choose(&asked.choices[number - 1]),
+        );
+        assert_eq!(json!(reply), json!(by_text));
+        match &reply.pending {
+            None => missed(challenge, &reply.edit.text).is_empty(),
+            same if *same == asked.pending => false,
+            _ => !passing_choices(challenge, &reply).is_empty(),
+        }
+    };
+    (1..=asked.choices.len()).filter(passes).collect()
+}
+
+#[test]
+fn a_partial_answer_gets_a_question_whose_right_choices_pass() {
+    for (id, words, right) in [
+        (
+            "power-failure",
+            "reply first and write to disk later",
+            &[2][..],
+        ),
+        ("node-joins", "rehash everything at night", &[1]),
+        (
+            "stale-read",
+            "ask two servers and take the newest answer",
+            &[2],
+        ),
+        ("stale-read", "a write goes to two replicas", &[2]),
+        ("accept-writes", "choose availability", &[3]),
+        ("last-item", "take a lock", &[2]),
+        (
+            "fast-reads",
+            "the leader just answers without checking",
+            &[4],
+        ),
+        ("compaction", "delete the oldest files", &[3]),
+        ("dead-node", "hedged reads", &[2]),
+        ("long-outage", "send all the data again", &[2]),
+        (
+            "deleted-key",
+            "write a tombstone and purge it immediately",
+            &[3],
+        ),
+        ("fast-cache", "make it async", &[3]),
+        ("full-cache", "evict most recently used keys", &[2, 4]),
+    ] {
+        let challenge = Learner::default().open(id);
+        let asked = challenge.reply(&challenge.opening().text, words, None);
+        assert!(asked.edit.message.ends_with('?'), "{words}: {asked:?}");
+        assert_eq!(
+            briefly(|| passing_choices(&challenge, &asked)),
+            right,
+            "{words}"
         );
     }
-    learner.answer("full-disk", "consistent hashing");
-    let challenge = learner.open("node-joins");
+}
+
+/// Returns the last reply, after each of the answers in turn.
+fn converse<'a>(
+    challenge: &DesignChallenge,
+    answers: impl IntoIterator<Item = &'a str>,
+) -> ChallengeReply {
+    let mut reply = ChallengeReply::default();
+    reply.edit.text = challenge.opening().text;
+    for words in answers {
+        // A caller keeps the question as JSON.
+        let pending: Option<PendingQuestion> =
+            serde_json::from_value(json!(reply.pending)).unwrap();
+        reply = challenge.reply(&reply.edit.text, words, pending.as_ref());
+        assert!(
+            !reply.edit.message.ends_with('?') || reply.choices.len() > 1,
+            "{words}: {reply:?}"
+        );
+    }
+    reply
+}
+
+#[test]
+fn an_exchange_ends_as_its_script_says() {
+    let (mut flaws, mut opened) = (Vec::new(), BTreeMap::new());
+    for line in include_str!("exchanges.txt")
+        .lines()
+        .filter(|it| it.contains(" | "))
+    {
+        let [id, answers, end, said] = Vec::from_iter(line.split(" | "))[..] else {
+            panic!("{line}")
+        };
+        let challenge = opened
+            .entry(id)
+            .or_insert_with(|| Learner::default().open(id));
+        let reply = converse(challenge, answers.split(" > "));
+        let is_passed = || briefly(|| missed(challenge, &reply.edit.text)).is_empty();
+        let is_untouched = reply.edit.text == challenge.opening().text;
+        let actual = match () {
+            () if reply.wants_help && is_untouched => "help",
+            () if !is_untouched && is_passed() => ["pass", "picked"][usize::from(reply.is_picked)],
+            () if !reply.choices.is_empty() => "asks",
+            () => "fail",
+        };
+        let shown = format!("{} {}", reply.edit.message, reply.choices.join("; "));
+        if actual != end || !shown.contains(said) {
+            flaws.push(format!("{line}\n    {actual}: {shown}"));
+        }
+    }
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
+}
+
+#[test]
+fn no_request_for_help_changes_a_store() {
+    for outline in course_order() {
+        let challenge = Learner::default().open(&outline.id);
+        let answer = &stage(&outline.id).answers[0].0;
+        for (request, is_clear) in [
+            ("hint", true),
+            ("give me a hint", true),
+            ("Any hints?", true),
+            ("can I have another hint please", true),
+            ("I don't know", true),
+            ("explain {}", true),
+            ("what's {}", true),
+            ("Help me with {}", true),
+            ("gimme one small hint", false),
+            ("could you explain {}", false),
+            ("why would I {}?", false),
+            ("{}, but I don't understand it", false),
+        ] {
+            let reply = converse(&challenge, [&*request.replace("{}", answer)]);
+            assert!(
+                !reply.edit.is_changed && (reply.wants_help || !is_clear),
+                "{}: {request}: {reply:?}",
+                outline.id
+            );
+        }
+    }
+}
+
+#[test]
+fn a_question_applies_only_to_its_own_challenge() {
+    let [first, second] = ["power-failure", "double-charge"].map(|it| Learner::default().open(it));
+    let asked = converse(&first, ["xyzzy"]);
+    let unknown =
+        serde_json::from_value(json!({ "challenge": "double-charge", "question": "gone" }))
+            .unwrap();
+    for pending in [asked.pending.unwrap(), unknown] {
+        assert!(
+            !second
+                .reply(&second.opening().text, "2", Some(&pending))
+                .edit
+                .is_changed
+        );
+    }
+}
+
+/// Returns whether the drill adds a part for these words that the challenge adds for `answer`.
+fn drill_adds(challenge: &DesignChallenge, words: &str, answer: &str) -> bool {
     let text = challenge.opening().text;
-    assert_eq!(
-        challenge.question(&text).unwrap().kind,
-        QuestionKind::Predict
+    let drawn = parts(&answer_from_memory(&text, words, challenge.outline.lesson).text);
+    let (before, wanted) = (
+        parts(&text),
+        parts(&converse(challenge, [answer]).edit.text),
     );
-    assert_eq!(
-        challenge.grade_guess(&text, &[]).unwrap().answer,
-        ["hash ring"]
+    drawn
+        .iter()
+        .any(|it| wanted.contains(it) && !before.contains(it))
+}
+
+/// The drill has no story, so it can't read the answers that depend on one, such as "merge them".
+#[test]
+fn the_drill_reads_nine_in_ten_sentences_as_their_challenges_do_and_rejects_the_same_mistakes() {
+    let (mut count, mut unread, mut accepted) = (0, Vec::new(), Vec::new());
+    for outline in course_order() {
+        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
+        let own = |file: &'static str| {
+            file.lines()
+                .filter_map(|it| it.strip_prefix(id)?.strip_prefix(" | "))
+        };
+        for (words, _) in
+            own(include_str!("answers.txt")).filter_map(|it| it.split_once(" | Added: "))
+        {
+            if words.split(' ').count() >= 4 {
+                count += 1;
+                unread.extend((!drill_adds(&challenge, words, words)).then_some(words));
+            }
+        }
+        let is_rejected = |it: &&str| {
+            let edit = converse(&challenge, [*it]).edit;
+            !edit.is_changed && !edit.message.contains("closest to your idea")
+        };
+        let wrong = own(include_str!("wrong-answers.txt")).filter(is_rejected);
+        accepted.extend(wrong.filter(|it| drill_adds(&challenge, it, &stage(id).answers[0].0)));
+    }
+    assert!(
+        10 * unread.len() <= count && accepted.is_empty(),
+        "{count} {unread:#?} {accepted:#?}"
     );
 }
 
@@ -509,7 +836,10 @@ fn a_store_of_39ab512e_accepts_the_taught_answer_and_so_does_the_next_challenge(
             let challenge = learner.open(id);
             learner.pass(
                 &challenge,
-                &challenge.answer(&text, &stage(id).answers[0].0).text,
+                &challenge
+                    .reply(&text, &stage(id).answers[0].0, None)
+                    .edit
+                    .text,
             );
             let opening = learner.open(next).opening();
             assert!(opening.changes[0].contains("settings instead of parts"));
@@ -562,6 +892,16 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
         ("last-item", "Multi-Paxos per partition", "uses Raft"),
         ("last-item", "lightweight transactions", "runs Paxos"),
         ("compaction", "switch to a B+ tree", "only an LSM tree"),
+        (
+            "full-memory",
+            "a B-tree",
+            "steps explain that more common choice",
+        ),
+        (
+            "node-joins",
+            "hash slots",
+            "steps explain the more common one",
+        ),
         ("cold-reads", "a hash index", "in its place"),
         (
             "full-cache",
@@ -571,7 +911,7 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
         ("full-cache", "W-TinyLFU", "only by LRU"),
     ] {
         let challenge = Learner::default().open(id);
-        let edit = challenge.answer(&challenge.opening().text, words);
+        let edit = challenge.reply(&challenge.opening().text, words, None).edit;
         let missed = briefly(|| missed(&challenge, &edit.text));
         if !missed.is_empty() || !edit.message.contains(reply) {
             flaws.push(format!("{words}: {} {missed:?}", edit.message));
@@ -605,7 +945,10 @@ fn a_run_shows_the_failure_that_its_story_tells() {
         ("last-item", "raft", "The store rejects that"),
     ] {
         let challenge = Learner::default().open(id);
-        let text = challenge.answer(&challenge.opening().text, words).text;
+        let text = challenge
+            .reply(&challenge.opening().text, words, None)
+            .edit
+            .text;
         let goal = briefly(|| judge_store(&text, &[&stage(id).goals[0]]));
         let run = goal.unwrap().remove(0).run.unwrap();
         assert!(

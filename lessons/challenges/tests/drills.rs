@@ -268,6 +268,11 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
         ("wal, and don't use gossip and replicas", "write-ahead log"),
         ("Dynamo", ""),
         ("I'd use an LSM tree", ""),
+        (
+            "an LSM tree with compaction and bloom filters",
+            "sstables, compaction, bloom filters",
+        ),
+        ("Dynamo with read repair", "read repair"),
         ("gossip, RocksDB", "gossip"),
         ("a Raft group per partition", "replication, raft"),
     ] {
@@ -324,6 +329,16 @@ fn a_trace_follows_the_drawn_store() {
             .explain(&order("route replicate acknowledge log apply"))
             .contains("fsync\" comes before")
     );
+    let [write, _] = traces(&open("carts", 10).model());
+    for (steps, is_right) in [
+        ("route replicate log apply acknowledge", true),
+        ("route replicate log apply acknowledge flush", true),
+        ("route replicate log flush apply acknowledge", false),
+        ("route replicate log acknowledge flush", false),
+        ("route replicate log apply acknowledge acknowledge", false),
+    ] {
+        assert_eq!(write.is_right(&order(steps)), is_right, "{steps}");
+    }
 }
 
 #[test]

@@ -8,7 +8,7 @@ use super::brief::{DRILLS, PartNote};
 use crate::store::answer::{ANSWER_CHARS_MAX, AnswerEdit, apply_answer};
 use crate::store::course::COURSE;
 use crate::store::design::StoreDesign;
-use crate::store::wording::{companion_notes, substitute_notes};
+use crate::store::wording::{companion_notes, named_parts, substitute_notes};
 use crate::trace::{RequestTrace, TracedRequest};
 
 /// The most words in the name of a bundle, such as "Raft group per partition".
@@ -141,6 +141,21 @@ fn add_untaught_parts(mut design: StoreDesign, lesson: u8) -> StoreDesign {
     design
 }
 
+/// Returns why a challenge rejects these words, if they add nothing but its own part, as "gossip once a day" does.
+fn find_objection(before: &StoreDesign, after: &StoreDesign, words: &str) -> Option<String> {
+    let mut added = after.parts_beyond(before);
+    added.retain(|it| !it.is_built_in);
+    let [part] = added[..] else {
+        return None;
+    };
+    let stages = COURSE.challenges.values();
+    let mut teaching = stages.filter(|it| named_parts(&it.answers[0].0).0 == [part]);
+    teaching.find_map(|stage| {
+        let edit = before.clone().answer(words, &stage.id);
+        (!edit.is_changed && !edit.is_unread).then_some(edit.message)
+    })
+}
+
 /// Applies a sentence or a list of parts. A name such as "Dynamo" would skip the recall, so it adds nothing.
 #[must_use]
 pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
@@ -159,6 +174,9 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
     if let [Ok(before), Ok(read)] = [text, &edit.text].map(|it| StoreDesign::parse(it, "")) {
         let mut after = read.clone();
         let unread = add_entries(&mut after, &before, &phrases);
+        if let Some(objection) = find_objection(&before, &after, words) {
+            return AnswerEdit::declined(text, &objection);
+        }
         let after = add_untaught_parts(after, lesson);
         if after.drawing != read.drawing {
             let changes = after.changes_since(&before);

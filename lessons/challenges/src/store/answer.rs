@@ -145,7 +145,7 @@ impl StoreDesign {
                 &[],
             ),
             (_, PartLookup::Unclear { nearest } | PartLookup::NotRun { nearest, .. }) => (
-                "Kvorum found no part in that answer. If your idea is right, other words or its usual name may work.",
+                "Kvorum found no part in that answer, but other words may work.",
                 &match words.split_whitespace().count() {
                     ..=MISSPELLED_WORDS_MAX => nearest.clone(),
                     _ => Vec::new(),

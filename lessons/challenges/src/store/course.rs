@@ -11,6 +11,9 @@ use super::design::StoreDesign;
 use super::goal::StoreGoal;
 use crate::challenge::CHALLENGE_DATA;
 
+/// Words that start with this many equal letters count as the same. A shorter word says little about a subject.
+const STEM_LETTERS: usize = 4;
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct StoreCourse {
@@ -43,6 +46,19 @@ pub struct CourseStage {
     /// The words of each answer that passes, with the reason. The first one builds the model.
     pub answers: Vec<(String, String)>,
     pub mistakes: Vec<(String, String)>,
+}
+
+impl CourseStage {
+    /// Returns how many of these lowercase words the challenge's own texts have, in any inflection.
+    pub(super) fn count_shared_words(&self, words: &[String]) -> usize {
+        let [first, second] = &self.hints;
+        let texts = format!("{} {first} {second} {}", self.story, self.say).to_lowercase();
+        let own = Vec::from_iter(texts.split(|it: char| !it.is_alphanumeric()));
+        let stems = words.iter().filter_map(|it| it.get(..STEM_LETTERS));
+        stems
+            .filter(|stem| own.iter().any(|it| it.starts_with(stem)))
+            .count()
+    }
 }
 
 pub(crate) static COURSE: LazyLock<StoreCourse> = LazyLock::new(|| {

@@ -7,7 +7,7 @@ use super::answer::{ANSWER_CHARS_MAX, AnswerEdit, answer_in};
 use super::choice::{Choice, asks_for_help, find_question, match_choice, may_ask_for_help};
 use super::course::CourseStage;
 use super::design::StoreDesign;
-use super::wording::named_parts;
+use super::wording::{named_parts, negates_a_name};
 
 /// The IDs of the questions that confirm an answer, and a removal.
 const INTENT_QUESTION: &str = "intent";
@@ -96,8 +96,13 @@ impl CourseStage {
             return reply;
         }
         let edit = self.apply(text, words);
+        if self.asks_for_removal
+            && let Some(reply) = self.read_removal(&design, text, words, &edit)
+        {
+            return reply;
+        }
         if !edit.is_changed {
-            return self.decline(&design, words, edit, open);
+            return self.decline(words, edit, open);
         }
         if may_ask_for_help(words, |others| self.apply(text, others).text == edit.text) {
             let intent = PendingQuestion {
@@ -232,7 +237,6 @@ impl CourseStage {
     /// Replies to words that change nothing.
     fn decline(
         &self,
-        design: &StoreDesign,
         words: &str,
         mut edit: AnswerEdit,
         open: Option<&PendingQuestion>,
@@ -246,9 +250,6 @@ impl CourseStage {
                 Some(open) => open.clone().after(edit),
                 None => edit.into(),
             };
-        }
-        if let Some(reply) = self.remove_named(design, &text, words) {
-            return reply;
         }
         // The learner may have thought of one of the challenge's choices without seeing them.
         let mut own = self.question(&self.id);
@@ -275,25 +276,37 @@ impl CourseStage {
         own.after(edit)
     }
 
-    /// If the challenge asks what to remove, a part's name is the answer. With other words, it may be the part to keep.
-    fn remove_named(
+    /// If the challenge asks what to remove, a part's name is the answer. Beside other words, it may be the part to keep.
+    fn read_removal(
         &self,
         design: &StoreDesign,
         text: &str,
         words: &str,
+        edit: &AnswerEdit,
     ) -> Option<ChallengeReply> {
-        let (mut parts, is_plain) = named_parts(words);
-        parts.retain(|it| self.asks_for_removal && design.parts().contains(it));
-        let removals = Vec::from_iter(parts.iter().map(|it| format!("remove {}", it.name)));
-        let answer = removals.join(", ");
-        let edit = Some(self.apply(text, &answer)).filter(|it| it.is_changed)?;
-        let question = PendingQuestion {
-            answer,
-            ..self.question(REMOVAL_QUESTION)
+        let confirm = |answer: &str, remark: &str| {
+            let question = PendingQuestion {
+                answer: answer.to_owned(),
+                ..self.question(REMOVAL_QUESTION)
+            };
+            question.after(AnswerEdit::declined(text, remark))
         };
-        Some(match is_plain {
-            true => edit.into(),
-            false => question.after(AnswerEdit::declined(text, "The store already has that.")),
+        let edited = StoreDesign::parse(&edit.text, &self.id).ok()?;
+        if let [removed, ..] = design.parts_beyond(&edited)[..] {
+            let remark = format!(
+                "That could also mean that this part stays: {}.",
+                removed.title
+            );
+            return negates_a_name(words).then(|| confirm(words, &remark));
+        }
+        let (mut parts, is_plain) = named_parts(words);
+        parts.retain(|it| design.parts().contains(it));
+        let answer =
+            Vec::from_iter(parts.iter().map(|it| format!("remove {}", it.name))).join(", ");
+        let removal = Some(self.apply(text, &answer)).filter(|it| it.is_changed)?;
+        Some(match is_plain && !may_ask_for_help(words, |_| false) {
+            true => removal.into(),
+            false => confirm(&answer, "The store already has that."),
         })
     }
 }

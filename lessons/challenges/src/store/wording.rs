@@ -135,7 +135,18 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
             !challenge.is_empty() && each.is_expected_in(challenge) && !each.means.is_empty();
         match each.rank_in(challenge) {
             DescriptionRank::Before => return vec![edits, Vec::new()],
-            DescriptionRank::Beside => named.extend(edits),
+            DescriptionRank::Beside => {
+                // "No two replicas in one building" describes where they go, and doesn't remove them.
+                let is_contradicted = |edit: &StoreEdit| match edit {
+                    StoreEdit::Remove(part) => {
+                        let removed = StoreEdit::Add(part.clone()).added_parts();
+                        challenge.is_empty() && edits.iter().any(|it| it.added_parts() == removed)
+                    }
+                    _ => false,
+                };
+                named.retain(|it| !is_contradicted(it));
+                named.extend(edits);
+            }
             DescriptionRank::After if is_answered && !is_answer => {}
             // In "compare hashes of key ranges", the name is about another subject, so it doesn't hide the answer.
             DescriptionRank::After
@@ -181,31 +192,37 @@ fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
         );
         clause.contains(word) && matches!(look_up_part(&words.join(" ")), PartLookup::Parts(_))
     };
-    told.any(|it| {
-        it.trim_end_matches('s')
-            .eq_ignore_ascii_case(word.trim_end_matches('s'))
-    }) && !split_clauses(answer).iter().any(is_plain)
+    // "One zone" is never such a clause, because it describes a store without that part.
+    let stem = word.trim_start_matches("1 ").trim_end_matches('s');
+    told.any(|it| it.trim_end_matches('s').eq_ignore_ascii_case(stem))
+        && !split_clauses(answer).iter().any(is_plain)
 }
 
-/// Returns what the challenges would add for an answer, if all that can read it agree.
+/// Returns what a challenge would add for an answer. Of those that can read it, the one with the nearest subject decides.
 fn read_as_in_a_challenge(answer: &str, is_replicated: bool) -> Option<Vec<StoreEdit>> {
-    if answer.split_whitespace().count() < STANDALONE_WORDS_MIN {
+    let words = split_clauses(answer).concat();
+    if words.len() < STANDALONE_WORDS_MIN {
         return None;
     }
-    let mut meanings = COURSE.challenges.keys().filter_map(|challenge| {
-        let mut all = readings(answer, challenge, is_replicated);
+    let meanings = Vec::from_iter(COURSE.challenges.values().filter_map(|stage| {
+        let mut all = readings(answer, &stage.id, is_replicated);
         // The last reading has only the names that were used in passing.
         all.pop();
         let mut first = all.into_iter().find(|it| !it.is_empty())?;
         first.retain(|it| matches!(it, StoreEdit::Add(_) | StoreEdit::Set(..)));
-        Some(first)
-    });
-    let first = meanings.next()?;
-    meanings.all(|it| it == first).then_some(first)
+        Some((stage.count_shared_words(&words), first))
+    }));
+    let most = meanings.iter().map(|it| it.0).max()?;
+    let mut nearest = meanings
+        .into_iter()
+        .filter(|it| it.0 == most)
+        .map(|it| it.1);
+    let first = nearest.next()?;
+    nearest.all(|it| it == first).then_some(first)
 }
 
 /// Returns the parts that the first clause of an answer names, and whether it has no other words.
-pub(super) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
+pub(crate) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
     let first = split_clauses(answer).into_iter().next().unwrap_or_default();
     let found = Mentions::find(&first.join(" "), false);
     let edits = found.named.iter().chain(&found.incidental);
@@ -213,6 +230,17 @@ pub(super) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
         edits.flat_map(StoreEdit::added_parts).collect(),
         found.unread_count == 0 && !has_negation(answer),
     )
+}
+
+/// Returns whether a negation comes right before a part's name, as in "not the WAL".
+pub(super) fn negates_a_name(answer: &str) -> bool {
+    split_clauses(answer).into_iter().any(|mut words| {
+        words.retain(|it| !is_padding(it));
+        let is_negation = |at: &usize| VOCABULARY.markers.negated.contains(&words[*at]);
+        (0..words.len())
+            .filter(is_negation)
+            .any(|at| find_phrase(&words[at + 1..]).is_some())
+    })
 }
 
 pub(super) fn is_padding(word: &str) -> bool {
