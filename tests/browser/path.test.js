@@ -128,7 +128,7 @@ onPage("I know this goes to the follow-up, and a miss is explained", `${LESSON}#
   await shows(page, ".verdict-box", "In an interview, say");
   assert.deepEqual(await violations(page), []);
   await pressMain(page);
-  await shows(page, "h2", "another question");
+  await shows(page, "h2", "a second question");
   assert.notEqual(await question.getAttribute("data-id"), first);
   await playUnit(page);
   await shows(page, ".unit-standing", "Review will ask you about this unit again");

@@ -6,7 +6,6 @@ import { createSection, failureMessage } from "./section.js";
 export function createChallengeStep({ id, title, reading }, controls) {
   const anchor = `challenge-${id}`;
   const section = createSection();
-  section.classList.add("is-challenge");
   /** @type {{ destroy(): void } | undefined} */
   let mounted;
   /** The element that the challenge fills. Each visit has its own, so that a slow download can't fill a later one. @type {HTMLElement | undefined} */

@@ -20,8 +20,15 @@ function optionalLinks({ extras, optional, deep_dives }) {
 
 /** @param {PathUnit | undefined} unit */
 function describeStatus(unit) {
-  if (unit?.status === "ready") return "You're ready on this unit.";
+  if (unit?.status === "ready") return "You got its last two questions right, so this unit is ready.";
   return unit?.is_done ? "Review will ask you about this unit again." : "Answer the follow-up to finish this unit.";
+}
+
+/** Returns what Continue opens. A learner who has jumped ahead goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
+function nextTask({ next, units, is_short }, unit) {
+  const isBehind = units.some(({ id, number }) => id === next.unit && number < unit.number);
+  const later = units.find((it) => it.number > unit.number && !it.is_done && (it.is_short || !is_short));
+  return isBehind && later ? later : next;
 }
 
 /** @param {UnitOutline} unit @returns {UnitStep} */
@@ -48,7 +55,9 @@ export function createEndStep(unit) {
     standing.replaceChildren(mainAction("Loading…", () => {}));
     try {
       /** @type {StudyPath} */
-      const { ready, units, next, is_day_done, interview } = await kvorum.study("path");
+      const path = await kvorum.study("path");
+      const { ready, units, is_day_done, interview } = path;
+      const next = nextTask(path, unit);
       const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));
       const lead = is_day_done && interview ? "That completes today's plan. If you have more time: " : "Next: ";
       standing.replaceChildren(

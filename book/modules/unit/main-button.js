@@ -1,6 +1,6 @@
 // A unit's main button. It leads through the activity of the current step before it turns to the next step.
 // An activity marks its next action with `data-main`, and has the class `is-unanswered` until the reader responds.
-import { button } from "../kvorum.js";
+import { element } from "../kvorum.js";
 
 /** @param {() => void} advance Turns to the next step. */
 export function createMainButton(advance) {
@@ -8,12 +8,20 @@ export function createMainButton(advance) {
   let step;
   let onwardLabel = "";
   const action = () => /** @type {HTMLElement | null | undefined} */ (step?.querySelector("[data-main]"));
-  const main = button("", () => (action() ? action()?.click() : advance()), { className: "kv-button" });
+  const isUnanswered = () => Boolean(step?.querySelector(".is-unanswered"));
+  /** @param {MouseEvent} event */
+  const press = ({ detail }) => {
+    // A double click on Next must not give up the question that it opens.
+    if (detail > 1 && isUnanswered()) return;
+    if (action()) action()?.click();
+    else advance();
+  };
+  const main = element("button", { type: "button", className: "kv-button", onclick: press });
 
   const update = () => {
     const label = action()?.textContent ?? onwardLabel;
     if (main.textContent !== label) main.textContent = label;
-    main.classList.toggle("is-quiet", Boolean(step?.querySelector(".is-unanswered")));
+    main.classList.toggle("is-quiet", isUnanswered());
   };
   const observer = new MutationObserver(update);
 

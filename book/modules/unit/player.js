@@ -11,7 +11,7 @@ import { createSteps } from "./steps.js";
 /** @typedef {{ unit: PlayedUnit, step: UnitStep, isResumed?: boolean }} UnitPlace */
 
 /** These elements use the Enter and arrow keys themselves. */
-const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable], .step-picture *, dialog *";
+const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable], .lab-player *, .toy *, dialog *";
 
 /**
  * @param {number} lesson @param {HTMLElement[]} sections The chapter's sections.
@@ -102,7 +102,8 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     document.documentElement.dataset.step = step.kind === "challenge" ? "challenge" : layout;
     for (const section of sections) section.hidden = section !== step.section;
     if (!sections.includes(step.section)) sections[0].before(step.section);
-    notices = noticesFor(place);
+    // A challenge needs the whole window.
+    notices = step.kind === "challenge" ? [] : noticesFor(place);
     announcement = undefined;
     step.section.before(...notices);
     updateBar(unit.outline, route, step);

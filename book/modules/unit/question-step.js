@@ -19,6 +19,10 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
         form.oninput = null;
         if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
         bar.replaceChildren(onAnswered(verdict.right));
+        // On a laptop, the explanation takes the place of the choices, which move below the question.
+        form.classList.remove("step-picture");
+        outcome.classList.add("step-picture");
+        outcome.tabIndex = 0;
         outcome.focus({ preventScroll: true });
         outcome.scrollIntoView({ block: "nearest" });
       },
@@ -121,7 +125,10 @@ export const createQuestionStep = (unit, id, controls) =>
 export const createFollowUpStep = (unit, controls) =>
   createAskingStep(
     { kind: "follow-up", anchor: `follow-up-${unit.id}` },
-    (asked) => (asked.length > 0 ? "The interviewer asks another question" : "The interviewer follows up"),
+    (asked) =>
+      asked.length > 0
+        ? `The interviewer asks a ${asked.length === 1 ? "second" : "last"} question`
+        : "The interviewer follows up. Two right answers in a row make this unit ready.",
     (asked) => kvorum.study("next", { mode: "unit", unit: unit.id, asked }),
     controls,
   );
