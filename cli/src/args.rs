@@ -76,8 +76,8 @@ pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// Prepare for the "design a distributed key-value store" interview.
 ///
-/// With no command, Kvorum shows today's study plan and starts the next step when
-/// you press Enter.
+/// With no command, Kvorum plays the course in the terminal. Press Enter to
+/// continue on the path, or type a unit's number.
 #[derive(Debug, Parser)]
 #[command(name = "kvorum", version, styles = STYLES, max_term_width = 80, after_help = EXIT_CODES_HELP)]
 pub(crate) struct CommandLine {
@@ -101,7 +101,7 @@ pub(crate) enum CliCommand {
     },
     /// Read a lesson in the terminal
     Read(ReadArgs),
-    /// Show today's study plan
+    /// Spread the path over the days until your interview
     Plan(PlanOptions),
     /// Build a store, and draw it from memory
     #[command(subcommand, after_help = challenge::CHALLENGE_HELP)]

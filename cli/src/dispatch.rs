@@ -17,7 +17,7 @@ use crate::{live, store};
 
 pub use crate::compat::commands::dispatch;
 
-/// Runs the requested subcommand. Without a subcommand, shows the welcome screen with the learner's progress.
+/// Runs the requested subcommand. Without a subcommand, plays the path.
 ///
 /// # Errors
 /// Returns the subcommand's error.
@@ -26,11 +26,11 @@ pub(crate) fn run_command(
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
+    check_random_runs_variable().map_err(Stop::Usage)?;
     let Some(command) = command else {
         return welcome::welcome(db, terminal);
     };
     terminal.set_json(command.wants_json());
-    check_random_runs_variable().map_err(Stop::Usage)?;
     scenario_folder::load_scenarios(match command {
         CliCommand::Interview(args) if args.copy_scenario.is_none() => {
             args.own.scenario_folder.as_deref()

@@ -18,8 +18,8 @@ use crate::exit::EXIT_CODES_HELP;
 
 /// Prepare for the "design a distributed key-value store" interview.
 ///
-/// With no command, Kvorum shows today's study plan and starts the next step when
-/// you press Enter.
+/// With no command, Kvorum plays the course in the terminal. Press Enter to
+/// continue on the path, or type a unit's number.
 #[derive(Debug, Parser)]
 #[command(name = "kvorum", version, styles = STYLES, max_term_width = 80, after_help = EXIT_CODES_HELP)]
 #[command(subcommands = [DesignArgs::command(), ProjectArgs::command()])]
@@ -39,7 +39,7 @@ pub enum Command {
     Learn(LearnArgs),
     /// Read a lesson in the terminal
     Read(ReadArgs),
-    /// Show today's study plan
+    /// Spread the path over the days until your interview
     Plan(PlanArgs),
     /// Answer quiz questions, with spaced repetition
     Quiz(QuizArgs),

@@ -8,7 +8,7 @@ use crate::console::terminal::Terminal;
 use crate::dispatch::run_command;
 use crate::exit::{Exit, Stop};
 
-/// Runs the requested subcommand. Without a subcommand, shows the welcome screen with the learner's progress.
+/// Runs the requested subcommand. Without a subcommand, plays the path.
 ///
 /// # Errors
 /// Returns the subcommand's error.

@@ -17,7 +17,7 @@ use crate::console::terminal::{Terminal, printable, wrapped};
 use crate::exit::{Exit, Stop};
 use crate::files::{Existing, unwritable_file_error, write_atomically, write_file};
 use crate::study::exercise::{CourseLearner, display_path, environment_error, working_directory};
-use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+use crate::study::quiz::prompt_for_reply;
 
 /// The width of the comments in the starter script, in columns.
 const COMMENT_COLUMNS: usize = 78;
@@ -175,7 +175,7 @@ fn confirm_show_solution(hunt: &Hunt, terminal: &mut Terminal) -> Result<bool, S
         )));
     }
     let question = "You haven't found the bug yet. Show a solution anyway? [y/N] ";
-    let answer = prompt_for_reply(question, PromptInputKind::Line, terminal)?;
+    let answer = prompt_for_reply(question, terminal)?;
     Ok(answer.is_some_and(|answer| answer.trim().eq_ignore_ascii_case("y")))
 }
 

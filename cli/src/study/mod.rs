@@ -1,4 +1,4 @@
-//! The commands under "Study" in the help, the welcome screen, and their access to the progress database.
+//! The commands under "Study" in the help, the path that `kvorum` plays without a command, and their access to the progress database.
 
 pub(crate) mod challenge;
 pub mod cheatsheet;
@@ -8,6 +8,7 @@ pub mod hunt;
 pub mod interview;
 pub mod learn;
 pub mod maintenance;
+mod path;
 pub mod plan;
 pub mod progress;
 pub(crate) mod project;

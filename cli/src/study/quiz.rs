@@ -112,13 +112,6 @@ pub(crate) fn run_interactive<T>(
     session(&mut lines)
 }
 
-/// Whether a prompt expects a whole line or a single key press.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PromptInputKind {
-    Line,
-    Key,
-}
-
 /// Prints `prompt` and reads the reply, with line editing if the terminal supports it. Returns `None` at the end of the
 /// input.
 ///
@@ -126,17 +119,13 @@ pub(crate) enum PromptInputKind {
 /// Returns [`Stop::Interrupted`] on Ctrl-C.
 pub(crate) fn prompt_for_reply(
     prompt: &str,
-    wanted: PromptInputKind,
     terminal: &mut Terminal,
 ) -> Result<Option<String>, Stop> {
     loop {
         let line = run_quiz_session(terminal, true, |typist| {
             typist.forget_typed()?;
             typist.write(prompt)?;
-            Ok(match wanted {
-                PromptInputKind::Line => typist.read_line()?,
-                PromptInputKind::Key => typist.read_key()?,
-            })
+            Ok(typist.read_line()?)
         })?;
         return match line {
             Line::Text(text) => Ok(Some(text)),

@@ -61,7 +61,7 @@ fn lines_fit_a_narrow_terminal_and_stay_at_80_columns_on_a_wide_one() {
             let mut typist = Typist::start(place.command(args), columns);
             let mut shown = String::new();
             if args.is_empty() {
-                // The welcome screen prompts for the interview date, so answer with Ctrl-D.
+                // The path waits for a choice, so answer with Ctrl-D.
                 shown = typist.sees("> ");
                 typist.types("\u{4}");
             }

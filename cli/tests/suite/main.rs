@@ -33,6 +33,7 @@ mod json_reports;
 mod learn;
 mod old_names;
 mod paging;
+mod path;
 mod plain_output;
 mod plan_topology;
 mod progress;

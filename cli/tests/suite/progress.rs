@@ -14,15 +14,15 @@ fn answers() -> String {
 }
 
 #[test]
-fn no_arguments_shows_the_daily_plan_and_creates_no_database() {
+fn no_arguments_shows_the_path_and_creates_no_database() {
     let place = Place::new();
     place
         .run(&[])
         .ends_with(0)
-        .says("The interview")
-        .says("Today")
+        .says("Design a distributed key-value store")
+        .says("Ready on 0 of 30 units")
         .says("kvorum quiz --place")
-        .says("kvorum tour");
+        .says("Continue: Unit 1, Requirements");
     assert!(!place.record().exists());
 }
 
@@ -34,10 +34,9 @@ fn quiz_results_are_saved_and_shown_on_the_home_screen() {
     let ran = place
         .run(&[])
         .ends_with(0)
-        .says("Your progress")
-        .says("Your estimated exam score is")
-        .says("Today");
-    assert!(!ran.out.contains("The interview\n"), "{ran:#?}");
+        .says(" of 30 units")
+        .says("Continue: ");
+    assert!(!ran.out.contains("Design a distributed"), "{ran:#?}");
     let progress = place.run(&["progress", "--json"]).ends_with(0);
     let progress: Value = serde_json::from_str(&progress.out).unwrap();
     let lessons = progress["lessons"].as_array().unwrap();
@@ -48,9 +47,17 @@ fn quiz_results_are_saved_and_shown_on_the_home_screen() {
 #[test]
 fn progress_is_text_or_json() {
     let place = Place::new();
-    place.run(&["progress"]).ends_with(0);
+    let ran = place.run(&["progress"]).ends_with(0);
+    assert!(ran.out.starts_with("Ready on 0 of 30 units.\n"), "{ran:#?}");
+    assert_eq!(ran.out.matches(" to do\n").count(), 30, "{ran:#?}");
+    assert!(!ran.out.contains('%'), "{ran:#?}");
     let ran = place.run(&["progress", "--json"]).ends_with(0);
-    serde_json::from_str::<Value>(&ran.out).unwrap();
+    let report: Value = serde_json::from_str(&ran.out).unwrap();
+    assert!(
+        report["ready"] == 0 && report["unit_count"] == 30,
+        "{report}"
+    );
+    assert!(report["readiness"]["share"].is_f64(), "{report}");
 }
 
 #[test]
@@ -131,7 +138,7 @@ fn a_study_plan_is_saved_and_lists_the_tasks_for_today() {
         .run(&["plan", "--interview", &day, "--minutes", "40"])
         .ends_with(0)
         .says("in 20 days; 40 minutes per day")
-        .says("Outlook: ");
+        .says("Coming up");
     let again = place.run(&["plan", "--json"]).ends_with(0);
     let again: Value = serde_json::from_str(&again.out).unwrap();
     assert_eq!(

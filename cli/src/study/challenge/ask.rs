@@ -6,7 +6,7 @@ use anstyle::Style;
 
 use crate::console::terminal::{TITLE, Terminal};
 use crate::exit::Stop;
-use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+use crate::study::quiz::prompt_for_reply;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Wanted {
@@ -32,7 +32,7 @@ pub(super) fn choose<'a>(
     };
     loop {
         terminal.print_prose(&advice)?;
-        let Some(reply) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? else {
+        let Some(reply) = prompt_for_reply("> ", terminal)? else {
             return Ok(None);
         };
         // There are fewer than ten options, so "312" is an order too.

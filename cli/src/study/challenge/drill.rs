@@ -13,7 +13,7 @@ use super::drill_draft::SavedDrill;
 use super::{ChallengeEnd, report};
 use crate::console::terminal::{ASIDE, BAD, GOOD, Terminal};
 use crate::exit::{Exit, Stop};
-use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+use crate::study::quiz::prompt_for_reply;
 use crate::study::record::{self, database_error};
 
 /// The drill at the end of the path asks for the whole cart store.
@@ -155,7 +155,7 @@ fn draw(
             .print_prose("To skip the drawing, press Enter now, or type \"skip\" at any time.")?;
     }
     let mut is_first_line = true;
-    while let Some(words) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
+    while let Some(words) = prompt_for_reply("> ", terminal)? {
         let skips_on_enter = core::mem::take(&mut is_first_line) && is_on_path;
         match words.trim().to_lowercase().as_str() {
             "" if skips_on_enter => return Ok(Some(ChallengeEnd::Skipped)),

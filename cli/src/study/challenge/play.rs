@@ -12,7 +12,7 @@ use super::work::{judge, record_check};
 use super::{load_progress, report};
 use crate::console::terminal::{ASIDE, TITLE, Terminal};
 use crate::exit::Stop;
-use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+use crate::study::quiz::prompt_for_reply;
 
 /// How the learner left a challenge or a drill on the path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +88,7 @@ pub(crate) fn play_on_path(
     );
     let print_keys = |terminal: &mut Terminal| writeln!(terminal, "{ASIDE}{keys}{ASIDE:#}");
     print_keys(terminal)?;
-    while let Some(line) = prompt_for_reply("> ", PromptInputKind::Line, terminal)? {
+    while let Some(line) = prompt_for_reply("> ", terminal)? {
         let is_passed = match line.trim().to_lowercase().as_str() {
             "q" | "quit" | "exit" => break,
             "k" | "know" | "i know this" => return Ok(ChallengeEnd::KnowIt),

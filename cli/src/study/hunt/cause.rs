@@ -8,7 +8,7 @@ use kvorum_lessons::hunt::Hunt;
 use crate::console::name::with_program_name;
 use crate::console::terminal::{BAD, COMMAND, GOOD, TITLE, Terminal, wrapped};
 use crate::exit::Stop;
-use crate::study::quiz::{PromptInputKind, prompt_for_reply};
+use crate::study::quiz::prompt_for_reply;
 
 /// The indentation of each option's text, in columns.
 const INDENT: usize = 5;
@@ -28,7 +28,7 @@ pub(super) fn ask_root_cause(hunt: &Hunt, terminal: &mut Terminal) -> Result<boo
     }
     loop {
         let prompt = format!("\n1 to {count}: ");
-        let Some(answer) = prompt_for_reply(&prompt, PromptInputKind::Line, terminal)? else {
+        let Some(answer) = prompt_for_reply(&prompt, terminal)? else {
             terminal.suggest_command(
                 "\nTo answer: ",
                 &format!("kvorum hunt check {}", hunt.number),

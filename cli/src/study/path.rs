@@ -1,0 +1,264 @@
+//! Plays the path in the terminal. Enter does the plan's next task, and a number opens that unit.
+
+mod bookmarks;
+mod ending;
+mod input;
+mod picture;
+mod player;
+mod route;
+
+use std::io::Write as _;
+use std::path::Path;
+
+use clap::Parser as _;
+use kvorum_quiz::internal::path::{PathProgress, Unit, units};
+use kvorum_quiz::internal::path_plan::{NextTask, PathPlan, TaskKind, leave_task};
+use kvorum_quiz::{Bank, Clock as _, Record, SystemClock};
+
+use self::bookmarks::Bookmarks;
+use self::input::{Reply, has_player, read_reply};
+use self::picture::{print_legend, print_path};
+use self::player::{UnitEnd, UnitPlayer};
+use crate::args::CommandLine;
+use crate::console::terminal::{TITLE, Terminal};
+use crate::dispatch::run_command;
+use crate::exit::{Exit, Stop};
+use crate::study::exercise::available_exercises;
+use crate::study::record::{self, database_error};
+
+/// The learner's place on the path. Loading it doesn't create the progress database.
+pub(super) struct Standing {
+    pub(super) progress: PathProgress,
+    pub(super) plan: PathPlan,
+    bookmarks: Bookmarks,
+}
+
+impl Standing {
+    pub(super) fn load(
+        bank: &Bank,
+        db: Option<&Path>,
+        terminal: &mut Terminal,
+    ) -> Result<Self, Stop> {
+        let record = Record::open_to_read(&record::path(db)?).map_err(database_error)?;
+        let now_ms = SystemClock.now_ms();
+        let progress = PathProgress::load(&record, bank, now_ms).map_err(database_error)?;
+        let offers = available_exercises(db, terminal)?;
+        let mut plan =
+            PathPlan::load(&record, bank, now_ms, &offers).map_err(record::quiz_error)?;
+        // A read-only database still has a path to show.
+        drop(plan.save_time_zone(&record));
+        Ok(Self {
+            bookmarks: Bookmarks::load(&record, &progress),
+            progress,
+            plan,
+        })
+    }
+
+    /// Returns whether the learner has neither studied anything nor opened a unit.
+    pub(super) fn is_new(&self) -> bool {
+        self.progress.is_new() && self.bookmarks.latest_unit().is_none()
+    }
+}
+
+/// What Enter does.
+enum Next {
+    Unit(&'static Unit),
+    Task(Box<NextTask>),
+}
+
+/// One run of the command.
+pub(super) struct Sitting<'a> {
+    bank: &'a Bank,
+    db: Option<&'a Path>,
+    standing: Standing,
+    /// The unit that was played last.
+    latest: Option<&'static Unit>,
+    /// Whether the learner has left the plan's order by typing a number.
+    has_jumped: bool,
+}
+
+impl<'a> Sitting<'a> {
+    pub(super) fn new(standing: Standing, bank: &'a Bank, db: Option<&'a Path>) -> Self {
+        Self {
+            bank,
+            db,
+            standing,
+            latest: None,
+            has_jumped: false,
+        }
+    }
+
+    /// Draws the path, with the units of the lesson that the learner is in. A new learner gets only the lessons, so that
+    /// their introduction fits on the same screen.
+    pub(super) fn print_overview(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        let progress = &self.standing.progress;
+        if self.standing.is_new() {
+            return print_path(progress, None, |_| false, terminal);
+        }
+        let (next, mut all) = (self.next_unit(), units().iter());
+        let current = next.or_else(|| all.find(|unit| !progress.is_done(unit)));
+        print_path(progress, next, |unit| current == Some(unit), terminal)?;
+        print_legend(terminal)
+    }
+
+    /// Says what comes next, and does what the learner chooses until they quit. Without a player, it only says it.
+    pub(super) fn run(mut self, terminal: &mut Terminal) -> Result<Exit, Stop> {
+        self.print_next(terminal)?;
+        terminal.finish()?;
+        if !has_player(terminal) {
+            return Ok(Exit::Done);
+        }
+        loop {
+            let goes_on = match (self.read_choice(terminal)?, self.next()) {
+                (Reply::Quit, _) => false,
+                (Reply::Enter, Next::Unit(unit)) => self.play_unit(unit, terminal)?,
+                (Reply::Enter, Next::Task(task)) => {
+                    self.run_task(&task, terminal).map(|()| true)?
+                }
+                (Reply::Skip, Next::Task(task)) => self.leave(&task, terminal).map(|()| true)?,
+                (Reply::Other(word), _) if matches!(&*word.to_lowercase(), "l" | "list") => {
+                    writeln!(terminal)?;
+                    print_path(
+                        &self.standing.progress,
+                        self.next_unit(),
+                        |_| true,
+                        terminal,
+                    )?;
+                    true
+                }
+                (reply, _) => {
+                    let Some(unit) = find_numbered_unit(&reply) else {
+                        let count = units().len();
+                        terminal.print_prose(&format!(
+                            "Press Enter to continue, or type a unit's number from 1 to {count}."
+                        ))?;
+                        continue;
+                    };
+                    self.has_jumped |= self.next_unit() != Some(unit);
+                    self.play_unit(unit, terminal)?
+                }
+            };
+            if !goes_on {
+                return Ok(Exit::Done);
+            }
+            self.standing = Standing::load(self.bank, self.db, terminal)?;
+            writeln!(terminal)?;
+            self.print_next(terminal)?;
+        }
+    }
+
+    /// The plan decides when it is time for a unit. A learner who has chosen another place on the path stays there.
+    fn next(&self) -> Next {
+        let Standing {
+            progress,
+            plan,
+            bookmarks,
+        } = &self.standing;
+        let task = plan.next_task();
+        let TaskKind::Unit(planned) = task.kind else {
+            return Next::Task(Box::new(task));
+        };
+        let following = self.latest.filter(|_| self.has_jumped).and_then(|latest| {
+            let mut later = units().iter().skip(usize::from(latest.number) - 1);
+            later.find(|unit| !progress.is_done(unit))
+        });
+        Next::Unit(following.or(bookmarks.latest_unit()).unwrap_or(planned))
+    }
+
+    fn next_unit(&self) -> Option<&'static Unit> {
+        match self.next() {
+            Next::Unit(unit) => Some(unit),
+            Next::Task(_) => None,
+        }
+    }
+
+    fn print_next(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        const LEAD: &str = "Continue: ";
+        let Standing {
+            plan, bookmarks, ..
+        } = &self.standing;
+        if plan.is_day_done() && plan.past_interview_ms.is_none() {
+            terminal
+                .print_prose("That completes today's plan. If you have more time, keep going.")?;
+        }
+        let what = match self.next() {
+            Next::Task(task) => format!("{} ({} min)", task.title, task.minutes),
+            Next::Unit(unit) => {
+                let detail = match bookmarks.find(unit) {
+                    Some(place) if place.step > 0 => "where you stopped".to_owned(),
+                    _ => format!("{} min", unit.minutes),
+                };
+                format!("Unit {}, {} ({detail})", unit.number, unit.title)
+            }
+        };
+        terminal.print_item(LEAD, LEAD.len(), TITLE, &what)
+    }
+
+    fn read_choice(&self, terminal: &mut Terminal) -> Result<Reply, Stop> {
+        let open = format!("1-{} open a unit", units().len());
+        let mut keys = vec!["Enter continue", &open, "l list the units", "q quit"];
+        if self.next_unit().is_none() {
+            keys.insert(1, "s skip");
+        }
+        read_reply(&keys, terminal)
+    }
+
+    /// Returns false if the learner quits.
+    fn play_unit(&mut self, unit: &'static Unit, terminal: &mut Terminal) -> Result<bool, Stop> {
+        let previous = self.latest.replace(unit);
+        let record = record::open(self.db, terminal)?;
+        let player = UnitPlayer::new(
+            unit,
+            &record,
+            &mut self.standing.bookmarks,
+            self.bank,
+            self.db,
+        );
+        let end = player.play(previous, terminal)?;
+        self.standing = Standing::load(self.bank, self.db, terminal)?;
+        let progress = &self.standing.progress;
+        match end {
+            UnitEnd::Finished => ending::print_end(unit, progress, terminal)?,
+            UnitEnd::Left => {
+                writeln!(terminal)?;
+                self.print_overview(terminal)?;
+            }
+            // The path won't open this unit again, so the learner would never see its sentence.
+            UnitEnd::QuitInFollowUp if progress.is_done(unit) => {
+                ending::print_end(unit, progress, terminal)?;
+            }
+            UnitEnd::Quit | UnitEnd::QuitInFollowUp => ending::print_farewell(terminal)?,
+        }
+        Ok(matches!(end, UnitEnd::Finished | UnitEnd::Left))
+    }
+
+    /// Runs a task's command in this process.
+    fn run_task(&self, task: &NextTask, terminal: &mut Terminal) -> Result<(), Stop> {
+        let line = CommandLine::try_parse_from(task.command.split_whitespace());
+        let line = line.map_err(|refusal| Stop::Usage(refusal.to_string()))?;
+        writeln!(terminal)?;
+        match run_command(line.command.as_ref(), self.db, terminal) {
+            Ok(Exit::Interrupted) => Err(Stop::Interrupted),
+            // A text or an exercise may leave nothing that checks it off. The others stay until they are done or skipped.
+            Ok(_) if matches!(task.kind, TaskKind::Other) => self.leave(task, terminal),
+            Ok(_) => Ok(()),
+            Err(stop @ (Stop::ReaderGone | Stop::Interrupted)) => Err(stop),
+            Err(stop) => {
+                terminal.print_error(&stop);
+                Ok(())
+            }
+        }
+    }
+
+    fn leave(&self, task: &NextTask, terminal: &mut Terminal) -> Result<(), Stop> {
+        let record = record::open(self.db, terminal)?;
+        leave_task(&record, task, SystemClock.now_ms()).map_err(database_error)
+    }
+}
+
+fn find_numbered_unit(reply: &Reply) -> Option<&'static Unit> {
+    let Reply::Other(word) = reply else {
+        return None;
+    };
+    units().get(word.parse::<usize>().ok()?.checked_sub(1)?)
+}

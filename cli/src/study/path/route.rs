@@ -1,0 +1,32 @@
+//! The order of a unit's steps. Teach me moves a challenge behind the steps that explain it.
+
+use kvorum_quiz::internal::path::{Unit, UnitStep};
+
+/// Returns whether the step is a text to read.
+pub(super) fn is_reading(step: &UnitStep) -> bool {
+    matches!(step, UnitStep::Section { .. } | UnitStep::Summary)
+}
+
+fn is_challenge(step: &UnitStep, wanted: &str) -> bool {
+    matches!(step, UnitStep::Challenge { id } if id == wanted)
+}
+
+/// Returns the number of steps between a challenge and the next challenge, the drawing or the follow-up.
+pub(super) fn count_explaining_steps(unit: &Unit, challenge: &str) -> usize {
+    let steps = unit.steps.iter();
+    let later = steps.skip_while(|it| !is_challenge(it, challenge)).skip(1);
+    later
+        .take_while(|it| !matches!(it, UnitStep::Challenge { .. } | UnitStep::Drill))
+        .count()
+}
+
+/// Returns the steps in the order to play them. `taught` has the challenges for which the learner chose Teach me.
+pub(super) fn order_steps<'u>(unit: &'u Unit, taught: &[String]) -> Vec<&'u UnitStep> {
+    let mut steps = Vec::from_iter(&unit.steps);
+    for (at, step) in unit.steps.iter().enumerate() {
+        if let Some(id) = taught.iter().find(|id| is_challenge(step, id)) {
+            steps[at..=at + count_explaining_steps(unit, id)].rotate_left(1);
+        }
+    }
+    steps
+}

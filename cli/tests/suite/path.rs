@@ -1,0 +1,389 @@
+//! Tests that `kvorum` without a command plays the path, with piped lines and in a terminal.
+
+use std::io::{Read as _, Write as _};
+use std::process::{Child, Stdio};
+
+use kvorum_quiz::internal::path::{UnitStep, find_unit, units};
+use serde_json::Value;
+
+use crate::command::{Place, Ran};
+
+const PROMPT: &str = "\n> ";
+const FOLLOW_UP: &str = "Interviewer's follow-up";
+/// More lines than any test needs, so that a path that goes in circles fails.
+const LINES_MAX: usize = 1_500;
+
+/// A learner who reads each screen through a pipe before they reply.
+struct Learner {
+    child: Child,
+    transcript: Vec<u8>,
+    lines: usize,
+    /// The output since the latest line.
+    screen: String,
+}
+
+impl Learner {
+    /// Starts the command, and replies to its opening screen with `first`.
+    fn start(place: &Place, first: &str) -> Self {
+        let mut command = place.command(&[]);
+        command.stdin(Stdio::piped()).stderr(Stdio::null());
+        let mut learner = Self {
+            child: command.spawn().unwrap(),
+            transcript: Vec::new(),
+            lines: 0,
+            screen: String::new(),
+        };
+        learner.types(first);
+        learner
+    }
+
+    fn transcript(&self) -> String {
+        String::from_utf8_lossy(&self.transcript).into_owned()
+    }
+
+    /// Sends a line, and waits for the next prompt or the end of the output.
+    fn types(&mut self, line: &str) -> &mut Self {
+        self.lines += 1;
+        assert!(self.lines < LINES_MAX, "{}", self.transcript());
+        let line = format!("{line}\n");
+        let input = self.child.stdin.as_mut().unwrap();
+        input.write_all(line.as_bytes()).unwrap();
+        let start = self.transcript.len();
+        // The first line is sent before its own prompt appears.
+        let prompts = if start == 0 { 2 } else { 1 };
+        let mut bytes = [0; 1 << 16];
+        loop {
+            let output = self.child.stdout.as_mut().unwrap();
+            let count = output.read(&mut bytes).unwrap();
+            self.transcript.extend(&bytes[..count]);
+            self.screen = String::from_utf8_lossy(&self.transcript[start..]).into_owned();
+            if count == 0 || self.screen.matches(PROMPT).count() == prompts {
+                return self;
+            }
+        }
+    }
+
+    /// Returns whether the screen has `text`, wherever its lines are broken.
+    fn shows(&self, text: &str) -> bool {
+        let words = Vec::from_iter(self.screen.split_whitespace());
+        words.join(" ").contains(text)
+    }
+
+    #[track_caller]
+    fn sees(&mut self, text: &str) -> &mut Self {
+        assert!(self.shows(text), "no '{text}' in:\n{}", self.screen);
+        self
+    }
+
+    #[track_caller]
+    fn misses(&mut self, text: &str) -> &mut Self {
+        assert!(!self.shows(text), "'{text}' in:\n{}", self.screen);
+        self
+    }
+
+    /// Presses Enter until `text` appears. Where Enter isn't offered, it gives the shortest answer.
+    fn continues_to(&mut self, text: &str) -> &mut Self {
+        while !self.shows(text) {
+            assert!(self.screen.ends_with(PROMPT), "{}", self.transcript());
+            let advice = self.screen.rsplit("\n\n").next().unwrap();
+            self.types(match advice {
+                _ if advice.contains("\"done\"") => "done",
+                _ if advice.contains("Enter") => "",
+                _ => "n",
+            });
+        }
+        self
+    }
+
+    fn quits(&mut self) {
+        self.types("q");
+        assert_eq!(self.child.wait().unwrap().code(), Some(0));
+    }
+}
+
+impl Drop for Learner {
+    fn drop(&mut self) {
+        drop(self.child.kill());
+        drop(self.child.wait());
+    }
+}
+
+fn passed_challenges(place: &Place) -> Vec<String> {
+    let list = place.run(&["challenge", "list", "--json"]).ends_with(0);
+    let list: Value = serde_json::from_str(&list.out).unwrap();
+    let all = list["challenges"].as_array().unwrap().iter();
+    all.filter(|it| it["status"] == "passed")
+        .map(|it| it["id"].as_str().unwrap().to_owned())
+        .collect()
+}
+
+fn files(place: &Place) -> usize {
+    std::fs::read_dir(place.folder()).unwrap().count()
+}
+
+/// `EXHAUSTIVE=1` plays all the units. Otherwise, this plays the first one and lesson 3.
+#[test]
+fn continue_alone_finishes_the_path() {
+    let is_whole = std::env::var_os("EXHAUSTIVE").is_some();
+    let played = units().iter();
+    let played = Vec::from_iter(played.filter(|it| is_whole || it.number == 1 || it.lesson == 3));
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "");
+    for unit in &played {
+        if !is_whole && unit.id == "replicas" {
+            learner.types(&unit.number.to_string());
+        }
+        learner
+            .continues_to(&format!("Unit {} of 30: {}", unit.number, unit.title))
+            .continues_to(FOLLOW_UP)
+            .continues_to("Another question")
+            .continues_to(&format!("Unit {} · End", unit.number))
+            .sees("Review will ask you about this unit again. Ready on 0 of 30 units.");
+        let sentence = Vec::from_iter(unit.say.split_whitespace()).join(" ");
+        learner.sees(&sentence);
+        for number in &unit.exercises {
+            learner.sees(&format!("kvorum exercise watch {number}"));
+        }
+        for anchor in unit.optional.iter().chain(&unit.deep_dives) {
+            learner.sees(&format!("kvorum read {}/{anchor}", unit.lesson));
+        }
+        for id in &unit.offers {
+            learner.sees(&format!("kvorum challenge start {id}"));
+        }
+    }
+    if is_whole {
+        learner.continues_to("Continue: Do a full mock interview");
+    }
+    learner.quits();
+
+    let transcript = learner.transcript();
+    assert_eq!(transcript.matches(" of 30: ").count(), played.len());
+    let steps = || played.iter().flat_map(|unit| &unit.steps);
+    let texts = steps().filter(|it| matches!(it, UnitStep::Section { .. } | UnitStep::Summary));
+    assert_eq!(transcript.matches("How it works, ").count(), texts.count());
+    let questions = steps().filter(|it| matches!(it, UnitStep::Question { .. }));
+    assert_eq!(transcript.matches("Quick check").count(), questions.count());
+    let folder = place.folder().display().to_string();
+    for line in transcript.lines().filter(|line| !line.contains(&folder)) {
+        assert!(
+            line.chars().count() <= 80 && !line.contains("{{#"),
+            "{line}"
+        );
+    }
+    let (mut passed, mut wanted) = (
+        passed_challenges(&place),
+        Vec::from_iter(played.iter().flat_map(|unit| unit.challenges())),
+    );
+    passed.sort();
+    wanted.sort_unstable();
+    assert_eq!(passed, wanted);
+    let list = place.feed(&[], "l\n").ends_with(0);
+    let list = list.out.split(PROMPT).nth(1).unwrap();
+    assert_eq!(list.matches("◐ needs review").count(), played.len());
+    assert!(!place.path("kvorum-challenges").exists());
+}
+
+#[test]
+fn teach_me_shows_the_steps_and_asks_again_with_the_model_answer() {
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "8");
+    learner.sees("Fix the failure").misses("model answer");
+    learner.types("").sees("Why replicate data");
+    assert!(passed_challenges(&place).is_empty());
+    learner.continues_to("Fix the failure").sees("model answer");
+    learner.types("").sees("Passed.");
+    assert_eq!(passed_challenges(&place), ["dead-disk"]);
+    // The steps that it showed aren't repeated.
+    learner.types("").sees("Fix the failure").quits();
+}
+
+#[test]
+fn teach_me_gives_hints_and_an_earlier_unit_if_no_step_explains_the_challenge() {
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "25");
+    learner.sees("switches to your cache");
+    learner
+        .types("")
+        .sees("Hint 1")
+        .sees("Unit 9, \"The leader dies\"");
+    learner.types("").sees("model answer").quits();
+}
+
+#[test]
+fn i_know_this_goes_to_the_follow_up_from_a_text_or_a_challenge() {
+    for unit in ["1", "2"] {
+        let place = Place::new();
+        let mut learner = Learner::start(&place, unit);
+        learner.types("k").sees(FOLLOW_UP).misses("How it works");
+        learner.types("n").sees("Why:").sees("Another question");
+        // The unit is done, so this is the last chance to see its sentence.
+        learner.quits();
+        learner.sees("In the interview, say");
+        assert!(passed_challenges(&place).is_empty());
+        let summary = place.run(&[]).ends_with(0).says("◐ needs review");
+        assert!(!summary.out.contains(&format!("Continue: Unit {unit},")));
+    }
+}
+
+#[test]
+fn the_next_start_resumes_at_the_same_step_and_never_repeats_a_passed_challenge() {
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "2");
+    learner.types("a write-ahead log").sees("Passed.");
+    learner.types("").sees("How it works, 1 of");
+    learner.types("").sees("How it works, 2 of").quits();
+
+    let resumed = "Continue: Unit 2, The power fails (where you stopped)";
+    let mut learner = Learner::start(&place, "");
+    learner.sees(resumed).sees("How it works, 2 of");
+    learner.types("b").sees("How it works, 1 of");
+    learner.types("b").misses("Fix the failure").sees(resumed);
+    learner.quits();
+
+    // Without the bookmark, as after a pass in the browser, the unit starts behind its challenge.
+    place.write("record.sqlite.bookmarks.json", "[{");
+    let mut learner = Learner::start(&place, "2");
+    learner
+        .sees("You have passed the challenge")
+        .sees("How it works, 1 of");
+    learner.misses("Fix the failure").quits();
+
+    place.run(&["progress", "reset", "--all"]).ends_with(0);
+    let mut learner = Learner::start(&place, "2");
+    learner
+        .sees("Continue: Unit 1,")
+        .sees("Fix the failure")
+        .quits();
+}
+
+#[test]
+fn quitting_during_teach_me_still_returns_to_the_challenge() {
+    let place = Place::new();
+    Learner::start(&place, "8")
+        .types("")
+        .sees("Why replicate data")
+        .quits();
+    let mut learner = Learner::start(&place, "");
+    learner.sees("Why replicate data").misses("Fix the failure");
+    learner
+        .continues_to("Fix the failure")
+        .sees("model answer")
+        .quits();
+}
+
+#[test]
+fn a_lab_hides_its_result_until_the_prediction() {
+    let place = Place::new();
+    let number = find_unit("leader").unwrap().number.to_string();
+    let mut learner = Learner::start(&place, &number);
+    learner.continues_to("Type your prediction");
+    learner.sees("What does a read return?").misses("is lost");
+    learner.types("eggs").sees("Result:").sees("is lost");
+    learner.sees("You predicted: eggs").quits();
+}
+
+#[test]
+fn a_due_review_comes_first_and_can_be_skipped() {
+    let place = Place::new();
+    Learner::start(&place, "1")
+        .types("k")
+        .continues_to("· End")
+        .quits();
+    crate::study_plan::let_days_pass(&place, 1);
+    let mut learner = Learner::start(&place, "");
+    learner.sees("Continue: Review ").sees("Question 1 of");
+    // Stopping the review doesn't put it off.
+    learner.types("q").sees("Continue: Review ");
+    learner.types("s").sees("Continue: Unit 2,").quits();
+}
+
+#[test]
+fn other_input_gets_advice_and_saves_nothing() {
+    let place = Place::new();
+    let ran = place.feed(&[], "0\n31\n-1\nb\ns\n\u{1b}[2J\n").ends_with(0);
+    assert_eq!(
+        ran.out.matches("number from 1 to 30.").count(),
+        6,
+        "{ran:#?}"
+    );
+    assert!(!ran.out.contains('\u{1b}'), "{ran:#?}");
+    assert_eq!(files(&place), 0);
+}
+
+#[test]
+fn a_script_that_sends_nothing_gets_the_summary_without_a_prompt() {
+    let place = Place::new();
+    let mut child = place.command(&[]).stdin(Stdio::piped()).spawn().unwrap();
+    let _open_pipe = child.stdin.take();
+    let with_open_pipe = Ran::of(child.wait_with_output().unwrap());
+    for ran in [with_open_pipe, place.feed(&[], ""), place.run(&[])] {
+        let ran = ran.ends_with(0).says("Ready on 0 of 30 units");
+        assert!(
+            ran.out.ends_with(" min)\n") && ran.err.is_empty(),
+            "{ran:#?}"
+        );
+    }
+    assert_eq!(files(&place), 0);
+}
+
+#[cfg(unix)]
+mod on_a_terminal {
+    use super::{FOLLOW_UP, PROMPT};
+    use crate::command::Place;
+    use crate::command::pty::Typist;
+
+    /// Waits for a prompt, whose line the editor may start with escape codes, and then types a line.
+    fn replies(typist: &mut Typist, line: &str) {
+        typist.sees("q quit");
+        typist.sees(PROMPT.trim_start());
+        let (rows, has_wrapped) = typist.rows();
+        assert!(!has_wrapped, "{rows:#?}");
+        typist.types(&format!("{line}\r"));
+    }
+
+    #[test]
+    fn a_unit_is_played_by_keyboard_until_the_learner_is_ready() {
+        let place = Place::new();
+        let mut typist = Typist::start(place.command(&[]), 80);
+        replies(&mut typist, "");
+        typist.sees("How it works, 1 of");
+        replies(&mut typist, "k");
+        for heading in [FOLLOW_UP, "Another question"] {
+            typist.sees(heading);
+            typist.sees(PROMPT.trim_start());
+            typist.types("n\r");
+            while typist
+                .sees_one_of(&["Press Enter for more", "Press Enter to continue"])
+                .0
+                == 0
+            {
+                typist.types("\r");
+            }
+            typist.types("i");
+            typist.sees("Press Enter to continue");
+            typist.types("\r");
+        }
+        typist.sees("You're ready on this unit. Ready on 1 of");
+        typist.sees("Continue: Unit 2");
+        replies(&mut typist, "q");
+        assert_eq!(typist.is_over().0, Some(0));
+        assert!(typist.is_a_shell_s());
+    }
+
+    #[test]
+    fn ctrl_c_and_ctrl_d_keep_the_place_and_restore_the_terminal() {
+        for (key, code) in [("\u{3}", 130), ("\u{4}", 0)] {
+            let place = Place::new();
+            let mut typist = Typist::start(place.command(&[]), 80);
+            replies(&mut typist, "");
+            replies(&mut typist, "");
+            typist.sees("How it works, 2 of");
+            typist.sees("q quit");
+            typist.sees(PROMPT.trim_start());
+            typist.types(key);
+            assert_eq!(typist.is_over().0, Some(code));
+            assert!(typist.is_a_shell_s());
+            place.run(&[]).ends_with(0).says("(where you stopped)");
+        }
+    }
+}
