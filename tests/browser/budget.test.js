@@ -11,7 +11,7 @@ import { EXHAUSTIVE } from "./sweeps.js";
 
 const FIRST_STEP_BYTES_MAX = 300_000;
 const LESSON_BYTES_MAX = 1_650_000;
-const FIRST_PLAN_BYTES_MAX = 1_500_000;
+const HOME_BYTES_MAX = 1_500_000;
 
 const folder = mkdtempSync(join(tmpdir(), "kvorum-budget-"));
 const site = staticSite(folder);
@@ -50,18 +50,19 @@ test(`a first lesson step needs at most ${FIRST_STEP_BYTES_MAX} bytes, and the e
   assert.ok(bytes <= FIRST_STEP_BYTES_MAX, `${bytes} bytes`);
 });
 
-test(`the first plan appears after at most ${FIRST_PLAN_BYTES_MAX} bytes, and Review needs no simulator`, async (context) => {
+test(`the path appears after at most ${HOME_BYTES_MAX} bytes, and Review needs no simulator`, async (context) => {
   server.sent.clear();
   const page = await browser.newPage({ viewport: { width: 390, height: 664 } });
   context.after(() => page.close());
+  // The store's picture loads after the path. Its script never arrives here, so the path must not wait for it.
+  await page.route("**/store-challenge.js*", () => {});
   await page.goto(`${server.home}index.html`);
-  for (const name of ["Make a study plan", "2 weeks", "Make my plan"])
-    await page.getByRole("button", { name, exact: true }).click();
-  await page.locator(".home-plan .is-next").waitFor();
+  await page.getByRole("link", { name: "See the path" }).click();
+  await page.getByRole("link", { name: "Continue" }).click({ trial: true });
   await page.evaluate(() => document.fonts.ready);
   const bytes = totalBytes(server.sent);
   context.diagnostic(`${bytes} bytes`);
-  assert.ok(bytes <= FIRST_PLAN_BYTES_MAX, `${bytes} bytes: ${[...server.sent].join(" ")}`);
+  assert.ok(bytes <= HOME_BYTES_MAX, `${bytes} bytes: ${[...server.sent].join(" ")}`);
 
   await page.goto(`${server.home}review.html`);
   await page.locator('.study-app[aria-busy="false"]').waitFor();

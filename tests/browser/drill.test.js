@@ -36,7 +36,7 @@ for (const isStatic of [false, true])
     test("a drill goes from an empty board to the failing run beside the model, and is saved once", async () => {
       const field = page.getByRole("textbox", { name: "Add a part" });
       for (const [words, reply] of [
-        ["Dynamo", "Which parts does it have?"],
+        ["Dynamo", "stands for several parts. Name each one."],
         ["commit log, consistent hashing", "Added"],
       ]) {
         await field.fill(words);
@@ -74,16 +74,40 @@ for (const isStatic of [false, true])
       await shows(".drill-run .wb-playback", "retried write");
       await shows('.drill-model [data-state="bad"]', "Idempotency keys");
       await isUsable();
-      await page.reload();
+      const onward = () => page.getByRole("link", { name: "Continue" }).getAttribute("href");
+      assert.equal(await onward(), (await study("path")).next.href);
+      // In a unit, the same result leads back to that unit.
+      const step = "10-mock-interview.html#follow-up-whole-answer";
+      const reloadAt = async (address) => {
+        await page.evaluate((address) => history.replaceState(history.state, "", address), address);
+        await page.reload();
+      };
+      await reloadAt(`drill.html?then=${encodeURIComponent(step)}`);
+      assert.equal(await onward(), step);
+      assert.equal(await page.locator('[data-app="drill"] .kv-button').last().textContent(), "Continue");
+      await reloadAt("drill.html?lesson=2");
       await press("Another drill");
       await shows(".drill-title", "Warehouse stock");
       assert.equal(await page.evaluate(() => scrollY), 0);
       assert.equal((await study("export")).text.match(/"drill\//g).length, 1);
     });
 
-    test("the progress page leads with the store, and even the largest prints on one page", async () => {
+    test("a drill leads on only to a page of the course", async () => {
+      for (const address of [
+        "",
+        "https://example.invalid/a.html",
+        "//example.invalid/a.html",
+        "../a.html",
+        "data:,a.html",
+      ]) {
+        await page.goto(new URL(`drill.html?then=${encodeURIComponent(address)}`, page.url()).href);
+        await shows(".refused", "must name a page of the course");
+      }
+    });
+
+    test("the progress page has the store as a cheat sheet, and even the largest prints on one page", async () => {
       await page.goto(new URL("progress.html", page.url()).href);
-      await shows(".progress-store:first-child", "you recalled 3 of 4 and explained 3 of 3.");
+      await shows("#cheat-sheet", "you recalled 3 of 4 and explained 3 of 3.");
       await shows(".progress-store tr", /Idempotency keys.*Missed/);
       await isUsable();
       if (isStatic || page.context().browser().browserType().name() !== "chromium") return;

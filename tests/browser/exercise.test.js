@@ -334,18 +334,18 @@ onPage(
 );
 
 onPage(
-  "an exercise from the plan leads back to Today, also after a reload",
+  "an exercise from the path leads on with Continue, also after a reload",
   `${STATIC}?exercise=jump-hash`,
   async (page) => {
-    await shows(page, ".workspace .back", "Today");
+    await shows(page, ".workspace .back", "Path");
     await page.reload();
     await write(page, "def jump_hash(key, buckets):\n    return int(input())\n");
     await press(page, "Check");
     await shows(page, ".outcome", "exercises have no input");
     await write(page, SOLUTION);
     await press(page, "Check");
-    await page.getByRole("link", { name: "Back to Today" }).click();
-    await shows(page, "h2", "Today's plan");
+    await page.locator('a[href$="#unit-requirements"]', { hasText: "Continue" }).click();
+    await page.waitForURL(/01-single-node/);
   },
   { viewport: PHONE },
 );

@@ -83,7 +83,7 @@ onPage(
     await shows(page, ".tour-text", "R + W > N");
     assert.deepEqual(await violations(page), []);
     await page.getByRole("link", { name: "Start unit 1" }).click();
-    await shows(page, ".lesson-step :is(h3, h4)", "Functional requirements");
+    await shows(page, ".unit-bar", "Unit 1 of 30");
     // The tour is shown once, although nothing has been saved yet.
     await page.goto(`${server.home}index.html`);
     await shows(page, ".path-next", "Requirements");

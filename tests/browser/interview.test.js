@@ -766,7 +766,7 @@ onPage(
     const journal = join(folder, "interviews", `${address.searchParams.get("id")}`, "answers.jsonl");
     const begunMs = Date.now() - 22 * 60_000;
     await page.clock.setFixedTime(begunMs + 2 * 60_000);
-    await page.goto(new URL("practice.html", address).href);
+    await page.goto(new URL("reference.html", address).href);
     writeFileSync(journal, readFileSync(journal, "utf8").replace(/"at_ms":\d+/g, `"at_ms":${begunMs}`));
     await page.clock.setSystemTime(Date.now());
     await page.goto(address.href);

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { playwrightDriver, webKitDriver } from "./drivers.js";
-import { host, kvorum, launch, launchFirefox, newFolder, staticSite, terminalIn } from "./programs.js";
+import { host, launch, launchFirefox, newFolder, staticSite, terminalIn } from "./programs.js";
 import { folder, servedLink } from "./served.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 
@@ -43,14 +43,10 @@ const downloaded = async (downloads) => {
 const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgress) => {
   const press = (name, part = "") => click(`${part} button`, new RegExp(`^${name}$`));
   const follow = (text) => click("main a", text);
-  const destination = (name) => click(".destinations a", new RegExp(name));
+  const destination = (name) => click(".top-bar a", new RegExp(name));
   /** @returns {Promise<string[]>} */
   const texts = (selector) =>
     evaluate((all) => [...document.querySelectorAll(all)].map((it) => it.textContent), selector);
-  const goToStep = async (title) => {
-    await click(".lesson-outline summary");
-    await click(".lesson-outline a", title);
-  };
 
   /** Picks the first option, or types a number. It claims every point of a short answer. @param {string} question */
   const answer = async (question, buttons = question) => {
@@ -80,36 +76,38 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
     }
   };
 
-  // Start the tour, set a date, and take the placement test.
+  // Start the tour, see the path, set a date, and take the placement test.
   await goto(home);
   await press("Crash a node");
   await press("It succeeds");
   await shows(".tour-title", /Correct/);
-  await press("Make a study plan");
+  await follow(/See the path/);
+  await shows(".path-picture", /Hash map/);
+  await press("Set your interview date");
   await press("2 weeks");
-  await press("Make my plan");
+  await press("Save");
+  await shows(".path-date", new RegExp(`${DAYS_TO_INTERVIEW} days`));
   await follow(/Take the placement test/);
   const placed = await answerRound();
   await shows("h2", new RegExp(`You got \\d+ of ${placed} questions right`));
 
-  // Read a lesson: predict and run a lab, answer a question, and finish.
-  await destination("Learn");
-  await click(".lesson-list a", /Replication/);
-  await press("Next");
-  await shows(".lesson-step", /Essentials/);
-  await goToStep(/asynchronous failover/);
+  // Continue to a unit, and answer its follow-up.
+  await follow(/^Continue$/);
+  await click("a, button", /^I know this$/);
+  await shows(".unit-step .question");
+  await answer(".unit-step .question", ".step-buttons");
+
+  // Read a chapter: predict and run a lab, and mark the chapter as read.
+  await goto(new URL("reference.html", home).href);
+  await follow(/^Replication$/);
   await press("milk", '.lab[data-name="failover.kv"]');
   await evaluate(() =>
     /** @type {HTMLElement} */ (document.querySelector('[data-name="failover.kv"] .lab-run')).setAttribute("open", ""),
   );
   await shows(".prediction .outcome", /Correct/);
   await shows('.lab[data-name="failover.kv"][aria-busy="false"] .stage .node');
-  await goToStep(/^Question/);
-  const firstQuestion = await evaluate(() => document.querySelector(".quiz .question")?.getAttribute("data-id"));
-  await answer(`.question[data-id="${firstQuestion}"]`, ".step-buttons");
-  await goToStep(/^Quiz/);
-  await press("Finish the lesson");
-  await shows(".lesson-end", /You finished lesson 3.*Next:/);
+  await press("Mark as read");
+  await shows(".lesson-end", /You finished lesson 3/);
 
   // Review it.
   await follow(/Practice this lesson/);
@@ -117,8 +115,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   assert.ok(placed > 0 && reviewed > 0);
 
   // Fail an exercise, and then pass it.
-  await destination("Practice");
-  await follow(/^Exercises/);
+  await destination("Code");
   await follow(/^2\.2/);
   const submit = async (code) => {
     await click('.workspace [role="textbox"]');
@@ -138,17 +135,17 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
 
   // Everything is still there in a new page.
   const exercise = await evaluate(() => location.href);
-  await destination("Learn");
-  await shows(".lesson-list .is-finished", /Replication/);
-  await destination("Today");
-  await shows(".lead", new RegExp(`${DAYS_TO_INTERVIEW} days`));
+  await destination("Path");
+  await shows(".path-date", new RegExp(`${DAYS_TO_INTERVIEW} days`));
+  await press("3. Replication");
+  await shows(".path-unit", /A disk dies (Ready|Done)/);
+  const [figure] = await texts(".path h1");
   await goto(exercise);
   await shows(".editor", /return/);
   assert.ok((await texts(".editor"))[0].includes(SOLUTION.trimEnd().split("\n").at(-1) ?? ""));
 
   // A view counter is drawn on the whiteboard. It survives an outage, counts a view twice, and is fixed.
-  await destination("Practice");
-  await follow(/^Whiteboard/);
+  await destination("Whiteboard");
   await shows(".os-seat", /cart = milk/);
   await shows('[data-requirement="power"][data-tone="good"]');
   await click(".wb-designs-button");
@@ -174,17 +171,12 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await shows('.wb-check[data-status="passed"]', /Now holds/);
 
   // The command reads the export, and computes the same readiness.
-  await goto(new URL("progress.html", home).href);
-  await shows(".progress-lessons");
+  await destination("Settings");
+  await shows(".work-reset");
   const file = await exportProgress();
   const terminal = terminalIn(newFolder());
   terminal("progress import -", readFileSync(file, "utf8"));
-  const report = JSON.parse(terminal("progress --json"));
-  const percent = ({ readiness }) => `${Math.round(100 * readiness.share)}%`;
-  assert.deepEqual(await texts(".progress-lessons li > b"), report.lessons.map(percent));
-  assert.match((await texts(".study-figures"))[0], new RegExp(`Readiness${percent(report)}`));
-  const untouched = JSON.parse(kvorum("progress", "--json", "--db", join(folder, "empty.sqlite")));
-  assert.notDeepEqual(report.lessons.map(percent), untouched.lessons.map(percent));
+  assert.ok(terminal("progress").includes(figure), figure);
 
   const lines = terminal("progress export").trim().split("\n");
   const attempts = lines.flatMap((line) => JSON.parse(line).attempt ?? []);
@@ -198,7 +190,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   const designs = attempts.filter(({ item }) => item.startsWith("design/"));
   assert.match(JSON.stringify(designs), /idempotent/, "the export has the last edit of the drawing");
   assert.equal(
-    ofKind("poll").filter(({ item }) => item !== "plan/day" && !/^(design|work)\//.test(item)).length,
+    ofKind("poll").filter(({ item }) => !/^(design|plan|unit|work)\//.test(item)).length,
     2,
     "the prediction, and the mark of the lesson",
   );

@@ -496,7 +496,7 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   const own = await source(page);
   assert.match(own, /an hour of work/);
 
-  await page.goto(new URL("practice.html", home).href);
+  await page.goto(new URL("reference.html", home).href);
   await page.goto(new URL(linkTo(CACHED), home).href);
   await settle(page);
   await control(page, "slider", "Load").press("ArrowRight");

@@ -4,15 +4,16 @@ import { test } from "node:test";
 import { open } from "./served.js";
 
 test("choosing the staff level adds the chapter to the course, and its questions open", async (context) => {
-  const { page, wrong, close } = await open("index.html");
+  const { page, wrong, close } = await open("index.html?path");
   context.after(close);
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   const lastLesson = () => page.evaluate(async () => (await window.kvorum.study("summary")).lessons.at(-1).href);
-  await press("Make a study plan");
+  await press("Set your interview date");
   assert.equal(await lastLesson(), "10-mock-interview.html");
   await page.getByLabel("Level").selectOption("staff");
-  await press("Make my plan");
-  await page.getByRole("button", { name: /Change the plan|Set your interview date/ }).click();
+  await press("Save");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  await press("Set your interview date");
   assert.equal(await page.getByLabel("Level").inputValue(), "staff");
   assert.equal(await lastLesson(), "11-staff-follow-ups.html");
   await page.goto(new URL("review.html?mode=practice&lesson=11", page.url()).href);
@@ -20,11 +21,11 @@ test("choosing the staff level adds the chapter to the course, and its questions
   assert.deepEqual(wrong, []);
 });
 
-test("Learn links to the chapter, and an old anchor leads to its deep dive", async (context) => {
-  const { page, close } = await open("learn.html");
+test("Book links to the chapter, and an old anchor leads to its deep dive", async (context) => {
+  const { page, close } = await open("reference.html");
   context.after(close);
   await page.getByRole("link", { name: "Staff-level follow-ups" }).click();
-  await page.locator("body.has-steps").waitFor();
+  await page.getByRole("heading", { level: 1, name: "Staff-level follow-ups" }).waitFor();
   await page.goto(new URL("03-replication.html#multi-region-designs", page.url()).href, { waitUntil: "commit" });
   await page.waitForURL(/11-dive-multi-region-designs/);
 });

@@ -39,6 +39,14 @@ const secondTab = async (page) => {
   await tab.goto(page.url());
   return tab;
 };
+/** Checks that the path has checked off every unit of lesson 3, which the learner read in an earlier release. @param {Page} page */
+const assertReplicationIsDone = async (page) => {
+  await page.goto(`${site.home}index.html`);
+  const dots = page.locator(".path-lessons > li").nth(2).locator(".path-dots .path-dot");
+  await dots.first().waitFor({ state: "attached" });
+  const states = await dots.evaluateAll((all) => all.map((it) => it.getAttribute("data-state")));
+  assert.match(states.join(" "), /^((ready|needs_review) ?){4}$/);
+};
 /** Presses an export button, and returns the file's path. @param {Page} page @param {string} name */
 const exported = async (page, name) => {
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).click()]);
@@ -150,12 +158,11 @@ onPage("everything that the site of f963d352 stored is still there", async (page
   await writeStorage(page, released);
   const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 
-  await page.goto(`${site.home}learn.html`);
-  await shows(".lesson-list a.is-finished", "Replication");
-  await page.goto(`${site.home}progress.html`);
+  await page.goto(`${site.home}settings.html`);
   const text = readFileSync(await exported(page, "Export progress"), "utf8");
   assert.equal(text.replace(/^.*"item":"work\/.*\n/gm, ""), released.exported);
   assert.match(text, /while arrival < buckets:[\s\S]*An unfinished thought[\s\S]*How many users are there/);
+  await assertReplicationIsDone(page);
 
   await page.goto(`${site.home}exercises.html`);
   await page.locator("main").getByRole("link", { name: /^2\.2/ }).click();
@@ -198,11 +205,10 @@ for (const release of ["3c2402d7", "39ab512e"]) {
       await writeStorage(page, released);
       const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 
-      await page.goto(`${site.home}learn.html`);
-      await shows(".lesson-list a.is-finished", "Replication");
-      await shows(".course-status", "Continue lesson 5");
+      await page.goto(`${site.home}reference.html`);
       assert.equal((await study(page, "export")).text, released.exported);
       assert.deepEqual((await study(page, "designs")).designs, released.designs ?? []);
+      await assertReplicationIsDone(page);
 
       await page.goto(`${site.home}exercises.html`);
       await page.locator('[id="2.2"] .passed').click();
@@ -221,7 +227,7 @@ for (const release of ["3c2402d7", "39ab512e"]) {
 
         await page.goto(`${site.home}challenges.html?challenge=double-charge`);
         // The challenge now builds a store from parts, so the earlier drawing becomes a saved design.
-        await shows(".challenge .refused", "Your earlier draft started from a different design");
+        await shows(".store-challenge .refused", "Your earlier draft started from a different design");
         await shows(".os-chip", "Write-ahead log");
         await page.evaluate(() => window.kvorum.ledger.download());
         assert.ok((await study(page, "designs")).designs.some(({ text }) => text === released.challenge.text));
@@ -238,7 +244,7 @@ for (const release of ["3c2402d7", "39ab512e"]) {
       await page.getByRole("button", { name: "Answer", exact: true }).click();
       await shows(".talk .you", "An unfinished thought");
     },
-    `${site.home}practice.html`,
+    `${site.home}reference.html`,
   );
 
   const shared = fixture(`whiteboard-link-${release}`);
@@ -273,7 +279,7 @@ onPage(
     await page.getByText("This browser can't save your work").waitFor();
     assert.deepEqual(await readStorage(page), before);
   },
-  `${site.home}practice.html`,
+  `${site.home}reference.html`,
 );
 
 onPage("when storage is full, the page says so, offers the export, and saves once there is room", async (page) => {

@@ -1,10 +1,9 @@
-// The home, review, speaking and progress pages, under `kvorum learn` and as a static site.
+// The home, review, speaking, progress and settings pages, under `kvorum learn` and as a static site.
 // The tests of one mode follow one learner, so each builds on the progress of those before it.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
-import { solveChallenge } from "./boards.js";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 import { EXHAUSTIVE } from "./sweeps.js";
@@ -13,6 +12,7 @@ const LESSON = "03-replication.html";
 const PHONE = { width: 360, height: 640 };
 const TALL_PHONE = { width: 390, height: 844 };
 const DESKTOP = { width: 1440, height: 900 };
+const LAPTOP = { width: 1366, height: 650 };
 const KINDS = ["single", "multiple", "ordering", "numeric", "predict", "short"];
 const { SEED = "1" } = process.env;
 const DAY_MS = 86_400_000;
@@ -59,7 +59,7 @@ for (const isStatic of [false, true])
         .trim()
         .split("\n")
         .flatMap((line) => JSON.parse(line).attempt ?? [])
-        .filter(({ item }) => item !== "plan/day");
+        .filter(({ item }) => !/^(plan|unit)\//.test(item));
     const loadsStudyModule = () => requests.some((request) => /\/(plan|study)-\w+\.bin/.test(request));
     const isOnScreen = async (locator) => {
       const { x, y, width, height } = await locator.boundingBox();
@@ -69,6 +69,7 @@ for (const isStatic of [false, true])
         `${locator} is at ${x}, ${y}`,
       );
     };
+    const onward = () => page.getByRole("link", { name: "Continue" });
     const card = () => page.locator(".study-round");
     const atQuestion = (number) => shows('.study-app[aria-busy="false"] .study-steps', `question ${number} of`);
     // Rejected input is an HTTP error under `kvorum learn`, which the browser logs.
@@ -88,21 +89,13 @@ for (const isStatic of [false, true])
       assert.equal(loadsStudyModule(), false);
     });
 
-    test("the date leads to a plan that starts with a complete answer, and offers the placement test", async () => {
-      await press("Make a study plan");
-      await press("Back");
-      await shows(".tour-title", "Correct");
-      await press("Make a study plan");
-      await press("No date");
-      await page.getByText("Without a date").waitFor();
-      await press("2 weeks");
-      await page.getByText("Without a date").waitFor({ state: "hidden" });
-      await page.getByLabel("Study time per day").selectOption("45");
+    test("a first visitor sees the path without a form, and the placement test checks off units", async () => {
+      await page.getByRole("link", { name: "See the path" }).click();
+      await shows(".path-next", "Requirements");
+      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["Ready on 0 of 30 units"]);
+      assert.equal(await onward().getAttribute("href"), "01-single-node.html#unit-requirements");
+      await isOnScreen(onward());
       await isAccessible();
-      await press("Make my plan");
-      await shows(".home-plan .is-next", "Read the whole design");
-      await shows(".home-plan", "Read lesson 1");
-      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["Today"]);
       await page.getByRole("link", { name: "Take the placement test" }).click();
       await atQuestion(1);
       assert.equal(await control("Hint").count(), 0);
@@ -120,39 +113,54 @@ for (const isStatic of [false, true])
       const saved = await attempts();
       const right = [...new Map(saved.map((it) => [it.item, it.right])).values()].filter(Boolean).length;
       await shows("h2", `You got ${right} of ${count} questions right`);
-      const { interview, minutes, needs_placement, next } = await study("summary");
-      assert.deepEqual([interview.days, minutes, needs_placement], [14, 45, false]);
-      assert.equal(await page.getByRole("link", { name: "Continue" }).getAttribute("href"), next.href);
+      const { units, next } = await study("path");
+      assert.equal(units.filter(({ is_done }) => is_done).length, right);
+      assert.equal(await onward().getAttribute("href"), next.href);
       await page.locator(".review-results summary").first().click();
       await isAccessible();
     });
 
-    test("a returning visitor sees the plan, the readiness and Continue", async () => {
+    test("the interview date and the options are set from the path, and go into a calendar", async () => {
       await go("index.html");
-      await shows("h2", "Today's plan");
-      const { blocks, readiness } = await study("summary");
-      const links = await page
-        .locator(".home-plan .task")
-        .evaluateAll((all) => all.map((it) => it.getAttribute("href")));
-      assert.deepEqual(
-        links,
-        blocks.map(({ href }) => href),
-      );
-      await shows(".home-plan .is-done", /placement/i);
-      await shows(".study-figures", `Readiness${Math.round(100 * readiness.share)}%`);
-      await isOnScreen(page.getByRole("link", { name: "Continue" }));
+      await press("Set your interview date");
+      await press("3 weeks");
+      await press("Cancel");
+      await press("Set your interview date");
+      await press("2 weeks");
+      await page.getByLabel("Study time per day").selectOption("45");
+      await page.getByLabel("coding round").check();
       await isAccessible();
-      await press("Change the plan");
-      await press("1 week");
       await press("Save");
-      await shows(".study-figures", "7 days");
-      const [download] = await Promise.all([page.waitForEvent("download"), press("Add to calendar")]);
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+      const { minutes_per_day, settings } = await study("path");
+      assert.deepEqual([minutes_per_day, settings.coding_round, settings.project], [45, true, false]);
+
+      await press("Interview in 14 days");
+      await page.getByLabel("coding round").uncheck();
+      await press("1 week");
+      const [download] = await Promise.all([page.waitForEvent("download"), press("Save and add to calendar")]);
       const calendar = readFileSync(await download.path(), "utf8");
       assert.equal(calendar.match(/^BEGIN:VEVENT\r$/gm)?.length, 8);
       assert.equal(calendar.includes("\nURL:"), isStatic);
+      await shows(".path-date:focus", "Interview in 7 days");
     });
 
-    test("the terminal shows the plan that the page has fixed", async () => {
+    test("the two-hour path says what it skips, and locks nothing", async () => {
+      const timeLeft = () => page.locator(".path-plan").innerText();
+      const whole = await timeLeft();
+      await press("I only have two hours");
+      await shows(".path-note", "It skips Raft");
+      assert.match(await timeLeft(), /· (1 h|2 h|\d+ min)/);
+      await press("9. TTL & Eviction");
+      const skipped = page.getByRole("link", { name: "The cache is full Skipped" });
+      assert.equal(await skipped.getAttribute("href"), "09-expiry.html#unit-eviction");
+      assert.equal(await page.getByRole("link", { name: "Read as a chapter" }).getAttribute("href"), "09-expiry.html");
+      await press("Take the whole path");
+      await control("I only have two hours").waitFor();
+      assert.equal(await timeLeft(), whole);
+    });
+
+    test("the terminal shows the plan that the page has", async () => {
       const [file, database] = ["jsonl", "sqlite"].map((type) => join(folder, `plan-${isStatic}.${type}`));
       writeFileSync(file, (await study("export")).text);
       kvorum("progress", "import", file, "--db", database);
@@ -162,8 +170,9 @@ for (const isStatic of [false, true])
       );
     });
 
-    test("a lesson restores its answers, and the course map marks it once it is read", async () => {
+    test("a lesson restores its answers, and reading it checks off its units on the path", async () => {
       await page.setViewportSize(DESKTOP);
+      await go("reference.html");
       requests.length = 0;
       await go(LESSON);
       const questions = await page.locator(".question").all();
@@ -190,15 +199,56 @@ for (const isStatic of [false, true])
       assert.equal(await page.locator(".lesson-end.is-finished").count(), 0);
       assert.equal(loadsStudyModule(), false);
 
-      const end = page.locator(".lesson-end").last();
-      await press("Mark as read", end);
-      await shows(".lesson-end.is-finished", "Next:");
-      const { next } = await study("summary");
-      assert.equal(await end.getByRole("link", { name: "Continue" }).getAttribute("href"), next.href);
-      requests.length = 0;
-      await go("learn.html");
-      await shows(".lesson-list a.is-finished", "Replication");
-      assert.deepEqual([await page.locator(".lesson-list a.is-finished").count(), loadsStudyModule()], [1, false]);
+      await press("Mark as read");
+      await page.getByRole("link", { name: "Back to the path" }).last().click();
+      await press("3. Replication");
+      const statuses = await page.locator(".path-lessons > li").nth(2).locator(".path-unit small").allTextContents();
+      assert.match(statuses.join(";"), /^((Ready|Done, needs review);?){4}$/);
+    });
+
+    test("a laptop shows the whole path and the store without scrolling, whichever lesson is open", async () => {
+      await page.setViewportSize(LAPTOP);
+      await page.reload();
+      await shows(".path-picture", "Hash map");
+      const { ready, next } = await study("path");
+      await shows(".path h1", `Ready on ${ready} of 30 units`);
+      assert.doesNotMatch(await page.locator("main").innerText(), /%/, "the page has one figure, and no forecast");
+      for (const toggle of await page.locator(".path-lesson > button").all()) {
+        await toggle.click();
+        assert.equal(await onward().getAttribute("href"), next.href);
+        const overflows = await page
+          .locator("html, .path-list")
+          .evaluateAll((all) => all.map((it) => it.scrollHeight - it.clientHeight));
+        assert.deepEqual(overflows, [0, 0], await toggle.innerText());
+      }
+      await isOnScreen(page.locator(".path-picture svg").first());
+      await page.getByRole("tab", { name: "Carts" }).press("ArrowLeft");
+      await page.getByRole("tabpanel", { name: "Cache" }).locator("svg").first().waitFor();
+      await isAccessible();
+    });
+
+    test("Review starts at once, and Continue moves on even if every question is skipped", async () => {
+      await page.setViewportSize(PHONE);
+      // Questions that were last answered a month ago are due.
+      const first = (await attempts()).find(({ kind }) => kind === "quiz");
+      const bank = readFileSync(new URL("../../quizzes/bank/06-gossip.toml", import.meta.url), "utf8");
+      const lines = [...bank.matchAll(/^id = "(.*)"/gm)].map(([, item], at) =>
+        JSON.stringify({ attempt: { ...first, item, lesson: 6, at_ms: first.at_ms - 30 * DAY_MS + at } }),
+      );
+      await study("import", { text: lines.join("\n") });
+      assert.equal((await study("path")).next.kind, "review");
+      await go("review.html");
+      await atQuestion(1);
+      for (let number = 2; await card().count(); number += 1) {
+        await press("Skip");
+        await shows('.study-app[aria-busy="false"]', new RegExp(`question ${number} of|You got`));
+      }
+      const { next } = await study("path");
+      assert.notEqual(next.kind, "review");
+      assert.equal(await onward().getAttribute("href"), next.href);
+      for (const name of ["Answer aloud", "Draw your store from memory"])
+        await page.getByRole("link", { name }).waitFor();
+      await isAccessible();
     });
 
     test("every question type can be answered with the keyboard alone, and fits a thumb", async () => {
@@ -273,9 +323,6 @@ for (const isStatic of [false, true])
     });
 
     test("an exam shows its feedback only at the end, and can be taken again", async () => {
-      await go("review.html");
-      await shows(".review-choices", "Exam");
-      await isAccessible();
       await go(`review.html?mode=exam&count=2&seed=${SEED}`);
       await atQuestion(1);
       await answer();
@@ -286,10 +333,10 @@ for (const isStatic of [false, true])
       await page.locator(".review-results summary").first().click();
       await shows(".review-results .where", "Review this topic");
       assert.equal((await attempts()).at(-1).exam, true);
-      await page.getByRole("link", { name: "Another round" }).click();
+      await page.getByRole("link", { name: "Take an exam" }).click();
       await atQuestion(1);
       await page.getByRole("link", { name: "Leave this round" }).click();
-      await shows("h2", "Today's plan");
+      await shows(".path h1", "Ready on");
     });
 
     test("a wrong address says what is wrong", async () => {
@@ -355,35 +402,44 @@ for (const isStatic of [false, true])
       await shows(".speaking-score", "Needs more practice: you made 0 of");
       await press("See your results");
       await shows("h2", "You answered 2 questions aloud");
+      assert.equal(await onward().getAttribute("href"), (await study("path")).next.href);
     });
 
-    test("the progress page agrees with the command, and exports and imports its format", async () => {
-      // An answer that has waited for days makes an export due.
-      const [first] = await attempts();
-      const old = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - 5 * DAY_MS } });
-      await page.evaluate((text) => window.kvorum.study("import", { text }), old);
-      await go("progress.html");
-      await control("Export progress").waitFor();
+    test("the history, the weak topics and the cheat sheet are one click from home", async () => {
+      for (const name of ["Cheat sheet", "Weak topics", "History"]) {
+        await go("index.html");
+        await page.getByRole("link", { name }).click();
+        await page.locator('[data-app="progress"][aria-busy="false"]').waitFor();
+        await isOnScreen(page.getByRole("heading", { name }));
+      }
       const { history, weak } = await study("progress");
       await page
         .locator(`.progress-chart [title$="${history.at(-1).right} of ${history.at(-1).answers} correct"]`)
         .waitFor();
       assert.ok(weak.length > 0);
       assert.equal(await page.locator(".progress-weak a").first().getAttribute("href"), weak[0].href);
-      assert.equal(await page.locator(".study-notice").count(), Number(isStatic), "the export reminder");
       assert.ok((await page.locator(".content").evaluate((content) => content.scrollWidth)) <= PHONE.width);
       await isAccessible();
+    });
 
+    test("home reminds of an export, and Settings exports and imports the command's format", async () => {
+      // An answer that has waited for days makes an export due.
+      const first = (await attempts()).find(({ kind }) => kind === "quiz");
+      const old = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - 5 * DAY_MS } });
+      await page.evaluate((text) => window.kvorum.study("import", { text }), old);
+      await go("index.html");
+      const figure = await page.locator(".path h1").textContent();
+      assert.equal(await page.locator(".study-notice").count(), Number(isStatic), "the export reminder");
+
+      await page.getByRole("link", { name: "Settings" }).click();
+      await control("Reset").waitFor();
+      await isAccessible();
       const [download] = await Promise.all([page.waitForEvent("download"), press("Export progress")]);
       await shows("[role=status]", "Your progress was exported.");
-      assert.equal(await page.locator(".study-notice").count(), 0);
+      assert.equal(await page.evaluate(async () => (await window.kvorum.ledger.reminder()).is_due), false);
       const database = ["--db", join(folder, `imported-${isStatic}.sqlite`)];
       kvorum("progress", "import", await download.path(), ...database);
-      const { lessons } = JSON.parse(kvorum("progress", "--json", ...database));
-      assert.deepEqual(
-        await page.locator(".progress-lessons li > b").allTextContents(),
-        lessons.map(({ readiness }) => `${Math.round(100 * readiness.share)}%`),
-      );
+      assert.ok(kvorum("progress", ...database).includes(figure), figure);
 
       const saved = await attempts();
       const added = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - DAY_MS } });
@@ -394,11 +450,11 @@ for (const isStatic of [false, true])
       assert.equal((await attempts()).length, saved.length);
       await press("Import the other lines");
       await shows("[role=status]", "Imported 1 answer.");
-      await shows(".study-figures", "Streak2 days");
+      assert.equal((await attempts()).length, saved.length + 1);
     });
 
     if (isStatic)
-      test("the progress page warns when the browser blocks storage", async () => {
+      test("Settings warns when the browser blocks storage", async () => {
         await page.addInitScript(() => {
           indexedDB.open = () => {
             throw new DOMException("Blocked", "SecurityError");
@@ -406,128 +462,33 @@ for (const isStatic of [false, true])
         });
         await page.reload();
         await shows(".study-app p", "This browser isn't saving your progress.");
-        await shows(".study-figures", "needs more answers");
       });
   });
 
-describe("a whole day's plan on a phone, without a menu", () => {
+test("the day after the interview asks about another one, and the path stays open", async (context) => {
   const NOON = new Date("2031-03-03T12:00:00Z").getTime();
-  const TAPS_MAX = 200;
-  let page, wrong, close;
-  before(async () => {
-    const settings = { viewport: PHONE, serviceWorkers: "block", timezoneId: "UTC", stepped: true };
-    ({ page, wrong, close } = await open(`${site.home}index.html`, settings));
-  });
-  after(() => close?.());
-  afterEach(() => assert.deepEqual(wrong.splice(0), []));
-
+  const settings = { viewport: PHONE, serviceWorkers: "block", timezoneId: "UTC" };
+  const { page, wrong, close } = await open(`${site.home}reference.html`, settings);
+  context.after(close);
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
-  const summary = () => page.evaluate(() => window.kvorum.study("summary"));
   const openDay = async (day) => {
     await page.clock.setSystemTime(NOON + day * DAY_MS);
-    await page.goto(`${site.home}index.html`);
+    await page.goto(`${site.home}index.html?path`);
   };
-
-  /** Presses only the main button of each screen until Today says that the plan is done. Returns the kinds of tasks. */
-  const followPlan = async () => {
-    await page.locator(".home-plan").waitFor();
-    const planned = (await summary()).blocks.map(({ what }) => what);
-    const main = page.locator(
-      [
-        '.study-app[aria-busy="false"] :is(.kv-button:not(.plain), .question-bar button:not(.plain))',
-        '.home[aria-busy="false"] .is-finished',
-        '.has-steps:not(:has(.lesson-end[aria-busy="true"])) .step-buttons .kv-button:not(.plain)',
-        "main > .lesson-end button",
-        '[data-app="challenges"]',
-        '[aria-busy="false"] .drill-title',
-      ].join(),
-    );
-    for (let taps = 0; taps < TAPS_MAX; taps += 1) {
-      const target = await main.elementHandle();
-      const text = await target.textContent();
-      if (text.startsWith("You finished today's plan")) break;
-      if (page.url().includes("challenges.html")) {
-        await solveChallenge(page, "write-ahead log");
-        await page.locator(".challenge-actions a:not(.plain)").click();
-        await page.waitForURL((url) => !url.pathname.endsWith("challenges.html"));
-        continue;
-      }
-      const isNextStep = await target.evaluate((it) => it.closest(".step-buttons") && it.textContent !== "Continue");
-      if (await page.locator(".drill-round").count())
-        await press(text === "Next" ? "I don't know" : "My store is finished");
-      else if (text === "Check") {
-        await answerQuestion(page.locator(".study-round"));
-        await page.locator(".study-round .where").waitFor();
-      } else if (text === "Record my answer") await press("Start without recording");
-      else await target.click();
-      // Except for a lesson's steps, each tap replaces its button. Leaving the page does so too.
-      if (!isNextStep) await target.waitForElementState("hidden").catch(() => {});
-    }
-    const { blocks, is_day_done, completion } = await summary();
-    assert.deepEqual([blocks.map(({ what }) => what), is_day_done], [planned, true]);
-    assert.equal(await page.locator(".home-plan .is-done").count(), planned.length);
-    assert.equal(await page.locator(".study-completion b").textContent(), `${completion.percent}%`);
-    assert.deepEqual(await violations(page), []);
-    return blocks.map(({ activity }) => activity);
-  };
-
-  test("a new visitor reads the overview and a lesson, answers its questions and solves a challenge", async () => {
-    await openDay(0);
-    await press("Make a study plan");
-    await press("Make my plan");
-    assert.deepEqual(await followPlan(), ["overview", "essentials", "questions", "challenge", "speaking"]);
-    assert.match(await page.locator(".study-completion .gain").textContent(), /^\+\d today$/);
-    assert.match(await page.locator(".study-next").textContent(), /Tomorrow: review, .*challenge.*drawing from memory/);
-  });
-
-  test("an assigned model answer is checked off in a lesson that was finished earlier", async () => {
-    await page.evaluate(async () => {
-      const { study } = window.kvorum;
-      await study("read", { lesson: 2 });
-      await study("plan", { date: "in 61 days", minutes: 90 });
-    });
-    await openDay(1);
-    const task = page.locator(".home-plan li", { hasText: '"In the interview" in lesson 2' });
-    await task.locator(".task").click();
-    await page.locator("body.has-steps").waitFor();
-    while (await page.locator('[data-part="Interview"]:visible').count()) await page.keyboard.press("ArrowRight");
-    await page.getByRole("heading", { name: "You finished the model answer" }).waitFor();
-    await page.goto(`${site.home}index.html`);
-    assert.match(await task.getAttribute("class"), /is-done/);
-  });
-
-  test("going past the essentials checks them off, and offers the next task", async () => {
-    await page.evaluate(() => window.kvorum.study("plan", { minutes: 120 }));
-    const { href, minutes } = (await summary()).blocks.find(
-      ({ activity, is_done }) => activity === "essentials" && !is_done,
-    );
-    await page.goto(`${site.home}${href}`);
-    assert.match(await page.locator("p.reading").textContent(), new RegExp(`about ${minutes} minutes`));
-    await page.locator("body.has-steps").waitFor();
-    while (await page.locator('[data-part="Essentials"]:visible').count()) await page.keyboard.press("ArrowRight");
-    const onward = await page.locator(".task-notice a").getAttribute("href");
-    const { blocks, next } = await summary();
-    assert.deepEqual([blocks.find((block) => block.href === href).is_done, onward], [true, next.href]);
-    await page.keyboard.press("ArrowRight");
-    await page.locator(".task-notice").waitFor({ state: "hidden" });
-    await page.keyboard.press("ArrowLeft");
-    await page.locator(".task-notice").waitFor();
-  });
-
-  test("the day of the interview has the cheat sheet, and the next day asks about another interview", async () => {
-    await page.evaluate(async () => {
-      for (let lesson = 1; lesson <= 10; lesson += 1) await window.kvorum.study("read", { lesson });
-      await window.kvorum.study("read", { lesson: 10, task: "model-answer" });
-    });
-    await openDay(61);
-    await page.evaluate(() => window.kvorum.study("plan", { minutes: 30 }));
-    await page.reload();
-    assert.deepEqual(await followPlan(), ["review", "drawing", "sheet", "speaking"]);
-    assert.equal(await page.locator(".home-offer").count(), 0);
-    await openDay(62);
-    await page.getByRole("heading", { name: "How did your interview go?" }).waitFor();
-    assert.deepEqual([await page.locator(".home-plan").count(), await violations(page)], [0, []]);
-    await press("Keep studying without a date");
-    await page.locator(".home-plan .is-next").waitFor();
-  });
+  await openDay(0);
+  await press("Set your interview date");
+  await press("Tomorrow");
+  await press("Save");
+  await page.getByRole("button", { name: "Interview tomorrow" }).waitFor();
+  await openDay(1);
+  await page.getByRole("button", { name: "Interview today" }).waitFor();
+  await openDay(2);
+  const question = page.getByRole("heading", { name: "How did your interview go?" });
+  await question.waitFor();
+  assert.deepEqual([await page.getByRole("link", { name: "Continue" }).count(), await violations(page)], [1, []]);
+  await press("Plan for another interview");
+  await press("Cancel");
+  await press("Keep studying without a date");
+  await question.waitFor({ state: "detached" });
+  assert.deepEqual(wrong, []);
 });

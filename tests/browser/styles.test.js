@@ -10,7 +10,8 @@ for (const [name, selector] of [
   ["03-replication.html", ".lab"],
   ["whiteboard.html", "[data-box]"],
   ["interview.html", "[data-app] button"],
-  ["index.html", ".home button"],
+  ["index.html?tour", ".home button"],
+  ["index.html?path", ".path-lessons"],
 ])
   test(`adding an element to ${name} restyles only a small part of it`, async (context) => {
     const { page, close } = await open(name);

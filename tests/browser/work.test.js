@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { answerChallenge, control, press, reachChallenge, runStore } from "./boards.js";
+import { control, press, reachChallenge, solveChallenge } from "./boards.js";
 import { host, newFolder, staticSite, terminalIn } from "./programs.js";
 import { folder, learn, open, violations } from "./served.js";
 import { fixture, readStorage, writeStorage } from "./stored.js";
@@ -49,7 +49,7 @@ const onPage = (title, address, body) =>
 
 onPage(
   "one of each kind of work goes from the command to the static site and back",
-  `${site.home}progress.html`,
+  `${site.home}settings.html`,
   async (page) => {
     const [first, second] = [newFolder(), newFolder()];
     const [terminal, other] = [first, second].map(terminalIn);
@@ -103,7 +103,7 @@ onPage(
     await press(page, "Answer");
     await shows(page, ".talk .you", "Nor a quince");
 
-    await go(page, "progress.html");
+    await go(page, "settings.html");
     terminal("progress import -", await download(page));
     assert.match(terminal("interview --export-prompt kv-1"), /marmalade[\s\S]*quince/);
 
@@ -120,13 +120,13 @@ onPage(
   },
 );
 
-onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}practice.html`, async (page) => {
+onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}reference.html`, async (page) => {
   await page.clock.setSystemTime(RELEASED.saved_ms);
   await writeStorage(page, RELEASED);
   await page.evaluate(({ state, address }) => history.replaceState(state, "", address), RELEASED.drill);
   await page.reload();
   await shows(page, ".drill-task", /So far: .*ring/i);
-  await go(page, "progress.html");
+  await go(page, "settings.html");
   await page.evaluate(() => window.kvorum.storage.set("interview/model", { key: "a secret" }));
   await page.getByLabel("What to reset").selectOption("2");
   const backup = await download(page, "Reset");
@@ -168,25 +168,23 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
 
   // The work gets out even if the module that writes exports can't be loaded.
   await page.route("**/{plan,study}-*.bin", (route) => route.fulfill({ body: "" }));
-  await go(page, "progress.html");
+  await go(page, "settings.html");
   assert.match(terminalIn(newFolder())("progress import -", await download(page)), /3 code files, 1 interview/);
 });
 
-onPage("the terminal and every port share one draft of a challenge", "practice.html", async (page, context, wrong) => {
+onPage("the terminal and every port share one draft of a challenge", "reference.html", async (page, context, wrong) => {
   const [terminal, file] = [terminalIn(folder), join(folder, CHALLENGE)];
   terminal("challenge start");
   terminal("challenge answer checksums");
   const edited = readFileSync(file, "utf8");
   writeFileSync(file, "arrows = [");
   await go(page, "challenges.html?challenge=power-failure");
-  await shows(page, ".challenge .refused", "Your draft can't be shown");
+  await shows(page, ".store-challenge .refused", "Your draft can't be shown");
   assert.match(wrong.splice(0).join(), /^[^,]*status of 400[^,]*$/);
   writeFileSync(file, edited);
   await page.reload();
   await shows(page, ".os-chip", "Checksums");
-  await page.locator(".challenge-buttons button").last().click();
-  await answerChallenge(page, "a write-ahead log");
-  await runStore(page);
+  await solveChallenge(page, "a write-ahead log");
   assert.match(terminal("challenge start power-failure"), /already meets the goals/);
   terminal("challenge answer replication");
   await page.evaluate(() => dispatchEvent(new Event("focus")));
@@ -198,18 +196,18 @@ onPage("the terminal and every port share one draft of a challenge", "practice.h
   await other.goto(link);
   await go(other, "challenges.html?challenge=power-failure");
   await shows(other, ".os-chip", "Replication");
-  await go(other, "progress.html");
+  await go(other, "settings.html");
   await control(other, "button", "Reset").click();
   await press(other, "Reset lesson 1");
   await shows(other, ".work-reset [role=status]", "before-reset-1.jsonl");
   await page.reload();
-  await reachChallenge(page, "intro");
+  await reachChallenge(page, "failed");
   assert.equal(await page.locator('[data-part="replication"]').count(), 0);
 });
 
-onPage("kvorum learn moves the drafts that 0db0bad0 kept in the browser", "practice.html", async (page) => {
+onPage("kvorum learn moves the drafts that 0db0bad0 kept in the browser", "reference.html", async (page) => {
   await writeStorage(page, RELEASED);
-  await go(page, "progress.html");
+  await go(page, "settings.html");
   await download(page);
   const { work } = contents(terminalIn(folder)("progress export"));
   const key = "challenge/double-charge/0";
@@ -234,7 +232,7 @@ onPage(
     await answerField(page).fill("Half an answer");
     await shows(page, ".iv-saved", "aren't saved yet");
     const address = page.url();
-    await go(page, "practice.html");
+    await go(page, "reference.html");
     await page.unroute("**/work/swap");
     await page.goto(address);
     assert.equal(await answerField(page).inputValue(), "Half an answer");

@@ -154,7 +154,7 @@
       overview.replaceChildren(
         ...listed("Fix these next", report.fixes.map(fixItem), "iv-fixes"),
         report.fixes.length > 0
-          ? aside("From tomorrow, your study plan includes each challenge whose lesson you have read.")
+          ? aside("From tomorrow, your plan includes these challenges, after any units that are left.")
           : "",
         verdictOf(interview, report),
         tools,

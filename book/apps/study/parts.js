@@ -81,8 +81,10 @@
     },
 
     describeNext({ next, is_day_done, past_interview }) {
-      const when = next.is_today ? "Today · " : is_day_done && !past_interview ? "Today's work is done · " : "";
-      return `${when}${next.minutes} min`;
+      if (next.is_today) return `Today · ${next.minutes} min`;
+      return is_day_done && !past_interview
+        ? `Today's plan is done · ${next.minutes}\u00a0min\u00a0more`
+        : `${next.minutes} min`;
     },
 
     /** Skipped questions save nothing, so Continue would offer this page's task again. This puts it off until tomorrow. */

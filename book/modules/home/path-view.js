@@ -47,7 +47,7 @@ export function createPathView(path) {
   const [farewell, list, review, reminder] = ["path-farewell", "path-list", "path-review", "path-reminder"].map(
     (className) => element("div", { className }),
   );
-  const store = createStorePanel(narrow);
+  const store = createStorePanel();
 
   const reload = async () => {
     /** @type {StudyPath} */

@@ -26,7 +26,7 @@ export function reviewStrip({ review, units }) {
       element("p", {}, "Know some of this already? A short test gives you credit for it."),
       link("Take the placement test", "review.html?mode=placement", "kv-button plain"),
     ];
-  const text = waiting.length > 0 ? [...nameUnits(waiting), " No more is planned for today."] : ["Nothing is due."];
+  const text = waiting.length > 0 ? [...nameUnits(waiting), " Kvorum will ask again soon."] : ["Nothing is due."];
   return [
     dot(waiting.length > 0 ? "needs_review" : "ready"),
     element("p", {}, ...text),

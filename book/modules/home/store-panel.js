@@ -8,8 +8,10 @@ const STORES = [
   ["cache", "Cache"],
 ];
 
-/** @param {MediaQueryList} narrow Matches while the store is below the path, and so has no limit on its height. */
-export function createStorePanel(narrow) {
+/** A narrower picture has the inside of a node below the cluster, so that its labels stay readable. */
+const WIDE_PIXELS_MIN = 700;
+
+export function createStorePanel() {
   const picture = element("div", { className: "path-picture", id: "path-picture", role: "tabpanel" });
   /** @type {PathUnit["store"] | undefined} */
   let chosen;
@@ -26,7 +28,7 @@ export function createStorePanel(narrow) {
     picture.replaceChildren(box, status);
     try {
       await kvorum.load("apps/challenges/store-challenge.js");
-      await kvorum.mountLearnerStore(box, { store, isNarrow: narrow.matches ? undefined : false });
+      await kvorum.mountLearnerStore(box, { store, isNarrow: picture.clientWidth < WIDE_PIXELS_MIN });
       status.remove();
     } catch (error) {
       status.replaceChildren(

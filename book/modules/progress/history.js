@@ -7,7 +7,9 @@ const format = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", t
 const dateOf = ({ date }) => format.format(new Date(date));
 
 /** @param {StudyDay} day */
-const isActive = (day) => day.answers + day.challenges + day.drawings > 0;
+const builds = (day) => day.challenges + day.drawings;
+/** @param {StudyDay} day */
+const isActive = (day) => day.answers + builds(day) > 0;
 
 /** @param {StudyDay} day */
 function describe(day) {
@@ -22,7 +24,8 @@ function describe(day) {
 
 /** @param {StudyDay[]} days */
 function chartOf(days) {
-  const top = SCALE_STEP_ANSWERS * Math.ceil(Math.max(1, ...days.map((day) => day.answers)) / SCALE_STEP_ANSWERS);
+  const top =
+    SCALE_STEP_ANSWERS * Math.ceil(Math.max(1, ...days.map((day) => day.answers + builds(day))) / SCALE_STEP_ANSWERS);
   /** @param {string} className @param {number} answers */
   const bar = (className, answers) => {
     const part = element("div", { className });
@@ -33,7 +36,13 @@ function chartOf(days) {
   const axis = (className, labels) =>
     element("div", { className, ariaHidden: "true" }, ...labels.map((label) => element("span", {}, label)));
   const columns = days.map((day) =>
-    element("div", { title: describe(day) }, bar("missed", day.answers - day.right), bar("correct", day.right)),
+    element(
+      "div",
+      { title: describe(day) },
+      bar("missed", day.answers - day.right),
+      bar("correct", day.right),
+      bar("built", builds(day)),
+    ),
   );
   const active = days.filter(isActive).map(describe);
   const chart = element(
@@ -42,18 +51,19 @@ function chartOf(days) {
     axis("scale", [`${top}`, `${top / 2}`, "0"]),
     element(
       "div",
-      { className: "days", role: "img", ariaLabel: "Answers per day. The numbers are listed below." },
+      { className: "days", role: "img", ariaLabel: "Your work on each day. The numbers are listed below." },
       ...columns,
     ),
     axis("dates", [dateOf(days[0]), dateOf(days[days.length >> 1]), "Today"]),
     element(
       "figcaption",
       {},
-      "Answers per day:\u2003",
       element("span", { className: "correct" }),
-      "correct\u2003",
+      "Correct answers\u2003",
       element("span", { className: "missed" }),
-      "wrong",
+      "Wrong answers\u2003",
+      element("span", { className: "built" }),
+      "Challenges and drawings",
     ),
   );
   const list = element("ul", {}, ...active.reverse().map((text) => element("li", {}, text)));

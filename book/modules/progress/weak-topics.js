@@ -6,7 +6,8 @@ const SHOWN_MAX = 5;
 /** @param {ProgressReport["weak"]} weak @returns {Children} */
 export function weakTopics(weak) {
   const { aside, fold, reread } = kvorum.parts;
-  if (weak.length === 0) return [aside("Your recent answers show no weak topics.")];
+  if (weak.length === 0)
+    return [aside("Your recent answers show no misconceptions. The path marks the units that need review.")];
   const items = weak.map((it) =>
     element(
       "li",
