@@ -5,6 +5,7 @@ mod cache;
 mod place;
 mod plain;
 mod pyodide;
+mod recordings;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -78,6 +79,7 @@ pub fn build_with_progress(
     let before = place::previously_written_files(&out_dir)?;
     let RenderedBook { mut files, tally } = render(source, Some(&out_dir), progress)?;
     pyodide::add_to_site(&mut files, pyodide);
+    recordings::add_recordings(&mut files)?;
     plain::add_static_site_files(&mut files, &tally.asked)?;
     // The user's own settings for the host take precedence.
     if !before.contains_key(plain::HOST_SETTINGS) && out_dir.join(plain::HOST_SETTINGS).exists() {

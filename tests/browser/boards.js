@@ -130,30 +130,22 @@ export const arrows = async (page) => {
 export const assertNear = (a, b, message) =>
   assert.ok(Math.hypot(a.x - b.x, a.y - b.y) < 12, `${message}: ${JSON.stringify([a, b])}`);
 
-/** Waits until a challenge is idle in one of these states. */
+/** Waits until a main or a system challenge is idle in one of these states. */
 export const reachChallenge = (page, ...states) =>
-  page.locator(states.map((it) => `.challenge[data-state="${it}"][aria-busy="false"]`).join()).waitFor();
+  page
+    .locator(states.map((it) => `:is(.challenge, .store-challenge)[data-state="${it}"][aria-busy="false"]`).join())
+    .waitFor();
 
+/** Submits an answer to a main challenge, and waits for the reply and for any run that it starts. */
 export const answerChallenge = async (page, words) => {
+  await reachChallenge(page, "failed", "edited");
   await control(page, "textbox", "Your answer").fill(words);
   await page.keyboard.press("Enter");
+  await reachChallenge(page, "failed", "edited", "passed");
 };
 
-/** Runs a challenge's edited store. If a question comes first, this picks its first option. */
-export const runStore = async (page) => {
-  await press(page, "Run my store");
-  await reachChallenge(page, "question", "failed", "explain");
-  if (await control(page, "button", "Run it").isVisible()) {
-    await page.locator(".challenge-choices input, [data-step]").first().click();
-    await press(page, "Run it");
-  }
-  await reachChallenge(page, "failed", "explain");
-};
-
-/** Passes a store challenge from its first screen. */
+/** Passes a main challenge, which leaves its Continue button to press. */
 export const solveChallenge = async (page, words) => {
-  await press(page, "Watch it fail");
   await answerChallenge(page, words);
-  await runStore(page);
-  await press(page, "Show what to say");
+  await reachChallenge(page, "passed");
 };

@@ -1,4 +1,4 @@
-// The challenges on a phone, under `kvorum learn` and as a static site.
+// The challenges under `kvorum learn` and as a static site: the main ones in their units, and the system ones on their page.
 // The tests of one mode follow one learner, so each builds on the progress of those before it.
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
@@ -9,7 +9,6 @@ import {
   openSettings,
   press,
   reachChallenge,
-  runStore,
   solveChallenge,
   source,
 } from "./boards.js";
@@ -17,15 +16,30 @@ import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 
 const HEADING_RULES = ["heading-order", "aria-allowed-role"];
-const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true, serviceWorkers: "block" };
+const COMMON = { stepped: true, serviceWorkers: "block" };
+const PHONE = { ...COMMON, viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+const LAPTOP = { ...COMMON, viewport: { width: 1366, height: 650 } };
+
+/** Asserts that the reader can see the middle of an element without scrolling. */
+const isInView = async (locator) => {
+  const isOnTop = await locator.first().evaluate((it) => {
+    const { x, y, width, height } = it.getBoundingClientRect();
+    return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
+  assert.ok(isOnTop, `${locator} is hidden`);
+};
 
 for (const isStatic of [false, true])
   describe(isStatic ? "the static site" : "kvorum learn", () => {
     let page, wrong, close, site;
 
+    const start = async (address, device) => {
+      await close?.();
+      ({ page, wrong, close } = await open(`${site?.home ?? ""}${address}`, device));
+    };
     before(async () => {
       site = isStatic ? await host(staticSite(folder)) : undefined;
-      ({ page, wrong, close } = await open(`${site?.home ?? ""}01-single-node.html`, PHONE));
+      await start("challenges.html?challenge=power-failure", PHONE);
     });
     after(async () => {
       await close?.();
@@ -35,68 +49,61 @@ for (const isStatic of [false, true])
 
     const go = (name) => page.goto(new URL(name, page.url()).href);
     const reaches = (state) => reachChallenge(page, state);
+    /** Opens a main challenge by its released address, which always loads a new page. */
+    const openStep = async (id, state = "failed") => {
+      await go(`challenges.html?challenge=${id}`);
+      await reaches(state);
+    };
     const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
     const goals = (status) => page.locator(`.challenge-goals [data-status="${status}"] b`).allTextContents();
-    const panel = () => page.locator(".challenge-body").innerText();
+    const screen = () => page.locator(".store-challenge").innerText();
+    const field = () => control(page, "textbox", "Your answer");
+    const main = () => page.locator(".store-challenge [data-main]");
+    const hasFocus = (locator) => locator.evaluate((it) => it === document.activeElement);
     const statuses = async () => (await page.evaluate(() => window.kvorum.study("challenge-list"))).statuses;
-    /** Asserts that the reader can see the middle of an element without scrolling. */
-    const isInView = async (locator) => {
-      const isOnTop = await locator.first().evaluate((it) => {
-        const { x, y, width, height } = it.getBoundingClientRect();
-        return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
-      });
-      assert.ok(isOnTop, `${locator} is hidden`);
-    };
     const choose = async (id, name, value) => {
       await openSettings(page, id);
       await page.locator(`[data-setting="${name}"]`).selectOption(value);
       await reaches("edited");
     };
 
-    test("a lesson links to its challenges, which open with the story, the store and one button", async () => {
-      assert.equal(await page.locator(".challenge-list a").count(), 3);
-      await page.getByRole("link", { name: "The power fails" }).tap();
-      await reaches("intro");
-      for (const part of [".challenge-story", ".challenge-goals li", ".challenge-buttons button", "[data-seat]"])
-        await isInView(page.locator(part));
-      assert.equal(
-        await control(page, "link", "Leave this challenge").getAttribute("href"),
-        "01-single-node.html#challenges",
-      );
-      assert.equal(await page.locator(".challenge-actions button:visible").count(), 1);
-      assert.deepEqual(await violations(page, HEADING_RULES), []);
-    });
-
-    test("the failure plays beside the question, names no part, and isn't an attempt", async () => {
-      await press(page, "Watch it fail");
+    test("a main challenge's address leads to its step, where the failure plays beside the question", async () => {
       await reaches("failed");
+      assert.match(page.url(), /01-single-node\.html#challenge-power-failure$/);
       await shows("[data-seat]", "no cart");
-      for (const part of ["[data-seat]", ".wb-caption", ".wb-verdict", ".challenge-ask input", ".challenge-tally"])
+      for (const part of [".challenge-story", "[data-seat]", ".wb-caption", ".wb-verdict", ".challenge-ask h2"])
         await isInView(page.locator(part));
+      for (const part of [field(), main()]) await isInView(part);
       await shows(".challenge-ask", "What would you add?");
-      assert.doesNotMatch(await page.locator(".challenge").innerText(), /write-ahead/i);
+      assert.equal(await main().innerText(), "Teach me");
+      assert.ok(!(await hasFocus(field())), "a phone's keyboard would cover the failure");
+      assert.doesNotMatch(await screen(), /write-ahead/i);
       assert.deepEqual(await violations(page, HEADING_RULES), []);
       assert.equal((await statuses())["power-failure"], "new");
     });
 
-    test("unknown words change nothing, and a wrong fix fails", async () => {
+    test("unknown words and a request for help change nothing, and a wrong fix runs at once and fails", async () => {
+      await openStep("power-failure");
       await answerChallenge(page, "<img src=x>");
-      await page.locator('.os-reply[data-tone="warning"]').waitFor();
-      await reaches("failed");
+      assert.equal(await page.locator(".store-challenge img").count(), 0);
+      await answerChallenge(page, "help");
+      await shows(".challenge-reply", /hint.*Teach me/);
+      assert.equal((await statuses())["power-failure"], "new");
       await answerChallenge(page, "replication");
-      await runStore(page);
-      await shows(".challenge-tally", "0 of 1 met");
+      await shows(".challenge-ask", "It still fails");
+      assert.equal((await goals("missed")).length, 1);
       assert.equal((await statuses())["power-failure"], "begun");
     });
 
     test("hints come one at a time, and the work survives a reload", async () => {
       await press(page, "Hint");
       await reaches("failed");
-      for (const part of [".challenge-hint", ".os-picture", ".challenge-ask input"]) await isInView(page.locator(part));
-      assert.doesNotMatch(await page.locator(".challenge").innerText(), /Hint 2/);
+      for (const part of [page.locator(".challenge-hint"), page.locator(".os-picture"), field()]) await isInView(part);
+      assert.doesNotMatch(await screen(), /Hint 2/);
       await page.reload();
-      await reaches("intro");
+      await reaches("failed");
       await shows(".os-chip", "Replication");
+      assert.match(await screen(), /Your changes from last time are kept[\s\S]*Hint 1/);
     });
 
     test("a provisional pass isn't recorded", async () => {
@@ -109,114 +116,101 @@ for (const isStatic of [false, true])
       assert.equal((await statuses())["power-failure"], "begun");
     });
 
-    test("the prediction comes before the run, and the model answer after the learner's own", async () => {
+    test("an answer can be undone, and a pass shows every change, the run and the sentence to say", async () => {
       await showProvisionalResults(page);
-      await press(page, "Start this challenge over");
-      await press(page, "Watch it fail");
-      await answerChallenge(page, "checksums");
-      await shows(".os-chip", "Checksums");
-      await answerChallenge(page, "append to a log first");
-      await press(page, "Run my store");
-      await reaches("question");
-      assert.ok(await control(page, "button", "Run it").isDisabled());
-      await page.getByRole("radio", { name: "goes up" }).check();
-      await press(page, "Run it");
-      await reaches("explain");
-      assert.match(await panel(), /Passed\s+Your prediction was right/);
-      await isInView(page.locator(".challenge-guess-note"));
-      await isInView(page.getByText("This run meets the requirement"));
-      assert.equal(await page.locator(".challenge blockquote").count(), 0);
-      await press(page, "Show what to say");
-      await isInView(page.locator(".challenge-body blockquote"));
+      await press(page, "Start over");
+      await answerChallenge(page, "replication");
+      await press(page, "Undo");
+      await shows(".challenge-ask", "What would you add?");
+      await solveChallenge(page, "checksums");
+      assert.match(await page.locator(".challenge-change").innerText(), /^(?=.*Checksums)(?=.*Write-ahead log)/);
+      assert.doesNotMatch(await screen(), /Replication/);
+      await shows(".wb-verdict", "This run meets the requirement");
+      for (const part of [page.locator(".store-challenge blockquote"), page.locator("[data-seat]"), main()])
+        await isInView(part);
+      assert.equal(await main().innerText(), "Continue");
+      assert.equal((await statuses())["power-failure"], "passed");
       assert.deepEqual(await violations(page, HEADING_RULES), []);
     });
 
     test("the next challenge continues the learner's store, and checks the earlier requirement again", async () => {
-      await control(page, "link", "Next challenge").tap();
-      await reaches("intro");
-      await press(page, "Watch it fail");
+      await openStep("double-charge");
       await shows(".os-chip", "Checksums");
-      await press(page, "Show parts to choose from");
-      await press(page, /^Idempotency keys/);
-      await reaches("edited");
+      await shows(".challenge-fold summary", "1 of 2 requirements met");
+      assert.ok(await page.locator('.challenge-goals [data-status="met"]').isHidden());
       await press(page, "Write-ahead log");
       await press(page, "Remove");
+      await reaches("edited");
       await shows(".os-picture", "Nothing is written to disk");
-      await press(page, "Run my store");
-      for (const step of [/client sends/, /idempotency key/, /in memory/, /acknowledgment/]) await press(page, step);
-      assert.deepEqual(await violations(page, HEADING_RULES), []);
-      await press(page, "Run it");
+      assert.equal(await main().innerText(), "Run my store");
+      await press(page, "Parts");
+      await press(page, /^Idempotency keys/);
       await reaches("failed");
-      assert.match(await panel(), /Your trace was right/);
       assert.match(`${await goals("missed")}`, /^[^,]*power failure Now fails$/);
       await shows(".challenge-ask", "An earlier requirement now fails");
     });
 
-    test("the hints end with a solution, which counts only as seen", async () => {
-      for (const name of ["Hint", "Hint", "Hint", "Show a solution"]) await press(page, name);
+    test("the main button alone leads through the lesson's steps to the model answer, which passes", async () => {
+      await main().tap();
+      while (!(await page.locator(".store-challenge").count()))
+        await page.locator(".step-buttons .kv-button:last-child").tap();
+      await reaches("failed");
+      assert.equal(await main().innerText(), "Show the model answer");
+      await main().tap();
+      await reaches("passed");
+      await shows(".challenge-change", "The model answer is");
       await shows(".os-chip", "Write-ahead log");
-      await runStore(page);
-      assert.match(await panel(), /The solution works/);
-      await control(page, "link", "Leave this challenge").tap();
-      await page.waitForURL("**/challenges.html");
-      await go("01-single-node.html#challenges");
-      await page.locator(".challenge-list").scrollIntoViewIfNeeded();
-      await shows('[data-challenge="power-failure"]', "Passed");
-      await shows('[data-challenge="double-charge"]', "Solution seen");
+      assert.equal((await statuses())["double-charge"], "passed");
+      await main().tap();
+      await page.locator(".store-challenge").waitFor({ state: "detached" });
     });
 
-    test("a passed challenge reopens with its solution and makes no copy of it, but a seen one starts over", async () => {
-      await go("challenges.html?challenge=power-failure");
+    test("a passed challenge reopens with its solution and makes no copy of it, but a review starts over", async () => {
+      await openStep("power-failure", "passed");
       await shows(".os-chip", "Checksums");
-      await go("challenges.html?challenge=double-charge");
-      await reaches("intro");
-      assert.equal(await page.locator('[data-part="idempotency keys"]').count(), 0);
+      await press(page, "Watch the failure");
+      await shows(".wb-verdict", "fails");
+      await openStep("power-failure&review=1");
+      assert.equal(await page.locator('[data-part="checksums"]').count(), 0);
       assert.deepEqual(await page.evaluate(() => window.kvorum.drawings.list()), []);
     });
 
     test("one machine fills up, and hash mod N is drawn as a table", async () => {
-      await go("challenges.html?challenge=full-disk");
-      await press(page, "Watch it fail");
+      await openStep("full-disk");
       await shows(".os-inside", "Full:");
-      await answerChallenge(page, "hash mod N");
+      await solveChallenge(page, "hash mod N");
       await shows(".os-ring", /hash mod 6.*0 → n1.*5 → n6/);
     });
 
-    test("the fork offers both branches, and the parts of skipped challenges are announced", async () => {
-      await go("challenges.html?challenge=last-item");
-      for (const name of ["Stay available", "Stay consistent"]) await isInView(control(page, "link", name));
-      assert.deepEqual(await violations(page, HEADING_RULES), []);
-      await control(page, "link", "Stay available").tap();
-      await reaches("intro");
-      await go("challenges.html?challenge=accept-writes");
-      await shows(".challenge-changes", "Replication");
-      assert.match(await panel(), /Given up\s+A read sees/);
-      await solveChallenge(page, "W = 1");
-      assert.equal((await goals("met")).length, 8);
+    test("a challenge that an earlier answer solved shows the failure without the part, and needs no click", async () => {
+      await openStep("node-joins");
+      await solveChallenge(page, "consistent hashing with virtual nodes");
+      await openStep("uneven-ring", "passed");
+      assert.match(await screen(), /Virtual nodes[\s\S]*a store without your fix/i);
+      await shows(".wb-verdict", "fails");
+      assert.equal(await page.locator('[data-part="virtual nodes"]').count(), 0);
+      assert.equal((await statuses())["uneven-ring"], "passed");
     });
 
-    test("the three stores are the learner's own, and each has a model", async () => {
-      await go("challenges.html?stores=1");
-      const cards = page.locator(".challenge-cards > section");
-      assert.match(await cards.first().textContent(), /W=1.*Checksums/);
-      const models = [
-        ["coordinator", "merkle trees"],
-        ["raft", "partition map"],
-        ["primary", "eviction"],
-      ];
-      for (const [at, parts] of models.entries()) {
-        await press(page, "Show the model store");
-        for (const part of parts) await cards.nth(at).locator(`[data-part="${part}"]`).waitFor();
-      }
-      assert.match(await cards.first().textContent(), /Load balancer/);
-      assert.match(await cards.nth(1).textContent(), /Metadata service.*Raft log/);
-      for (const text of [
-        /Database/,
-        /1\. Read cache.*2\. Read DB.*3\. Fill cache/,
-        /cart expires in 30 days.*background task.*LRU/,
-      ])
-        assert.match(await cards.nth(2).textContent(), text);
-      assert.deepEqual(await violations(page, HEADING_RULES), []);
+    test("there is no fork to choose, and the parts of skipped challenges are announced", async () => {
+      await openStep("accept-writes");
+      await shows(".challenge-changes", "Replication");
+      await solveChallenge(page, "W = 1");
+      await page.getByText("8 of 8 requirements met").tap();
+      assert.equal((await goals("met")).length, 8);
+      assert.match(await screen(), /Given up\s+A read sees/);
+    });
+
+    test("each of the three stores is the learner's own", async () => {
+      const draw = (store) =>
+        page.evaluate(async (store) => {
+          const parent = document.createElement("div");
+          await /** @type {any} */ (window.kvorum).mountLearnerStore(parent, { store });
+          return parent.textContent;
+        }, store);
+      assert.match(await draw("carts"), /W=1.*Checksums/);
+      for (const store of ["orders", "cache"]) assert.match(await draw(store), /^(?!.*W=1).*Checksums/);
+      await assert.rejects(draw("cart"), /no store 'cart'/);
     });
 
     test("a system challenge offers only its own settings, and a review has other numbers", async () => {
@@ -250,14 +244,71 @@ for (const isStatic of [false, true])
       assert.doesNotMatch(await source(page), /4TB/);
     });
 
-    test("the list shows the progress, and a wrong address gets advice", async () => {
-      await go("challenges.html");
-      await control(page, "link", "Next: The data outgrows one machine").waitFor();
-      await page.locator(".challenge-list em").first().waitFor();
-      assert.equal(await page.locator('.challenge-list [data-status="passed"]').count(), 3);
+    test("the whiteboard lists the system challenges, and the other old addresses lead on", async () => {
+      await go("challenges.html#system-challenges");
+      await page.waitForURL("**/whiteboard.html#system-challenges");
+      assert.equal(await page.locator(".challenge-list a").count(), 16);
+      await shows('[data-challenge="retry-storm"]', "Passed");
+      for (const [address, target] of Object.entries({
+        "": "index.html",
+        "?stores=1": "index.html",
+        "#3-replication": "index.html",
+        "#how-a-design-is-judged": "guide.html#how-a-challenge-is-judged",
+        "?challenge=clock-skew": "07-conflicts.html#challenge-two-devices",
+      })) {
+        await go(`challenges.html${address}`);
+        await page.waitForURL((url) => `${url.pathname}${url.hash}`.endsWith(`/${target}`));
+      }
       await go("challenges.html?challenge=celebrty");
       await page.getByText("did you mean 'celebrity'?").waitFor();
       // A rejected request is an HTTP error under `kvorum learn`, which the browser logs.
       assert.equal(wrong.splice(0).length, isStatic ? 0 : 1);
+    });
+
+    test("on a laptop, a challenge works by keyboard, and Kvorum's question has numbered choices", async () => {
+      await start("09-expiry.html#challenge-diskless-cache", LAPTOP);
+      await reaches("failed");
+      const [story, picture] = await Promise.all(
+        [".challenge-story", ".os-picture"].map((it) => page.locator(it).boundingBox()),
+      );
+      assert.ok(story.x + story.width <= picture.x, "the story is beside the picture");
+      assert.ok(await hasFocus(field()));
+      await page.keyboard.press("Tab");
+      assert.ok(await hasFocus(main()));
+      await page.keyboard.press("Shift+Tab");
+
+      await page.keyboard.insertText("The answer is long, and all of it has to be visible. ".repeat(4));
+      assert.ok(await field().evaluate((it) => it.scrollHeight <= it.clientHeight));
+      await page.keyboard.press("ControlOrMeta+A");
+      await page.keyboard.type("xyzzy\n");
+      await reaches("failed");
+      const choices = await control(page, "list", "Choices").getByRole("button").allTextContents();
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
+      const [number] = choices.find((it) => /write-ahead log/.test(it)).split(" ");
+      await page.keyboard.type(`${number}\n`);
+      await reaches("passed");
+      assert.ok(await hasFocus(main()));
+      await page.keyboard.press("Enter");
+      await page.waitForURL(/#challenge-fast-cache$/);
+    });
+
+    test("half an answer doesn't run until a click on a choice completes it", async () => {
+      await openStep("stale-read");
+      await answerChallenge(page, "3");
+      await reaches("edited");
+      assert.equal((await statuses())["stale-read"], "new");
+      await press(page, "2 Two");
+      await reaches("failed");
+      await shows(".os-chip", "W=3, R=2");
+      await solveChallenge(page, "W = 2");
+      await shows(".challenge-change", "W = 2 and R = 2");
+    });
+
+    test("Teach me shows the hints where no step explains the challenge", async () => {
+      await openStep("fast-cache");
+      await main().click();
+      await shows(".challenge-hint", "Hint 2 of 3");
+      await reaches("failed");
+      assert.equal(await main().innerText(), "Show the model answer");
     });
   });

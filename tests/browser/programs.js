@@ -117,9 +117,10 @@ export const showProvisionalResults = (page, isShown = true) =>
     window.kvorumSkipsProvisional = !isShown;
   }, isShown);
 
+// Leaves out the pages that only lead to another. Without a query, challenges.html is one of them.
 export const pagesOf = (site) =>
   readdirSync(site)
-    .filter((name) => /^(?!(print|toc|404|index)\.).*\.html$/.test(name))
+    .filter((name) => /^(?!(print|toc|404|index|challenges)\.).*\.html$/.test(name))
     .filter((name) => !readFileSync(join(site, name), "utf8").includes('http-equiv="refresh"'));
 
 // Serves the files of a folder below a sub-path, as any web server does. Only measurements of downloads need `gzip`.

@@ -1,5 +1,6 @@
 // The open store's calls, which `lessons/interviewer/src/design/board/open_store.rs` answers.
 import { kvorum } from "../kvorum.js";
+import { recordedOr } from "../recorded.js";
 import { BOARD_PATH, callBoard, callRunner } from "../whiteboard/calls.js";
 
 /**
@@ -24,4 +25,7 @@ export function callStore(call, request, signal) {
 }
 
 /** Runs a script on the engine, and records what the picture needs. @param {string} script */
-export const record = (script, edited = false) => kvorum.ask("run", { script, edited, still: false, open: true });
+export function record(script, edited = false) {
+  const request = { script, edited, still: false, open: true };
+  return recordedOr("run", request, () => kvorum.ask("run", request));
+}

@@ -1,5 +1,6 @@
 // The board's calls. `kvorum learn` answers them natively, and the static site runs them in workers.
 import { kvorum } from "../kvorum.js";
+import { recordedOr } from "../recorded.js";
 
 export const BOARD_PATH = "interview/board";
 const CALL_MS_MAX = 300_000;
@@ -15,7 +16,9 @@ const runners = [];
 export const callBoard = (request) =>
   kvorum.live
     ? kvorum.post(`/api/${BOARD_PATH}`, request)
-    : kvorum.module("study").exchange({ ...request, call: BOARD_PATH }, { timeoutMs: CALL_MS_MAX });
+    : recordedOr(BOARD_PATH, request, () =>
+        kvorum.module("study").exchange({ ...request, call: BOARD_PATH }, { timeoutMs: CALL_MS_MAX }),
+      );
 
 /** @param {EditorAction} action @param {object} [request] */
 export const callEditor = (action, request) => callBoard({ ...request, action });

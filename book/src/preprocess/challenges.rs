@@ -1,9 +1,16 @@
-//! Expands `{{#challenges 2}}` into the list of a lesson's challenges, `{{#challenges all}}` into the lists of the whole
-//! course, and `{{#challenges celebrity}}` into a list of one. Each entry links to the challenges page.
+//! Expands the directive `{{#challenges}}`. Each entry of a list links to the challenges page.
+//!
+//! | Argument | Result |
+//! |---|---|
+//! | `systems` | the list of the system challenges |
+//! | an ID, such as `celebrity` | a list of that challenge alone |
+//! | `moved` | the address of each main challenge's step, to which the challenges page redirects |
+//! | a lesson's number, or `all` | the lists that the books of earlier releases have |
 
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
-use kvorum_quiz::internal::challenge_length;
-use kvorum_quiz::internal::challenges::{StoreBranch, branch_of};
+use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, successor_ids};
+use kvorum_quiz::internal::path::unit_of_challenge;
+use kvorum_quiz::internal::path_plan::CHALLENGE_MINUTES;
 use kvorum_quiz::{LESSON_COUNT, lesson_title};
 use kvorum_stage::html::escape;
 
@@ -16,6 +23,8 @@ pub(crate) fn render_challenges(
 ) -> Result<String, BookError> {
     let lesson = match words {
         [all] if all == "all" => return Ok(render_course_challenges()),
+        [systems] if systems == "systems" => return Ok(render_system_challenges()),
+        [moved] if moved == "moved" => return Ok(render_step_addresses()),
         [word] => match challenge_outlines().iter().find(|it| it.id == *word) {
             Some(one) => return Ok(wrap_entries(&render_entry(one))),
             None => word.parse().ok(),
@@ -25,7 +34,7 @@ pub(crate) fn render_challenges(
     let lesson = lesson
         .filter(|it| (1..=LESSON_COUNT).contains(it))
         .ok_or_else(|| {
-            place.error("expected a lesson number or a challenge's ID, as in {{#challenges 2}}")
+            place.error("expected a challenge's ID, a lesson number or 'systems', as in {{#challenges celebrity}}")
         })?;
     let introduction = match lesson {
         1 => "Your store starts as a hash map. Watch it fail, and say what you would add.",
@@ -41,10 +50,29 @@ fn render_course_challenges() -> String {
         let list = render_list(|it| it.closes_lesson() == Some(lesson));
         format!("## {lesson}. {title}\n\n{list}\n\n")
     });
-    let systems = render_list(|it| it.closes_lesson().is_none());
+    let systems = render_system_challenges();
     lessons
         .chain([format!("## System challenges\n\n{systems}")])
         .collect()
+}
+
+/// The list's heading says what kind of challenge these are, so the entries don't.
+fn render_system_challenges() -> String {
+    let all = challenge_outlines().iter();
+    let systems = all.filter(|it| it.closes_lesson().is_none());
+    wrap_entries(&String::from_iter(systems.map(|it| render_link(it, ""))))
+}
+
+/// Returns an anchor for each ID that a main challenge has or has had, with the address of its step.
+fn render_step_addresses() -> String {
+    let current = challenge_outlines().iter().map(|it| (&*it.id, &*it.id));
+    let anchors = current.chain(successor_ids()).filter_map(|(name, id)| {
+        let page = &unit_of_challenge(id)?.page;
+        Some(format!(
+            "<span id=\"step-of-{name}\" data-moved=\"{page}.html#challenge-{id}\"></span>"
+        ))
+    });
+    format!("<div hidden>{}</div>", String::from_iter(anchors))
 }
 
 /// Lists some challenges, with those that build the store first.
@@ -66,10 +94,41 @@ fn render_entry(outline: &ChallengeOutline) -> String {
         Some(StoreBranch::Cache) => "Your cache",
         None => "Optional system challenge",
     };
-    let minutes = challenge_length(outline).minutes();
+    render_link(outline, &format!("{kind} · "))
+}
+
+/// `prefix` comes before the challenge's length.
+fn render_link(outline: &ChallengeOutline, prefix: &str) -> String {
     let (id, title) = (&outline.id, escape(&outline.title));
     format!(
         "<li data-challenge=\"{id}\"><a href=\"challenges.html?challenge={id}\"><b>{title}</b> \
-         <small>{kind} · {minutes} min</small></a></li>\n"
+         <small>{prefix}{CHALLENGE_MINUTES} min</small></a></li>\n"
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_challenge_is_either_listed_as_a_system_or_leads_to_its_step() {
+        let (systems, steps) = (render_system_challenges(), render_step_addresses());
+        let released = successor_ids().map(|(released, _)| released);
+        let current = challenge_outlines().iter().map(|it| it.id.as_str());
+        for name in current.chain(released) {
+            let id = kvorum_quiz::internal::challenges::current_id(name);
+            let is_main = branch_of(id).is_some();
+            let anchor = steps
+                .split("<span ")
+                .find(|it| it.starts_with(&format!("id=\"step-of-{name}\"")));
+            let leads_to_step =
+                anchor.is_some_and(|it| it.contains(&format!(".html#challenge-{id}\"")));
+            assert_eq!(leads_to_step, is_main, "{name}");
+            assert_eq!(
+                systems.contains(&format!("?challenge={id}\"")),
+                !is_main,
+                "{name}"
+            );
+        }
+    }
 }

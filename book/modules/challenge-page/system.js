@@ -1,11 +1,34 @@
 // A system challenge. The whiteboard edits the design and plays the runs.
-"use strict";
+import {
+  action,
+  createWarning,
+  goalList,
+  headline,
+  hintCards,
+  note,
+  otherAnswers,
+  refusal,
+  sectionTitle,
+  sentenceToSay,
+  storyOf,
+  waiting,
+} from "../challenge/parts.js";
+import { button, element, kvorum } from "../kvorum.js";
+import { LIST_ADDRESS } from "./screen.js";
 
-window.kvorum.playSystemChallenge = async (session) => {
-  const { kvorum } = window;
-  const { element, button } = kvorum;
-  const { action, debrief, goalList, headline, note, outcome, refusal, sectionTitle, waiting } = kvorum.challengeParts;
-  const { challenge, draft, view, stage, body, actions, story } = session;
+/** @param {ChallengeVerdict} verdict */
+const outcome = ({ status }) =>
+  status === "passed"
+    ? [headline("Passed", "good")]
+    : [
+        headline("The solution works"),
+        note("You've seen the solution, so this challenge will come back for you to solve."),
+      ];
+
+/** @param {ReturnType<typeof import("./screen.js").fillWindow>} screen @param {ChallengeSession} session */
+export async function playSystemChallenge({ view, stage, body, actions }, session) {
+  const { challenge, draft } = session;
+  const [story, warning] = [storyOf(challenge), createWarning(session)];
   const { design } = challenge;
   const hasTables = "table" in challenge.offer.settings;
 
@@ -15,8 +38,8 @@ window.kvorum.playSystemChallenge = async (session) => {
   let provisional;
   /** The reasons why the drawing can't run, as the board sees them. @type {string[]} */
   let drawingProblems = [];
-  /** @type {ChallengeOnward} */
-  let onward = { advice: "", buttons: [] };
+  /** What comes next on the path, after a pass. @type {PathTask | undefined} */
+  let next;
   let [isRunning, error] = [false, ""];
 
   const board = await kvorum.whiteboard({
@@ -72,7 +95,7 @@ window.kvorum.playSystemChallenge = async (session) => {
       });
       latest = { text, verdict };
       if (text === draft.text) board.showLoad(verdict.load ?? undefined);
-      if (verdict.is_passed) onward = await session.onward();
+      if (verdict.is_passed) next = /** @type {StudyPath} */ (await kvorum.study("path")).next;
       else await session.loadHints();
     } catch (thrown) {
       error = thrown.message;
@@ -132,12 +155,12 @@ window.kvorum.playSystemChallenge = async (session) => {
       return ["intro", parts, [action("Run the design", () => run())]];
     }
     const { verdict } = latest;
-    const rest = [...session.hints(), sectionTitle("What happened"), story, restart()];
+    const rest = [...hintCards(session), sectionTitle("What happened"), story, restart()];
     if (draft.text !== latest.text && draft.text === draft.solution) {
       const parts = [
         headline("The drawing now has a solution"),
         note("It follows the last hint."),
-        ...session.hints().slice(-1),
+        ...hintCards(session).slice(-1),
       ];
       return ["edited", [...parts, openGoals(), restart()], [action("Run the solution", () => run())]];
     }
@@ -149,11 +172,16 @@ window.kvorum.playSystemChallenge = async (session) => {
       const moment = verdict.load?.events.length ? "The drawing shows the run's worst moment." : "";
       const parts = [
         ...outcome(verdict),
-        note(`${moment} ${onward.advice}`),
-        ...debrief(verdict.debrief),
+        note(`${moment} ${next ? `Next: ${next.title}.` : ""}`),
+        ...sentenceToSay(verdict.debrief),
+        ...otherAnswers(verdict.debrief),
         sectionTitle("Goals"),
       ];
-      return ["passed", [...parts, goalList(verdict.goals), restart()], onward.buttons];
+      const links = [
+        element("a", { href: LIST_ADDRESS, className: "kv-button plain" }, "All challenges"),
+        element("a", { href: next?.href ?? "index.html?path", className: "kv-button" }, "Continue"),
+      ];
+      return ["passed", [...parts, goalList(verdict.goals), restart()], links];
     }
     const missed = verdict.goals.filter(({ status }) => status !== "met").length;
     const title = missed > 0 ? `${missed} of ${verdict.goals.length} goals not met` : "This design can't run";
@@ -165,7 +193,7 @@ window.kvorum.playSystemChallenge = async (session) => {
     const goals = missed > 0 ? goalList(verdict.goals, watcherOf) : openGoals();
     return [
       "failed",
-      [headline(title, "bad"), ...verdict.problems.map(refusal), goals, ...rest],
+      [headline(title, "bad"), ...(verdict.problems ?? []).map(refusal), goals, ...rest],
       [hintButton(), hasTables ? action("Edit the tables", board.showTables) : prompt],
     ];
   };
@@ -175,12 +203,12 @@ window.kvorum.playSystemChallenge = async (session) => {
     const [state, parts, buttons] = describe();
     if (state !== view.dataset.state) body.scrollTop = 0;
     [view.dataset.state, view.ariaBusy] = [state, `${isRunning}`];
-    body.replaceChildren(error ? refusal(error) : "", ...parts);
-    session.showWarning();
+    body.replaceChildren(warning.line, error ? refusal(error) : "", ...parts);
+    warning.update();
     actions.replaceChildren(...(isRunning ? [waiting("Running the design…")] : buttons));
     if (hadFocus) (actions.querySelector("button") ?? body).focus({ preventScroll: true });
   };
   render();
 
   session.followOtherTabs(board.state, board.setText);
-};
+}

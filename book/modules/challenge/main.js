@@ -1,0 +1,6 @@
+// Gives a unit its main challenge, and the home page the learner's store. See types.d.ts.
+import { kvorum } from "../kvorum.js";
+import { mountLearnerStore } from "./learner-store.js";
+import { mountStoreChallenge } from "./mount.js";
+
+Object.assign(kvorum, { mountStoreChallenge, mountLearnerStore });

@@ -1,0 +1,344 @@
+// Plays a main challenge. Its failure plays first, and an accepted answer runs the store at once:
+//
+//   loading --> failed <--> running --> passed
+//                  `--> edited --^
+//
+// The store is `edited` after a change that isn't a whole answer: one on a part's card, one from another tab, or one that
+// Kvorum asks about.
+import { button, element, kvorum } from "../kvorum.js";
+import { callStore } from "../open-store/calls.js";
+import { mountStore } from "../open-store/kit.js";
+import { createAnswerForm } from "./answer-form.js";
+import { preloadJudge } from "./calls.js";
+import { createWarning, headline, hintCards, note, otherAnswers, refusal, sentenceToSay, storyOf } from "./parts.js";
+import { createRequirements } from "./requirements.js";
+
+const RUNNING = "Checking every requirement…";
+const READING = "Looking at your store…";
+
+/** A goal's run, and the design that it is from. @typedef {{ goal: ListedGoal, text: string }} ShownRun */
+/** A button's label and its action. @typedef {[string, () => unknown]} Command */
+
+/** @param {ChallengeVerdict} verdict */
+const firstUnmet = ({ goals }) => goals.find((it) => it.status === "missed" || it.status === "unknown");
+
+/**
+ * Returns a function that plays the latest run again.
+ * @param {import("./mount.js").ChallengeScreen} screen @param {ChallengeSession} session
+ * @param {StoreChallengeOptions} options @param {AbortSignal} signal
+ */
+export async function playStoreChallenge({ root, lead, notes, dock, stage }, session, options, signal) {
+  const { challenge, draft, call } = session;
+  const { design, failing } = challenge;
+  const isSolved = design.origin === "solved" && [design.text, draft.passed].includes(draft.text);
+  /** Whether the store opens without the failure, so that there is nothing to answer. */
+  let isSettled = isSolved || (challenge.is_already_met && draft.text === design.text);
+
+  /** @type {"loading" | "failed" | "edited" | "running" | "passed"} */
+  let state = "loading";
+  /** The latest run of the learner's store. @type {{ text: string, verdict: ChallengeVerdict } | undefined} */
+  let latest;
+  /** The run in the picture. @type {ShownRun | undefined} */
+  let playing;
+  /** The failure that the story tells, once it has played. @type {ShownRun | undefined} */
+  let failure;
+  /** What Kvorum remembers of its last question. @type {unknown} */
+  let pending;
+  let [busy, error] = ["", ""];
+  /** The model answer, if it made the latest change, and the reply to that change. */
+  let [modelWords, lastReply] = ["", ""];
+  let [isTaught, hasSeenParts, wantsHelp, hasReported] = [!!options.isTaught, false, false, false];
+  const isResumed = draft.text !== design.text;
+
+  const store = await mountStore({
+    parent: stage,
+    text: draft.text,
+    store: challenge.store ?? "",
+    tray: challenge.tray.map((it) => it.name),
+    async edit(kind, request) {
+      if (kind === "add") {
+        answer(request.name);
+        return { message: "", suggestions: [] };
+      }
+      const reply = await callStore(kind, request);
+      form.reply(reply.message);
+      return reply;
+    },
+    onChange(text) {
+      session.keep(text);
+      [state, playing, pending, isSettled, lastReply] = ["edited", undefined, undefined, false, ""];
+      render();
+    },
+  });
+  if (signal.aborted) store.destroy();
+  signal.throwIfAborted();
+  signal.addEventListener("abort", store.destroy);
+  stage.querySelector(":scope > .challenge-prompt")?.remove();
+
+  const inTurn = kvorum.queue();
+  /** Runs `work` after the earlier tasks, and shows `label` meanwhile. @param {string} label @param {() => Promise<unknown>} work */
+  const task = (label, work) =>
+    inTurn(async () => {
+      if (signal.aborted) return;
+      [busy, error] = [label, ""];
+      render();
+      await work().catch((/** @type {Error} */ thrown) => {
+        error = thrown.message;
+        if (state === "running" || state === "loading") [state, isSettled] = ["edited", false];
+      });
+      busy = "";
+      render();
+    });
+
+  /** @param {ShownRun | undefined} run */
+  const watch = async (run) => {
+    playing = run;
+    if (!run?.goal.run || signal.aborted) return;
+    const { goal, text } = run;
+    await store.play(run.goal.run, { id: goal.id ?? "", title: goal.text }, text === draft.text ? undefined : text);
+  };
+  /** On a phone, this scrolls the story away, so that the picture stays above a field that has grown. */
+  const showPicture = () => root.scrollTo({ top: stage.offsetTop });
+
+  /** Plays a design's failure, which isn't an attempt. @param {string} text */
+  const preview = async (text) => {
+    const verdict = await call("check", { text, is_preview: true, provisional: true });
+    const goal = firstUnmet(verdict);
+    if (text === failing) failure = goal && { goal, text };
+    if (text !== draft.text) return isSettled && !isSolved ? watch(failure) : undefined;
+    const hasFailed = !!goal || !!verdict.problems?.length;
+    [latest, state] = hasFailed ? [{ text, verdict }, "failed"] : [undefined, "edited"];
+    await watch(goal && { goal, text });
+    if (hasFailed) await session.loadHints();
+  };
+
+  const run = async () => {
+    const text = await store.text();
+    [draft.text, state, latest, busy] = [text, "running", undefined, RUNNING];
+    render();
+    const hints = Math.max(draft.hints, Number(hasSeenParts));
+    const verdict = await session.judge({ text, hints, is_preview: isSettled && isSolved }, (early) => {
+      latest = { text, verdict: early };
+      render();
+    });
+    // Another tab may have changed the store.
+    if (text !== draft.text || signal.aborted) return;
+    latest = { text, verdict };
+    isSettled &&= !!verdict.is_passed;
+    const goal = firstUnmet(verdict) ?? verdict.goals[0];
+    // A learner whose store needed no change is still watching the failure.
+    if (!isSettled || isSolved || !failure) await watch(goal && { goal, text });
+    state = verdict.is_passed ? "passed" : "failed";
+    if (verdict.is_passed) return report(verdict);
+    showPicture();
+    await session.loadHints();
+  };
+
+  /** @param {ChallengeVerdict} verdict */
+  const describeChange = ({ changes = [] }) =>
+    changes.join(" ") || (challenge.is_already_met ? challenge.ask : "Your store meets every requirement.");
+  /** @param {ChallengeVerdict} verdict */
+  const report = (verdict) => {
+    if (hasReported) return;
+    hasReported = true;
+    const total = verdict.goals.length;
+    options.onPassed?.({ change: describeChange(verdict), met: total, total });
+  };
+
+  /** Applies a reply, and runs a store that has changed, unless Kvorum has a question about it. @param {ChallengeAnswer} reply */
+  const apply = async ({ text, is_changed, message, choices, pending: next }) => {
+    form.reply(message, { isWarning: !is_changed, options: choices });
+    if (is_changed) {
+      await store.setText(text);
+      lastReply = message;
+    }
+    pending = next;
+    if (state === "edited" && choices.length === 0) await run();
+  };
+  /** @param {string} words */
+  const answer = (words) => {
+    const typed = form.typed();
+    return task(READING, async () => {
+      // A second Enter may have been waiting behind the answer that passed.
+      if (state === "passed") return;
+      const reply = await call("answer", { text: await store.text(), words, pending });
+      [wantsHelp, modelWords] = [reply.wants_help, ""];
+      hasSeenParts ||= reply.is_picked;
+      if (reply.is_changed || reply.wants_help || words !== typed.trim()) form.clear(typed);
+      else form.select(typed);
+      if (!wantsHelp) return apply(reply);
+      form.reply(isTaught ? "Take a hint, or see the model answer." : "Take a hint, or let Teach me explain it.");
+      // The choices are gone from the screen, so a number must not pick one.
+      pending = undefined;
+    });
+  };
+  const showModelAnswer = () =>
+    task(READING, async () => {
+      const reply = await call("answer", { text: await store.text(), wants_model: true });
+      [wantsHelp, modelWords] = [false, reply.words ?? ""];
+      await apply(reply);
+    });
+  /** @param {number} [count] */
+  const showHint = (count) =>
+    task(READING, async () => {
+      await session.takeHint(count);
+      if (wantsHelp) form.reply("");
+      wantsHelp = false;
+      render();
+      showPicture();
+    });
+  const teach = () => {
+    if (options.onTeachMe) return options.onTeachMe();
+    isTaught = true;
+    // The last hint is the model answer, which the main button offers next.
+    showHint(challenge.hint_count - 1);
+  };
+  const showParts = () => {
+    hasSeenParts = true;
+    store.showTray();
+  };
+  /** Goes back to an earlier store, and plays its failure. @param {() => Promise<void>} change */
+  const goBack = (change) =>
+    task(READING, async () => {
+      form.reply("");
+      modelWords = "";
+      await change();
+      await preview(await store.text());
+      render();
+      form.focus();
+    });
+  const restart = () => goBack(() => store.setText(challenge.start));
+  /** @param {ShownRun} run */
+  const showRun = (run) => watch(run).then(render).then(showPicture);
+
+  const isAsking = () => !isSettled && state !== "passed";
+  /** Returns the line above the field. */
+  const question = () => {
+    if (state === "running") return "Does that fix it?";
+    if (state === "edited") return "Run your store, or change something else.";
+    if (state === "loading" || draft.text === failing) return challenge.ask;
+    return playing && !playing.goal.is_new
+      ? `An earlier requirement now fails: “${playing.goal.text}”. What would you change?`
+      : "It still fails. What would you change?";
+  };
+
+  /** @returns {Children} */
+  const leadParts = () => {
+    const origin = [isResumed && !isSolved ? "Your changes from last time are kept." : "", ...design.changes].join(" ");
+    const opening = [story, origin.trim() && element("p", { className: "challenge-changes" }, origin.trim())];
+    if (state !== "passed" || !latest?.verdict.debrief) return opening;
+    const title = !isSettled ? "That fixes it" : isSolved ? "You have passed this challenge" : "Passed already";
+    const model = modelWords && `The model answer is “${modelWords}”. `;
+    // A reply can say more than what changed, such as which part runs instead of one that the engine lacks.
+    const remarks = (latest.verdict.changes ?? []).reduce((rest, change) => rest.replace(change, ""), lastReply);
+    return [
+      ...(isSettled ? opening : []),
+      headline(title, "good"),
+      element("p", { className: "challenge-change" }, `${model}${describeChange(latest.verdict)}`),
+      note(remarks),
+      ...sentenceToSay(latest.verdict.debrief),
+    ];
+  };
+
+  /** Returns the main button, and whether it has to wait for the current task. @returns {[...Command, boolean]} */
+  const mainCommand = () => {
+    if (!isAsking()) return ["Continue", options.onContinue, state !== "passed" && !isSolved];
+    if (state === "edited") return ["Run my store", () => task(RUNNING, run), true];
+    return isTaught ? ["Show the model answer", showModelAnswer, true] : ["Teach me", teach, !options.onTeachMe];
+  };
+  /** Returns the other buttons, by a key that stays the same when a label changes. @returns {Record<string, Command | false>} */
+  const otherCommands = () => {
+    const passing = state === "passed" && latest && { goal: latest.verdict.goals[0], text: latest.text };
+    const other = passing && (playing === failure ? passing : failure);
+    const canRestart = draft.text !== challenge.start && state !== "loading";
+    return {
+      hint: isAsking() && draft.hints < challenge.hint_count && ["Hint", () => showHint()],
+      parts: isAsking() && ["Parts", showParts],
+      teach: isAsking() && !isTaught && state === "edited" && ["Teach me", teach],
+      undo: isAsking() && canRestart && store.canUndo() && ["Undo", () => goBack(store.undo)],
+      watch: !!other && [other === failure ? "Watch the failure" : "Watch it pass", () => showRun(other)],
+      restart: canRestart &&
+        !challenge.is_already_met &&
+        (isAsking() ? !store.canUndo() : state === "passed") && ["Start over", restart],
+      skip: isAsking() && isTaught && ["Skip", options.onContinue],
+    };
+  };
+
+  const story = storyOf(challenge);
+  const warning = createWarning(session);
+  const form = createAnswerForm(answer);
+  const requirements = createRequirements(challenge, (goal) =>
+    goal.status === "missed" && goal.run?.script && goal.id !== playing?.goal.id
+      ? () => showRun({ goal, text: draft.text })
+      : undefined,
+  );
+  const [outcome, debrief, advice] = [element("div"), element("div"), element("div", { role: "status" })];
+  const more = element("details", { className: "challenge-fold" }, element("summary", {}, "Other answers"), debrief);
+  const progress = element("p", { className: "challenge-prompt is-running", role: "status" });
+  const main = button("", () => main.ariaDisabled === "true" || mainCommand()[1](), { className: "kv-button" });
+  // The buttons stay in the page, so that none loses the focus while a task runs.
+  const others = Object.keys(otherCommands()).map((key) => {
+    const made = button("", () => (otherCommands()[key] || [])[1]?.());
+    made.dataset.command = key;
+    return made;
+  });
+  const buttons = element("div", { className: "challenge-buttons" }, main, ...others);
+  lead.replaceChildren(warning.line, outcome);
+  notes.replaceChildren(requirements.box, more);
+  dock.replaceChildren(advice, form.box, progress, buttons);
+
+  /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
+  const fill = (box, parts) => {
+    const text = parts.map((it) => (typeof it === "string" ? it : it.textContent)).join("");
+    if (text !== box.textContent) box.replaceChildren(...parts);
+  };
+  const render = () => {
+    if (signal.aborted) return;
+    const verdict = latest?.text === draft.text ? latest.verdict : undefined;
+    const [hasJustPassed, focused] = [state === "passed" && root.dataset.state !== state, document.activeElement];
+    const hadFocus = root.contains(focused);
+    [root.dataset.state, root.ariaBusy] = [state, `${!!busy}`];
+    root.classList.toggle("wants-help", wantsHelp);
+    dock.classList.toggle("teaches-by-hints", isTaught && !options.onTeachMe);
+    store.setEditable(isAsking());
+    warning.update();
+    fill(outcome, leadParts());
+    requirements.show(verdict?.goals ?? []);
+    more.hidden = state !== "passed";
+    fill(debrief, verdict?.debrief ? otherAnswers(verdict.debrief) : []);
+
+    const { reading } = options;
+    const link = isTaught && reading && element("a", { href: reading.href }, reading.text);
+    fill(advice, [
+      ...(error ? [error] : (verdict?.problems ?? [])).map(refusal),
+      ...(isAsking() ? [...hintCards(session), link ? element("p", { className: "challenge-note" }, link) : ""] : []),
+      playing && playing.text !== draft.text ? note("The picture shows a store without your fix.") : "",
+    ]);
+    form.box.hidden = !isAsking();
+    form.ask(question());
+    progress.textContent = busy;
+
+    const [label, , waits] = mainCommand();
+    [main.textContent, main.ariaDisabled] = [label, `${waits && !!busy}`];
+    main.toggleAttribute("data-main", !busy);
+    const commands = Object.values(otherCommands());
+    for (const [at, other] of others.entries())
+      [other.hidden, other.textContent] = [!commands[at], (commands[at] || [""])[0]];
+
+    if (hasJustPassed) root.scrollTo({ top: 0 });
+    const isLost = hadFocus && !(focused?.isConnected && focused.checkVisibility());
+    // The focus stays with a learner who is using the picture or the rest of the page.
+    const isIdle = focused === document.body || focused?.contains(root) || dock.contains(focused);
+    if (isLost || (hasJustPassed && isIdle)) main.focus({ preventScroll: true });
+  };
+
+  render();
+  if (isAsking()) form.focus();
+  else main.focus({ preventScroll: true });
+  session.followOtherTabs(store.text, store.setText);
+  task("Running your store…", async () => {
+    await preview(isSettled ? failing : draft.text);
+    if (isSettled) await run();
+  }).then(preloadJudge);
+  return () => void watch(playing);
+}

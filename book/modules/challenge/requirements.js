@@ -1,0 +1,38 @@
+// A main challenge's requirements. Those that need work are listed, and the others fold into one line.
+import { element, kvorum } from "../kvorum.js";
+import { goalList, isMet, titledList } from "./parts.js";
+
+/** @param {ListedGoal[]} goals @param {number} foldedCount */
+function describeFold(goals, foldedCount) {
+  if (goals.some((it) => !it.status)) return kvorum.words.counted(foldedCount, "earlier requirement");
+  const soFar = goals.some((it) => it.status === "provisional") ? " so far" : "";
+  return `${foldedCount} of ${kvorum.words.counted(goals.length, "requirement")} met${soFar}`;
+}
+
+/** @param {OpenedChallenge} challenge @param {(goal: ListedGoal) => (() => void) | undefined} watcherOf */
+export function createRequirements({ requirements, given_up }, watcherOf) {
+  const [open, summary, folded] = [element("div"), element("summary"), element("div")];
+  const fold = element("details", { className: "challenge-fold" }, summary, folded);
+
+  return {
+    box: element("div", { className: "challenge-requirements" }, open, fold),
+    /** @param {ChallengeGoal[]} results The results for the current store, if it has run. */
+    show(results) {
+      /** @type {ListedGoal[]} */
+      const goals = results.length > 0 ? results : requirements;
+      const rows = goals.map((goal) => ({
+        ...goal,
+        tag: goal.is_new ? "New" : goal.status === "missed" ? "Now fails" : "",
+        // The picture explains a run.
+        finding: null,
+        detail: goal.status === "unknown" || (goal.status === "missed" && !goal.run?.script) ? goal.detail : "",
+      }));
+      const isFolded = (/** @type {ListedGoal} */ goal) => (goal.status ? isMet(goal) : !goal.is_new);
+      const [done, left] = [rows.filter(isFolded), rows.filter((it) => !isFolded(it))];
+      open.replaceChildren(left.length > 0 ? goalList(left, watcherOf) : "");
+      summary.textContent = describeFold(goals, done.length);
+      folded.replaceChildren(goalList(done, watcherOf), ...titledList("Given up", given_up));
+      fold.hidden = done.length === 0;
+    },
+  };
+}

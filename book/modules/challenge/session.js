@@ -1,0 +1,144 @@
+// What the main and the system challenges share: the saved draft, the edits of other tabs, the judge and the hints.
+import { kvorum } from "../kvorum.js";
+import { callChallenge } from "./calls.js";
+
+/** @param {string} id @param {boolean} isReview @param {AbortSignal} [signal] Stops the session's listeners. */
+export async function openSession(id, isReview, signal) {
+  const [challenge] = await Promise.all([
+    callChallenge("open", { id, review: isReview }),
+    kvorum.load("apps/work/main.js"),
+  ]);
+  const { work, drawings } = kvorum;
+  const { round, design } = challenge;
+
+  const [drafts, name] = [work.drafts(`challenge/${challenge.id}/`), `${round}`];
+  await drafts.refresh();
+  /** The stored version that the board is based on. @type {ChallengeDraft | undefined} */
+  let base = drafts.get(name);
+  const isSolved = design.origin === "solved";
+  /** Returns whether a draft belongs to the design that the challenge opens with now. @param {ChallengeDraft} it */
+  const continues = (it) =>
+    (it.opening === undefined ? !isSolved : it.opening === design.text) || (isSolved && !!it.passed);
+  // A solution that was shown must not be waiting when its challenge comes back.
+  const isSpoiled = !!base?.solution && [base.solution, base.passed].includes(base.text);
+  const isResumed = !!base && continues(base) && !isSpoiled;
+  /** @type {ChallengeDraft} */
+  const draft = { text: design.text, hints: 0, ...(isResumed && base), opening: design.text };
+  // The hints were counted with the pass.
+  if (isSolved && base?.opening !== design.text) draft.hints = 0;
+  /** Says where a drawing that this one replaced is kept. */
+  let replaced = "";
+  /** @param {ChallengeDraft} other @param {string} cause */
+  const setAside = (other, cause) => {
+    if (![draft.text, other.opening, other.passed, other.solution].includes(other.text))
+      replaced = `${cause} ${drawings.keepCopy(challenge.title, other.text)}`;
+  };
+  /** A pass changes the design that the challenge opens with elsewhere. @param {ChallengeDraft} it */
+  const isShared = (it) => continues(it) || !!it.passed;
+  /** @param {{ base?: ChallengeDraft, theirs: ChallengeDraft, mine: ChallengeDraft }} conflict */
+  const resolve = ({ base, theirs, mine }) => {
+    const baseText = base?.text ?? design.text;
+    if (isShared(theirs)) draft.hints = Math.max(mine.hints, theirs.hints);
+    if (isShared(theirs) && mine.text === baseText)
+      return { ...theirs, ...mine, hints: draft.hints, text: theirs.text };
+    if (theirs.text !== baseText) setAside(theirs, "Another tab or the terminal had different edits.");
+    return { ...mine, hints: draft.hints };
+  };
+  const saveDraft = () => {
+    const edited = base;
+    base = { ...draft };
+    drafts.set(name, draft, { base: edited, resolve });
+    return work.settled();
+  };
+  if (base && !isResumed) {
+    setAside(base, "Your earlier draft started from a different design.");
+    await saveDraft();
+  }
+
+  /** @template {keyof ChallengeReplies} Name @param {Name} name @param {object} request */
+  const call = (name, request) => callChallenge(name, { id: challenge.id, round, ...request });
+
+  let startedMs = Date.now();
+  /** The hints, and the design that they are about. @type {{ text: string, hints: string[] }} */
+  let advice = { text: "", hints: [] };
+  /** Another tab's draft, while the board loads it. @type {ChallengeDraft | undefined} */
+  let arriving;
+
+  /** Updates the hints that were taken, so that they are about the current design. */
+  const loadHints = async () => {
+    const { text } = draft;
+    if (draft.hints > 0 && advice.text !== text) advice = { text, ...(await call("hints", { text })) };
+  };
+
+  return {
+    challenge,
+    draft,
+    call,
+    loadHints,
+    hints: () => advice.hints.slice(0, draft.hints),
+    /** Says that the work isn't being saved, or that another version was set aside. */
+    warning: () => work.problem() ?? replaced,
+    /** Calls `listener` when the warning may have changed. @param {() => void} listener */
+    onWarning: (listener) => work.onSave(listener, signal),
+    /** Saves an edit. @param {string} text */
+    keep(text) {
+      draft.text = text;
+      if (text === arriving?.text) base = arriving;
+      else saveDraft();
+    },
+    /** Starts over, and keeps a copy of the draft on the Whiteboard page. */
+    async discardDraft() {
+      drawings.keepCopy(challenge.title, draft.text);
+      draft.text = design.text;
+      await saveDraft();
+    },
+    /**
+     * Runs a design, and records the attempt unless it is a preview.
+     * @param {{ text: string, is_preview?: boolean, hints?: number }} request
+     * @param {(verdict: ChallengeVerdict) => void} onProvisional
+     */
+    async judge(request, onProvisional) {
+      const sent = { hints: draft.hints, elapsed_ms: Date.now() - startedMs, ...request };
+      if (!request.is_preview) replaced = "";
+      let verdict = await call("check", { ...sent, provisional: !window.kvorumSkipsProvisional });
+      if (verdict.provisional) {
+        for (const goal of verdict.goals.filter((it) => it.status === "met" && (it.finding || it.run)))
+          [goal.status, goal.detail] = ["provisional", "No counterexample so far. Still searching…"];
+        onProvisional(verdict);
+        verdict = await call("check", sent);
+      }
+      if (!request.is_preview) startedMs = Date.now();
+      if (verdict.is_passed && !request.is_preview) {
+        draft.passed = request.text;
+        await saveDraft();
+      }
+      return verdict;
+    },
+    /** Returns a solution. A pass in the same sitting then counts only as seen. */
+    async takeSolution() {
+      const { text } = await call("solution", { text: draft.text });
+      draft.solution = text;
+      return text;
+    },
+    /** Reveals the next hint, or the first `count` of them. */
+    async takeHint(count = draft.hints + 1) {
+      draft.hints = Math.min(Math.max(draft.hints, count), challenge.hint_count);
+      await Promise.all([saveDraft(), loadHints()]);
+    },
+    /** @param {() => Promise<unknown>} settle Waits for the board's edits. @param {(text: string) => Promise<void>} setText */
+    followOtherTabs(settle, setText) {
+      const follow = kvorum.coalesced(async () => {
+        await settle();
+        /** @type {ChallengeDraft | undefined} */
+        const stored = drafts.get(name);
+        if (!stored || !isShared(stored)) return;
+        draft.hints = Math.max(draft.hints, stored.hints);
+        if (stored.text === draft.text) return;
+        arriving = stored;
+        await setText(stored.text);
+        arriving = undefined;
+      });
+      drafts.watch(name, follow, signal);
+    },
+  };
+}

@@ -1,0 +1,96 @@
+//! Records the calls behind a new learner's first pictures, so that the static site shows them before it has downloaded
+//! any WebAssembly. `book/modules/recorded.js` looks each request up, and sends one that isn't here to its module.
+
+use kvorum::base::stop::Stop;
+use kvorum_lessons::interview::calls;
+use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::{MemoryStudyStore, Prompt};
+use kvorum_stage::handle_stateless_call;
+use kvorum_study::quiz::StudyCoach;
+use serde_json::{Value, json};
+
+use super::Files;
+use crate::BookError;
+
+const BOARD_CALL: &str = "interview/board";
+
+/// Makes a page's calls on an empty progress log, and keeps each request with its reply.
+struct Recorder {
+    coach: StudyCoach,
+    calls: Vec<Value>,
+}
+
+impl Recorder {
+    fn call(&mut self, call: &str, request: &Value) -> Result<Value, BookError> {
+        let reply = match call.split_once('/') {
+            Some(("study", name)) => {
+                let reply = self
+                    .coach
+                    .call(name, request, &MemoryStudyStore::default(), 0);
+                reply.map_err(|it| it.message)
+            }
+            Some((_, name)) => calls::call(name, request, Vec::new(), &|| 0)
+                .map(|it| it.body)
+                .map_err(|it| it.message),
+            None => handle_stateless_call(call, request, &Stop::default()).map_err(|it| it.message),
+        };
+        let reply = reply
+            .map_err(|why| BookError::Render(format!("could not record the call {call}: {why}")))?;
+        self.calls
+            .push(json!({ "call": call, "request": request, "reply": reply }));
+        Ok(reply)
+    }
+
+    /// Runs a script as the open store's picture does.
+    fn run(&mut self, script: &Value, is_edited: bool) -> Result<(), BookError> {
+        let request =
+            json!({ "script": script, "edited": is_edited, "still": false, "open": true });
+        self.call("run", &request).map(drop)
+    }
+
+    fn draw_at_rest(&mut self, text: &Value, store: &Value) -> Result<(), BookError> {
+        let request = json!({ "store_call": "describe", "text": text, "store": store });
+        let described = self.call(BOARD_CALL, &request)?;
+        self.run(&described["script"], true)
+    }
+
+    /// Writes the calls so far as a script, because a site that is opened from a folder can't fetch a file.
+    fn save_as(&mut self, name: &str, files: &mut Files) {
+        let calls = Value::Array(std::mem::take(&mut self.calls));
+        let script = format!("kvorum.files[\"recorded/{name}\"] = {calls};\n");
+        files.insert(format!("recorded/{name}.js"), script.into());
+    }
+}
+
+/// Adds the recordings of the first challenge's failure, and of the store that the home page shows before any pass.
+pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
+    let bank_error = |error: kvorum_quiz::BankError| BookError::Bank(error.to_string());
+    let mut recorder = Recorder {
+        coach: StudyCoach::new(
+            kvorum_lessons::internal::course_bank().map_err(bank_error)?,
+            Prompt::embedded().map_err(bank_error)?,
+            Vec::new(),
+        ),
+        calls: Vec::new(),
+    };
+
+    let id = &challenge_outlines()[0].id;
+    let opened = recorder.call(
+        "study/challenge-open",
+        &json!({ "id": id, "review": false }),
+    )?;
+    let (text, store) = (&opened["failing"], &opened["store"]);
+    recorder.call(BOARD_CALL, &json!({ "action": "edit", "text": text }))?;
+    recorder.draw_at_rest(text, store)?;
+    let check =
+        json!({ "id": id, "round": 0, "text": text, "is_preview": true, "provisional": true });
+    let verdict = recorder.call("study/challenge-check", &check)?;
+    recorder.run(&verdict["goals"][0]["run"]["script"], false)?;
+    recorder.save_as("first-challenge", files);
+
+    // Until the first pass, all three stores are the same.
+    let list = recorder.call("study/challenge-list", &json!({}))?;
+    recorder.draw_at_rest(&list["stores"][0]["text"], store)?;
+    recorder.save_as("first-store", files);
+    Ok(())
+}
