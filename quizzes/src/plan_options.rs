@@ -1,5 +1,5 @@
-//! Saves which optional parts the study plan includes: the coding round, the project and the level. Each
-//! choice is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
+//! Saves which optional parts the study plan includes: the short path, the coding round, the project and the level.
+//! Each choice is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
 
 use std::borrow::Cow;
 
@@ -9,13 +9,14 @@ use crate::{Attempt, AttemptKind, Bank, LESSON_COUNT, STAFF_CHAPTER};
 
 const CODING_ROUND_ITEM: &str = "plan/coding-round";
 const PROJECT_ITEM: &str = "plan/project";
+const SHORT_PATH_ITEM: &str = "plan/short-path";
 const STAFF_LEVEL_ITEM: &str = "plan/staff-level";
 const MID_LEVEL_ITEM: &str = "plan/mid-level";
 
 /// The seniority that the learner is interviewing for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PlanLevel {
-    /// The plan has the essentials, and no deep dives.
+    /// The plan has no deep dives.
     Mid,
     /// The plan adds the deep dives for senior interviews.
     #[default]
@@ -88,10 +89,31 @@ pub(crate) fn is_plan_option(attempt: &Attempt) -> bool {
         && [
             CODING_ROUND_ITEM,
             PROJECT_ITEM,
+            SHORT_PATH_ITEM,
             STAFF_LEVEL_ITEM,
             MID_LEVEL_ITEM,
         ]
         .contains(&attempt.item.as_str())
+}
+
+/// Returns whether the learner has only two hours, so that the plan starts with the short path. It is off by default.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read.
+pub fn is_short_path(store: &dyn StudyStore) -> Result<bool, RecordError> {
+    is_option_enabled(store, SHORT_PATH_ITEM)
+}
+
+/// Chooses the short path, or the whole one.
+///
+/// # Errors
+/// Returns [`RecordError`] if the choice can't be saved.
+pub fn set_short_path(
+    store: &dyn StudyStore,
+    is_short: bool,
+    at_ms: i64,
+) -> Result<(), RecordError> {
+    save_option(store, SHORT_PATH_ITEM, is_short, at_ms)
 }
 
 /// Returns whether the learner has added the coding round to the plan. It is off by default.

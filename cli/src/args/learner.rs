@@ -223,7 +223,11 @@ pub(crate) struct PlanOptions {
     /// Set and save whether the plan includes the stages of `kvorum project` [default: off]
     #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]
     pub project: Option<String>,
-    /// Check off the first unfinished reading task of today
+    /// Set and save whether you have only two hours. The plan then starts with the 12 most important units and the
+    /// overview, in one sitting [default: off]
+    #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]
+    pub short: Option<String>,
+    /// Check off today's first unfinished unit or reading task
     #[arg(long)]
     pub done: bool,
     /// Write the plan to a calendar file, such as plan.ics. To write to standard output, use `-`

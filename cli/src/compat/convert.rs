@@ -19,6 +19,7 @@ impl From<&Command> for CliCommand {
                 schedule: args.clone(),
                 level: None,
                 project: None,
+                short: None,
                 done: false,
                 calendar: None,
             }),

@@ -1,20 +1,17 @@
-//! `kvorum plan`: shows today's study plan.
+//! `kvorum plan`: shows the path by day.
 
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_quiz::internal::{Activity, PlanLevel, set_plan_level};
-pub(crate) use kvorum_quiz::plan::MINUTES_USUAL;
-use kvorum_quiz::plan::{
-    DailyPlan, StudyBlock, day_text, mark_reading_task_done, parse_interview_date, render_plan,
-};
+use kvorum_quiz::internal::path::{PathProgress, mark_unit_read};
+use kvorum_quiz::internal::path_plan::{PathPlan, Task, set_short_path};
+use kvorum_quiz::internal::{PlanLevel, set_plan_level};
+use kvorum_quiz::plan::{MINUTES_USUAL, day_text, parse_interview_date};
 use kvorum_quiz::record::InterviewPlan;
-use kvorum_quiz::{
-    Clock as _, Record, SystemClock, plans_coding_round, set_coding_round, set_project_planned,
-};
+use kvorum_quiz::{Bank, Clock as _, Record, SystemClock, set_coding_round, set_project_planned};
 
 use crate::args::PlanOptions;
-use crate::console::name::with_program_name;
+use crate::console::name::{name, with_program_name};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 use crate::files::{STANDARD, write_file};
@@ -26,8 +23,7 @@ pub use crate::compat::commands::plan;
 /// The interview time that is saved when there is no date.
 const NO_DATE_MS: i64 = 0;
 
-/// Prints today's study plan and its expected benefit. Saves the interview date, the daily study time and the choice
-/// of the coding round if they are given.
+/// Prints the path by day. Saves the interview date, the daily study time and the options that are given.
 ///
 /// # Errors
 /// Returns [`Stop::Usage`] for an invalid date, and [`Stop::Environment`] if the progress database can't be used.
@@ -50,6 +46,7 @@ pub(crate) fn run_plan(
         || args.minutes.is_some()
         || args.coding_round.is_some()
         || options.project.is_some()
+        || options.short.is_some()
         || options.level.is_some();
     let record = match has_settings || options.done {
         true => record::open(db, terminal)?,
@@ -60,6 +57,9 @@ pub(crate) fn run_plan(
     }
     if let Some(choice) = &options.project {
         set_project_planned(&record, choice == "on", now_ms).map_err(record::database_error)?;
+    }
+    if let Some(choice) = &options.short {
+        set_short_path(&record, choice == "on", now_ms).map_err(record::database_error)?;
     }
     if let Some(level) = options.level.as_deref().and_then(PlanLevel::from_name) {
         set_plan_level(&record, level, now_ms).map_err(record::database_error)?;
@@ -81,68 +81,110 @@ pub(crate) fn run_plan(
     if let Some(plan) = wanted.filter(changed) {
         record.keep_plan(&plan).map_err(record::database_error)?;
     }
-    let mut daily = compute_and_pin_daily_plan(&record, interview_ms, minutes, db, terminal)?;
+    let (bank, offers) = (record::bank()?, available_exercises(db, terminal)?);
+    let load_plan = || {
+        PathPlan::for_schedule(
+            &record,
+            &bank,
+            (interview_ms, minutes),
+            SystemClock.now_ms(),
+            &offers,
+        )
+        .map_err(record::quiz_error)
+    };
     if options.done {
-        let is_open = |task: &&StudyBlock| task.is_reading() && !task.is_done;
-        let task = daily.plan.today.iter().find(is_open);
-        let Some(task) = task.filter(|_| daily.past_interview_ms.is_none()) else {
-            let message = "today's plan has no reading left to check off; your answers check off the other tasks";
-            return Err(Stop::Usage(message.to_owned()));
-        };
-        mark_reading_task_done(&record, task, SystemClock.now_ms())
-            .map_err(record::database_error)?;
-        daily = compute_and_pin_daily_plan(&record, interview_ms, minutes, db, terminal)?;
+        check_off_next_text(&load_plan()?, &record)?;
     }
+    let mut plan = load_plan()?;
+    // A read-only database still has a plan to show.
+    drop(plan.save_time_zone(&record));
     if let Some(path) = &options.calendar {
-        write_calendar(&daily, path, terminal)?;
+        write_calendar(&plan, path, terminal)?;
     } else if args.json {
-        let mut report = serde_json::json!(daily.plan);
-        for (at, task) in daily.plan.today.iter().enumerate() {
-            report["today"][at]["activity"] = Activity::for_block(task).name().into();
-        }
-        report["completion"] = serde_json::json!(daily.completion);
-        report["past_interview_ms"] = serde_json::json!(daily.past_interview_ms);
-        writeln!(terminal, "{report}")?;
+        print_json(&plan, &record, &bank, terminal)?;
     } else {
-        let has_coding_round = plans_coding_round(&record).map_err(record::database_error)?;
-        print_plan(&daily, has_coding_round, terminal)?;
+        let progress = PathProgress::load(&record, &bank, SystemClock.now_ms());
+        print_plan(&plan, &progress.map_err(record::database_error)?, terminal)?;
     }
     Ok(Exit::Done)
 }
 
-fn print_plan(
-    daily: &DailyPlan,
-    has_coding_round: bool,
+fn check_off_next_text(plan: &PathPlan, record: &Record) -> Result<(), Stop> {
+    let is_text = |task: &&Task| task.is_open() && (task.is_reading() || task.unit().is_some());
+    let task = plan.today.iter().find(is_text);
+    let Some(task) = task.filter(|_| plan.past_interview_ms.is_none()) else {
+        let message = "today's plan has no unit or reading left to check off; your answers check off the other tasks";
+        return Err(Stop::Usage(message.to_owned()));
+    };
+    let marked = match task.unit() {
+        Some(unit) => mark_unit_read(record, unit, SystemClock.now_ms()),
+        None => task.leave(record, SystemClock.now_ms()),
+    };
+    marked.map_err(record::database_error)
+}
+
+fn print_json(
+    plan: &PathPlan,
+    record: &Record,
+    bank: &Bank,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    terminal.print_prose(&describe_completion(daily))?;
-    if let Some(interview_ms) = daily.past_interview_ms {
+    let daily = plan
+        .to_daily_plan(record, bank)
+        .map_err(record::quiz_error)?;
+    let mut report = serde_json::json!(daily.plan);
+    for (at, task) in plan.today.iter().enumerate() {
+        report["today"][at]["activity"] = task.activity.name().into();
+    }
+    report["completion"] = serde_json::json!(daily.completion);
+    report["past_interview_ms"] = serde_json::json!(daily.past_interview_ms);
+    Ok(writeln!(terminal, "{report}")?)
+}
+
+fn print_plan(
+    plan: &PathPlan,
+    progress: &PathProgress,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    terminal.print_prose(&progress.figure())?;
+    if let Some(interview_ms) = plan.past_interview_ms {
         return ask_about_next_interview(interview_ms, terminal);
     }
-    let text = render_plan(&daily.plan, terminal.columns(), terminal.is_coloured());
-    write!(terminal, "{}", with_program_name(&text))?;
-    offer_placement_test(daily, terminal)?;
-    if !has_coding_round && daily.plan.days > 0 && daily.completion.before_today == 0.0 {
-        writeln!(terminal)?;
-        terminal.print_prose("If your interview has a coding round, make time for exercises:")?;
-        terminal.suggest_command("    ", "kvorum plan --coding-round on")?;
+    let text = plan.render(terminal.columns(), terminal.is_coloured());
+    writeln!(terminal, "{}", with_program_name(&text))?;
+    if plan.offers_placement {
+        terminal.suggest_command("To skip what you know:  ", "kvorum quiz --place")?;
     }
-    if !daily.has_interview_date {
-        let hint = "This plan assumes that your interview is in three weeks. To set the date, run: kvorum plan \
-             --interview DATE";
-        terminal.note(hint);
+    if progress.is_new() && !plan.settings.has_coding_round {
+        terminal.suggest_command("For a coding round:     ", "kvorum plan --coding-round on")?;
+    }
+    if progress.is_new() && !plan.settings.is_short {
+        terminal.suggest_command("With only two hours:    ", "kvorum plan --short on")?;
+    }
+    if plan.offers_placement {
+        writeln!(terminal)?;
+    }
+    let (task, step) = (plan.next_task().task, plan.next_step());
+    terminal.print_prose(&format!("Next: {}", step.text))?;
+    // A unit's command is the bare name, which `suggest_command` would take for a word.
+    terminal.suggest_command("    ", task.unit().map_or(&step.command, |_| name()))?;
+    if task.is_reading() && !plan.is_day_done() {
+        terminal.suggest_command("    Then: ", "kvorum plan --done")?;
+    }
+    if plan.interview_ms.is_none() {
+        terminal.note("To fit the plan to your interview, run: kvorum plan --interview DATE");
     }
     Ok(())
 }
 
-fn write_calendar(daily: &DailyPlan, path: &Path, terminal: &mut Terminal) -> Result<(), Stop> {
-    if let Some(interview_ms) = daily.past_interview_ms {
+fn write_calendar(plan: &PathPlan, path: &Path, terminal: &mut Terminal) -> Result<(), Stop> {
+    if let Some(interview_ms) = plan.past_interview_ms {
         return Err(Stop::Usage(format!(
             "your interview was on {}, so there is nothing to plan; set a new date with --interview DATE",
             day_text(interview_ms)
         )));
     }
-    let calendar = daily.to_icalendar(None);
+    let calendar = plan.to_icalendar(None);
     if path == Path::new(STANDARD) {
         return Ok(terminal.write_all(calendar.as_bytes())?);
     }
@@ -152,18 +194,6 @@ fn write_calendar(daily: &DailyPlan, path: &Path, terminal: &mut Terminal) -> Re
         path.display()
     ))?;
     Ok(())
-}
-
-pub(crate) fn describe_completion(daily: &DailyPlan) -> String {
-    let percent = daily.completion.percent();
-    let whole = match daily.has_interview_date || daily.past_interview_ms.is_some() {
-        true => "your plan",
-        false => "the course",
-    };
-    match daily.completion.percent_gained_today() {
-        0 => format!("You have completed {percent}% of {whole}."),
-        today => format!("You have completed {percent}% of {whole} (+{today} today)."),
-    }
 }
 
 pub(crate) fn ask_about_next_interview(
@@ -176,32 +206,4 @@ pub(crate) fn ask_about_next_interview(
     ))?;
     terminal.suggest_command("    Plan for it:   ", "kvorum plan --interview DATE")?;
     terminal.suggest_command("    Keep studying: ", "kvorum plan --interview none")
-}
-
-pub(crate) fn offer_placement_test(daily: &DailyPlan, terminal: &mut Terminal) -> Result<(), Stop> {
-    if !daily.offers_placement {
-        return Ok(());
-    }
-    writeln!(terminal)?;
-    terminal
-        .print_prose("If you already know some of this, a placement test can shorten lessons:")?;
-    terminal.suggest_command("    ", "kvorum quiz --place")
-}
-
-/// Returns today's plan for an interview at the timestamp `interview_ms`, and fixes its tasks for the rest of the day.
-pub(crate) fn compute_and_pin_daily_plan(
-    record: &Record,
-    interview_ms: Option<i64>,
-    minutes: u32,
-    db: Option<&Path>,
-    terminal: &mut Terminal,
-) -> Result<DailyPlan, Stop> {
-    let bank = record::bank()?;
-    let offers = available_exercises(db, terminal)?;
-    let now_ms = SystemClock.now_ms();
-    let mut daily = DailyPlan::from_store(record, &bank, interview_ms, minutes, now_ms, &offers)
-        .map_err(record::quiz_error)?;
-    // A read-only database still has a plan to show.
-    drop(daily.save_todays_tasks(record));
-    Ok(daily)
 }

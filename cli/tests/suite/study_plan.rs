@@ -11,7 +11,7 @@ use crate::command::Place;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// Simulates the passing of `days` days by shifting every timestamp in the progress database into the past.
-fn let_days_pass(place: &Place, days: i64) {
+pub(crate) fn let_days_pass(place: &Place, days: i64) {
     fn shift(value: &mut Value, by_ms: i64) {
         match value {
             Value::Object(fields) => {
@@ -57,6 +57,11 @@ fn does(place: &Place, block: &Value) -> String {
     let command = block["command"].as_str().unwrap();
     let words: Vec<&str> = command.split_whitespace().collect();
     assert_eq!(words[0], "kvorum");
+    if words.len() == 1 {
+        // The path's own tests play the units.
+        place.run(&["plan", "--done"]).ends_with(0).says("done  ");
+        return block["activity"].as_str().unwrap().to_owned();
+    }
     // The released parser doesn't know this subcommand, so running it is the only way to check it.
     if words[1] == "challenge" {
         place.run(&words[1..]).ends_with(0);
@@ -82,25 +87,20 @@ fn does(place: &Place, block: &Value) -> String {
 #[test]
 fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
     let place = Place::new();
-    let args = ["plan", "--interview", "in 3 weeks", "--minutes", "60"];
-    place.run(&args).ends_with(0).says("60 minutes per day");
+    let args = ["plan", "--interview", "in 3 weeks", "--minutes", "150"];
+    place.run(&args).ends_with(0).says("150 minutes per day");
     let mut kinds = Vec::new();
-    for passing in [1, 1, 1, 15, 1, 1, 1] {
+    for passing in [1, 1, 1, 18, 1] {
         let blocks = today(&place);
         assert!(!blocks.is_empty());
-        let next = |command: &str| {
-            let out = place.run(&[command]).ends_with(0).out;
-            let next = out.rsplit_once("\nNext: ").unwrap().1;
-            next.split("\n\n").next().unwrap().trim().to_owned()
-        };
-        assert_eq!(next("plan"), next("progress"));
-        for at in 0..blocks.len() {
-            // One task can complete another, as a lesson does its model answer.
-            let block = &today(&place)[at];
-            if block["is_done"] == false {
-                kinds.push(does(&place, block));
-            }
-        }
+        let progress = place.run(&["progress", "--json"]).ends_with(0);
+        let progress: Value = serde_json::from_str(&progress.out).unwrap();
+        let next = &progress["next"]["command"];
+        assert_eq!(next, &blocks[0]["command"]);
+        let printed = place.run(&["plan"]).ends_with(0).out;
+        let (_, printed) = printed.rsplit_once("\nNext: ").unwrap();
+        assert!(printed.contains(&next.as_str().unwrap()["kvorum".len()..]));
+        kinds.extend(blocks.iter().map(|block| does(&place, block)));
         let left = today(&place);
         assert_eq!(left.len(), blocks.len(), "the plan of a day stays");
         let mut asked = left.iter().filter(|block| is_asking(block));
@@ -108,10 +108,9 @@ fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
         let_days_pass(&place, passing);
     }
     for kind in [
-        "overview",
-        "essentials",
-        "challenge",
-        "questions",
+        "unit",
+        "sheet",
+        "model_answer",
         "review",
         "speaking",
         "exam",
@@ -142,7 +141,9 @@ fn the_interview_date_follows_the_local_calendar() {
         };
         let day =
             |days: i64| day_text(SystemClock.now_ms() + hours_east * DAY_MS / 24 + days * DAY_MS);
-        run(&["plan"], hours_east).says(&format!("Interview on {}, in 21 days;", day(21)));
+        run(&["plan"], hours_east).says("No interview date;");
+        run(&["plan", "--interview", "in 3 weeks"], hours_east)
+            .says(&format!("Interview on {}, in 21 days;", day(21)));
         let today = format!("Interview on {}, today", day(0));
         run(&["plan", "--interview", "today"], hours_east).says(&today);
         place.feed(
@@ -157,7 +158,7 @@ fn the_interview_date_follows_the_local_calendar() {
                 let after = run(args, hours_east + 24).says(&over);
                 assert!(!after.out.contains(" min "), "{}", after.out);
             }
-            run(&["plan", "--interview", "none"], hours_east + 24).says(", in 21 days;");
+            run(&["plan", "--interview", "none"], hours_east + 24).says("No interview date;");
         }
     }
 }
@@ -168,11 +169,13 @@ fn answers_dated_in_the_future_come_due_and_are_not_counted_as_todays_work() {
     place
         .run(&["plan", "--interview", "in 3 weeks"])
         .ends_with(0);
-    for _ in 0..2 {
-        for block in today(&place).iter().filter(|block| is_asking(block)) {
-            does(&place, block);
-        }
+    for block in today(&place) {
+        does(&place, &block);
     }
+    does(
+        &place,
+        &serde_json::json!({ "command": "kvorum quiz --lesson 1 --count 4", "activity": "questions" }),
+    );
     let_days_pass(&place, -400);
     let blocks = today(&place);
     assert!(
@@ -200,6 +203,28 @@ fn the_plan_is_written_as_a_calendar_file() {
     }
     let missing = place.run(&["plan", "--calendar", "no/such/plan.ics"]);
     missing.ends_with(3).complains("cannot be written");
+}
+
+#[test]
+fn the_short_path_is_saved_and_has_twelve_units_and_the_overview() {
+    let place = Place::new();
+    let ran = place.run(&["plan", "--short", "on"]).ends_with(0);
+    ran.says("It skips Raft");
+    let activities = Vec::from_iter(today(&place).iter().map(|it| it["activity"].clone()));
+    assert_eq!(
+        activities,
+        [["unit"; 12].as_slice(), &["overview"]].concat()
+    );
+    for _ in &activities {
+        place.run(&["plan", "--done"]).ends_with(0);
+    }
+    let ran = place.run(&["plan", "--done"]).ends_with(2);
+    ran.complains("no unit or reading left");
+    place.run(&["plan"]).ends_with(0).says("do unit 3,");
+    place.run(&["plan", "--short", "off"]).ends_with(0);
+    assert!(today(&place).len() < activities.len());
+    let ran = place.run(&["plan", "--short", "maybe"]).ends_with(2);
+    ran.complains("on, off");
 }
 
 #[test]

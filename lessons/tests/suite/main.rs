@@ -19,7 +19,6 @@ mod learners_tests_run;
 mod object_arguments;
 mod older_designs;
 mod path_units;
-mod reading_times_fit;
 mod record_arguments;
 mod shrunk_cases_are_true;
 mod solution_verdicts;

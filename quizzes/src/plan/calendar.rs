@@ -3,15 +3,15 @@
 use jiff::Timestamp;
 use jiff::civil::Date;
 
-use super::DailyPlan;
-use super::block::short_descriptions;
+use crate::internal::path_plan::task::capitalize;
+use crate::internal::path_plan::{PathPlan, Task, short_names, total_minutes};
 use crate::typed::today;
 
 /// The maximum length of a line without its line ending, in bytes.
 const LINE_BYTES_MAX: usize = 75;
 const MINUTE_MS: i64 = 60_000;
 
-impl DailyPlan {
+impl PathPlan {
     /// Returns the plan as an iCalendar file. An event's id depends only on its date, so importing a newer file updates
     /// the events. `home` is the address of the course's home page, if it is on the web.
     #[must_use]
@@ -28,26 +28,35 @@ impl DailyPlan {
         file.push_line("BEGIN:VCALENDAR");
         file.push_line("VERSION:2.0");
         file.push_line("PRODID:-//Kvorum//Study plan//EN");
-        let days = std::iter::once(&self.plan.today).chain(&self.later_days);
         let dates = today(self.now_ms).series(jiff::Span::new().days(1));
-        for ((ahead, tasks), date) in (0..).zip(days).zip(dates) {
-            let minutes: u32 = tasks.iter().map(|task| task.minutes).sum();
-            let briefs = short_descriptions(tasks);
-            let title = match self.has_interview_date && ahead == self.plan.days {
+        for ((ahead, tasks), date) in (0..).zip(self.days()).zip(dates) {
+            let (minutes, names) = (total_minutes(tasks), short_names(tasks));
+            let title = match self.settings.days == Some(ahead) {
                 true => "Kvorum: interview day".to_owned(),
                 false if tasks.is_empty() => "Kvorum: free practice".to_owned(),
-                false => format!("Kvorum, {minutes} min: {}", briefs.join(", ")),
+                false => format!("Kvorum, {minutes} min: {}", names.join(", ")),
             };
-            let tasks = tasks.iter().map(|task| format!("- {}\n", task.what));
+            let tasks = tasks.iter().map(describe_task);
             let advice = format!(
                 "The plan adapts to your answers. For the current one, open {}.",
-                home.unwrap_or("Today in the course, or run kvorum plan")
+                home.unwrap_or("the path in the course, or run kvorum plan")
             );
             file.push_event(date, &title, &(String::from_iter(tasks) + &advice), home);
         }
         file.push_line("END:VCALENDAR");
         file.text
     }
+}
+
+/// Returns a task's line in an event, followed by a line for each challenge in its unit.
+fn describe_task(task: &Task) -> String {
+    let line = format!(
+        "- {} ({} min)\n",
+        capitalize(&task.instruction()),
+        task.minutes
+    );
+    let challenges = task.challenge_titles().into_iter();
+    challenges.fold(line, |text, title| text + "  Challenge: " + title + "\n")
 }
 
 struct CalendarFile {

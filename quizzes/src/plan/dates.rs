@@ -35,7 +35,7 @@ pub(crate) fn is_upcoming(interview_ms: i64, now_ms: i64) -> bool {
 }
 
 /// Returns the interview day to plan for. If there is no upcoming interview, that day is three weeks from today.
-pub(super) fn interview_ms_or_default(interview_ms: Option<i64>, now_ms: i64) -> i64 {
+pub(crate) fn interview_ms_or_default(interview_ms: Option<i64>, now_ms: i64) -> i64 {
     let upcoming = interview_ms.filter(|interview_ms| is_upcoming(*interview_ms, now_ms));
     upcoming.unwrap_or_else(|| {
         let usual = today(now_ms).saturating_add(jiff::Span::new().days(USUAL_DAYS));
@@ -65,7 +65,7 @@ pub fn day_text(interview_ms: i64) -> String {
 }
 
 /// Formats the date `days` days after the learner's local date, such as `Tue 22 Dec`.
-pub(super) fn format_day_ahead(now_ms: i64, days: i64) -> String {
+pub(crate) fn format_day_ahead(now_ms: i64, days: i64) -> String {
     let day = today(now_ms).checked_add(jiff::Span::new().days(days));
     day.map_or_else(
         |_| String::new(),

@@ -1,111 +1,124 @@
-//! Renders a study plan as terminal text.
+//! Renders the plan as terminal text.
 
-use super::{StudyPlan, day_text, format_days_from_now};
-use crate::lesson::{LESSON_COUNT, lesson_title};
-use crate::screen_text::{ScreenText, to_percent};
+use super::{day_text, format_day_ahead, format_days_from_now};
+use crate::internal::path::units;
+use crate::internal::path_plan::task::capitalize;
+use crate::internal::path_plan::{
+    Activity, PathPlan, Task, TaskStatus, short_names, total_minutes,
+};
+use crate::screen_text::ScreenText;
 
-/// The number of weakest lessons to list.
-const WEAKEST_SHOWN: usize = 3;
-/// The number of later days to list, so that today's tasks stay on the screen.
-const DAYS_SHOWN: usize = 3;
+/// The indentation that aligns continuation lines with a task's description.
+const BESIDE: &str = "           ";
+/// The fewest later days to list. The list goes on until the path ends with a mock interview.
+const DAYS_SHOWN_MIN: usize = 3;
 
-/// Renders the full study plan for a terminal that is `width` columns wide.
-#[must_use]
-pub fn render_plan(plan: &StudyPlan, width: usize, colour: bool) -> String {
-    let mut text = ScreenText::new(width, colour);
-    let days = format_days_from_now(plan.days);
-    text.push_heading(&format!(
-        "Interview on {}, {days}; {} minutes per day",
-        day_text(plan.interview_ms),
-        plan.minutes
-    ));
-    text.push_raw("\n")
-        .push_raw(&render_today(plan, width, colour));
-    if !plan.ahead.is_empty() {
-        text.push_raw("\n").push_heading("Coming up");
-    }
-    for day in plan.ahead.iter().take(DAYS_SHOWN) {
-        let lead = format!("  {:<10}  ", day.day);
-        text.push_indented(&lead, &" ".repeat(lead.len()), &day.work.join(", "));
-    }
-    if plan.ahead.len() > DAYS_SHOWN {
-        text.push_indented("  ", "  ", "To get every day, add --calendar plan.ics.");
-    }
-    text.push_raw("\n");
-    if plan.days > 0 {
-        text.push_labeled("Before the interview", &describe_coverage(plan));
-    }
-    let worth = format!(
-        "today you would score about {}% on an exam of new questions. On interview day, expect {}% if you stop \
-         studying now, or {}% if you follow this plan.",
-        to_percent(plan.now),
-        to_percent(plan.on_the_day_without),
-        to_percent(plan.on_the_day_with)
-    );
-    text.push_labeled("Outlook", &worth);
-    let weakest = plan.weakest.iter().take(WEAKEST_SHOWN).map(|weak| {
-        let title = lesson_title(weak.lesson).unwrap_or_default();
-        format!("{} {title} ({}%)", weak.lesson, to_percent(weak.share))
-    });
-    let weakest: Vec<String> = weakest.collect();
-    if !weakest.is_empty() {
-        text.push_labeled(
-            "Weakest lessons on interview day",
-            &format!("{}.", weakest.join(", ")),
-        );
-    }
-    let next = plan.next_step();
-    text.push_raw("\n").push_labeled("Next", &next.text);
-    text.push_raw(&format!("    {}\n", next.command));
-    text.into_text()
-}
+impl PathPlan {
+    /// Renders the path by day, for a terminal that is `width` columns wide.
+    #[must_use]
+    pub fn render(&self, width: usize, has_color: bool) -> String {
+        let mut text = ScreenText::new(width, has_color);
+        let date = match self.interview_ms.zip(self.settings.days) {
+            Some((at_ms, days)) => format!(
+                "Interview on {}, {}",
+                day_text(at_ms),
+                format_days_from_now(days)
+            ),
+            None => "No interview date".to_owned(),
+        };
+        text.push_heading(&format!(
+            "{date}; {} minutes per day",
+            self.settings.minutes
+        ));
+        if let Some(notice) = self.describe_short_path() {
+            text.push_paragraphs(&notice);
+        }
+        text.push_raw("\n").push_heading("Today");
+        if self.today.is_empty() {
+            text.push_indented("  ", "  ", "Nothing is planned for today.");
+        }
+        for task in &self.today {
+            push_task(&mut text, task);
+        }
 
-/// Renders only today's activities.
-#[must_use]
-pub fn render_today(plan: &StudyPlan, width: usize, colour: bool) -> String {
-    let mut text = ScreenText::new(width, colour);
-    text.push_heading("Today");
-    if plan.today.is_empty() {
-        let none = "No activity fits in the time available. Add more time with --minutes.";
-        text.push_indented("  ", "  ", none);
-    }
-    let mut is_first_reading = true;
-    for block in &plan.today {
-        let (what, why) = (&block.what, &block.why);
-        if block.is_done {
-            text.push_indented("     done  ", BESIDE, &format!("{what}."));
-        } else {
-            let lead = format!("  {:>3} min  ", block.minutes);
-            text.push_indented(&lead, BESIDE, &format!("{what}: {why}."));
-            text.push_raw(&format!("{BESIDE}{}\n", block.command));
-            if block.is_reading() && std::mem::take(&mut is_first_reading) {
-                text.push_raw(&format!("{BESIDE}Then: kvorum plan --done\n"));
+        let is_mock = |task: &Task| matches!(task.activity, Activity::Mock);
+        let mut days = self.days();
+        let shown = days.position(|tasks| tasks.iter().any(is_mock));
+        let shown = shown.map_or(usize::MAX, |day| day.max(DAYS_SHOWN_MIN));
+        // Leaving out a single day would save no room.
+        let is_cut = self.later_days.len().saturating_sub(1) > shown;
+        if !self.later_days.is_empty() {
+            text.push_raw("\n").push_heading("Coming up");
+        }
+        let days = (1..).zip(&self.later_days);
+        for (day, tasks) in days.take(if is_cut { shown } else { usize::MAX }) {
+            let date = format!("  {:<10}  ", format_day_ahead(self.now_ms, day));
+            let indent = " ".repeat(date.len());
+            for (at, line) in self.describe_day(tasks).iter().enumerate() {
+                text.push_indented(if at == 0 { &date } else { &indent }, &indent, line);
             }
         }
+        if is_cut {
+            text.push_indented(
+                "  ",
+                "  ",
+                "To get the other days, add --calendar plan.ics.",
+            );
+        }
+        text.into_text()
     }
-    text.into_text()
+
+    /// Describes a later day, with a line for each unit. The tasks before and after the units share a line.
+    fn describe_day(&self, tasks: &[Task]) -> Vec<String> {
+        let groups = tasks.chunk_by(|task, next| task.unit().is_none() && next.unit().is_none());
+        let mut lines = Vec::from_iter(groups.map(|group| match group[0].unit() {
+            Some(_) => capitalize(group[0].instruction().trim_start_matches("do ")),
+            None => capitalize(&short_names(group).join(", ")),
+        }));
+        let minutes = total_minutes(tasks);
+        match lines.last_mut() {
+            Some(last) if minutes > self.settings.minutes => {
+                *last = format!("{last} (a longer day: {minutes} min)")
+            }
+            Some(_) => {}
+            None => lines.push("Free practice".to_owned()),
+        }
+        lines
+    }
+
+    /// Says why the short path comes first, and what it leaves out, as long as some of it is left.
+    fn describe_short_path(&self) -> Option<String> {
+        let planned = Vec::from_iter(self.days().flatten().filter(|task| task.is_open()));
+        let is_short = |task: &&Task| task.unit().is_some_and(|unit| unit.is_short);
+        if !self.is_short_first || !planned.iter().any(is_short) {
+            return None;
+        }
+        let short = units().iter().filter(|unit| unit.is_short).count();
+        let lead = match self.settings.is_short {
+            true => "Today you have the short path",
+            false => {
+                "The whole path won't fit before your interview, so this plan starts with the short path"
+            }
+        };
+        Some(format!(
+            "{lead}: {short} units and the overview. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing."
+        ))
+    }
 }
 
-/// The indentation that aligns continuation lines with an activity's description.
-const BESIDE: &str = "           ";
-
-/// Describes the lessons and exercises that fit in the time before the interview.
-fn describe_coverage(plan: &StudyPlan) -> String {
-    let exercises = match plan.exercises {
-        0 => String::new(),
-        1 => ", and has an exercise".to_owned(),
-        count => format!(", and has {count} exercises"),
+fn push_task(text: &mut ScreenText, task: &Task) {
+    let lead = match task.status {
+        TaskStatus::Open => format!("{} min", task.minutes),
+        TaskStatus::Done => "done".to_owned(),
+        TaskStatus::PutOff => "skipped".to_owned(),
     };
-    let lessons: Vec<String> = plan.lessons.iter().map(u8::to_string).collect();
-    // This advice is for the lessons that don't fit in the plan.
-    let sheets = " For the other lessons, read the cheat sheets: kvorum cheatsheet N.";
-    let (lessons, others) = match lessons.as_slice() {
-        all if all.len() == plan.weakest.len().max(LESSON_COUNT.into()) => {
-            ("the core ideas of all lessons".to_owned(), "")
-        }
-        [] => ("no lessons".to_owned(), ""),
-        [one] => (format!("lesson {one}"), sheets),
-        [most @ .., last] => (format!("lessons {} and {last}", most.join(", ")), sheets),
-    };
-    format!("the plan covers {lessons}{exercises}.{others}")
+    text.push_indented(
+        &format!("  {lead:>7}  "),
+        BESIDE,
+        &capitalize(&task.instruction()),
+    );
+    // Every unit has the same command, which follows the plan.
+    if task.is_open() && task.unit().is_none() {
+        text.push_raw(&format!("{BESIDE}{}\n", task.command));
+    }
 }

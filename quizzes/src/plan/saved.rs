@@ -1,16 +1,12 @@
-//! Saves a day's plan when it is first shown, so that the pages and the terminal show the same tasks all day.
+//! Saves the learner's time zone on each day that the plan is shown, which keeps each answer on its local day after
+//! they travel.
 //!
-//! A saved plan is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries
-//! it. It also records the learner's time zone, which keeps each answer on its local day after they travel.
-
-use std::collections::{BTreeMap, BTreeSet};
+//! The zone is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
+//! Earlier releases saved the day's tasks in the same entry. Those fields are ignored.
 
 use serde::{Deserialize, Serialize};
 
-use super::block::StudyBlock;
-use super::completion::DayStart;
 use crate::learner::memory::is_in_future;
-use crate::plan_options::PlanLevel;
 use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore, documents};
 use crate::typed::{day_number_at_offset, local_day_number, utc_offset_seconds};
 
@@ -18,66 +14,32 @@ const SAVED_PLAN_ITEM: &str = "plan/day";
 /// A trip that moves the clock forward by this many seconds can skip a whole date.
 const DATE_LINE_SECONDS: i64 = 12 * 60 * 60;
 
-/// What a plan was made for. When any of this changes, the day is planned again.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct PlanInputs {
-    pub interview_ms: Option<i64>,
-    pub minutes: u32,
-    pub has_coding_round: bool,
-    #[serde(default)]
-    pub is_staff: bool,
-    #[serde(default)]
-    pub is_mid: bool,
-    #[serde(default)]
-    pub has_project: bool,
-    /// The number of answers that the plan is based on. Only a placement test, an import or a reset changes it.
-    pub answers: usize,
-}
-
-impl PlanInputs {
-    pub(super) fn level(&self) -> PlanLevel {
-        match (self.is_staff, self.is_mid) {
-            (true, _) => PlanLevel::Staff,
-            (false, true) => PlanLevel::Mid,
-            (false, false) => PlanLevel::Senior,
-        }
-    }
-
-    pub(super) fn has_settings_of(&self, other: &Self) -> bool {
-        let answers = other.answers;
-        Self { answers, ..*self } == *other
-    }
-}
-
-/// One day's tasks, before any of them is checked off.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct SavedPlan {
+/// When and where a day's plan was first shown.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+struct SavedPlan {
     #[serde(skip)]
-    pub at_ms: i64,
-    pub utc_offset_seconds: i32,
-    pub inputs: PlanInputs,
-    pub tasks: Vec<StudyBlock>,
-    /// The item id of each exercise, by the command that starts it.
-    pub exercises: BTreeMap<String, String>,
-    /// Earlier releases didn't save this.
-    #[serde(default)]
-    pub start: Option<DayStart>,
+    at_ms: i64,
+    utc_offset_seconds: i32,
 }
 
 impl SavedPlan {
     /// Returns the date in the time zone where the plan was made, as the number of days since the Unix epoch.
-    pub(super) fn day_number(&self) -> i64 {
+    fn day_number(&self) -> i64 {
         day_number_at_offset(self.at_ms, self.utc_offset_seconds)
     }
+}
 
-    /// Saves the plan.
-    pub(super) fn save(&self, store: &dyn StudyStore) -> Result<(), RecordError> {
-        let text = serde_json::to_string(self).expect("a plan must serialize to JSON");
-        for entry in documents::split(SAVED_PLAN_ITEM, &text, self.at_ms) {
-            store.append(&entry)?;
-        }
-        Ok(())
-    }
+/// Saves the time zone that the learner is in at `at_ms`.
+pub(crate) fn save_time_zone(store: &dyn StudyStore, at_ms: i64) -> Result<(), RecordError> {
+    let plan = SavedPlan {
+        at_ms,
+        utc_offset_seconds: utc_offset_seconds(at_ms),
+    };
+    let text = serde_json::to_string(&plan).expect("a plan must serialize to JSON");
+    let entries = documents::split(SAVED_PLAN_ITEM, &text, at_ms);
+    entries
+        .iter()
+        .try_for_each(|entry| store.append(entry).map(drop))
 }
 
 /// The plans of all days, in the order that they were saved.
@@ -103,24 +65,20 @@ impl SavedPlans {
     }
 
     /// Returns the plan in effect. After a trip west it can be tomorrow's, because the learner has already begun that day.
-    pub(super) fn current(&self, now_ms: i64) -> Option<&SavedPlan> {
+    fn current(&self, now_ms: i64) -> Option<&SavedPlan> {
         let today = local_day_number(now_ms);
         let mut plans = self.0.iter();
         plans.rfind(|plan| plan.day_number() >= today && local_day_number(plan.at_ms) <= today)
     }
 
-    /// Returns the plan that was made last, among those for `day` and earlier days.
-    pub(super) fn latest_until(&self, day: i64) -> Option<&SavedPlan> {
-        let plans = self.0.iter().filter(|plan| plan.day_number() <= day);
-        plans.max_by_key(|plan| plan.at_ms)
+    pub(crate) fn has_current(&self, now_ms: i64) -> bool {
+        self.current(now_ms).is_some()
     }
 
-    /// Returns the last plan of each of `days` that has one, in the order of the days.
-    pub(super) fn for_days(&self, days: &BTreeSet<i64>) -> Vec<&SavedPlan> {
-        let plans = BTreeMap::from_iter(self.0.iter().map(|plan| (plan.day_number(), plan)));
-        days.iter()
-            .filter_map(|day| plans.get(day).copied())
-            .collect()
+    /// Returns the date of the learner's current day of study, as the number of days since the Unix epoch.
+    pub(crate) fn current_day(&self, now_ms: i64) -> i64 {
+        let current = self.current(now_ms);
+        current.map_or_else(|| local_day_number(now_ms), SavedPlan::day_number)
     }
 
     /// Returns the learner's date at `at_ms`, in the time zone where they were at that time.

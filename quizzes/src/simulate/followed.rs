@@ -1,8 +1,9 @@
 //! Checks the accuracy of the study plan's forecast. A simulated learner takes the placement test, is given a forecast,
 //! and then does what the plan says on every day until the interview.
 //!
-//! The learner learns from reading and from questions. Challenges, deep dives, exercises, speaking and mock interviews
-//! take their time but teach nothing, so the forecast gives no credit for them either.
+//! The learner learns from the units' text and from questions, and finishes each unit on the day that starts it.
+//! Challenges, deep dives, exercises, speaking and mock interviews take their time but teach nothing, so the forecast
+//! gives no credit for them either.
 
 use kvorum::base::hash::hash64_with;
 use kvorum::base::rng::Rng;
@@ -12,17 +13,14 @@ use crate::bank::{Bank, Question};
 use crate::challenge::Challenge;
 use crate::choose::{Chooser, QuestionPool, next_placement};
 use crate::error::QuizError;
-use crate::internal::Activity;
 use crate::internal::challenges::{self, ChallengeAttempt};
 use crate::internal::drills::drill_attempt;
+use crate::internal::path::{PathProgress, Unit, find_question, mark_follow_up_asked, units};
+use crate::internal::path_plan::{Activity, PathPlan, Task};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{Learner, typical_answer_ms};
 use crate::mock::mock_completed;
-use crate::plan::reading::sheet_fraction;
-use crate::plan::{
-    DailyPlan, MINUTES_USUAL, Offer, StudyBlock, StudyKind, StudyPlan, mark_reading_task_done,
-    parse_interview_date,
-};
+use crate::plan::{Offer, StudyBlock, StudyPlan, parse_interview_date};
 use crate::progress::Readiness;
 use crate::store::{Attempt, AttemptKind, InterviewPlan, MemoryStudyStore, StudyStore};
 
@@ -90,7 +88,10 @@ pub fn simulate_plan(
         minutes,
     })?;
     let placed_right = learner.take_placement_test()?;
-    let forecast = learner.current_plan()?;
+    let forecast = learner
+        .current_plan()?
+        .to_daily_plan(&learner.store, bank)?
+        .plan;
     let (at_start, without) = (
         learner.expected_exam_score(learner.now_ms),
         learner.expected_exam_score(interview_ms),
@@ -98,11 +99,11 @@ pub fn simulate_plan(
     let mut done = Vec::new();
     for day in 0..=i64::from(days) {
         learner.now_ms = learner.now_ms.max(start_ms + day * DAY_MS);
-        let today = learner.current_plan()?.today;
-        for block in today.iter().filter(|block| !block.is_done) {
-            learner.complete_block(block)?;
+        let plan = learner.current_plan()?;
+        done.push(plan.today.iter().map(StudyBlock::from_task).collect());
+        for task in plan.today.iter().filter(|task| task.is_open()) {
+            learner.complete_task(task)?;
         }
-        done.push(today);
     }
     Ok(FollowedPlan {
         placed_right,
@@ -137,15 +138,8 @@ struct PlanFollower<'b> {
 }
 
 impl PlanFollower<'_> {
-    fn current_plan(&self) -> Result<StudyPlan, QuizError> {
-        let settings = self.store.plan()?;
-        let interview_ms = settings.map(|settings| settings.interview_ms);
-        let minutes = settings.map_or(MINUTES_USUAL, |settings| settings.minutes);
-        let (store, offers) = (&self.store, &self.offers);
-        let mut daily =
-            DailyPlan::from_store(store, self.bank, interview_ms, minutes, self.now_ms, offers)?;
-        daily.save_todays_tasks(store)?;
-        Ok(daily.plan)
+    fn current_plan(&self) -> Result<PathPlan, QuizError> {
+        PathPlan::load(&self.store, self.bank, self.now_ms, &self.offers)
     }
 
     fn expected_exam_score(&self, at_ms: i64) -> f64 {
@@ -193,17 +187,11 @@ impl PlanFollower<'_> {
         Ok(right)
     }
 
-    fn take_quiz(&mut self, pool: QuestionPool, block: &StudyBlock) -> Result<(), QuizError> {
+    fn take_quiz(&mut self, pool: QuestionPool, task: &Task) -> Result<(), QuizError> {
         let seed = self.luck.next_u64();
-        let mut chooser = Chooser::new(
-            self.bank,
-            &self.store,
-            pool,
-            block.lesson,
-            seed,
-            self.now_ms,
-        )?;
-        for _ in 0..block.count {
+        let mut chooser =
+            Chooser::new(self.bank, &self.store, pool, task.lesson, seed, self.now_ms)?;
+        for _ in 0..task.count {
             let Some(pick) = chooser.next(self.now_ms) else {
                 break;
             };
@@ -213,66 +201,75 @@ impl PlanFollower<'_> {
         Ok(())
     }
 
-    fn complete_block(&mut self, block: &StudyBlock) -> Result<(), QuizError> {
-        let (lesson, begun_ms) = (block.lesson.unwrap_or(1), self.now_ms);
-        match block.work {
-            StudyKind::Questions => return self.take_quiz(QuestionPool::Practice, block),
-            StudyKind::Review => return self.take_quiz(QuestionPool::Review, block),
-            StudyKind::Exam => return self.take_quiz(QuestionPool::Exam, block),
-            _ => self.now_ms += i64::from(block.minutes) * MINUTE_MS,
+    fn play_unit(&mut self, unit: &Unit) -> Result<(), QuizError> {
+        let lesson = unit.lesson;
+        let share = 1.0 / units().iter().filter(|it| it.lesson == lesson).count() as f64;
+        self.mind
+            .read_fraction(lesson, share, self.now_ms, &mut self.luck);
+        for id in unit.challenges() {
+            self.pass_challenge(id, lesson)?;
         }
-        let attempt = match Activity::for_block(block) {
-            activity if block.is_reading() => {
-                let (mind, luck) = (&mut self.mind, &mut self.luck);
-                match activity {
-                    // The forecast gives no credit for the cheat sheet of a lesson that the learner already knows.
-                    _ if block.is_refresher() => {}
-                    Activity::Essentials(_) => mind.read(lesson, self.now_ms, luck),
-                    Activity::LessonSheet(_) => {
-                        mind.read_fraction(lesson, sheet_fraction(lesson), self.now_ms, luck)
-                    }
-                    _ => {}
-                }
-                return Ok(mark_reading_task_done(&self.store, block, self.now_ms)?);
+        mark_follow_up_asked(&self.store, unit, self.now_ms)?;
+        let mut asked = Vec::new();
+        loop {
+            let progress = PathProgress::load(&self.store, self.bank, self.now_ms)?;
+            let id = progress.next_question(unit, &asked);
+            let Some(question) = id.and_then(|id| find_question(self.bank, id)) else {
+                return Ok(());
+            };
+            self.answer_question(question)?;
+            asked.push(question.id.to_string());
+        }
+    }
+
+    fn pass_challenge(&self, id: &str, lesson: u8) -> Result<(), QuizError> {
+        let pass = ChallengeAttempt {
+            id: id.to_owned(),
+            lesson,
+            passed: true,
+            ..ChallengeAttempt::default()
+        };
+        Ok(challenges::record(&self.store, &pass, self.now_ms)?)
+    }
+
+    fn complete_task(&mut self, task: &Task) -> Result<(), QuizError> {
+        let (lesson, begun_ms) = (task.lesson.unwrap_or(1), self.now_ms);
+        self.now_ms += i64::from(task.minutes) * MINUTE_MS;
+        let attempt = match task.activity {
+            Activity::Practice => return self.take_quiz(QuestionPool::Practice, task),
+            Activity::Review => return self.take_quiz(QuestionPool::Review, task),
+            Activity::Exam => return self.take_quiz(QuestionPool::Exam, task),
+            Activity::Unit(unit) => return self.play_unit(unit),
+            Activity::Reading(_) | Activity::DeepDive => {
+                return Ok(task.leave(&self.store, self.now_ms)?);
             }
-            Activity::Challenge(id) => {
-                let pass = ChallengeAttempt {
-                    id: id.to_owned(),
-                    lesson,
-                    passed: true,
-                    ..ChallengeAttempt::default()
-                };
-                return Ok(challenges::record(&self.store, &pass, self.now_ms)?);
-            }
+            Activity::Challenge(challenge) => return self.pass_challenge(&challenge.id, lesson),
             Activity::Drawing => drill_attempt("cart", lesson, self.now_ms),
-            Activity::Drill | Activity::Interview => {
-                mock_completed("kv", block.work == StudyKind::Drill, begun_ms, self.now_ms)
-            }
+            Activity::InterviewDrill => mock_completed("kv", true, begun_ms, self.now_ms),
+            Activity::Mock => mock_completed("kv", false, begun_ms, self.now_ms),
             Activity::Speaking => {
                 let item = uuid::Uuid::from_u128(lesson.into()).to_string();
-                for seed in 0..u64::from(block.count) {
-                    let answer = Attempt::new(AttemptKind::Mock, &item, lesson, self.now_ms);
-                    self.store.append(&Attempt { seed, ..answer })?;
+                Attempt {
+                    right: true,
+                    ..Attempt::new(AttemptKind::Mock, item, lesson, self.now_ms)
                 }
-                return Ok(());
             }
-            Activity::Exercise => self.work_on_exercise(block),
-            _ => return Ok(()),
+            Activity::Exercise => self.work_on_exercise(task),
         };
         self.store.append(&attempt)?;
         Ok(())
     }
 
     /// Works on an exercise, and returns a check that records only the time spent.
-    fn work_on_exercise(&mut self, block: &StudyBlock) -> Attempt {
+    fn work_on_exercise(&mut self, task: &Task) -> Attempt {
         let at = self
             .offers
             .iter()
-            .position(|offer| offer.command == block.command);
+            .position(|offer| offer.command == task.command);
         let at = at.expect("the plan schedules only the exercises on offer");
         let offer = &mut self.offers[at];
         let check = Attempt {
-            elapsed_ms: u64::from(block.minutes) * MINUTE_MS.unsigned_abs(),
+            elapsed_ms: u64::from(task.minutes) * MINUTE_MS.unsigned_abs(),
             ..Attempt::new(
                 AttemptKind::Exercise,
                 &offer.item,
@@ -280,8 +277,8 @@ impl PlanFollower<'_> {
                 self.now_ms,
             )
         };
-        // The plan subtracts the time already spent, so a second session finishes the exercise.
-        if std::mem::replace(&mut offer.is_begun, true) || block.minutes == offer.minutes {
+        offer.is_begun = true;
+        if !task.is_split {
             self.offers.remove(at);
         }
         check

@@ -3,8 +3,7 @@
 
 mod bank;
 mod interviews_count;
-mod plan_forecast;
-mod plan_promises;
+mod plan;
 mod readiness_calibration;
 mod record;
 mod schedule_simulation;

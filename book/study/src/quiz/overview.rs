@@ -1,13 +1,12 @@
 //! The calls that report the learner's plan and progress, and those that change the plan's inputs.
 
 use kvorum_quiz::internal::drills;
+use kvorum_quiz::internal::path_plan::{PathPlan, put_off_task, set_short_path};
 use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read};
 use kvorum_quiz::internal::{PlanLevel, plan_level, set_plan_level};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{
-    DailyPlan, MINUTES_USUAL, ShortReading, StudyBlock, day_text, parse_interview_date,
-};
+use kvorum_quiz::plan::{DailyPlan, MINUTES_USUAL, ShortReading, day_text, parse_interview_date};
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::typed::{at_utc_offset, today};
 use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
@@ -19,17 +18,20 @@ use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
 use super::links::{block_json_with_href, lesson_link, practice_href, with_section_link};
+use super::schedule::PathSchedule;
 use super::{StudyContext, store_error, validate_lesson};
 
 /// The interview time that is saved when there is no date. Plans are append-only, and a date in the past is ignored.
 const NO_DATE_MS: i64 = 0;
+/// The length of the longest task id that is accepted, in bytes.
+const TASK_ID_BYTES_MAX: usize = 200;
 
 /// Formats the UTC date at `at_ms` as `2026-12-26`.
-fn utc_date(at_ms: i64) -> Option<String> {
+pub(super) fn utc_date(at_ms: i64) -> Option<String> {
     at_utc_offset(0, || today(at_ms).to_string())
 }
 
-fn daily_plan(context: &StudyContext<'_>) -> Result<DailyPlan, Declined> {
+fn load_plan(context: &StudyContext<'_>) -> Result<PathPlan, Declined> {
     let &StudyContext {
         bank,
         store,
@@ -43,17 +45,15 @@ fn daily_plan(context: &StudyContext<'_>) -> Result<DailyPlan, Declined> {
         |id| checked.get(id).is_some_and(ItemState::was_right),
         |id| checked.contains_key(id),
     );
-    let settings = store.plan().map_err(store_error)?;
-    let interview_ms = settings.map(|settings| settings.interview_ms);
-    let minutes = settings.map_or(MINUTES_USUAL, |settings| settings.minutes);
-    Ok(DailyPlan::from_store(
-        store,
-        bank,
-        interview_ms,
-        minutes,
-        now_ms,
-        &offers,
-    )?)
+    Ok(PathPlan::load(store, bank, now_ms, &offers)?)
+}
+
+/// Returns the plan's part of the `path` call.
+pub(super) fn plan_json(context: &StudyContext<'_>) -> Result<PathSchedule, Declined> {
+    let mut plan = load_plan(context)?;
+    // A store that can't be written to still has a plan to show, and the next answer reports the problem.
+    drop(plan.save_time_zone(context.store));
+    Ok(PathSchedule::new(&plan))
 }
 
 /// Computes the plan and the progress report, and returns them with the summary of both.
@@ -67,15 +67,16 @@ fn compute_plan_and_progress(
         ..
     } = context;
     let progress = Progress::gather(store, bank, now_ms)?;
-    let daily = daily_plan(context)?;
+    let path = load_plan(context)?;
+    let daily = path.to_daily_plan(store, bank)?;
     let (plan, completion) = (&daily.plan, &daily.completion);
     let interview = daily.has_interview_date.then(|| {
         let at_ms = plan.interview_ms;
         json!({ "date": utc_date(at_ms), "text": day_text(at_ms), "days": plan.days })
     });
     // After the interview, nothing is assigned until the learner says whether there is another one.
-    let is_assigned = |_: &&StudyBlock| daily.past_interview_ms.is_none();
-    let tasks = Vec::from_iter(plan.today.iter().filter(is_assigned));
+    let tasks = plan.today.iter().zip(&path.today);
+    let tasks = Vec::from_iter(tasks.filter(|_| daily.past_interview_ms.is_none()));
     let finished = finished_lessons(store).map_err(store_error)?;
     let lessons = progress.lessons.iter().map(|lesson| {
         let mut link = lesson_link(bank, lesson.lesson);
@@ -103,12 +104,13 @@ fn compute_plan_and_progress(
         "project": is_project_planned(store).map_err(store_error)?,
         "staff_level": is_staff_level_planned(store).map_err(store_error)?,
         "level": plan_level(store).map_err(store_error)?.name(),
+        "short": path.settings.is_short,
         "interview": interview,
         "past_interview": daily.past_interview_ms.map(day_text),
-        "blocks": Vec::from_iter(tasks.iter().map(|block| block_json_with_href(context, block))),
+        "blocks": Vec::from_iter(tasks.iter().map(|(block, task)| block_json_with_href(block, task))),
         "ahead": plan.ahead,
-        "is_day_done": tasks.iter().all(|task| task.is_done),
-        "next": block_json_with_href(context, &plan.next_block()),
+        "is_day_done": tasks.iter().all(|(block, _)| block.is_done),
+        "next": block_json_with_href(&plan.next_block(), &path.next_task().task),
         "finished": finished,
         "lessons": Vec::from_iter(lessons),
     });
@@ -123,7 +125,7 @@ pub(super) fn summary_json(context: &StudyContext<'_>) -> Result<Value, Declined
 }
 
 pub(super) fn calendar_json(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
-    Ok(json!({ "text": daily_plan(context)?.to_icalendar(sent["home"].as_str()) }))
+    Ok(json!({ "text": load_plan(context)?.to_icalendar(sent["home"].as_str()) }))
 }
 
 pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
@@ -204,6 +206,17 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
         let level = level.filter(|_| sent.get("staff_level").is_none());
         let level = level.ok_or_else(|| Declined::impossible(message))?;
         set_plan_level(context.store, level, context.now_ms).map_err(store_error)?;
+    }
+    if let Some(wanted) = sent.get("short") {
+        set_short_path(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;
+    }
+    if let Some(id) = sent.get("put_off") {
+        let id = id
+            .as_str()
+            .filter(|id| (1..=TASK_ID_BYTES_MAX).contains(&id.len()));
+        let id =
+            id.ok_or_else(|| Declined::impossible("send the id of one of the plan's tasks"))?;
+        put_off_task(context.store, id, context.now_ms).map_err(store_error)?;
     }
     if let Some(wanted) = sent.get("coding_round") {
         set_coding_round(context.store, read(wanted)?, context.now_ms).map_err(store_error)?;

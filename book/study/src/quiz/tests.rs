@@ -97,7 +97,10 @@ fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
         (&summary["is_new"], &summary["interview"]),
         (&json!(true), &Value::Null)
     );
-    assert_eq!(summary["next"]["href"], "five-minutes.html?task=overview");
+    assert_eq!(
+        summary["next"]["href"],
+        "01-single-node.html#unit-requirements"
+    );
     assert_eq!(summary["needs_placement"], true);
     assert!(tab.log.is_empty());
 
@@ -142,6 +145,11 @@ fn complete(tab: &mut TestTab, task: &Value) {
         .split_once("-dive-")
         .and_then(|(_, rest)| rest.split('.').next());
     let saved = match task["work"].as_str().unwrap() {
+        "reading" if task["activity"] == "unit" => {
+            let request = json!({ "mode": "unit", "unit": parameter("#unit-") });
+            tab.session(request, 3);
+            return;
+        }
         "reading" | "sheet" | "model_answer" => {
             tab.call(
                 "read",
@@ -177,10 +185,7 @@ fn complete(tab: &mut TestTab, task: &Value) {
                 json!({ "mode": parameter("mode="), "lesson": lesson }),
                 count,
             );
-            assert!(
-                steps.iter().all(|step| !step["question"].is_null()),
-                "{task}"
-            );
+            assert!(!steps[0]["question"].is_null(), "{task}");
             return;
         }
     };
@@ -212,13 +217,15 @@ fn each_task_is_checked_off_in_a_plan_that_stays_fixed_and_completion_rises_dail
         let names = |tasks: &[Value]| Vec::from_iter(tasks.iter().map(|task| task["what"].clone()));
         assert_eq!(names(summary["blocks"].as_array().unwrap()), names(&tasks));
         let gain = summary["completion"]["percent_today"].as_u64().unwrap();
+        let is_rising = gain > 0 || percent == 100;
         percent += gain;
         assert!(
-            gain > 0 && summary["completion"]["percent"] == percent,
+            is_rising && summary["completion"]["percent"] == percent,
             "day {day}: {summary:#}"
         );
         tab.now_ms += DAY_MS;
     }
+    assert_eq!(percent, 100);
     tab.now_ms += DAY_MS;
     let after = tab.call("summary", json!({}));
     assert_eq!(
@@ -227,6 +234,20 @@ fn each_task_is_checked_off_in_a_plan_that_stays_fixed_and_completion_rises_dail
     );
     let resumed = tab.call("plan", json!({ "date": null }));
     assert!(resumed["past_interview"].is_null() && resumed["is_day_done"] == false);
+}
+
+#[test]
+fn the_plan_call_chooses_the_short_path_and_puts_a_task_off() {
+    let mut tab = TestTab::new();
+    assert_eq!(tab.call("plan", json!({ "short": true }))["short"], true);
+    let path = tab.call("path", json!({}));
+    let today = path["today"].as_array().unwrap();
+    assert!(path["is_short"] == true && today.len() == 13, "{path}");
+    assert_eq!(today[12]["href"], "five-minutes.html?task=overview");
+    tab.call("plan", json!({ "put_off": path["next"]["id"] }));
+    assert_eq!(tab.call("path", json!({}))["next"]["id"], today[1]["id"]);
+    tab.now_ms += DAY_MS;
+    assert_eq!(tab.call("path", json!({}))["next"], path["next"]);
 }
 
 #[test]
@@ -321,7 +342,7 @@ fn corrected_grades_replace_the_original_ones() {
     tab.call("mark", json!({ "attempt": number["attempt"] }));
     assert_eq!(
         right(&mut tab),
-        json!({ "date": "2026-11-28", "answers": 2, "right": 2 })
+        json!({ "date": "2026-11-28", "answers": 2, "right": 2, "challenges": 0, "drawings": 0 })
     );
 }
 
@@ -330,7 +351,6 @@ fn an_answer_from_a_fast_clock_comes_due_like_one_given_now() {
     for ahead_ms in [0, 17 * 30 * DAY_MS] {
         let mut tab = TestTab::new();
         tab.now_ms += ahead_ms;
-        tab.call("read", json!({ "lesson": 1 }));
         let question = tab.call("next", json!({ "lesson": 1, "seed": 1 }))["question"].take();
         let sent = json!({ "id": question["id"], "seed": question["seed"], "answer": some_answer(&question) });
         let attempt = tab.call("answer", sent)["attempt"].take();
@@ -430,6 +450,8 @@ fn bad_requests_are_declined_and_save_nothing() {
             json!({ "lesson": 3, "task": "deep-dive", "section": "nowhere" }),
         ),
         ("plan", json!({ "level": "boss" })),
+        ("plan", json!({ "short": "yes" })),
+        ("plan", json!({ "put_off": 3 })),
         ("read", json!({ "lesson": 1, "task": "exam" })),
         ("next", json!({ "mode": "cram" })),
         ("next", json!({ "lesson": 0 })),
@@ -534,13 +556,12 @@ fn only_the_staff_level_is_asked_about_the_staff_chapter() {
         assert_eq!(summary["streak_days"], 0);
         let lessons = 10 + usize::from(is_staff);
         assert_eq!(summary["lessons"].as_array().unwrap().len(), lessons);
-        assert_eq!(summary["completion"]["parts"][0]["total"], lessons);
-        for mode in ["placement", "exam"] {
+        for (mode, can_ask) in [("placement", false), ("exam", true)] {
             let steps = tab.session(json!({ "mode": mode }), 100);
             let is_asked = steps
                 .iter()
                 .any(|step| step["question"]["lesson_title"] == "Staff-level follow-ups");
-            assert_eq!(is_asked, is_staff, "{mode}");
+            assert_eq!(is_asked, is_staff && can_ask, "{mode}");
         }
     }
 }
@@ -556,7 +577,6 @@ fn answers_on_the_staff_chapter_are_kept_but_reviewed_only_at_the_staff_level() 
         let summary = tab.call("plan", json!({ "staff_level": is_staff }));
         assert_eq!(summary["answers"], 3);
         assert_eq!(summary["due"], if is_staff { 3 } else { 0 });
-        assert_eq!(summary["completion"]["percent"] != 0, is_staff);
         let review = tab.call("next", json!({ "mode": "review" }));
         assert_eq!(review["question"].is_object(), is_staff);
         let prompts = tab.call("prompts", json!({ "count": 1 })).to_string();

@@ -7,8 +7,6 @@ mod exercises_count;
 mod marks;
 mod placement;
 mod plain;
-mod plan_day;
-mod plan_fits;
 mod poll;
 mod practice;
 mod speaking;

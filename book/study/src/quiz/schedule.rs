@@ -1,0 +1,155 @@
+//! The plan's part of the `path` call. It computes no forecast.
+
+use kvorum_quiz::internal::path_plan::{Activity, PathPlan, Task, TaskKind, total_minutes};
+use kvorum_quiz::plan::day_text;
+use serde::Serialize;
+
+use super::overview::utc_date;
+
+/// Today's tasks, the later days and the settings.
+#[derive(Serialize)]
+pub(super) struct PathSchedule {
+    /// Whether the learner has chosen the two-hour path.
+    is_short: bool,
+    /// Whether the two-hour path comes first, by that choice or because the whole path won't fit.
+    is_short_first: bool,
+    /// The time for the units that aren't done, in minutes.
+    minutes_left: u32,
+    interview: Option<PathInterview>,
+    /// The day of the interview if it is over, such as `Sat 19 Dec 2026`.
+    past_interview: Option<String>,
+    minutes_per_day: u32,
+    settings: PathSettings,
+    is_day_done: bool,
+    /// What is left of today's review.
+    review: Option<PathReview>,
+    /// What Continue opens.
+    next: PathTask,
+    pub today: Vec<PathTask>,
+    ahead: Vec<PathDay>,
+}
+
+#[derive(Serialize)]
+struct PathInterview {
+    /// The date, such as `2026-12-19`.
+    date: String,
+    days: i64,
+}
+
+#[derive(Serialize)]
+struct PathSettings {
+    /// `mid`, `senior` or `staff`.
+    level: &'static str,
+    coding_round: bool,
+    project: bool,
+}
+
+#[derive(Serialize)]
+struct PathReview {
+    /// The id and the page of its first task.
+    id: String,
+    href: String,
+    minutes: u32,
+    /// The number of questions and spoken answers.
+    count: u32,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum PathTaskKind {
+    Review,
+    Unit,
+    Drawing,
+    Mock,
+    Other,
+}
+
+#[derive(Serialize)]
+pub(super) struct PathTask {
+    /// What to send as `put_off` in the `plan` call.
+    id: String,
+    kind: PathTaskKind,
+    pub unit: Option<&'static str>,
+    title: String,
+    href: String,
+    minutes: u32,
+    is_today: bool,
+    /// Whether it is done, or put off until tomorrow.
+    is_done: bool,
+}
+
+#[derive(Serialize)]
+struct PathDay {
+    /// The date, such as `Tue 22 Dec`.
+    day: String,
+    work: Vec<String>,
+}
+
+impl PathTask {
+    fn new(task: &Task, minutes: u32, is_today: bool) -> Self {
+        Self {
+            id: task.id.clone(),
+            kind: match task.kind() {
+                TaskKind::Review => PathTaskKind::Review,
+                TaskKind::Unit(_) => PathTaskKind::Unit,
+                TaskKind::Drawing => PathTaskKind::Drawing,
+                TaskKind::Mock => PathTaskKind::Mock,
+                TaskKind::Other => PathTaskKind::Other,
+            },
+            unit: task.unit().map(|unit| unit.id.as_str()),
+            title: task.title(),
+            href: task.href.clone(),
+            minutes,
+            is_today,
+            is_done: !task.is_open(),
+        }
+    }
+}
+
+impl PathSchedule {
+    pub(super) fn new(plan: &PathPlan) -> Self {
+        let (settings, next) = (plan.settings, plan.next_task());
+        let is_review =
+            |task: &&Task| matches!(task.activity, Activity::Review | Activity::Speaking);
+        let review = Vec::from_iter(
+            plan.today
+                .iter()
+                .filter(is_review)
+                .filter(|it| it.is_open()),
+        );
+        let interview = plan.interview_ms.and_then(utc_date).zip(settings.days);
+        let ahead = plan.ahead().into_iter();
+        Self {
+            is_short: settings.is_short,
+            is_short_first: plan.is_short_first,
+            minutes_left: plan.minutes_left(),
+            interview: interview.map(|(date, days)| PathInterview { date, days }),
+            past_interview: plan.past_interview_ms.map(day_text),
+            minutes_per_day: settings.minutes,
+            settings: PathSettings {
+                level: settings.level.name(),
+                coding_round: settings.has_coding_round,
+                project: settings.has_project,
+            },
+            is_day_done: plan.is_day_done(),
+            review: review.first().map(|first| PathReview {
+                id: first.id.clone(),
+                href: first.href.clone(),
+                minutes: total_minutes(review.iter().copied()),
+                count: review.iter().map(|task| task.count).sum(),
+            }),
+            next: PathTask::new(&next.task, next.minutes, next.is_today),
+            today: plan
+                .today
+                .iter()
+                .map(|it| PathTask::new(it, it.minutes, true))
+                .collect(),
+            ahead: ahead
+                .map(|it| PathDay {
+                    day: it.day,
+                    work: it.work,
+                })
+                .collect(),
+        }
+    }
+}

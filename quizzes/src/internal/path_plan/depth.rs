@@ -1,0 +1,78 @@
+//! Lists the work that follows the path and the mock interview: the drills, the lists of the learner's options, and
+//! then optional depth.
+
+use super::PlanSettings;
+use super::history::StudyHistory;
+use super::schedule::SESSION_MINUTES_MIN;
+use super::task::{INTERVIEW_DRILLS, Task};
+use crate::design_challenges::challenge_outlines;
+use crate::internal::syllabus::Syllabus;
+use crate::lesson::{LESSON_COUNT, STAFF_CHAPTER};
+use crate::plan::Offer;
+use crate::plan_options::PlanLevel;
+
+/// Returns the work after the path that was left this morning, in order.
+pub(super) fn tasks_after_path(
+    settings: &PlanSettings,
+    history: &StudyHistory,
+    syllabus: &Syllabus,
+    offers: &[Offer],
+) -> Vec<Task> {
+    let level = settings.level;
+    let dives = syllabus
+        .deep_dives
+        .iter()
+        .filter(|dive| level.includes(dive));
+    let (staff_dives, dives): (Vec<_>, Vec<_>) = dives.partition(|dive| dive.is_staff);
+    let offers = offers
+        .iter()
+        .filter(|offer| level.includes_lesson(offer.lesson));
+    let (stages, exercises): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_project_stage());
+    let exercise_task = |offer: &Offer| {
+        let left = offer
+            .minutes
+            .saturating_sub(history.earlier_exercise_minutes(&offer.item));
+        Task::exercise(offer, left.max(SESSION_MINUTES_MIN))
+    };
+    let mut exercises = Vec::from_iter(exercises.into_iter().map(exercise_task));
+
+    let drills = 0..INTERVIEW_DRILLS.len();
+    let mut tasks = Vec::from_iter(drills.map(|number| Task::interview_drill(number, level)));
+    // A passed exercise keeps its time, or another one would take its place, and the day would never end.
+    let passed = history.exercises_passed_today().into_iter();
+    tasks.extend(passed.map(|(item, it)| Task::passed_exercise(item, it.max(SESSION_MINUTES_MIN))));
+    if settings.has_project {
+        tasks.extend(stages.into_iter().map(exercise_task));
+    }
+    if settings.has_coding_round {
+        tasks.append(&mut exercises);
+    }
+    if level == PlanLevel::Staff {
+        tasks.extend([Task::staff_chapter(), Task::lesson_practice(STAFF_CHAPTER)]);
+        tasks.extend(staff_dives.into_iter().map(Task::deep_dive));
+    }
+    tasks.extend([Task::model_answer(LESSON_COUNT), Task::exam()]);
+    for lesson in (1..=STAFF_CHAPTER).filter(|lesson| level.includes_lesson(*lesson)) {
+        tasks.extend((lesson != LESSON_COUNT).then(|| Task::model_answer(lesson)));
+        let challenges = challenge_outlines().iter();
+        let challenges =
+            challenges.filter(|it| it.lesson == lesson && it.closes_lesson().is_none());
+        tasks.extend(challenges.map(Task::challenge));
+        let dives = dives.iter().copied().filter(|dive| dive.lesson == lesson);
+        tasks.extend(dives.map(Task::deep_dive));
+    }
+    tasks.append(&mut exercises);
+
+    // An interview's report can also recommend a challenge that the learner has passed before.
+    let assigned = history.assigned_challenges().into_iter();
+    let assigned = assigned.filter_map(|id| challenge_outlines().iter().find(|it| it.id == id));
+    let assigned = Vec::from_iter(assigned.map(Task::challenge));
+    tasks.retain(|task| {
+        !history.was_finished_earlier(&task.id) && assigned.iter().all(|it| it.id != task.id)
+    });
+    tasks.splice(..0, assigned);
+    // A task that the learner keeps putting off must not hold up the others.
+    let times_put_off = history.times_put_off();
+    tasks.sort_by_key(|task| times_put_off.get(task.id.as_str()).copied());
+    tasks
+}
