@@ -109,6 +109,13 @@ onPage("the overview can be checked off after its labs", "five-minutes.html?task
   await page.waitForURL(/01-single-node/);
 });
 
+onPage("a model answer can be checked off without its chapter", `${LESSON}?task=model-answer`, PHONE, async (page) => {
+  await page.locator('[data-part="Interview"] .lesson-end').getByRole("button", { name: "Mark as read" }).click();
+  await page.waitForURL(/01-single-node/);
+  const { units } = await page.evaluate(() => window.kvorum.study("path"));
+  assert.equal(units.filter(({ is_done }) => is_done).length, 0);
+});
+
 onPage("a reader who chose the single-page view keeps it for headings", LESSON, LAPTOP, async (page) => {
   await page.evaluate(() => localStorage.setItem("kvorum-lesson-view", "page"));
   await page.goto(`${server.home}latency.html`);
@@ -124,7 +131,7 @@ onPage("every step of a unit fits on two phone screens, and its picture on a lap
       await page.setViewportSize(viewport);
       const steps = await page.evaluate(async () => {
         const units = [...document.querySelectorAll("[data-unit]")].map((it) =>
-          JSON.parse(it.getAttribute("data-unit")),
+          JSON.parse(it.getAttribute("data-unit") ?? ""),
         );
         const sections = units.flatMap(({ steps }) => steps).filter(({ kind }) => kind === "section");
         const sizes = [];
@@ -132,7 +139,7 @@ onPage("every step of a unit fits on two phone screens, and its picture on a lap
         for (const anchor of [...sections.map(({ id }) => id), ...units.flatMap(({ optional }) => optional)]) {
           history.replaceState({ view: "path" }, "", `#${anchor}`);
           dispatchEvent(new PopStateEvent("popstate"));
-          const step = document.querySelector(".lesson-step:not([hidden])");
+          const step = /** @type {Element} */ (document.querySelector(".lesson-step:not([hidden])"));
           const picture = step.querySelector(".step-picture");
           const clipped = picture ? picture.scrollHeight - picture.clientHeight : 0;
           sizes.push({

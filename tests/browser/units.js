@@ -34,7 +34,7 @@ export const pressMain = async (page, { hasKeyboardOnly = false } = {}) => {
 
 /** Plays until a unit's last step shows Continue. Returns the anchor of each step that was shown, and the labels pressed. */
 export const playUnit = async (page, onStep = async () => {}) => {
-  const [anchors, labels] = [[], []];
+  const [anchors, labels] = /** @type {string[][]} */ ([[], []]);
   for (;;) {
     await mainButton(page).waitFor();
     const anchor = new URL(page.url()).hash.slice(1);

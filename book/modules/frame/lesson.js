@@ -13,7 +13,7 @@ const VIEW_KEY = "kvorum-lesson-view";
 /** @param {HTMLElement[]} sections */
 export function startLesson(sections) {
   const { classList } = document.documentElement;
-  const endBox = /** @type {HTMLElement} */ (document.querySelector(".lesson-end"));
+  const endBox = /** @type {HTMLElement} */ (document.getElementById("finish"));
   const lesson = Number(endBox.dataset.number);
   createLessonEnd(endBox, lesson);
   document.getElementById("mdbook-content")?.before(createLessonBar(lesson, sections));

@@ -6,6 +6,7 @@ const PAGE_QUESTIONS = {
   overview: "Finished the overview?",
   sheet: "Finished this cheat sheet?",
   "deep-dive": "Finished this deep dive?",
+  "model-answer": "Finished the model answer?",
 };
 
 /** Adds a box that checks off the page. @param {string} task */
@@ -29,6 +30,8 @@ function showPageEnd(task) {
   };
   const done = () => button("Mark as read", finish, { className: "kv-button" });
   const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done());
+  // A model answer is only a part of its chapter.
+  if (task === "model-answer") return [...document.querySelectorAll('[data-part="Interview"]')].at(-1)?.append(box);
   const main = document.querySelector("main");
   main?.insertBefore(box, main.querySelector(":scope > :is(#optional-labs, .pager, .ledger)"));
   // A reader who goes on to the optional labs has left the box far behind.
