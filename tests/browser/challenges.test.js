@@ -304,6 +304,20 @@ for (const isStatic of [false, true])
       await shows(".challenge-change", "W = 2 and R = 2");
     });
 
+    test("a counterexample from the search shows the design's own quorum sizes", async () => {
+      await openStep("stale-read&review=1");
+      await answerChallenge(page, "N = 5, W = 2 and R = 2");
+      await shows(".wb-verdict", "fails");
+      assert.match(await page.locator('[data-part="quorums"]').textContent(), /W=2, R=2/);
+    });
+
+    test("a node whose disk died says when it has its keys back", async () => {
+      await openStep("dead-disk");
+      await shows(".wb-badge", "its disk died");
+      await solveChallenge(page, "three replicas");
+      await shows(".wb-badge", "new disk, refilled");
+    });
+
     test("Teach me shows the hints where no step explains the challenge", async () => {
       await openStep("fast-cache");
       await main().click();

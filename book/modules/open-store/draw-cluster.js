@@ -113,8 +113,17 @@ function drawBadge(plan, text, seats, tone) {
 
 /** @param {StoreDrawing} drawing */
 function drawOutage({ step, plan, sight }) {
-  const wiped = plan.seats.get(sight.moment.past.find((it) => it.kind === "wipe")?.node ?? -1);
-  if (wiped && step.requirement === "disk") return drawBadge(plan, "its disk died", [wiped], "bad");
+  const wipedNode = sight.moment.past.find((it) => it.kind === "wipe")?.node ?? -1;
+  const wiped = plan.seats.get(wipedNode);
+  if (wiped && step.requirement === "disk") {
+    const isRefilled = sight.nodes.some((it) => it.node === wipedNode && it.state !== "down" && it.keyCount);
+    return drawBadge(
+      plan,
+      isRefilled ? "new disk, refilled" : "its disk died",
+      [wiped],
+      isRefilled ? "neutral" : "bad",
+    );
+  }
   const length = OUTAGES[step.requirement ?? ""];
   const node = sight.moment.past.find((it) => it.kind === "kill")?.node;
   const seat = length && node && plan.seats.get(node);

@@ -21,13 +21,16 @@ export function label(text, x, y, className = "", width = Infinity) {
 }
 
 /** @param {PartChip} part @param {StoreDrawing} drawing */
-function chipText({ name, title }, { recording: { settings } }) {
+function chipText({ name, title }, { recording: { settings }, designSettings }) {
   if (name === "memtable" && settings.sstables === "off") return "Hash map";
   if (name === "write-ahead log" && settings.mode === "raft") return "Raft log (WAL)";
   if (name === "eviction") return `${title}: LRU`;
   if (name === "replication") return `${title}: N=${settings.replication}`;
-  const levels = [settings.write, settings.read].map((it) =>
-    it === "quorum" ? Math.floor(Number(settings.replication) / 2) + 1 : it,
+  // A search's script gives each request its own level, so the design's counts come before the cluster's defaults.
+  const levels = ["write", "read"].map(
+    (it) =>
+      Number(designSettings[it]) ||
+      (settings[it] === "quorum" ? Math.floor(Number(settings.replication) / 2) + 1 : settings[it]),
   );
   return name === "quorums" ? `${title}: W=${levels[0]}, R=${levels[1]}` : title;
 }

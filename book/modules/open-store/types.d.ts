@@ -88,6 +88,8 @@ interface StoreDrawing {
   sight: StoreSight;
   plan: StorePlan;
   parts: PartCard[];
+  /** The settings that the design file gives the store. */
+  designSettings: Record<string, string>;
   marks: PartMarks;
   /** The height that a narrow picture has for parts below the cluster. */
   spareHeight: number;
