@@ -144,7 +144,8 @@ impl<'a> Chooser<'a> {
         let interview_ms = record.plan()?.map(|plan| plan.interview_ms);
         let interview_ms = recall_target_ms(interview_ms, now_ms);
         let learner = record.learner()?;
-        let taught = TaughtSections::load(record, &learner, bank)?;
+        let attempts = record.counted_attempts()?;
+        let taught = TaughtSections::from_attempts(&attempts, &learner, bank);
         let is_untaught = |question: &&&Question| {
             let part = Syllabus::for_bank(bank).part_for(&question.anchor);
             // Practice is also a way to start a lesson, so it may ask about the essentials at any time.
@@ -155,7 +156,7 @@ impl<'a> Chooser<'a> {
         let untaught = candidates.iter().filter(is_untaught);
         Ok(Self {
             untaught: untaught.map(|question| question.id).collect(),
-            path: Some(PathProgress::load(record, bank, now_ms)?),
+            path: Some(PathProgress::from_attempts(&attempts, bank, now_ms)),
             ..Self::for_learner(candidates, learner, purpose, interview_ms, seed)
         })
     }

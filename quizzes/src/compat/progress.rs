@@ -7,7 +7,6 @@ use serde::Serialize;
 use super::readiness::{Readiness, ReadinessInputs};
 use crate::bank::Bank;
 use crate::error::QuizError;
-use crate::internal::path::due_reviews;
 use crate::learner::Learner;
 use crate::lesson::{STAFF_CHAPTER, lesson_title};
 use crate::plan::{Offer, StudyPlan};
@@ -132,10 +131,10 @@ impl Progress {
     ) -> Result<Self, QuizError> {
         let learner = record.learner()?;
         let report = ProgressReport::load(record, bank, now_ms)?;
-        let due = due_reviews(record, bank, now_ms)?;
         let quiz = index_by_lesson(record.lesson_counts(AttemptKind::Quiz)?);
         let exercises = index_by_lesson(record.lesson_counts(AttemptKind::Exercise)?);
         let planned = &*bank_for_level(record, bank)?;
+        let due = report.path.due_questions(planned, &learner);
         // Below the staff level, that chapter has a row if the learner has tried it, but it affects nothing else.
         let is_extra = |lesson| lesson == STAFF_CHAPTER && !planned.lessons().contains(&lesson);
         let mut numbers = planned.lessons();

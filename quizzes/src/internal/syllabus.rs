@@ -54,8 +54,6 @@ pub struct Syllabus {
     pub deep_dives: Vec<DeepDive>,
     /// The part that has each heading, by its [`section_id`]. This includes headings that have since been renamed.
     pub sections: BTreeMap<String, LessonPart>,
-    /// The lesson and the anchor of each speaking prompt.
-    pub prompts: Vec<(u8, String)>,
 }
 
 /// Returns the id of the section that `anchor` names: `03-replication#raft` is `3/raft`. `kvorum read` accepts it.
@@ -147,7 +145,7 @@ pub(crate) fn parts_read_in<'a>(
 }
 
 /// Returns the essentials of the lessons that `learner` has practiced enough to have met them.
-pub(crate) fn familiar_parts(learner: &Learner, bank: &Bank) -> Vec<LessonPart> {
+fn familiar_parts(learner: &Learner, bank: &Bank) -> Vec<LessonPart> {
     let lessons = bank.lessons().into_iter();
     let familiar = lessons.filter(|lesson| learner.lesson(*lesson).answers >= ANSWERS_FAMILIAR);
     familiar.map(LessonPart::Essentials).collect()
@@ -161,15 +159,11 @@ pub(crate) struct TaughtSections<'b> {
 }
 
 impl<'b> TaughtSections<'b> {
-    pub(crate) fn load(
-        store: &dyn StudyStore,
-        learner: &Learner,
-        bank: &'b Bank,
-    ) -> Result<Self, RecordError> {
-        let attempts = store.counted_attempts()?;
-        let ticked = DoneUnits::from_attempts(&attempts);
+    /// Replays the attempts that count, oldest first.
+    pub(crate) fn from_attempts(attempts: &[Attempt], learner: &Learner, bank: &'b Bank) -> Self {
+        let ticked = DoneUnits::from_attempts(attempts);
         let done = Vec::from_iter(units().iter().filter(|unit| ticked.contains(unit)));
-        let mut parts = parts_read_in(&attempts, &bank.syllabus);
+        let mut parts = parts_read_in(attempts, &bank.syllabus);
         for lesson in ticked.finished_lessons() {
             parts.extend([LessonPart::Essentials, LessonPart::ModelAnswer].map(|it| it(lesson)));
         }
@@ -180,11 +174,11 @@ impl<'b> TaughtSections<'b> {
         };
         let familiar = familiar_parts(learner, bank).into_iter();
         parts.extend(familiar.filter(|part| !is_on_path(part)));
-        Ok(Self {
+        Self {
             syllabus: &bank.syllabus,
             parts,
             done,
-        })
+        }
     }
 
     /// Returns whether the section at `anchor` is in a unit that is done, or in a part that was read or practiced.
@@ -206,7 +200,7 @@ pub fn prompts_to_practice(
     lesson: Option<u8>,
     count: usize,
 ) -> Result<Vec<Prompt>, RecordError> {
-    let taught = TaughtSections::load(store, &store.learner()?, bank)?;
+    let taught = TaughtSections::from_attempts(&store.counted_attempts()?, &store.learner()?, bank);
     let is_covered = crate::plan_options::lesson_filter(store, lesson)?;
     let is_taught = |prompt: &&Prompt| taught.covers(&prompt.anchor);
     let chosen = prompts.iter().filter(|prompt| is_covered(prompt.lesson));

@@ -26,7 +26,7 @@ impl TestTab {
             "misconceptions": misconceptions.text,
             "polls": polls.text,
             "prompts": Prompt::embedded_file().text,
-            "syllabus": kvorum_lessons::internal::syllabus().unwrap(),
+            "syllabus": kvorum_lessons::internal::syllabus(),
             "exercises": [{
                 "id": "wal", "number": "1.1", "title": "A log", "lesson": 1, "difficulty": 2, "minutes": 20,
                 "concepts": [], "builds_on": [],

@@ -13,8 +13,6 @@ pub(crate) use done::DoneUnits;
 pub(crate) use marks::{PATH_REVISION, ends_lesson};
 pub use marks::{is_unit_mark, mark_follow_up_asked, mark_placement_asked, mark_unit_read};
 pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitStatus};
-pub use readiness::READY_RECALL_MIN;
-pub use review::due_reviews;
 pub(crate) use review::{DueQuestion, ReviewCause};
 pub use unit::{Unit, UnitStep, find_question, find_unit, unit_of_challenge, units};
 

@@ -9,6 +9,7 @@ use super::readiness::UnitAnswers;
 use super::unit::{Unit, find_question, short_id, units};
 use crate::bank::{Bank, Question};
 use crate::internal::challenges::states_in;
+use crate::learner::memory::is_in_future;
 use crate::plan_options::is_plan_option;
 use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
@@ -74,7 +75,12 @@ impl PathProgress {
         let unanswered = |unit| UnitAnswers::new(askable_questions(unit, bank, &answered));
         let mut answers = Vec::from_iter(units().iter().map(unanswered));
         let index = units_by_question();
-        for it in quiz() {
+        // An answer from a clock that was far ahead is really older than the others.
+        let is_ahead = |it: &&Attempt| is_in_future(it.at_ms, now_ms);
+        for it in quiz()
+            .filter(is_ahead)
+            .chain(quiz().filter(|it| !is_ahead(it)))
+        {
             if let Some((id, units)) = index.get_key_value(short_id(&it.item)) {
                 for unit in units {
                     answers[unit.index()].add(id, it.right, it.hints, it.at_ms);

@@ -4,7 +4,7 @@ use crate::learner::ItemState;
 use crate::typed::local_day_number;
 
 /// A unit stays ready while the predicted recall of its latest question is at least this. It is uncalibrated.
-pub const READY_RECALL_MIN: f64 = 0.8;
+const READY_RECALL_MIN: f64 = 0.8;
 
 /// The latest answer that counts, to one question.
 #[derive(Clone, Copy, Debug)]
@@ -61,10 +61,11 @@ impl UnitAnswers {
     }
 
     /// Returns the questions that can still count on `day`, in the order to ask them: those that were missed, then the
-    /// new ones, and then those that were asked longest ago.
+    /// new ones, and then those that were asked longest ago. The latest one isn't among them, because retrying it until
+    /// a guess is right would make the unit ready with an older answer.
     pub(super) fn rotation(&self, day: i64) -> impl Iterator<Item = &'static str> {
         let answered = move |is_unaided: bool| {
-            let all = self.latest.iter();
+            let all = self.latest.iter().rev().skip(1).rev();
             let some = all.filter(move |it| it.is_unaided == is_unaided && it.day != day);
             some.map(|it| it.question)
                 .filter(|id| self.askable.contains(id))
@@ -73,17 +74,22 @@ impl UnitAnswers {
         answered(false).chain(new.copied()).chain(answered(true))
     }
 
-    /// Returns the question for a review, if the unit isn't ready or its latest question is due. After a miss, the unit
-    /// waits for the next day. Otherwise, a learner could guess until two guesses in a row were right.
+    /// Returns the question for a review, if the unit isn't ready, one of its questions is still missed, or its latest
+    /// one is due. After a miss, the unit waits for the next day, so that guessing gets one try per day.
     pub(super) fn next_review(&self, now_ms: i64) -> Option<&'static str> {
         let today = local_day_number(now_ms);
-        let mut answers = self.latest.iter();
-        let has_missed_today = answers.any(|it| it.day == today && !it.is_unaided);
-        let is_fresh = |it: &LatestAnswer| it.day == today || !it.state.is_due(now_ms);
+        let misses = || {
+            let missed = self.latest.iter().filter(|it| !it.is_unaided);
+            missed.filter(|it| self.askable.contains(&it.question))
+        };
+        let is_fresh = |it: &LatestAnswer| {
+            it.day == today || misses().next().is_none() && !it.state.is_due(now_ms)
+        };
         let is_kept_up = self.is_ready(now_ms) && self.latest.last().is_some_and(is_fresh);
+        let is_waiting = misses().any(|it| it.day == today);
         self.rotation(today)
             .next()
-            .filter(|_| !has_missed_today && !is_kept_up)
+            .filter(|_| !is_waiting && !is_kept_up)
     }
 
     /// Returns the questions of today's review, if every answer is right.

@@ -9,8 +9,6 @@ use super::progress::PathProgress;
 use super::unit::{Unit, units};
 use crate::bank::{Bank, Question};
 use crate::learner::Learner;
-use crate::plan_options::lesson_filter;
-use crate::store::{RecordError, StudyStore};
 
 /// Why a question is due.
 #[derive(Clone, Copy, Debug)]
@@ -19,7 +17,7 @@ pub(crate) enum ReviewCause {
     Recall,
     /// It is the next question of a unit that isn't ready.
     NotReady(&'static Unit),
-    /// It is the next question of a ready unit whose latest question is due.
+    /// It is the next question of a ready unit with an earlier miss, or whose latest question is due.
     Fading(&'static Unit),
 }
 
@@ -112,19 +110,4 @@ impl PathProgress {
         let questions = due.iter().flat_map(|it| [Some(it.question), it.then]);
         questions.flatten().collect()
     }
-}
-
-/// Returns the questions that a review would ask at `now_ms`, if every answer were right.
-///
-/// # Errors
-/// Returns [`RecordError`] if the store can't be read.
-pub fn due_reviews<'b>(
-    store: &dyn StudyStore,
-    bank: &'b Bank,
-    now_ms: i64,
-) -> Result<Vec<&'b Question>, RecordError> {
-    let is_covered = lesson_filter(store, None)?;
-    let mut due = PathProgress::load(store, bank, now_ms)?.due_questions(bank, &store.learner()?);
-    due.retain(|question| is_covered(question.lesson));
-    Ok(due)
 }

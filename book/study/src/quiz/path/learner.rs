@@ -24,7 +24,7 @@ pub(super) enum Reply {
 }
 
 pub(super) fn coach() -> StudyCoach {
-    let syllabus = kvorum_lessons::internal::syllabus().unwrap();
+    let syllabus = kvorum_lessons::internal::syllabus();
     let bank = syllabus.attach_to(Bank::embedded().unwrap());
     StudyCoach::new(bank, Prompt::embedded().unwrap(), Vec::new())
 }

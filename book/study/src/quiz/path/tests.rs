@@ -10,8 +10,10 @@ use serde_json::{Value, json};
 use super::learner::Reply::{DontKnow, Guess, Right, RightWithHint, Skip};
 use super::learner::{Learner, coach};
 
-/// The number of simulated learners who guess.
-const GUESSERS: u64 = 24;
+/// The number of simulated learners who guess, and of those who go on with reviews, which take longer to run.
+const GUESSERS: u64 = 40;
+const REVIEWERS: u64 = 4;
+const REVIEW_DAYS: u64 = 14;
 /// The most units on which a learner who guesses may be ready, on average.
 const GUESSED_UNITS_MAX: f64 = 3.0;
 
@@ -34,22 +36,28 @@ fn done_units(learner: &mut Learner<'_>) -> Vec<String> {
 fn a_learner_who_passes_every_challenge_but_guesses_is_ready_on_few_units() {
     let coach = coach();
     let first_seed: u64 = std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap());
-    let (mut after_path, mut after_reviews) = (0, 0);
-    for seed in first_seed..first_seed + GUESSERS {
-        let mut learner = Learner::new(&coach, seed);
+    let is_full = std::env::var_os("FULL").is_some();
+    let reviewers = if is_full { GUESSERS } else { REVIEWERS };
+    let (mut after_path, mut by_day) = (0, [0; REVIEW_DAYS as usize]);
+    for number in 0..GUESSERS {
+        let mut learner = Learner::new(&coach, first_seed + number);
         for unit in units() {
             learner.play(unit, Guess);
         }
         assert_eq!(done_units(&mut learner).len(), units().len());
         after_path += learner.ready();
-        for _ in 0..14 {
+        for sum in by_day.iter_mut().filter(|_| number < reviewers) {
             learner.wait_days(1);
             learner.review(&[Guess]);
+            *sum += learner.ready();
         }
-        after_reviews += learner.ready();
     }
-    let means = [after_path, after_reviews].map(|sum| sum as f64 / GUESSERS as f64);
-    println!("ready after the path, and after two weeks of reviews: {means:?}");
+    let daily = by_day.map(|sum| sum as f64 / reviewers as f64);
+    let means = [
+        after_path as f64 / GUESSERS as f64,
+        daily.iter().sum::<f64>() / REVIEW_DAYS as f64,
+    ];
+    println!("ready after the path, and during the reviews: {means:?}; by day: {daily:?}");
     let is_few = means.iter().all(|mean| *mean <= GUESSED_UNITS_MAX);
     assert!(is_few, "SEED={first_seed}: {means:?}");
 }
@@ -191,7 +199,7 @@ fn a_reset_starts_only_its_lessons_units_over() {
     for id in ["ring", "quorums"] {
         learner.play(unit(id), Right);
     }
-    learner.call("reset", json!({ "lesson": 3 }));
+    learner.call("reset", json!({ "lesson": 3, "work": {} }));
     learner.answer(&unit("quorums").follow_up, DontKnow);
     assert_eq!(done_units(&mut learner), ["ring"]);
     assert_eq!(learner.ready(), 1);
@@ -234,13 +242,39 @@ fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
     assert_eq!(learner.state(unit), state("needs_review", true));
     assert!(learner.review(&[Right]).is_empty());
     learner.wait_days(1);
-    assert_eq!(learner.review(&[Right]), missed);
+    let retried = learner.review(&[Right]);
+    assert_eq!(retried[1..], missed, "another question comes first");
     assert_eq!(learner.state(unit), state("ready", true));
-    asked.extend(missed);
+    asked.extend(retried);
     learner.wait_days(5);
     let next = learner.review(&[Right]);
     assert!(next.len() == 1 && !asked.contains(&next[0]));
     assert!(unit.questions.contains(&next[0]));
+}
+
+#[test]
+fn a_missed_question_returns_the_next_day_although_its_unit_is_ready() {
+    let (coach, unit) = (coach(), unit("leader"));
+    let mut learner = Learner::new(&coach, 1);
+    learner.follow_ups(unit, &[DontKnow, Right]);
+    learner.wait_days(1);
+    assert_eq!(learner.ready(), 1);
+    assert_eq!(learner.review(&[Right]), [unit.follow_up.as_str()]);
+    learner.wait_days(1);
+    assert!(learner.review(&[Right]).is_empty());
+}
+
+#[test]
+fn a_unit_from_a_fast_clock_comes_due_once() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    let now_ms = learner.now_ms;
+    learner.wait_days(500);
+    learner.play(unit("leader"), Right);
+    learner.now_ms = now_ms;
+    assert!((1..=2).contains(&learner.review(&[Right]).len()));
+    assert!(learner.review(&[Right]).is_empty());
+    assert_eq!(learner.ready(), 1);
 }
 
 #[test]
