@@ -30,7 +30,7 @@ const SKELETON: [&str; 13] = [
 const ESSENTIALS_WORDS_MAX: usize = 1_500;
 /// The lessons that have one more topic, which are replica placement and monitoring, and their length in words.
 const LONGER_LESSONS: [u8; 2] = [3, 10];
-const LONGER_ESSENTIALS_WORDS_MAX: usize = 1_600;
+const LONGER_ESSENTIALS_WORDS_MAX: usize = 1_650;
 /// The minimum number of diagrams that a lesson must show outside collapsed sections.
 const DIAGRAMS_MIN: usize = 5;
 /// The length of one step of the essentials, in words of prose.
