@@ -2,7 +2,7 @@
 
 use kvorum_quiz::internal::syllabus::{DeepDive, LessonPart, Syllabus, section_id};
 use kvorum_quiz::plan::ReadingLength;
-use kvorum_quiz::{Bank, BankError, Prompt};
+use kvorum_quiz::{Bank, BankError};
 
 use crate::catalogue::{Lesson, chapters};
 use crate::moved::moved_sections;
@@ -25,19 +25,13 @@ struct Section<'t> {
 /// # Errors
 /// Returns [`BankError`] if the built-in files are invalid, which the tests rule out.
 pub fn course_bank() -> Result<Bank, BankError> {
-    Ok(syllabus()?.attach_to(Bank::embedded()?))
+    Ok(syllabus().attach_to(Bank::embedded()?))
 }
 
 /// Returns the structure of the lessons.
-///
-/// # Errors
-/// Returns [`BankError`] if the built-in prompts are invalid, which the tests rule out.
-pub fn syllabus() -> Result<Syllabus, BankError> {
-    let prompts = Prompt::embedded()?.into_iter();
-    let mut syllabus = Syllabus {
-        prompts: prompts.map(|it| (it.lesson, it.anchor)).collect(),
-        ..Syllabus::default()
-    };
+#[must_use]
+pub fn syllabus() -> Syllabus {
+    let mut syllabus = Syllabus::default();
     for lesson in chapters() {
         add_lesson(&mut syllabus, lesson);
     }
@@ -45,7 +39,7 @@ pub fn syllabus() -> Result<Syllabus, BankError> {
         let part = syllabus.part_for(&moved.to);
         syllabus.sections.insert(section_id(&moved.from), part);
     }
-    Ok(syllabus)
+    syllabus
 }
 
 /// Returns the text of the section of `lesson` whose heading has this slug, or had it in an earlier release.
@@ -131,7 +125,7 @@ mod tests {
 
     #[test]
     fn every_question_and_every_old_heading_belongs_to_a_part() {
-        let (bank, syllabus) = (course_bank().unwrap(), syllabus().unwrap());
+        let (bank, syllabus) = (course_bank().unwrap(), syllabus());
         let anchors = bank.questions().iter().map(|question| &question.anchor);
         for anchor in anchors.filter(|anchor| anchor.contains('#')) {
             assert!(

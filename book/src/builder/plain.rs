@@ -41,8 +41,7 @@ pub(super) fn add_static_site_files(
     asked: &[AskedLine],
 ) -> Result<(), BookError> {
     let (questions, misconceptions, polls) = Bank::embedded_files();
-    let syllabus =
-        kvorum_lessons::internal::syllabus().map_err(|error| BookError::Bank(error.to_string()))?;
+    let syllabus = kvorum_lessons::internal::syllabus();
     let bank = json!({
         "questions": questions.iter().map(|file| file.text).collect::<Vec<_>>(),
         "misconceptions": misconceptions.text,

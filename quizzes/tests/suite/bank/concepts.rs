@@ -7,7 +7,7 @@ use kvorum_quiz::internal::syllabus::LessonPart;
 
 #[test]
 fn every_core_concept_has_three_sources_a_place_in_the_essentials_and_a_question() {
-    let (bank, syllabus) = (super::bank(), kvorum_lessons::internal::syllabus().unwrap());
+    let (bank, syllabus) = (super::bank(), kvorum_lessons::internal::syllabus());
     for concept in concepts() {
         assert!(concept.named_by.len() >= 3, "{concept:?}");
         for section in &concept.sections {
