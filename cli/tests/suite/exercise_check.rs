@@ -70,7 +70,6 @@ fn solved_in(language: &str, folder: &str, file: &str, solution: &str) {
         .ends_with(0)
         .says("passed")
         .says("strong answer")
-        .says("Your readiness for lesson ")
         .says("Next: ");
     assert_eq!(results()["status"], "pass");
     place.run(&["exercise", "list"]).ends_with(0).says("passed");

@@ -35,12 +35,11 @@ fn a_launcher_can_pass_the_display_name_in_the_environment() {
 #[test]
 fn messages_show_commands_with_the_package_launcher() {
     let place = Place::new();
-    let cases: [(&[&str], i32, &str); 10] = [
+    let cases: [(&[&str], i32, &str); 9] = [
         (&[], 0, "quiz --place"),
         (&["--help"], 0, "[OPTIONS] [COMMAND]"),
         (&["plan-topology", "--help"], 0, "plan-topology --join n6"),
         (&["plan"], 0, "quiz --place"),
-        (&["progress"], 0, "quiz"),
         (&["exercise", "list"], 0, "exercise start"),
         (&["hunt"], 0, "hunt start 1"),
         (
@@ -71,6 +70,9 @@ fn messages_show_commands_with_the_package_launcher() {
             assert!(!other.contains(&bare), "{args:?}: {said}");
         }
     }
+    from_jar(&place, &["progress"])
+        .ends_with(0)
+        .says(&format!("\n    {JAR}\n"));
 }
 
 #[test]

@@ -316,7 +316,8 @@ fn every_mode_runs_over_a_pipe() {
     };
     feed(&["--review"], "")
         .says("Nothing is due")
-        .says("kvorum plan");
+        .says("Ready on ")
+        .says("\n    kvorum\n");
     feed(&["--count", "3"], &lines)
         .says("Question 3 of 3")
         .says("All saved.");
@@ -331,7 +332,7 @@ fn every_mode_runs_over_a_pipe() {
     plain
         .says("Question 1 of 2. Lesson ")
         .says("Your answer: ")
-        .says("Command: kvorum plan");
+        .says("Command: kvorum\n");
     assert!(kept(&place) > 3);
 }
 

@@ -36,6 +36,31 @@ fn the_progress_database_and_its_export_keep_every_line() {
 }
 
 #[test]
+fn a_record_of_each_release_keeps_its_credit_on_the_path() {
+    for (archive, done, built) in [
+        ("tests/fixtures/learner-f963d352.tar.xz", &[][..], ""),
+        (LEARNER, &[], ""),
+        (GRAPH_LEARNER, &["power-failure"], "1 challenge passed, "),
+        (
+            PARTS_LEARNER,
+            &["power-failure"],
+            "2 challenges passed, 2 drawings from memory, ",
+        ),
+    ] {
+        let place = unpack(archive);
+        let report = parse(&run(&place, "progress --json").ends_with(0).out);
+        let units = report["units"].as_array().unwrap().iter();
+        let ticked = units.filter(|unit| unit["is_done"] == true);
+        assert_eq!(Vec::from_iter(ticked.map(|it| it["id"].clone())), done);
+        assert_eq!(report["lessons"][1]["asked"], 5, "{archive}");
+        run(&place, "progress")
+            .ends_with(0)
+            .says(&format!("In all: {built}1 mock interview."))
+            .says("exercises: 1 passed, 1 attempted");
+    }
+}
+
+#[test]
 fn interviews_keep_every_entry_and_their_scores_and_can_be_resumed() {
     for (archive, interviews) in [(LEARNER, 2), (GRAPH_LEARNER, 3), (PARTS_LEARNER, 3)] {
         let place = unpack(archive);

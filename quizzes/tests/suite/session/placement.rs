@@ -1,8 +1,9 @@
-//! Checks that the placement test announces its length correctly, and that its result affects the readiness estimate
-//! and the study plan.
+//! Checks that the placement test announces its length correctly, and that its result affects the path and the
+//! released estimate.
 
 use kvorum::base::rng::Rng;
 use kvorum_quiz::choose::next_placement;
+use kvorum_quiz::internal::path::{PathProgress, units};
 use kvorum_quiz::learner::Learner;
 use kvorum_quiz::plan::StudyPlan;
 use kvorum_quiz::{Bank, Mode, Progress, Readiness, SessionOptions};
@@ -26,7 +27,7 @@ fn the_announced_bounds_hold_whatever_the_answers() {
             asked.push((step.question, right));
             steps.push(step);
         }
-        assert_eq!((steps[0].at_least, steps[0].of), (10, 20));
+        assert_eq!((steps[0].at_least, steps[0].of), (12, 12));
         for (number, step) in (1..).zip(&steps) {
             assert_eq!(step.number, number);
             assert!((step.at_least..=step.of).contains(&steps.len()), "{step:?}");
@@ -36,7 +37,7 @@ fn the_announced_bounds_hold_whatever_the_answers() {
 }
 
 #[test]
-fn a_perfect_placement_test_is_counted_to_twenty_and_shows_a_strong_learner() {
+fn a_perfect_placement_test_ticks_off_the_short_path_and_shows_a_strong_learner() {
     let desk = Desk::new();
     let mut player = Player::new(&desk.bank, |asked| vec![right_line(asked)]);
     let placing = SessionOptions {
@@ -44,16 +45,19 @@ fn a_perfect_placement_test_is_counted_to_twenty_and_shows_a_strong_learner() {
         ..options(None, 10)
     };
     let summary = desk.run(&mut player, &placing).unwrap();
-    assert_eq!((summary.answered, summary.right), (20, 20));
+    assert_eq!((summary.answered, summary.right), (12, 12));
     for part in [
-        "Placement test: 10 to 20 questions",
-        "Question 1 of at most 20",
-        "Question 11 of at most 20",
-        "Question 20 of 20",
+        "Placement test: 12 questions",
+        "Question 1 of 12",
+        "Question 12 of 12",
+        "  - The power fails\n",
     ] {
         assert!(player.screen.contains(part), "{part}: {}", player.screen);
     }
     let now_ms = NOW_MS + 600_000;
+    let path = PathProgress::load(&desk.record, &desk.bank, now_ms).unwrap();
+    assert!(units().iter().all(|it| path.is_done(it) == it.is_short));
+    assert_eq!(path.ready_count(), 0);
     let plan = StudyPlan::current(&desk.record, &desk.bank, now_ms, &[]).unwrap();
     println!(
         "now {}, without {}, with {}",

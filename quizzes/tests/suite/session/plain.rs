@@ -44,7 +44,7 @@ fn plain_mode_uses_labeled_sentences_without_graphics_or_color() {
         }
     }
     let (_, screen) = desk.piped(b"q\n", &plain(Mode::Practice));
-    assert!(screen.contains("Command: kvorum plan"), "{screen}");
+    assert!(screen.contains("Command: kvorum\n"), "{screen}");
 }
 
 #[test]

@@ -118,7 +118,7 @@ fn a_wrong_answer_is_explained_with_its_misconception_and_a_next_step() {
     });
     let summary = desk.run(&mut player, &options(Some(2), 100)).unwrap();
     assert!(!summary.missed.is_empty());
-    assert_eq!(summary.next.command, "kvorum plan");
+    assert_eq!(summary.next.command, "kvorum");
     for part in [
         "Not quite.",
         "Right.",
@@ -331,7 +331,7 @@ fn piped_answers_work_and_the_end_of_the_pipe_ends_the_session() {
         screen.contains("Kvorum quiz: lesson 2, Consistent Hashing, 10 questions"),
         "{screen}"
     );
-    assert!(screen.ends_with("kvorum plan\n"), "{screen}");
+    assert!(screen.ends_with("\n    kvorum\n"), "{screen}");
     let mut output = Vec::new();
     // Free-text questions accept `zzz`, but most questions reject it.
     let lines = "zzz\n".repeat(60);
@@ -489,13 +489,11 @@ fn progress_shows_both_exercises_and_quiz_answers() {
         ..desk.attempts()[0].clone()
     };
     desk.record.append(&exercise).unwrap();
-    let text = render_progress(&desk.record, &desk.bank, NOW_MS, 80, false).unwrap();
-    let mut pool = desk.bank.lesson_questions(2);
-    pool.retain(|question| !question.is_exam);
-    let pool = pool.len();
-    assert!(text.contains(&format!("5/{pool} known")), "{text}");
+    let now_ms = desk.clock.0.get();
+    let text = render_progress(&desk.record, &desk.bank, now_ms, 80, false).unwrap();
+    assert!(text.contains("100% of 5 correct"), "{text}");
     assert!(text.contains("exercises: 1 passed, 1 attempted"), "{text}");
-    assert!(text.ends_with("kvorum read overview\n"), "{text}");
+    assert!(text.ends_with("\n    kvorum\n"), "{text}");
     let coloured = render_progress(&desk.record, &desk.bank, NOW_MS, 80, true).unwrap();
     assert!(coloured.contains("\u{1b}[") && !text.contains('\u{1b}'));
     let progress = kvorum_quiz::Progress::gather(&desk.record, &desk.bank, NOW_MS).unwrap();
