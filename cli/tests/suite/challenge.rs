@@ -179,7 +179,9 @@ fn a_branch_says_what_it_gives_up_and_a_system_challenge_lists_its_settings() {
 
 fn last_attempt(place: &Place) -> Value {
     let export = place.run(&["progress", "export"]).out;
-    let line = export.lines().rfind(|it| it.starts_with("{\"attempt\""));
+    let line = export
+        .lines()
+        .rfind(|it| it.contains(r#""item":"challenge/"#));
     serde_json::from_str::<Value>(line.unwrap()).unwrap()["attempt"].take()
 }
 

@@ -145,10 +145,12 @@ fn add_untaught_parts(mut design: StoreDesign, lesson: u8) -> StoreDesign {
 fn find_objection(before: &StoreDesign, after: &StoreDesign, words: &str) -> Option<String> {
     let mut added = after.parts_beyond(before);
     added.retain(|it| !it.is_built_in);
-    let [part] = added[..] else {
+    // One word can stand for two parts, as "disk" does. Any other list may be about several challenges.
+    let covers = |word| matches!(look_up_part(word), PartLookup::Parts(all) if all == added);
+    if added.len() > 1 && !words.split_whitespace().any(covers) {
         return None;
-    };
-    let stages = COURSE.challenges.values();
+    }
+    let (part, stages) = (*added.first()?, COURSE.challenges.values());
     let mut teaching = stages.filter(|it| named_parts(&it.answers[0].0).0 == [part]);
     teaching.find_map(|stage| {
         let edit = before.clone().answer(words, &stage.id);

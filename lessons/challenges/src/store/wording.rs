@@ -232,14 +232,16 @@ pub(crate) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
     )
 }
 
-/// Returns whether a negation comes right before a part's name, as in "not the WAL".
+/// Returns whether an answer negates a part's name, as "not the WAL" does, rather than an action, as in "don't write to disk".
 pub(super) fn negates_a_name(answer: &str) -> bool {
+    let Markers { negated, verbs, .. } = &VOCABULARY.markers;
     split_clauses(answer).into_iter().any(|mut words| {
         words.retain(|it| !is_padding(it));
-        let is_negation = |at: &usize| VOCABULARY.markers.negated.contains(&words[*at]);
-        (0..words.len())
-            .filter(is_negation)
-            .any(|at| find_phrase(&words[at + 1..]).is_some())
+        (1..words.len()).any(|at| {
+            negated.contains(&words[at - 1])
+                && !verbs.contains(&words[at])
+                && find_phrase(&words[at..]).is_some()
+        })
     })
 }
 
