@@ -99,10 +99,11 @@ def test_a_quiz_saves_its_answers() -> None:
 def test_a_suggested_command_runs_in_cmd() -> None:
     Path("my tools").mkdir()
     shutil.copy(KVORUM, "my tools")
-    suggestion = re.search(r"^ +(.* read 1)$", emulate(r"my tools\kvorum.exe", "plan"), re.MULTILINE)
+    plan = emulate(r"my tools\kvorum.exe", "plan", "--short", "on")
+    suggestion = re.search(r"^ +(.* read overview)$", plan, re.MULTILINE)
     assert suggestion
     Path("pasted.bat").write_text(f"{suggestion[1]}\r\n")
-    assert "Core Operations" in emulate("cmd", "/c", "pasted.bat")
+    assert "five minutes" in emulate("cmd", "/c", "pasted.bat")
 
 
 def test_writes_survive_a_killed_leader_and_a_restart() -> None:

@@ -76,8 +76,8 @@ fn solved_in(language: &str, folder: &str, file: &str, solution: &str) {
     // Viewing the solution counted as using every hint, so the quiz prefers related questions.
     let quiz = place.feed(&["quiz", "--lesson", "2", "--count", "1"], "q\n");
     quiz.says("related to exercise 2.1");
-    let plan = place.run(&["plan", "--minutes", "600"]).ends_with(0);
-    plan.says("solve exercise");
+    let plan = place.run(&["plan", "--minutes", "1440"]).ends_with(0);
+    plan.says("Solve exercise");
     let progress = place.run(&["progress", "--json"]).ends_with(0);
     let progress: Value = serde_json::from_str(&progress.out).unwrap();
     let lessons = progress["lessons"].as_array().unwrap();

@@ -87,10 +87,10 @@ fn does(place: &Place, block: &Value) -> String {
 #[test]
 fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
     let place = Place::new();
-    let args = ["plan", "--interview", "in 3 weeks", "--minutes", "150"];
-    place.run(&args).ends_with(0).says("150 minutes per day");
+    let args = ["plan", "--interview", "in 3 weeks", "--minutes", "240"];
+    place.run(&args).ends_with(0).says("240 minutes per day");
     let mut kinds = Vec::new();
-    for passing in [1, 1, 1, 18, 1] {
+    for passing in [1, 1, 19, 1] {
         let blocks = today(&place);
         assert!(!blocks.is_empty());
         let progress = place.run(&["progress", "--json"]).ends_with(0);
