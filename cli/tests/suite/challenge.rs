@@ -119,7 +119,7 @@ fn a_challenge_works_from_inside_its_folder_and_by_its_path() {
     };
     inside(&["answer", "xyzzy"])
         .ends_with(2)
-        .complains("no part");
+        .complains("no change to make");
     fits(&inside(&["answer", "append", "to a file first"]).says("Added: Write-ahead log"));
     inside(&["check"]).ends_with(0);
     inside(&["start"]).ends_with(0).says("\ndouble-charge.toml");
@@ -195,7 +195,7 @@ fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
         .ends_with(2)
         .complains("3. Add a write-ahead log");
     place.run(&["challenge", "reset"]).ends_with(0);
-    answer("3").ends_with(2).complains("no part");
+    answer("3").ends_with(2).complains("no change to make");
     answer("what is a write-ahead log?")
         .ends_with(2)
         .complains("challenge hint");

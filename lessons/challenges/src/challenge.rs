@@ -256,7 +256,7 @@ impl DesignChallenge {
         }
     }
 
-    /// Returns words that make the design in `text` pass, and what they change.
+    /// Returns the course's own answer, and a passing design that keeps the one in `text` if it can.
     #[must_use]
     pub fn model_answer(&self, text: &str) -> (String, AnswerEdit) {
         match self.store() {

@@ -31,6 +31,8 @@ pub struct ChallengeDebrief {
     pub(crate) costs: ReportedCosts,
     /// The sentence to say in an interview.
     pub say: String,
+    /// A remark if that sentence describes another design than the learner's.
+    pub note: Option<String>,
     /// Why each known solution works.
     pub solutions: Vec<String>,
     /// Why each tempting mistake doesn't.

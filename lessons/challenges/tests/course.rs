@@ -487,6 +487,35 @@ fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
 }
 
 #[test]
+fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
+    briefly(|| {
+        let mut learner = Learner::default();
+        let challenge = learner.open("zone-outage");
+        let note = |words| {
+            let verdict = challenge.judge(&converse(&challenge, [words]).edit.text);
+            verdict.debrief.unwrap().note
+        };
+        assert!(note("zones").is_none() && note("N = 5").unwrap().ends_with("Zones."));
+        learner.answer("zone-outage", "N = 5");
+        for (learner, words, said) in [
+            (&learner, "", "the course's own store"),
+            (&Learner::default(), "N = 5", "taken back"),
+            (&Learner::default(), "gossip", "R = 2."),
+        ] {
+            let challenge = learner.open("stale-read");
+            let (model, edit) = challenge.model_answer(&converse(&challenge, [words]).edit.text);
+            assert!(
+                model == "Set W = 2 and R = 2" && edit.message.contains(said),
+                "{edit:?}"
+            );
+            assert_eq!(missed(&challenge, &edit.text), [""; 0]);
+        }
+        let challenge = learner.open("stale-read");
+        assert!(!follow_hint(&challenge, &challenge.opening().text).contains("raft"));
+    });
+}
+
+#[test]
 fn an_early_answer_is_named_and_the_failure_plays_without_it() {
     for (earlier, words, id, reason) in [
         (
@@ -549,7 +578,13 @@ fn passing_choices(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<u
         );
         assert_eq!(json!(reply), json!(by_text));
         match &reply.pending {
-            None => missed(challenge, &reply.edit.text).is_empty(),
+            None if missed(challenge, &reply.edit.text).is_empty() => {
+                // With the course's own store, the later challenges pass with their model answers.
+                let model = challenge.model_answer(&challenge.opening().text).1.text;
+                assert_eq!(reply.edit.text, model, "{}", asked.choices[number - 1]);
+                true
+            }
+            None => false,
             same if *same == asked.pending => false,
             _ => !passing_choices(challenge, &reply).is_empty(),
         }

@@ -271,6 +271,9 @@ pub(super) fn print_pass(
     print_list("What works", debrief.solutions.iter().cloned(), terminal)?;
     print_list("What doesn't", debrief.mistakes.iter().cloned(), terminal)?;
     writeln!(terminal)?;
+    if let Some(note) = &debrief.note {
+        terminal.print_prose(note)?;
+    }
     terminal.title("Say this in the interview")?;
     terminal.print_item("  ", 2, Style::new(), &debrief.say)
 }

@@ -229,11 +229,12 @@ pub fn outline_store(text: &str) -> Vec<(&'static str, String)> {
             )
         },
     ));
-    rows.extend(
-        design
-            .quorum_sizes()
-            .map(|[n, w, r]| ("Settings", format!("N = {n}, W = {w}, R = {r}"))),
-    );
+    rows.extend(design.quorum_sizes().map(|[n, w, r]| {
+        match design.has("quorums") || [w, r] != [1, 1] {
+            true => ("Settings", format!("N = {n}, W = {w}, R = {r}")),
+            false => ("Settings", format!("{n} copies of each key")),
+        }
+    }));
     rows
 }
 

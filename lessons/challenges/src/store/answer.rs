@@ -141,11 +141,11 @@ impl StoreDesign {
                 ("That leaves the store as it is.", &[])
             }
             _ if has_negation(words) => (
-                "Kvorum found no part to add in that answer, only what not to do.",
+                "Kvorum found no change to make in that answer, only what not to do.",
                 &[],
             ),
             (_, PartLookup::Unclear { nearest } | PartLookup::NotRun { nearest, .. }) => (
-                "Kvorum found no part in that answer, but other words may work.",
+                "Kvorum found no change to make in that answer, but other words may work.",
                 &match words.split_whitespace().count() {
                     ..=MISSPELLED_WORDS_MAX => nearest.clone(),
                     _ => Vec::new(),

@@ -131,12 +131,15 @@ pub(super) fn match_choice<'a>(
     (is_clear && fitting.next().is_none()).then_some(choice)
 }
 
-/// Returns whether a reply is a request for help: it starts with one, or has no other words.
+/// Returns whether a reply is a request for help: a clause starts with one, or it has no other words.
 pub(super) fn asks_for_help(reply: &str) -> bool {
     let (said, requests) = (key_words(reply), help_requests());
     let is_known = |word: &String| requests.iter().any(|it| it.contains(word));
     // "Hints" also names a part, so it can start an answer.
-    let starts = |request: &Vec<String>| said.starts_with(request) && !is_name(request);
+    let clauses = key_clauses(reply);
+    let starts = |request: &Vec<String>| {
+        clauses.iter().any(|it| it.starts_with(request)) && !is_name(request)
+    };
     reply.trim() == "?"
         || requests.iter().any(starts)
         || said.iter().all(is_known) && requests.iter().any(|it| contains(&said, it))
@@ -152,6 +155,12 @@ pub(super) fn may_ask_for_help(reply: &str, changes: impl Fn(&str) -> bool) -> b
         contains(&said, request) && !(is_name(request) && changes(&others.join(" ")))
     };
     reply.contains('?') && !is_name(&said) || help_requests().iter().any(is_ambiguous)
+}
+
+/// Returns whether a reply has a request for help anywhere, other than in a verdict such as "that won't help".
+pub(super) fn mentions_help(reply: &str) -> bool {
+    let said = key_words(reply);
+    help_requests().iter().any(|it| contains(&said, it)) && !has_negation(reply)
 }
 
 fn help_requests() -> Vec<Vec<String>> {

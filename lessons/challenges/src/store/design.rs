@@ -179,10 +179,14 @@ impl StoreDesign {
         let mut covered = vec![PARTS_SETTING];
         if let Some(sizes @ [n, w, r]) = self.quorum_sizes() {
             covered.extend(["replication", "write", "read"]);
-            sentences.extend(
-                (earlier.quorum_sizes() != Some(sizes))
-                    .then(|| format!("Now N = {n}, W = {w} and R = {r}.")),
-            );
+            // W and R mean nothing to a learner who has only asked for copies.
+            match earlier.quorum_sizes() {
+                Some(old) if old == sizes => {}
+                None | Some([_, 1, 1]) if [w, r] == [1, 1] => {
+                    sentences.push(format!("Each key now has {n} copies."))
+                }
+                _ => sentences.push(format!("Now N = {n}, W = {w} and R = {r}.")),
+            }
         }
         let (old, new) = (earlier.settings(), self.settings());
         for name in new

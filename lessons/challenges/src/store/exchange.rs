@@ -4,7 +4,9 @@ use kvorum_design::internal::{PartLookup, find_part, look_up_part};
 use serde::{Deserialize, Serialize};
 
 use super::answer::{ANSWER_CHARS_MAX, AnswerEdit, answer_in};
-use super::choice::{Choice, asks_for_help, find_question, match_choice, may_ask_for_help};
+use super::choice::{
+    Choice, asks_for_help, find_question, match_choice, may_ask_for_help, mentions_help,
+};
 use super::course::CourseStage;
 use super::design::StoreDesign;
 use super::wording::{named_parts, negates_a_name};
@@ -250,6 +252,9 @@ impl CourseStage {
                 Some(open) => open.clone().after(edit),
                 None => edit.into(),
             };
+        }
+        if mentions_help(words) {
+            return request_help(&text, open);
         }
         // The learner may have thought of one of the challenge's choices without seeing them.
         let mut own = self.question(&self.id);

@@ -25,7 +25,7 @@ pub(super) fn find_answer(
             .is_none()
             .then(|| (words.to_owned(), edited))
     };
-    if let Some(found) = stage.answers.iter().find_map(|it| attempt(&it.0, effort)) {
+    if let Some(found) = attempt(&stage.answers[0].0, effort) {
         return Some(found);
     }
     // The model passes, so start with every difference from it, and leave out those that aren't needed.
@@ -115,17 +115,30 @@ impl StoreChallenge {
         [first, second, last]
     }
 
-    /// Returns words that make the design in `text` pass, and what they change.
+    /// Returns the course's own answer, and what it changes. If it doesn't pass with `text`, it applies to the opening design,
+    /// or else to the course's own store.
     pub(crate) fn model_answer(&self, text: &str) -> (String, AnswerEdit) {
-        let design = self.read(text).ok();
-        let found = design.and_then(|it| find_answer(&self.path, &it, &CheckEffort::default()));
-        if let Some((words, _)) = found {
-            let edit = self.stage.apply(text, &words);
-            return (words, edit);
+        let words = self.stage.answers[0].0.clone();
+        let passes = |edit: &AnswerEdit| {
+            let design = self.read(&edit.text);
+            design
+                .is_ok_and(|it| first_unmet(&self.goals(), &it, &CheckEffort::default()).is_none())
+        };
+        let own = self.stage.apply(text, &words);
+        if passes(&own) {
+            return (words, own);
         }
-        let note = "That doesn't work with your other parts, so this is the course's own store.";
-        let edit = AnswerEdit::changed(&build_model(&self.path), &[note.to_owned()]);
-        (self.stage.answers[0].0.clone(), edit)
+        let mut fresh = self.stage.apply(&self.opening.text, &words);
+        let note = if passes(&fresh) {
+            "Your other changes in this challenge were taken back."
+        } else {
+            let model = build_model(&self.path[..self.path.len() - 1]);
+            fresh = self.stage.apply(&model.drawing.to_toml(), &words);
+            "That answer doesn't pass with your earlier choices, so you continue with the course's own store."
+        };
+        fresh.add_sentence(note);
+        fresh.is_changed = true;
+        (words, fresh)
     }
 
     /// Returns a passing design that keeps as much of the learner's as it can.

@@ -211,6 +211,7 @@ impl StoreChallenge {
                 self.known_solutions().map(|it| with_reported_workload(&it)),
             ),
             say: self.stage.say.clone(),
+            note: self.note_other_choice(&design),
             solutions: [design.substitutions.clone(), reasons(&self.stage.answers)].concat(),
             mistakes: reasons(&self.stage.mistakes),
         };
@@ -220,6 +221,20 @@ impl StoreChallenge {
             verdict.load = run_or_reuse(&graph, Catalog::built_in()).ok();
         }
         Ok(verdict)
+    }
+
+    /// Says so if a passing design lacks the part that the course adds here.
+    fn note_other_choice(&self, design: &StoreDesign) -> Option<String> {
+        let mut lacking = self
+            .known_solutions()
+            .next()?
+            .parts_beyond(&self.model_before());
+        lacking.retain(|it| !it.is_built_in && !design.has(&it.name));
+        let titles = Vec::from_iter(lacking.iter().map(|it| it.title.clone()));
+        (!titles.is_empty()).then(|| format!(
+            "Your store passes in another way. The sentence for the interview describes the course's choice: {}.",
+            join_with_and(&titles)
+        ))
     }
 
     /// Returns the course's own store before this challenge.

@@ -125,6 +125,9 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
     let mut is_answered = false;
     for each in descriptions {
         let mut edits = Mentions::find(&each.means, is_replicated).named;
+        if !challenge.is_empty() && found.words.iter().all(|it| it.text != "2") {
+            edits.iter_mut().for_each(StoreEdit::widen_to_majority);
+        }
         edits.extend(each.reply.clone().map(StoreEdit::Reply));
         let asks = each
             .asks
@@ -239,7 +242,7 @@ pub(super) fn negates_a_name(answer: &str) -> bool {
         words.retain(|it| !is_padding(it));
         (1..words.len()).any(|at| {
             negated.contains(&words[at - 1])
-                && !verbs.contains(&words[at])
+                && !(verbs.contains(&words[at]) && words.get(at + 1).is_some_and(|it| it == "to"))
                 && find_phrase(&words[at..]).is_some()
         })
     })
@@ -610,6 +613,16 @@ fn read_wait(clause: &[String], at: usize) -> Option<(usize, Vec<StoreEdit>)> {
 }
 
 impl StoreEdit {
+    /// The descriptions write a majority as 2, but "most of the replicas" is the default level for any N.
+    fn widen_to_majority(&mut self) {
+        if let Self::Set(name, value) = self
+            && ["write", "read"].contains(&name.as_str())
+            && value == "2"
+        {
+            "default".clone_into(value);
+        }
+    }
+
     pub(super) fn added_parts(&self) -> Vec<&'static PartSpec> {
         let Self::Add(wording) = self else {
             return Vec::new();

@@ -64,6 +64,7 @@ impl SystemChallenge {
             cost_usd: self.budget_usd.map(|_| cost_usd.round()),
             costs: ReportedCosts::new(graph, solutions),
             say: self.say.clone(),
+            note: None,
             solutions: about(&self.solutions),
             mistakes: about(&self.mistakes),
         }
