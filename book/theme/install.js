@@ -83,7 +83,10 @@
   // If the browser blocks storage, it also blocks service workers, and the page offers nothing.
   refresh().then(
     () => {
-      place.append(element("h2", { id: "study-offline" }, "Study offline"), element("div", { className: "kv-controls" }, status, offer));
+      place.append(
+        element("h2", { id: "study-offline" }, "Study offline"),
+        element("div", { className: "kv-controls" }, status, offer),
+      );
     },
     () => {},
   );

@@ -32,6 +32,7 @@ RUN_TIME = {
     "book/text/store-parts.md": ["store.toml"],
     "book/text/tables.md": ["chat.toml"],
     "cli/skills/kvorum-interview/SKILL.md": ["design.toml"],
+    "lessons/challenges/README.md": ["kvorum-challenges/.started.json"],
     "lessons/project/README.md": ["kvorum-project.toml"],
     "engine/fuzz/README.md": ["artifacts/"],
     "tests/live/README.md": ["target/*"],

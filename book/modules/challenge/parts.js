@@ -25,7 +25,11 @@ export const titledList = (title, texts) =>
   texts.length > 0 ? [sectionTitle(title), element("ul", {}, ...texts.map((it) => element("li", {}, it)))] : [];
 
 /** @param {ChallengeDebrief} debrief */
-export const sentenceToSay = ({ say }) => [sectionTitle("Say this in the interview"), element("blockquote", {}, say)];
+export const sentenceToSay = ({ say, note }) => [
+  ...(note ? [element("p", {}, note)] : []),
+  sectionTitle("Say this in the interview"),
+  element("blockquote", {}, say),
+];
 /** @param {ChallengeDebrief} debrief */
 export const otherAnswers = ({ solutions, mistakes }) => [
   ...titledList("What works", solutions),

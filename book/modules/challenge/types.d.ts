@@ -63,6 +63,8 @@ type ListedGoal = Partial<ChallengeGoal> & { text: string; tag?: string };
 
 interface ChallengeDebrief {
   say: string;
+  /** A remark if that sentence describes another design than the learner's. */
+  note?: string | null;
   solutions: string[];
   mistakes: string[];
 }

@@ -488,31 +488,30 @@ fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
 
 #[test]
 fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
-    briefly(|| {
-        let mut learner = Learner::default();
-        let challenge = learner.open("zone-outage");
-        let note = |words| {
-            let verdict = challenge.judge(&converse(&challenge, [words]).edit.text);
-            verdict.debrief.unwrap().note
-        };
-        assert!(note("zones").is_none() && note("N = 5").unwrap().ends_with("Zones."));
-        learner.answer("zone-outage", "N = 5");
-        for (learner, words, said) in [
-            (&learner, "", "the course's own store"),
-            (&Learner::default(), "N = 5", "taken back"),
-            (&Learner::default(), "gossip", "R = 2."),
-        ] {
-            let challenge = learner.open("stale-read");
-            let (model, edit) = challenge.model_answer(&converse(&challenge, [words]).edit.text);
-            assert!(
-                model == "Set W = 2 and R = 2" && edit.message.contains(said),
-                "{edit:?}"
-            );
-            assert_eq!(missed(&challenge, &edit.text), [""; 0]);
-        }
+    // One run doesn't find the stale read with N = 5, so these are full checks.
+    let mut learner = Learner::default();
+    let challenge = learner.open("zone-outage");
+    let note = |words| {
+        let verdict = challenge.judge(&converse(&challenge, [words]).edit.text);
+        verdict.debrief.unwrap().note
+    };
+    assert!(note("zones").is_none() && note("N = 5").unwrap().ends_with("Zones."));
+    learner.answer("zone-outage", "N = 5");
+    for (learner, words, said) in [
+        (&learner, "", "the course's own store"),
+        (&Learner::default(), "N = 5", "taken back"),
+        (&Learner::default(), "gossip", "R = 2."),
+    ] {
         let challenge = learner.open("stale-read");
-        assert!(!follow_hint(&challenge, &challenge.opening().text).contains("raft"));
-    });
+        let (model, edit) = challenge.model_answer(&converse(&challenge, [words]).edit.text);
+        assert!(
+            model == "Set W = 2 and R = 2" && edit.message.contains(said),
+            "{edit:?}"
+        );
+        assert_eq!(missed(&challenge, &edit.text), [""; 0]);
+    }
+    let challenge = learner.open("stale-read");
+    assert!(!follow_hint(&challenge, &challenge.opening().text).contains("raft"));
 }
 
 #[test]

@@ -223,7 +223,7 @@ fn check_settings(unit: &Unit<'_>) -> Result<(), String> {
         return Err(format!("no store '{}'; use one of: {stores}", unit.store));
     }
     for number in &unit.exercises {
-        if !crate::exercise::find(number).is_some_and(|it| it.card.number == *number) {
+        if crate::exercise::find(number).is_none_or(|it| it.card.number != *number) {
             return Err(format!(
                 "no exercise '{number}'; use a number that `kvorum exercise list` shows"
             ));

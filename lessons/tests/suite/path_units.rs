@@ -83,6 +83,10 @@ fn generated_unit(sources: &[LessonSource], id: &str) -> toml::Value {
 }
 
 #[test]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "BLESS=1 rewrites the generated file"
+)]
 fn the_list_of_units_is_current() {
     let current = generate_path(&sources(), &bank()).unwrap_or_else(|error| panic!("{error}"));
     if std::env::var_os("BLESS").is_some() && read("quizzes/path.toml") != current {

@@ -6,8 +6,8 @@ pub(crate) mod first_release;
 #[cfg(feature = "study")]
 pub(crate) mod placement;
 #[cfg(feature = "study")]
+pub(crate) mod plan;
+#[cfg(feature = "study")]
 pub(crate) mod progress;
 #[cfg(feature = "study")]
 pub(crate) mod readiness;
-#[cfg(feature = "study")]
-pub(crate) mod plan;
