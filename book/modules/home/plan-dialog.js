@@ -99,6 +99,7 @@ export function openPlanDialog(path, changePlan, onClose) {
     ),
     element("label", { className: "choice" }, codingRound, "My interview has a coding round"),
     element("label", { className: "choice" }, project, "Include the project: code a store in any language"),
+    kvorum.parts.aside("Coding comes after the path and the mock interview, so it needs days to spare."),
     refusal,
     row(
       element("button", { type: "submit", className: "kv-button" }, "Save"),

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum_quiz::internal::path::{PathProgress, mark_unit_read};
-use kvorum_quiz::internal::path_plan::{PathPlan, Task, set_short_path};
+use kvorum_quiz::internal::path_plan::{Activity, PathPlan, Task, set_short_path};
 use kvorum_quiz::internal::{PlanLevel, set_plan_level};
 use kvorum_quiz::plan::{MINUTES_USUAL, day_text, parse_interview_date};
 use kvorum_quiz::record::InterviewPlan;
@@ -152,6 +152,17 @@ fn print_plan(
     }
     let text = plan.render(terminal.columns(), terminal.is_coloured());
     writeln!(terminal, "{}", with_program_name(&text))?;
+    let mut tasks = plan.days().flatten();
+    let wants_code = plan.settings.has_coding_round || plan.settings.has_project;
+    if wants_code
+        && plan.minutes_left() > 0
+        && !tasks.any(|task| matches!(task.activity, Activity::Exercise))
+    {
+        terminal.print_prose(
+            "The path and the mock interview leave no time for coding. To fit it in, raise --minutes.",
+        )?;
+        writeln!(terminal)?;
+    }
     if plan.offers_placement {
         terminal.suggest_command("To skip what you know:  ", "kvorum quiz --place")?;
     }

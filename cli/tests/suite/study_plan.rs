@@ -279,3 +279,16 @@ fn the_staff_chapter_can_be_read_at_any_level() {
         assert!(text.contains(part), "{part}: {text}");
     }
 }
+
+#[test]
+fn a_plan_says_when_the_coding_round_does_not_fit() {
+    const WARNING: &str = "leave no time for coding";
+    let place = Place::new();
+    let plan = |minutes| {
+        let options = ["--coding-round", "on", "--minutes", minutes];
+        let command = [&["plan", "--interview", "in 2 weeks"], &options[..]].concat();
+        place.run(&command).ends_with(0).out
+    };
+    assert!(plan("30").contains(WARNING));
+    assert!(!plan("90").contains(WARNING));
+}
