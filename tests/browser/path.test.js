@@ -11,7 +11,7 @@ import { mainButton, playUnit, pressMain } from "./units.js";
 const LESSON = "03-replication.html";
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
-/** The most reviews, drawings and spoken answers between two units. */
+/** The most questions and spoken answers to skip between two units. */
 const DETOURS_MAX = 12;
 
 // Each browser context has its own progress in the static site.
@@ -31,9 +31,9 @@ const shows = (page, selector, hasText) =>
   page.locator(selector, { hasText }).filter({ visible: true }).first().waitFor();
 const anchorOf = (page) => new URL(page.url()).hash.slice(1);
 
-/** Presses Continue, and skips any review, drawing or spoken answer, until a unit or the mock interview opens. */
+/** Presses Continue, and skips any review or spoken answer, until a unit or the mock interview opens. */
 const continueToUnit = async (page) => {
-  const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue|Skip.*|Not now)$/ });
+  const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue|Skip)$/ });
   for (let detours = 0; detours < DETOURS_MAX; detours += 1) {
     const before = page.url();
     await onward.first().click();
@@ -87,25 +87,26 @@ onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#uni
 
   // A reload keeps the challenge behind the steps that explain it.
   await page.reload();
-  const answerQuestion = async () => {
-    await shows(page, ".step-buttons", "I don't know");
-    const kind = await page.locator(".unit-step .question").getAttribute("data-kind");
-    if (kind !== "single") return pressMain(page, { hasKeyboardOnly: true }).catch(() => {});
-    await page.keyboard.press("1");
+  /** Answers the question on the screen, if there is one, and otherwise presses Enter. */
+  const pressKeys = async () => {
+    if ((await mainButton(page).innerText()) !== "I don't know") return pressMain(page, { hasKeyboardOnly: true });
+    const ranked = await page.locator(".unit-step .options.ordering li").count();
+    await page.keyboard.type("123456789".slice(0, ranked || 1));
     await page.keyboard.press("Enter");
     await shows(page, ".verdict", /Correct|Not quite/);
   };
-  while (!anchorOf(page).startsWith("challenge-")) {
-    if (anchorOf(page).startsWith("ask-")) await answerQuestion();
-    await pressMain(page, { hasKeyboardOnly: true });
-  }
+  const playUntil = async (prefix) => {
+    await mainButton(page).waitFor();
+    if (!anchorOf(page).startsWith(prefix)) await pressKeys().then(() => playUntil(prefix));
+  };
+  await playUntil("challenge-");
   await shows(page, ".store-challenge [data-main]", /answer/i);
   await page.keyboard.type("W = 2 and R = 2");
   await page.keyboard.press("Enter");
   await shows(page, ".store-challenge [data-main]", "Continue");
   await page.keyboard.press("Enter");
   await shows(page, ".unit-notice.is-good", "requirements");
-  while (!anchorOf(page).startsWith("end-")) await pressMain(page, { hasKeyboardOnly: true });
+  await playUntil("end-");
   await shows(page, ".step-buttons", "Continue");
   assert.deepEqual(await violations(page), []);
 });

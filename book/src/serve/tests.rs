@@ -144,7 +144,7 @@ fn the_book_is_served_with_content_type_and_security_headers() {
     let (status, _, lesson) = server.get("/02-consistent-hashing.html", "");
     assert_eq!(status, 200);
     assert!(lesson.contains("class=\"lab\"") && lesson.contains("<svg"));
-    assert!(lesson.contains("<code>java -jar kvorum.jar quiz --lesson 2</code>"));
+    assert!(lesson.contains("<code>java -jar kvorum.jar exercise watch</code>"));
     assert_eq!(server.get("/no/such/page.html", "").0, 404);
 }
 

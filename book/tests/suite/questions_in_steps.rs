@@ -71,7 +71,9 @@ fn a_question_has_its_own_step_soon_after_its_idea() {
             checked += 1;
         }
     }
-    assert!(checked > 50, "{checked}");
+    let steps = units().iter().flat_map(|unit| &unit.steps);
+    let inserted = steps.filter(|step| matches!(step, UnitStep::Question { .. }));
+    assert!(checked > inserted.count(), "{checked}");
     assert!(late.is_empty(), "anchor a question at: {late:#?}");
 }
 
