@@ -101,7 +101,7 @@ test("a verdict stands at the left, above its reasons, wherever it falls out", a
 });
 
 test("a question with nothing chosen asks for a choice, and nothing is sent", async () => {
-  const { page, wrong, close } = await openToAnswerAgain();
+  const { page, wrong, close } = await open("01-single-node.html");
   const sent = [];
   page.on("request", (request) => request.url().endsWith("/api/answer") && sent.push(request.postData()));
   for (const [kind, asked] of [

@@ -97,6 +97,7 @@ onPage("marking a chapter as read ticks off its units", LESSON, PHONE, async (pa
   await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
   assert.deepEqual(await violations(page), []);
   await page.getByRole("link", { name: "Back to the path" }).click();
+  await shows(page, "h1", "Ready on");
   const { units } = await page.evaluate(() => window.kvorum.study("path"));
   assert.deepEqual(
     units.filter(({ is_done }) => is_done),
@@ -112,6 +113,7 @@ onPage("the overview can be checked off after its labs", "five-minutes.html?task
 onPage("a model answer can be checked off without its chapter", `${LESSON}?task=model-answer`, PHONE, async (page) => {
   await page.locator('[data-part="Interview"] .lesson-end').getByRole("button", { name: "Mark as read" }).click();
   await page.waitForURL(/01-single-node/);
+  await shows(page, ".unit-bar", "Unit 1 ");
   const { units } = await page.evaluate(() => window.kvorum.study("path"));
   assert.equal(units.filter(({ is_done }) => is_done).length, 0);
 });

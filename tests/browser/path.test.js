@@ -190,6 +190,8 @@ onPage("the chapter has every step, and leads to the path and back", LESSON, LAP
   await page.goto(`${server.home}${LESSON}#end-quorums`);
   await page.locator(".unit-more a", { hasText: "a stale replica" }).click();
   await shows(page, ".unit-bar", "Optional step");
-  while ((await pressMain(page)) !== "Back to the unit");
+  await mainButton(page).getByText("Skip and watch").click();
+  await mainButton(page).getByText("Back to the unit").click();
+  await shows(page, "h2", "In the interview, say");
   assert.equal(anchorOf(page), "end-quorums");
 });
