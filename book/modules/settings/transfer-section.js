@@ -17,11 +17,12 @@ const { ledger, live, storage } = kvorum;
 async function storageNote() {
   if (live)
     return "Your progress is saved in the progress database on your disk, which the `kvorum` command also uses.";
+  // Blocked storage shows its problem only after it has been read.
+  const { exported_ms } = await ledger.reminder();
   if (storage.problem()) return "This browser isn't saving your progress. Export it before you close this page.";
   const risk = (await storage.isPersistent())
     ? "The browser has agreed to keep it, but clearing your site data deletes it."
     : "The browser may delete it when disk space is low, and Safari deletes it if you don't visit for seven days.";
-  const { exported_ms } = await ledger.reminder();
   const last = exported_ms
     ? `You last exported it on ${new Date(exported_ms).toLocaleDateString("en", { dateStyle: "medium" })}.`
     : "You haven't exported it yet.";
