@@ -5,9 +5,3 @@ pub(crate) mod design_challenges;
 pub(crate) mod first_release;
 #[cfg(feature = "study")]
 pub(crate) mod placement;
-#[cfg(feature = "study")]
-pub(crate) mod plan;
-#[cfg(feature = "study")]
-pub(crate) mod progress;
-#[cfg(feature = "study")]
-pub(crate) mod readiness;

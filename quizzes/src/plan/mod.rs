@@ -8,6 +8,7 @@ mod dates;
 mod marks;
 mod reading;
 mod render;
+mod report;
 pub(crate) mod saved;
 
 use serde::Serialize;
@@ -19,15 +20,15 @@ pub(crate) use dates::{
 pub use marks::ShortReading;
 pub use reading::ReadingLength;
 pub(crate) use reading::WORDS_PER_MINUTE;
+pub use report::{
+    CourseCompletion, CoursePart, DailyPlan, LessonOutlook, StudyBlock, StudyKind, StudyPlan,
+    mark_reading_task_done, render_plan, render_today,
+};
 
 use crate::exercise::PROJECT_COMMAND;
 
 pub use crate::compat::aliases::plan::interview_on;
 pub use crate::compat::first_release::plan::{Block, Outlook};
-pub use crate::compat::plan::{
-    CourseCompletion, CoursePart, DailyPlan, LessonOutlook, StudyBlock, StudyKind, StudyPlan,
-    mark_reading_task_done, render_plan, render_today,
-};
 
 /// The daily study time of a learner who hasn't set one, in minutes.
 pub const MINUTES_USUAL: u32 = 30;

@@ -1,12 +1,17 @@
 //! The learner's progress report. It is computed from the progress database and the question bank, and is never stored.
 
+mod estimate;
 mod history;
+mod readiness;
 pub(crate) mod render;
 mod weak;
 
 use serde::Serialize;
 
+pub use estimate::{LessonProgress, Progress, Raise, Trend, render_report};
 pub use history::{StudyDay, StudyHistory, StudyTotals};
+pub use readiness::Readiness;
+pub(crate) use readiness::{PlannedWork, ReadinessInputs};
 pub use render::render_progress;
 pub use weak::{WeakMisconception, WeakTopic};
 
@@ -14,10 +19,6 @@ use crate::bank::Bank;
 use crate::internal::path::PathProgress;
 use crate::plan_options::bank_for_level;
 use crate::store::{RecordError, StudyStore};
-
-pub use crate::compat::progress::{LessonProgress, Progress, Raise, Trend, render_report};
-pub use crate::compat::readiness::Readiness;
-pub(crate) use crate::compat::readiness::{PlannedWork, ReadinessInputs};
 
 /// What `kvorum progress` and the Progress page show.
 #[derive(Clone, Debug)]

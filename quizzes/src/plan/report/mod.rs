@@ -1,4 +1,4 @@
-//! The study plan's released types, which are filled from the path's plan.
+//! The plan as the JSON reports and the simulations show it. These types are released, and are filled from the path's plan.
 
 mod block;
 mod completion;
