@@ -21,7 +21,7 @@ for (const [path, text] of server.files)
 const FIRST_VISIT = {
   "index.html": ".home-shortcuts a",
   "03-replication.html": ".lesson-bar",
-  "03-replication.html#unit-leader": ".step-buttons",
+  "02-consistent-hashing.html#unit-hot-keys": ".step-buttons",
   "03-dive-hedged-reads.html": ".lab-picture",
   "03-code.html": ".tab-list",
   "play.html": '.bench[aria-busy="false"]',

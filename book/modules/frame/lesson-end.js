@@ -18,7 +18,7 @@ export function createLessonEnd(box, lesson) {
     [markRead.hidden, onward.hidden] = [isFinished, !isFinished];
     box.classList.toggle("is-finished", isFinished);
     title.textContent = isFinished ? `You finished lesson ${lesson}` : `Finished lesson ${lesson}?`;
-    status.textContent = isFinished ? "Review will ask you about it." : "Mark it as read, and the path moves past it.";
+    status.textContent = isFinished ? "Review will ask you about it." : "Mark it to tick off its units.";
   };
 
   const finish = async () => {

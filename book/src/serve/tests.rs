@@ -54,7 +54,7 @@ impl Running {
             record: Some(record.clone()),
             exercises: Some(folder.path().to_owned()),
             typed: Some(|text| {
-                text.replace("kvorum quiz", "java -jar kvorum.jar quiz")
+                text.replace("kvorum exercise", "java -jar kvorum.jar exercise")
                     .into()
             }),
         };
