@@ -6,7 +6,7 @@ use crate::session::Session;
 
 /// The version for new interviews. Raise it for a new kind of event too, because a release skips the lines that it
 /// can't parse.
-pub(crate) const CURRENT_VERSION: u8 = 7;
+pub(crate) const CURRENT_VERSION: u8 = 8;
 
 /// Returns a journal's version, which is 1 if it records none.
 pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
