@@ -65,25 +65,35 @@ impl ExerciseOutline {
 }
 
 /// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
-/// the rest are sorted by difficulty. With `has_coding_round`, that track comes before the other exercises. Without
-/// it, only its started exercises are included.
+/// the rest are sorted by difficulty.
+///
+/// With `has_coding_round`, that whole track comes before the other exercises, in the order of `exercises`, which must
+/// list a prerequisite before the exercise that builds on it. Without it, an exercise of the track is included only if
+/// it is started, or if an exercise outside the track builds on it.
 pub fn available_exercises(
     exercises: &[ExerciseOutline],
     has_coding_round: bool,
     is_passed: impl Fn(&str) -> bool,
     is_begun: impl Fn(&str) -> bool,
 ) -> Vec<Offer> {
+    let is_on_track = |exercise: &ExerciseOutline| has_coding_round && exercise.is_coding_round;
+    let is_needed = |id: &String| {
+        let mut others = exercises.iter().filter(|other| !other.is_coding_round);
+        others.any(|other| other.builds_on.contains(id))
+    };
     let is_open = |exercise: &&ExerciseOutline| {
-        let is_wanted = has_coding_round || !exercise.is_coding_round || is_begun(&exercise.id);
-        is_wanted && !is_passed(&exercise.id) && exercise.builds_on.iter().all(|id| is_passed(id))
+        let id = &exercise.id;
+        let is_wanted = !exercise.is_coding_round || is_begun(id) || is_needed(id);
+        let is_ready = exercise.builds_on.iter().all(|id| is_passed(id));
+        !is_passed(id) && (is_on_track(exercise) || is_wanted && is_ready)
     };
     let mut open: Vec<&ExerciseOutline> = exercises.iter().filter(is_open).collect();
     open.sort_by_key(|exercise| {
+        let rank = (!exercise.is_project_stage(), exercise.difficulty);
+        // The track has no rank, so it sorts first and keeps its order.
         (
             !is_begun(&exercise.id),
-            !exercise.is_coding_round,
-            !exercise.is_project_stage(),
-            exercise.difficulty,
+            (!is_on_track(exercise)).then_some(rank),
         )
     });
     let offers = open.into_iter().map(|exercise| Offer {

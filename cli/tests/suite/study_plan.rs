@@ -228,7 +228,7 @@ fn the_short_path_is_saved_and_has_twelve_units_and_the_overview() {
 }
 
 #[test]
-fn only_the_staff_level_plans_the_staff_chapter_with_its_exercise_and_hunts() {
+fn only_the_staff_level_plans_the_staff_chapter_with_its_exercise() {
     let place = Place::new();
     place
         .run(&["plan", "--interview", "in 60 days", "--minutes", "120"])
@@ -240,11 +240,10 @@ fn only_the_staff_level_plans_the_staff_chapter_with_its_exercise_and_hunts() {
             "Staff-level follow-ups",
             "questions on lesson 11",
             "exercise 10.5",
-            "bug hunt 13",
-            "bug hunt 14",
         ] {
             assert_eq!(calendar.contains(task), is_staff, "{task}: {calendar}");
         }
+        assert!(!calendar.contains("bug hunt"), "{calendar}");
     };
     check(false);
     place.run(&["plan", "--level", "staff"]).ends_with(0);

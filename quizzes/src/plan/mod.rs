@@ -25,7 +25,7 @@ pub use report::{
     mark_reading_task_done, render_plan, render_today,
 };
 
-use crate::exercise::PROJECT_COMMAND;
+use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
 
 pub use crate::compat::aliases::plan::interview_on;
 pub use crate::compat::first_release::plan::{Block, Outlook};
@@ -62,5 +62,9 @@ pub struct Offer {
 impl Offer {
     pub(crate) fn is_project_stage(&self) -> bool {
         self.command.starts_with(PROJECT_COMMAND)
+    }
+
+    pub(crate) fn is_hunt(&self) -> bool {
+        self.command.starts_with(HUNT_COMMAND)
     }
 }

@@ -24,9 +24,10 @@ pub(super) fn tasks_after_path(
         .iter()
         .filter(|dive| level.includes(dive));
     let (staff_dives, dives): (Vec<_>, Vec<_>) = dives.partition(|dive| dive.is_staff);
-    let offers = offers
-        .iter()
-        .filter(|offer| level.includes_lesson(offer.lesson));
+    // Bug hunts aren't on the path, so the plan only continues one that the learner has begun.
+    let offers = offers.iter().filter(|offer| {
+        level.includes_lesson(offer.lesson) && (offer.is_begun || !offer.is_hunt())
+    });
     let (stages, exercises): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_project_stage());
     let exercise_task = |offer: &Offer| {
         let left = offer

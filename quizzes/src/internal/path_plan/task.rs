@@ -1,7 +1,7 @@
 //! One task of the plan, with its description, its time, its command and its page.
 
 use crate::design_challenges::{ChallengeOutline, challenge_outlines};
-use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
+use crate::exercise::PROJECT_COMMAND;
 use crate::internal::drills;
 use crate::internal::path::{Unit, units};
 use crate::internal::syllabus::DeepDive;
@@ -334,7 +334,7 @@ impl Task {
         let page = format!("exercises.html?exercise={}", offer.item);
         let (kind, href) = match offer.command.strip_prefix(PROJECT_COMMAND) {
             Some(stage) => ("project stage", format!("project-{}.html", stage.trim())),
-            None if offer.command.starts_with(HUNT_COMMAND) => ("bug hunt", page),
+            None if offer.is_hunt() => ("bug hunt", page),
             None => ("exercise", page),
         };
         let verb = if offer.is_begun { "continue" } else { "solve" };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use kvorum_quiz::exercise::{ExerciseOutline, available_exercises};
 use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
 use kvorum_quiz::internal::path_plan::{Task, TaskStatus};
 use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read, section_id};
@@ -62,6 +63,51 @@ fn the_coding_round_and_the_project_come_after_the_drills_and_before_the_optiona
         assert_eq!(first("exercise") < first("deep_dive"), is_on);
         assert_eq!(tasks.iter().any(|it| it.href == "project-1.html"), is_on);
     }
+}
+
+#[test]
+fn a_bug_hunt_is_planned_only_once_it_is_begun() {
+    for is_begun in [false, true] {
+        let mut follower = Follower::new(60, 120);
+        follower.offers.push(Offer {
+            item: "hunt-13".to_owned(),
+            command: "kvorum hunt start 13".to_owned(),
+            is_begun,
+            ..follower.offers[0].clone()
+        });
+        let is_planned = ids(&all_tasks(&follower)).contains(&"exercise/hunt-13".to_owned());
+        assert_eq!(is_planned, is_begun);
+    }
+}
+
+#[test]
+fn the_coding_round_is_offered_whole_and_in_its_order() {
+    let outline = |id: &str, difficulty, builds_on: &[&str], is_coding_round| ExerciseOutline {
+        id: id.to_owned(),
+        number: id.to_owned(),
+        title: id.to_owned(),
+        lesson: 1,
+        difficulty,
+        minutes: 30,
+        concepts: Vec::new(),
+        builds_on: builds_on.iter().map(|id| (*id).to_owned()).collect(),
+        is_coding_round,
+    };
+    let outlines = [
+        outline("clock", 1, &[], false),
+        outline("tree", 4, &["log"], false),
+        outline("database", 3, &[], true),
+        outline("log", 2, &[], true),
+        outline("store", 3, &["log"], true),
+    ];
+    let offered = |has_coding_round, passed: &str| {
+        let offers = available_exercises(&outlines, has_coding_round, |id| id == passed, |_| false);
+        Vec::from_iter(offers.into_iter().map(|offer| offer.item))
+    };
+    assert_eq!(offered(true, ""), ["database", "log", "store", "clock"]);
+    assert_eq!(offered(true, "log"), ["database", "store", "clock", "tree"]);
+    assert_eq!(offered(false, ""), ["clock", "log"]);
+    assert_eq!(offered(false, "log"), ["clock", "tree"]);
 }
 
 #[test]
