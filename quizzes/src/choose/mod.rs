@@ -116,7 +116,7 @@ pub struct Chooser<'a> {
 struct Score {
     /// False if the question's lesson has already had `IN_A_ROW_MAX` consecutive questions.
     has_room: bool,
-    /// Whether it reviews a unit that isn't ready.
+    /// Whether it reviews a unit that isn't ready, or that an interview assigned.
     is_urgent: bool,
     worth: f64,
 }
@@ -368,9 +368,12 @@ impl<'a> Chooser<'a> {
             }
             let score = Score {
                 has_room: crowded != Some(question.lesson),
-                is_urgent: due
-                    .get(&question.id)
-                    .is_some_and(|it| matches!(it.cause, ReviewCause::NotReady(_))),
+                is_urgent: due.get(&question.id).is_some_and(|it| {
+                    matches!(
+                        it.cause,
+                        ReviewCause::NotReady(_) | ReviewCause::Assigned(_)
+                    )
+                }),
                 worth: luck * self.question_value(at, importance, now_ms),
             };
             if best.is_none_or(|(most, _)| score > most) {

@@ -11,6 +11,8 @@ pub mod designs;
 #[cfg(feature = "study")]
 pub mod drills;
 #[cfg(feature = "study")]
+pub mod interviews;
+#[cfg(feature = "study")]
 pub mod path;
 #[cfg(feature = "study")]
 pub mod path_plan;

@@ -1,7 +1,13 @@
 //! Checks that the progress database stores a mock interview's scores, and that they count toward readiness.
 
+use kvorum_quiz::choose::{Chooser, QuestionPool};
+use kvorum_quiz::internal::interviews::logged_interviews;
+use kvorum_quiz::internal::path::{find_unit, review_assignment};
 use kvorum_quiz::interview::{Held, Mark, save_score, scored_interviews};
-use kvorum_quiz::{Bank, Progress, Record};
+use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::{
+    Attempt, AttemptKind, Bank, MemoryStudyStore, Progress, Record, StudyStore, mock_completed,
+};
 
 const NOW_MS: i64 = 1_700_000_000_000;
 
@@ -57,4 +63,56 @@ fn a_good_interview_raises_readiness_and_a_bad_one_lowers_it() {
     };
     let (good, before, bad) = (ready(Some(4)), ready(None), ready(Some(1)));
     assert!(good > before && before > bad, "{good} {before} {bad}");
+}
+
+#[test]
+fn the_log_keeps_readers_apart_and_lists_an_interview_without_one() {
+    let store = MemoryStudyStore::default();
+    for (mark, quote) in [
+        (4, "(self-assessed) All."),
+        (1, "(assessed by m) (Vague) words."),
+    ] {
+        let mark = Mark {
+            begun_ms: NOW_MS,
+            scenario: "cart".to_owned(),
+            dimension: "api".to_owned(),
+            mark,
+            difficulty: 3,
+            quote: quote.to_owned(),
+        };
+        save_score(&store, &mark, NOW_MS).unwrap();
+    }
+    let unread = mock_completed("kv", false, NOW_MS + 1, NOW_MS + 2);
+    store.append(&unread).unwrap();
+    let logged = logged_interviews(&store).unwrap();
+    let sources = logged[0].sources.iter();
+    assert_eq!(
+        Vec::from_iter(sources.map(|it| (&*it.label, it.marks[0].1))),
+        [("self-assessed", 4), ("assessed by m", 1)]
+    );
+    assert!(logged[1].scenario == "kv" && logged[1].sources.is_empty());
+}
+
+#[test]
+fn an_assigned_unit_comes_back_in_review_until_it_is_answered_correctly() {
+    let (bank, store) = (Bank::embedded().unwrap(), MemoryStudyStore::default());
+    let unit = find_unit("quorums").unwrap();
+    // Answers the next question of a review, and returns whether the assignment was its reason.
+    let review = |day: i64, right: bool| {
+        let now_ms = NOW_MS + day * DAY_MS;
+        let chooser = Chooser::new(&bank, &store, QuestionPool::Review, None, 1, now_ms);
+        chooser.unwrap().next(now_ms).is_some_and(|pick| {
+            let id = pick.question.id.to_string();
+            assert!(unit.questions.iter().any(|it| id.starts_with(it)));
+            let answer = Attempt::new(AttemptKind::Quiz, id, unit.lesson, now_ms);
+            store.append(&Attempt { right, ..answer }).unwrap();
+            pick.reason.contains("your interview's report")
+        })
+    };
+    assert!(!review(0, true));
+    store.append(&review_assignment(unit, NOW_MS)).unwrap();
+    assert!(review(0, false));
+    assert!(!review(0, false), "a miss waits for the next day");
+    assert!(review(1, true));
+    assert!(!review(2, true));
 }

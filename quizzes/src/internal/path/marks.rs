@@ -10,6 +10,7 @@ use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 /// The revision of a challenge attempt since the challenges became steps of units. Earlier attempts have none.
 pub(crate) const PATH_REVISION: &str = "path";
 const ITEM_PREFIX: &str = "unit/";
+const ASSIGNED_SUFFIX: &str = "/assigned";
 
 /// Where a follow-up was asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,4 +97,17 @@ pub fn mark_placement_asked(
     let mut units = units().iter();
     let unit = units.find(|unit| question.starts_with(&unit.follow_up));
     unit.map_or(Ok(()), |it| AskedIn::Placement.save_mark(store, it, at_ms))
+}
+
+/// Returns the mark with which an interview's report brings `unit` back in Review.
+#[must_use]
+pub fn review_assignment(unit: &Unit, at_ms: i64) -> Attempt {
+    let item = format!("{ITEM_PREFIX}{}{ASSIGNED_SUFFIX}", unit.id);
+    Attempt::new(AttemptKind::Poll, item, unit.lesson, at_ms)
+}
+
+/// Returns the unit that `attempt` assigns, if it is a [`review_assignment`] for one that still exists.
+pub(super) fn assigned_unit(attempt: &Attempt) -> Option<&'static Unit> {
+    let item = attempt.item.strip_prefix(ITEM_PREFIX)?;
+    find_unit(item.strip_suffix(ASSIGNED_SUFFIX)?)
 }

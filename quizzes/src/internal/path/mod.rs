@@ -12,7 +12,9 @@ mod unit;
 
 pub(crate) use done::DoneUnits;
 pub(crate) use marks::{PATH_REVISION, ends_lesson};
-pub use marks::{is_unit_mark, mark_follow_up_asked, mark_placement_asked, mark_unit_read};
+pub use marks::{
+    is_unit_mark, mark_follow_up_asked, mark_placement_asked, mark_unit_read, review_assignment,
+};
 pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitStatus};
 pub use puzzles::{find_puzzle, record_puzzle};
 pub(crate) use review::{DueQuestion, ReviewCause};

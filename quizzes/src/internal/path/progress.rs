@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use super::done::{DoneUnits, units_by_question};
+use super::marks::assigned_unit;
 use super::puzzles::{PuzzleResult, puzzle_of};
 use super::readiness::UnitAnswers;
 use super::unit::{Unit, find_question, short_id, units};
@@ -92,6 +93,8 @@ impl PathProgress {
                 if !puzzle.is_warm_up {
                     answers[unit.index()].add(id, it.right, it.hints, it.at_ms);
                 }
+            } else if let Some(unit) = assigned_unit(it) {
+                answers[unit.index()].is_assigned = true;
             } else if it.kind == AttemptKind::Quiz
                 && let Some((id, units)) = index.get_key_value(short_id(&it.item))
             {

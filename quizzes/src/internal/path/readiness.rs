@@ -24,6 +24,8 @@ pub(super) struct UnitAnswers {
     askable: Vec<&'static str>,
     /// One entry for each answered question, oldest first.
     latest: Vec<LatestAnswer>,
+    /// Whether an interview's report has named the unit since its last right answer without a hint.
+    pub(super) is_assigned: bool,
 }
 
 impl UnitAnswers {
@@ -31,6 +33,7 @@ impl UnitAnswers {
         Self {
             askable,
             latest: Vec::new(),
+            is_assigned: false,
         }
     }
 
@@ -41,6 +44,7 @@ impl UnitAnswers {
         if before.is_some_and(|it| it.day == day) {
             return;
         }
+        self.is_assigned &= !right || hints > 0;
         self.latest.retain(|it| it.question != question);
         self.latest.push(LatestAnswer {
             question,
@@ -74,8 +78,9 @@ impl UnitAnswers {
         answered(false).chain(new.copied()).chain(answered(true))
     }
 
-    /// Returns the question for a review, if the unit isn't ready, one of its questions is still missed, or its latest
-    /// one is due. After a miss, the unit waits for the next day, so that guessing gets one try per day.
+    /// Returns the question for a review, if the unit isn't ready, one of its questions is still missed, its latest
+    /// one is due, or an interview assigned it. After a miss, the unit waits for the next day, so that guessing gets
+    /// one try per day.
     pub(super) fn next_review(&self, now_ms: i64) -> Option<&'static str> {
         let today = local_day_number(now_ms);
         let misses = || {
@@ -89,7 +94,7 @@ impl UnitAnswers {
         let is_waiting = misses().any(|it| it.day == today);
         self.rotation(today)
             .next()
-            .filter(|_| !is_waiting && !is_kept_up)
+            .filter(|_| !is_waiting && (!is_kept_up || self.is_assigned))
     }
 
     /// Returns the questions of today's review, if every answer is right.

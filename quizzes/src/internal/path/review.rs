@@ -1,7 +1,8 @@
 //! Lists the questions that a review asks.
 //!
 //! A unit that is done is reviewed as a whole, with one of its questions at a time. Any other question, such as one
-//! about a deep dive, comes back on its own schedule once the learner has answered it.
+//! about a deep dive, comes back on its own schedule once the learner has answered it. An interview's report can
+//! assign any unit, which then comes back until one of its questions is answered correctly without a hint.
 
 use std::collections::BTreeSet;
 
@@ -19,6 +20,8 @@ pub(crate) enum ReviewCause {
     NotReady(&'static Unit),
     /// It is the next question of a ready unit with an earlier miss, or whose latest question is due.
     Fading(&'static Unit),
+    /// It is the next question of a unit that an interview's report named.
+    Assigned(&'static Unit),
 }
 
 /// A question that a review can ask now.
@@ -37,6 +40,10 @@ impl ReviewCause {
             Self::Recall => None,
             Self::NotReady(unit) => Some(format!("you aren't ready on \"{}\"", unit.title)),
             Self::Fading(unit) => Some(format!("this keeps you ready on \"{}\"", unit.title)),
+            Self::Assigned(unit) => Some(format!(
+                "your interview's report suggested \"{}\"",
+                unit.title
+            )),
         }
     }
 }
@@ -78,23 +85,26 @@ impl PathProgress {
         // The questions that have no schedule of their own.
         let mut unscheduled = BTreeSet::new();
         for unit in units() {
-            if !self.is_done(unit) {
+            let (answers, is_done) = (self.answers(unit), self.is_done(unit));
+            if is_done {
+                unscheduled.extend(unit.questions.iter().filter_map(|id| parse_short_id(id)));
+            } else if self.done.was_missed_in_placement(unit) {
                 // The learner hasn't met this unit, so the miss left nothing to review.
-                if self.done.was_missed_in_placement(unit) {
-                    unscheduled.extend(parse_short_id(&unit.follow_up));
-                }
+                unscheduled.extend(parse_short_id(&unit.follow_up));
+            }
+            if !is_done && !answers.is_assigned {
                 continue;
             }
-            unscheduled.extend(unit.questions.iter().filter_map(|id| parse_short_id(id)));
-            let answers = self.answers(unit);
             let planned = answers.planned_review(now_ms);
+            unscheduled.extend(planned.first().and_then(|id| parse_short_id(id)));
             due.extend(planned.first().and_then(find).map(|question| DueQuestion {
                 question,
                 cause: match answers.is_ready(now_ms) {
+                    _ if answers.is_assigned => ReviewCause::Assigned(unit),
                     true => ReviewCause::Fading(unit),
                     false => ReviewCause::NotReady(unit),
                 },
-                then: planned.get(1).and_then(find),
+                then: planned.get(1).filter(|_| is_done).and_then(find),
             }));
         }
         let others = candidates.iter().copied();

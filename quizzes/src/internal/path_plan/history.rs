@@ -146,13 +146,16 @@ impl StudyHistory {
             }
         }
         let earlier = PathProgress::from_attempts(&self.earlier, bank, self.start_ms);
-        self.due = due(&earlier, &morning).len() as u32;
+        let due_this_morning = due(&earlier, &morning);
+        self.due = due_this_morning.len() as u32;
 
         // An answer doesn't record which round asked it, so any answer about earlier work counts as a review.
         let units = self.units_done.iter().filter(|(_, day, _)| *day < 0);
         let questions = Vec::from_iter(units.flat_map(|(unit, ..)| &unit.questions));
         let is_review = |item: &str| {
-            morning.item(item).is_some() || questions.iter().any(|id| item.starts_with(*id))
+            morning.item(item).is_some()
+                || due_this_morning.iter().any(|it| it == item)
+                || questions.iter().any(|id| item.starts_with(*id))
         };
         let answers = self
             .today
