@@ -41,6 +41,7 @@ RESULTS = [
     "ClaimResult",
     "CapacityEstimate",
     "StorePart",
+    "StoreFigure",
     "ReviewQuestions",
     "DesignReview",
 ]

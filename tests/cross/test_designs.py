@@ -78,6 +78,20 @@ def test_python_judges_a_scenario_as_the_command_does(tmp_path, kind, status):
     assert [(it.claim, it.verdict) for it in results] == [(it["claim"], verdicts[it["status"]]) for it in findings]
 
 
+def test_python_judges_a_store_with_parts_as_the_command_does(tmp_path):
+    design = Design().with_box("users", "client").with_box("db", "store", parts=["wal"]).with_arrows("users", "db")
+    design = design.with_workload(duration="5s")
+    file = tmp_path / "design.toml"
+    file.write_text(design.to_toml(), encoding="utf-8")
+    store = json.loads(output(KVORUM, "design", file, "--requirements", "--json", exit_code=1))["store"]
+    report = design.check_requirements()
+    verdicts = {"held": "holds", "fell": "fails", "untested": "unknown"}
+    for results, findings in [(report.results, store["requirements"]), (report.trade_offs, store["trade_offs"])]:
+        assert findings
+        assert [(it.claim, it.verdict) for it in results] == [(it["claim"], verdicts[it["status"]]) for it in findings]
+    assert [(it.id, it.value) for it in report.figures] == [(it["id"], it["value"]) for it in store["figures"]]
+
+
 def test_python_has_the_estimate_of_the_command(from_python):
     options = ["--users=2000m", "--item=4KB", "--replication=5", "--hardware=nvme", "--json"]
     expected = json.loads(output(KVORUM, "estimate", *options))

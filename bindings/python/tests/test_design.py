@@ -15,7 +15,7 @@ import kvorum.design
 import pytest
 from kvorum import InvalidArgument
 from kvorum.design import Claim, ClaimVerdict, Design, Example, Kind, estimate_capacity
-from kvorum.design.records import DesignArrow
+from kvorum.design.records import DesignArrow, DesignEntry
 
 CATALOG = Path(__file__).parents[3] / "lessons/estimator/catalog.toml"
 SMALL = (
@@ -81,6 +81,10 @@ def test_a_table_with_the_wrong_key_is_scanned() -> None:
     indexed = design.with_table("chats", holds="message", store="db", partition=["chat"], sort=["sent"])
     assert indexed.run_load().overall.error_ratio == 0
     assert indexed.without_table("chats") == design
+    contents = indexed.contents
+    assert [it.name for it in contents.operations] == ["send", "history"]
+    assert [it.name for it in contents.tables] == ["messages", "chats"]
+    assert contents.attributes[0] == DesignEntry(name="chat", settings={"values": "1M"})
     with pytest.raises(InvalidArgument, match="no attribute 'user'"):
         design.with_table("messages", sort=["user"]).run_load()
 
@@ -102,6 +106,23 @@ def test_a_store_is_built_from_its_parts() -> None:
         bare.with_parts("db", "raft", "vector clocks")
     with pytest.raises(InvalidArgument, match="did you mean 'gossip'"):
         bare.with_parts("db", "gosip")
+
+
+def test_parts_can_be_a_list_or_those_of_another_store() -> None:
+    bare = SMALL.with_box("db", parts=[])
+    assert bare.with_parts("db", ["wal", "sstables"], "gossip") == bare.with_parts("db", "wal", "sstables", "gossip")
+    for other in (SMALL, SMALL.with_box("db", "raft")):
+        parts = other.parts("db")
+        copies = [bare.with_parts("db", *parts), bare.with_parts("db", parts), bare.with_box("db", parts=parts)]
+        assert [it.parts("db") for it in copies] == [parts] * 3
+    logged = bare.with_parts("db", "wal")
+    assert logged.without_parts("db", logged.parts("db")) == bare
+
+
+def test_a_failed_requirement_is_explained_once() -> None:
+    report = SMALL.with_box("db", parts=[], nodes=None).check_requirements()
+    assert report.failures
+    assert [it.claim for it in report.failures if str(it).count(it.summary) != 1] == []
 
 
 def test_a_part_can_be_taken_out_of_a_store_that_lists_none() -> None:
@@ -172,6 +193,10 @@ def test_a_claim_that_fails_under_load_shows_the_charts() -> None:
         (SMALL.check, "no claims to check"),
         (SMALL.check_requirements, "come from a scenario"),
         (lambda: SMALL.with_scenario("kv").check_requirements(-1), "twists must be from 0"),
+        (lambda: SMALL.with_box("db", parts=[]).check_requirements(1), "twists come from a scenario"),
+        (lambda: SMALL.with_parts("db", 7), "a part must be a name"),  # type: ignore[arg-type]
+        (lambda: SMALL.with_arrows(["users", "db"]), "each box as a separate string"),  # type: ignore[arg-type]
+        (lambda: SMALL.with_events(["1s: fail db"]), "each event as a separate string"),  # type: ignore[arg-type]
         (lambda: SMALL.check("fast"), "fast"),
         (lambda: SMALL.with_box("bd", nodes=3), "no box 'bd'"),
         (lambda: SMALL.with_box("db", node=3).run_load(), "nodes"),  # type: ignore[call-arg]

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
@@ -10,10 +11,7 @@ use anstyle::Style;
 use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, IMPORT_BYTES_MAX};
 use kvorum_design_board::internal::{DesignReview, RunnableDesign, ask_about_design};
 use kvorum_design_check::internal::{caption_with_wait, counterexample_steps, finding_json};
-use kvorum_design_scenarios::internal::requirements::{self, Requirements};
-use kvorum_design_scenarios::internal::trial::{
-    ClaimFinding, ClaimStatus, SearchProgress, cure_requirements,
-};
+use kvorum_design_scenarios::internal::trial::{ClaimFinding, ClaimStatus, SearchProgress};
 use kvorum_lessons::estimate::Catalog;
 use kvorum_load_model::internal::review_tables;
 use kvorum_load_model::{
@@ -21,6 +19,7 @@ use kvorum_load_model::{
 };
 use serde_json::{Value, json};
 
+use super::design_api::requirements::{RequirementsError, RequirementsPlan};
 use super::design_input::{
     DesignInput, FILE_BYTES_MAX, empty_file_note, invalid_file_error, read_file_or_stdin,
 };
@@ -29,7 +28,6 @@ use super::design_parts::print_parts;
 use super::design_review::{
     ask_on_terminal, given_answers, print_questions, print_review, run_review,
 };
-use super::design_store::{StoreReport, open_store};
 use super::design_tables::print_tables;
 use crate::args::DesignArgs;
 use crate::console::numbers::format_with_commas;
@@ -132,15 +130,10 @@ fn run_design(
 ) -> Result<Exit, Stop> {
     let runnable = RunnableDesign::parse(&input.text, catalog)
         .map_err(|problems| invalid_file_error(source, &problems))?;
-    let store = args.requirements.and(open_store(runnable.graph()));
-    let requirements = match args.requirements {
-        Some(0) if store.is_some() && runnable.design().is_none() => None,
-        Some(twists) => Some(
-            find_requirements(&runnable, twists)
-                .map_err(|message| invalid_file_error(source, &[message]))?,
-        ),
-        None => None,
-    };
+    let plan = (args.requirements)
+        .map(|twists| RequirementsPlan::new(&runnable, twists))
+        .transpose()
+        .map_err(|error| invalid_file_error(source, &[describe_requirements_error(&error)]))?;
     let load = runnable
         .run_load_model()
         .map_err(|error| invalid_file_error(source, &[error.message]))?;
@@ -171,19 +164,9 @@ fn run_design(
         spinner.set_message(format!("{verb} {:?}: run {}", step.claim, step.runs));
     };
     let claims = test_in_parallel(&|index| runnable.test_claim(index, &mut &progress));
-    let mut checked = test_in_parallel(&|index| {
-        Some(
-            requirements
-                .as_ref()?
-                .checks()
-                .get(index)?
-                .run(runnable.design()?, &mut &progress),
-        )
-    });
-    if let Some((design, requirements)) = runnable.design().zip(requirements.as_ref()) {
-        cure_requirements(design, requirements, &mut checked, &mut &progress);
-    }
-    let store = store.map(|it| StoreReport::new(&runnable, it, &checked, &progress));
+    let checked = plan
+        .and_then(|it| it.check(&Arc::default(), &progress))
+        .unwrap_or_default();
     spinner.finish_and_clear();
     if args.json {
         let list = |findings: &[ClaimFinding]| findings.iter().map(finding_json).collect::<Value>();
@@ -194,8 +177,13 @@ fn run_design(
             ("notes", json!([if_empty, notes].concat())),
             ("claims", list(&claims)),
         ];
-        fields.extend(requirements.map(|_| ("requirements", list(&checked))));
-        fields.extend(store.as_ref().map(|it| ("store", it.to_json())));
+        fields.extend(
+            checked
+                .scenario
+                .as_ref()
+                .map(|it| ("requirements", list(it))),
+        );
+        fields.extend(checked.store.as_ref().map(|it| ("store", it.to_json())));
         fields.extend(input.imported.as_ref().map(|it| ("import", json!(it))));
         fields.extend(review.map(|it| ("review", json!(it))));
         // A JSON map would sort its keys, but the design comes first.
@@ -210,12 +198,14 @@ fn run_design(
         if !claims.is_empty() || args.requirements.is_none() {
             print_claims(&claims, terminal)?;
         }
-        if requirements.is_some() {
+        if let Some(findings) = &checked.scenario {
             writeln!(terminal)?;
             terminal.title("Requirements (with the scenario's load and the built-in prices)")?;
-            print_findings(&checked, terminal)?;
+            print_findings(findings, terminal)?;
         }
-        store.iter().try_for_each(|it| it.print(terminal))?;
+        if let Some(store) = &checked.store {
+            store.print(checked.scenario.is_some(), terminal)?;
+        }
         print_notes(&runnable.warnings(), terminal)?;
         writeln!(terminal)?;
         print_load_result(runnable.graph(), &load, &notes, terminal)?;
@@ -227,9 +217,8 @@ fn run_design(
     Ok(Exit::from_check(
         claims
             .iter()
-            .chain(&checked)
-            .all(|it| it.status != ClaimStatus::Fell)
-            && store.is_none_or(|it| it.has_passed()),
+            .chain(checked.counted())
+            .all(|it| it.status != ClaimStatus::Fell),
     ))
 }
 
@@ -259,15 +248,14 @@ pub(super) fn test_in_parallel(
     findings.into_values().collect()
 }
 
-fn find_requirements(runnable: &RunnableDesign<'_>, twists: usize) -> Result<Requirements, String> {
-    let design = runnable
-        .design()
-        .ok_or("--requirements needs a scenario; add a line such as scenario = \"kv\"")?;
-    match requirements::scenario_twists(design.scenario).count() {
-        count if twists > count => Err(format!(
-            "its scenario has {count} twists; use --requirements={count} or less"
-        )),
-        _ => Ok(Requirements::new(design.scenario, twists)),
+fn describe_requirements_error(error: &RequirementsError) -> String {
+    match error {
+        RequirementsError::NoScenario => {
+            "--requirements needs a scenario; add a line such as scenario = \"kv\"".to_owned()
+        }
+        RequirementsError::TooManyTwists { count } => {
+            format!("its scenario has {count} twists; use --requirements={count} or less")
+        }
     }
 }
 

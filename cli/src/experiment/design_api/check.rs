@@ -1,29 +1,23 @@
-//! Checks a design's claims or its scenario's requirements, as `kvorum design` does.
+//! Checks a design's claims or its requirements, as `kvorum design` does.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use kvorum_design_board::internal::{
     ClaimVerdict, DesignReview, ReviewAnswers, ask_about_design, review_design,
-    test_store_requirement,
 };
 use kvorum_design_check::internal::{
     caption_with_wait, check_random_runs_variable, counterexample_steps, run_cancelable,
-    runnable_script, store_requirements,
+    runnable_script,
 };
-use kvorum_design_scenarios::internal::requirements::{
-    LOAD_FAULT_PREFIX, Requirements, scenario_twists,
-};
-use kvorum_design_scenarios::internal::trial::{
-    ClaimFinding, ClaimStatus, ExampleRun, cure_requirements,
-};
+use kvorum_design_scenarios::internal::requirements::LOAD_FAULT_PREFIX;
+use kvorum_design_scenarios::internal::trial::{ClaimFinding, ClaimStatus, ExampleRun};
 use kvorum_lessons::estimate::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
 
 use super::parse_runnable;
-use super::records::{ClaimResult, DesignCounterexample};
-use crate::experiment::design::test_in_parallel;
-use crate::experiment::design_store::open_store;
+use super::records::{ClaimResult, DesignCounterexample, RequirementResults, StoreFigure};
+use super::requirements::{RequirementsError, RequirementsPlan, test_until_canceled};
 
 const CANCELED: &str = "the check was canceled";
 
@@ -36,8 +30,9 @@ pub(super) fn check_claims(
     if runnable.claim_sentences().is_empty() {
         return Err("the design has no claims to check; name one, such as \"durable\"".to_owned());
     }
-    let findings = test_all(cancel, &|index| runnable.test_claim(index, &mut |_| {}))?;
-    Ok(to_results(findings, catalog))
+    check_random_runs_variable()?;
+    let findings = test_until_canceled(cancel, &|index| runnable.test_claim(index, &mut |_| {}));
+    Ok(to_results(findings.ok_or(CANCELED)?, catalog))
 }
 
 pub(super) fn check_requirements(
@@ -45,33 +40,50 @@ pub(super) fn check_requirements(
     catalog: &Catalog,
     twists: i64,
     cancel: &Arc<AtomicBool>,
-) -> Result<Vec<ClaimResult>, String> {
+) -> Result<RequirementResults, String> {
     let runnable = parse_runnable(text, catalog)?;
-    if runnable.design().is_none() && twists == 0 && open_store(runnable.graph()).is_some() {
-        // A sound store may give up a trade-off, and a report passes only if all of its results hold.
-        let required = Vec::from_iter(store_requirements().iter().filter(|it| !it.is_choice));
-        let findings = test_all(cancel, &|index| {
-            Some(test_store_requirement(
-                &runnable,
-                required.get(index)?,
-                &mut |_| {},
-            ))
-        })?;
-        return Ok(to_results(findings, catalog));
+    let describe = |error| {
+        match error {
+        RequirementsError::NoScenario if twists != 0 => {
+            "twists come from a scenario; give the design one, such as \"kv\"".to_owned()
+        }
+        RequirementsError::NoScenario => {
+            "requirements come from a scenario; give the design one, such as \"kv\", list its store's parts, or \
+             check its own claims"
+                .to_owned()
+        }
+        RequirementsError::TooManyTwists { count } => {
+            format!("twists must be from 0 to {count} in this scenario")
+        }
     }
-    let design = runnable.design().ok_or("requirements come from a scenario; give the design one, such as \"kv\", list its store's parts, or check its own claims")?;
-    let count = scenario_twists(design.scenario).count();
-    let twists = (usize::try_from(twists).ok().filter(|it| *it <= count))
-        .ok_or_else(|| format!("twists must be from 0 to {count} in this scenario"))?;
-    let requirements = Requirements::new(design.scenario, twists);
-    let mut findings = test_all(cancel, &|index| {
-        Some(requirements.checks().get(index)?.run(design, &mut |_| {}))
-    })?;
-    run_cancelable(cancel, || {
-        cure_requirements(design, &requirements, &mut findings, &mut |_| {})
-    })
-    .ok_or(CANCELED)?;
-    Ok(to_results(findings, Catalog::built_in()))
+    };
+    let plan = RequirementsPlan::new(&runnable, usize::try_from(twists).unwrap_or(usize::MAX))
+        .map_err(describe)?;
+    check_random_runs_variable()?;
+    let report = plan.check(cancel, &|_| {}).ok_or(CANCELED)?;
+    // A scenario is judged with the built-in prices.
+    let counted_catalog = match report.scenario {
+        Some(_) => Catalog::built_in(),
+        None => catalog,
+    };
+    let mut results = RequirementResults {
+        results: to_results(report.counted().to_vec(), counted_catalog),
+        ..RequirementResults::default()
+    };
+    if let Some(store) = report.store {
+        if report.scenario.is_some() {
+            results.extra_requirements = to_results(store.requirements, catalog);
+        }
+        results.trade_offs = to_results(store.trade_offs, catalog);
+        results.figures = Vec::from_iter(store.figures.into_iter().map(|it| StoreFigure {
+            id: it.id,
+            title: it.title,
+            value: it.value,
+            unit: it.unit.trim(),
+            text: it.text,
+        }));
+    }
+    Ok(results)
 }
 
 pub(super) fn review(
@@ -83,17 +95,6 @@ pub(super) fn review(
     check_random_runs_variable()?;
     let (asked, _) = ask_about_design(text, answers, catalog)?;
     run_cancelable(cancel, || review_design(&asked.design, catalog, &mut || {})).ok_or(CANCELED)?
-}
-
-/// A canceled check is an error, because the findings so far could look like a pass.
-fn test_all(
-    cancel: &Arc<AtomicBool>,
-    test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
-) -> Result<Vec<ClaimFinding>, String> {
-    check_random_runs_variable()?;
-    let test_on_any_thread = |index| run_cancelable(cancel, || test(index)).flatten();
-    run_cancelable(cancel, || test_in_parallel(&test_on_any_thread))
-        .ok_or_else(|| CANCELED.to_owned())
 }
 
 fn to_results(findings: Vec<ClaimFinding>, catalog: &Catalog) -> Vec<ClaimResult> {
@@ -110,17 +111,13 @@ fn to_result(finding: ClaimFinding, catalog: &Catalog) -> ClaimResult {
         .example
         .filter(|_| finding.status == ClaimStatus::Fell);
     let counterexample = failed_run.map(|run| to_counterexample(run, catalog));
-    let mut lines = vec![
-        format!("{word}: {}", finding.claim),
-        finding.summary.clone(),
-    ];
-    if let Some(example) = &counterexample {
-        lines.push(example.description.clone());
-        for index in 0..example.steps.len() {
-            let caption = caption_with_wait(&example.steps, index);
-            lines.push(format!("{:2}. {caption}", index + 1));
-        }
+    let details = counterexample.as_ref().map_or_else(Vec::new, list_events);
+    let mut lines = vec![format!("{word}: {}", finding.claim)];
+    // A requirement's story ends with its summary.
+    if !details.iter().any(|it| it.contains(&finding.summary)) {
+        lines.push(finding.summary.clone());
     }
+    lines.extend(details);
     lines.extend(finding.cure.as_ref().map(|it| it.text.clone()));
     ClaimResult {
         claim: finding.claim,
@@ -130,6 +127,16 @@ fn to_result(finding: ClaimFinding, catalog: &Catalog) -> ClaimResult {
         counterexample,
         fix: finding.cure,
         description: lines.join("\n  "),
+    }
+}
+
+/// Returns a counterexample's numbered steps, or its description if it has none.
+fn list_events(example: &DesignCounterexample) -> Vec<String> {
+    let steps = &example.steps;
+    let line = |index: usize| format!("{:2}. {}", index + 1, caption_with_wait(steps, index));
+    match steps.len() {
+        0 => vec![example.description.clone()],
+        count => (0..count).map(line).collect(),
     }
 }
 

@@ -12,7 +12,7 @@ use kvorum_design_scenarios::internal::trial::VerifiedCure;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::records::{DesignArrow, DesignBox, DesignContents, StorePart};
+use super::records::{DesignArrow, DesignBox, DesignContents, DesignEntry, StorePart};
 use crate::experiment::design_input::FILE_BYTES_MAX;
 use crate::experiment::design_library::example_text;
 
@@ -147,12 +147,20 @@ fn parse_contents(text: String) -> Result<DesignContents, String> {
         scenario: drawing.scenario,
         boxes: boxes.collect(),
         arrows: arrows.collect(),
+        operations: to_entries(drawing.operations),
+        attributes: to_entries(drawing.attributes),
+        tables: to_entries(drawing.tables),
         claims: drawing.claims,
         workload: drawing.workload,
         regions: drawing.regions,
         events: drawing.events,
         import_notes: Vec::new(),
     })
+}
+
+fn to_entries(entries: Vec<(String, WrittenSettings)>) -> Vec<DesignEntry> {
+    let to_entry = |(name, settings)| DesignEntry { name, settings };
+    entries.into_iter().map(to_entry).collect()
 }
 
 /// Returns the ID of the box that has this ID, or else of the only one with this label. Reports name boxes by their labels.

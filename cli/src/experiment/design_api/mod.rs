@@ -6,6 +6,7 @@
 mod check;
 mod edit;
 mod records;
+pub(super) mod requirements;
 
 use std::io::{self, Write as _};
 use std::sync::Arc;
@@ -51,7 +52,11 @@ enum DesignCall {
     Mermaid,
     RunLoad,
     CheckClaims,
+    /// Returns only the `results` of `ReportRequirements`.
     CheckRequirements {
+        twists: i64,
+    },
+    ReportRequirements {
         twists: i64,
     },
     Questions {
@@ -102,6 +107,9 @@ fn dispatch(request: DesignRequest, cancel: &Arc<AtomicBool>) -> Result<String, 
         DesignCall::RunLoad => reply(&run_load(text, catalog)?),
         DesignCall::CheckClaims => reply(&check::check_claims(text, catalog, cancel)?),
         DesignCall::CheckRequirements { twists } => {
+            reply(&check::check_requirements(text, catalog, twists, cancel)?.results)
+        }
+        DesignCall::ReportRequirements { twists } => {
             reply(&check::check_requirements(text, catalog, twists, cancel)?)
         }
         DesignCall::Questions { answers } => reply(&ask_about_design(text, &answers, catalog)?.0),
@@ -151,7 +159,10 @@ fn render_page(text: &str, catalog: &Catalog, results: &[ClaimResult]) -> Result
         let example = result.counterexample.as_ref()?;
         let steps = Some(&example.steps).filter(|it| !it.is_empty());
         let script = example.script.as_ref().filter(|_| steps.is_none());
-        let why = format!("{} {}", result.summary, example.description);
+        let why = match example.description.contains(&result.summary) {
+            true => example.description.clone(),
+            false => format!("{} {}", result.summary, example.description),
+        };
         (steps.is_some() || script.is_some()).then(|| {
             json!({
                 "claim": result.claim, "held": false, "why": why, "steps": steps,

@@ -19,6 +19,12 @@ pub(super) struct DesignContents {
     pub(super) boxes: Vec<DesignBox>,
     /// The arrows. A box writes to its targets in this order.
     pub(super) arrows: Vec<DesignArrow>,
+    /// The operations. Without any, the design has `get` and `put`.
+    pub(super) operations: Vec<DesignEntry>,
+    /// The attributes that keys can use.
+    pub(super) attributes: Vec<DesignEntry>,
+    /// The tables.
+    pub(super) tables: Vec<DesignEntry>,
     /// The guarantees that the design claims.
     pub(super) claims: Vec<String>,
     /// The settings of the traffic.
@@ -39,6 +45,15 @@ pub(super) struct DesignBox {
     /// What the box models, such as `cache` or `raft`.
     pub(super) kind: String,
     /// The settings, such as `nodes`.
+    pub(super) settings: WrittenSettings,
+}
+
+/// One operation, attribute or table of a design.
+#[derive(Serialize)]
+pub(super) struct DesignEntry {
+    /// The name.
+    pub(super) name: String,
+    /// The settings, such as a table's `partition`.
     pub(super) settings: WrittenSettings,
 }
 
@@ -98,6 +113,30 @@ pub(super) struct ClaimResult {
     pub(super) fix: Option<VerifiedCure>,
     /// The verdict, the counterexample and the fix, as text.
     pub(super) description: String,
+}
+
+/// The contents of a package's `CheckReport`, which documents them.
+#[derive(Default, Serialize)]
+pub(super) struct RequirementResults {
+    pub(super) results: Vec<ClaimResult>,
+    pub(super) extra_requirements: Vec<ClaimResult>,
+    pub(super) trade_offs: Vec<ClaimResult>,
+    pub(super) figures: Vec<StoreFigure>,
+}
+
+/// One measurement of a small, simulated copy of a store. A lower value is better.
+#[derive(Serialize)]
+pub(super) struct StoreFigure {
+    /// The figure's ID, such as `write-latency`.
+    pub(super) id: String,
+    /// What the figure measures.
+    pub(super) title: String,
+    /// The value, unless the store has nothing to measure or the requests failed.
+    pub(super) value: Option<f64>,
+    /// The unit of the value, such as `ms`. It is empty for a count.
+    pub(super) unit: &'static str,
+    /// The value with its unit.
+    pub(super) text: String,
 }
 
 /// A run that breaks a claim.

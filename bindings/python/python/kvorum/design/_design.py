@@ -1,16 +1,15 @@
 """The ``Design`` class."""
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from copy import copy
 from pathlib import Path
 from typing import Any, Self, Unpack
 
 from kvorum.design import _html, names
-from kvorum.design._calls import Setting, call, decode, format_settings
+from kvorum.design._calls import Setting, call, decode, format_settings, part_names, require_strings
 from kvorum.design._results import CheckReport, ClaimResult, DesignReview, LoadRun
-from kvorum.design.records import DesignContents, ReviewQuestions, StorePart
-from kvorum.errors import InvalidArgument
+from kvorum.design.records import DesignContents, ReviewQuestions, StoreFigure, StorePart
 
 _DRAWING_HEIGHT_PIXELS = 340
 _OPEN_STORE_HEIGHT_PIXELS = 560
@@ -50,7 +49,7 @@ class Design:
 
     @property
     def contents(self) -> DesignContents:
-        """A copy of the boxes, arrows, claims and settings."""
+        """A copy of the boxes, arrows, operations, attributes, tables, claims and settings."""
         return decode(DesignContents, self._contents)
 
     def with_box(self, box: str, /, kind: str | None = None, **settings: Unpack[names.BoxSettings]) -> Self:
@@ -65,23 +64,26 @@ class Design:
         """Returns the parts of the store with this ID, whether or not its box lists them."""
         return decode(list[StorePart], self._call("parts", id=store))
 
-    def with_parts(self, store: str, /, *parts: str) -> Self:
+    def with_parts(self, store: str, /, *parts: str | StorePart | Iterable[str | StorePart]) -> Self:
         """Adds parts in any usual wording, as in ``with_parts("db", "commit log", "consistent hashing")``.
+
+        An argument can also be a list, or a part that ``parts`` returned. Such a part brings no settings with it.
 
         The store keeps its other parts, except those that a new one replaces. To start from a hash map in memory, use
         ``with_box("db", "store", parts=[])``. Raises InvalidArgument if a part is unknown, or another one excludes it.
         """
-        return self._edit("add_parts", id=store, parts=parts)
+        return self._edit("add_parts", id=store, parts=part_names(parts))
 
-    def without_parts(self, store: str, /, *parts: str) -> Self:
+    def without_parts(self, store: str, /, *parts: str | StorePart | Iterable[str | StorePart]) -> Self:
         """Removes parts and their settings. Raises InvalidArgument if the store doesn't have one of them."""
-        return self._edit("remove_parts", id=store, parts=parts)
+        return self._edit("remove_parts", id=store, parts=part_names(parts))
 
     def with_arrows(self, *path: str, **settings: Unpack[names.ArrowSettings]) -> Self:
         """Adds or changes the arrow from each box to the next, as in ``with_arrows("users", "api", "db", retries=2)``.
 
         With ``async_=True``, the caller doesn't wait for the result.
         """
+        require_strings(path, "box", 'with_arrows("users", "db") or with_arrows(*path)')
         return self._edit("arrows", path=path, settings=format_settings(settings))
 
     def without_arrow(self, source: str, target: str) -> Self:
@@ -114,12 +116,12 @@ class Design:
 
     def with_events(self, *events: str) -> Self:
         """Replaces the faults and spikes of the load run, as in ``with_events("10s..20s: fail zone 1")``."""
+        require_strings(events, "event", "with_events(*events)")
         return self._edit("events", events=events)
 
     def with_claims(self, *claims: str) -> Self:
         """Replaces the claims, as in ``with_claims("durable", "p99 get under 10ms")``."""
-        if not all(isinstance(it, str) for it in claims):
-            raise InvalidArgument('pass each claim as a separate string, as in check("durable") or check(*claims)')
+        require_strings(claims, "claim", 'check("durable") or check(*claims)')
         return self._edit("claims", claims=claims)
 
     def with_scenario(self, scenario: str) -> Self:
@@ -145,14 +147,24 @@ class Design:
 
         A failed claim raises nothing, so a test must call ``assert_passed()`` on the report.
         """
-        return (self.with_claims(*claims) if claims else self)._check("check_claims")
+        design = self.with_claims(*claims) if claims else self
+        return CheckReport(decode(list[ClaimResult], design._call("check_claims")), design._render_page)
 
     def check_requirements(self, twists: int = 0) -> CheckReport:
-        """Checks the scenario's requirements after this many twists, with its load and the built-in prices.
+        """Checks what ``kvorum design --requirements`` checks.
 
-        Without a scenario, it checks the requirements of a store that lists its parts, apart from the trade-offs.
+        The results are the scenario's requirements after this many twists, with its load and the built-in prices.
+        Without a scenario, they are those of a store that lists its parts. The report also has such a store's
+        trade-offs and figures, which don't affect whether it passes.
         """
-        return self._check("check_requirements", twists=twists)
+        reply = self._call("report_requirements", twists=twists)
+        return CheckReport(
+            decode(list[ClaimResult], reply["results"]),
+            self._render_page,
+            extra_requirements=decode(list[ClaimResult], reply["extra_requirements"]),
+            trade_offs=decode(list[ClaimResult], reply["trade_offs"]),
+            figures=decode(list[StoreFigure], reply["figures"]),
+        )
 
     def questions(self, answers: Mapping[str, Setting] | None = None, /, **named: Setting) -> ReviewQuestions:
         """Returns the questions of a review, with their suggested answers. It takes the arguments of ``review``."""
@@ -189,9 +201,6 @@ class Design:
         changed._contents = call("edit", text=self.to_toml(), edit=edit, **arguments)
         changed._source = None
         return changed
-
-    def _check(self, action: str, **arguments: object) -> CheckReport:
-        return CheckReport(decode(list[ClaimResult], self._call(action, **arguments)), self._render_page)
 
     def _render_page(self, results: list[ClaimResult]) -> str:
         return str(self._call("page", results=results))

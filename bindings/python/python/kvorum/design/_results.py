@@ -72,6 +72,12 @@ class CheckReport:
     results: list[ClaimResult]
     """One result for each claim or requirement."""
     _render_page: Callable[[list[ClaimResult]], str] = field(compare=False)
+    extra_requirements: list[ClaimResult] = field(default_factory=list, kw_only=True)
+    """The requirements of a store with parts that the design's scenario doesn't count."""
+    trade_offs: list[ClaimResult] = field(default_factory=list, kw_only=True)
+    """The guarantees that a sound store with parts can give up. They don't affect ``passed``."""
+    figures: list[records.StoreFigure] = field(default_factory=list, kw_only=True)
+    """The measurements of a store with parts, such as its write latency."""
 
     @property
     def passed(self) -> bool:

@@ -31,6 +31,16 @@ class DesignArrow:
 
 
 @dataclass(frozen=True, kw_only=True)
+class DesignEntry:
+    """One operation, attribute or table of a design."""
+
+    name: str
+    """The name."""
+    settings: dict[str, str]
+    """The settings, such as a table's `partition`."""
+
+
+@dataclass(frozen=True, kw_only=True)
 class DesignContents:
     """The contents of a design file. Settings are text, and those that the file leaves at their defaults are
     missing."""
@@ -43,6 +53,12 @@ class DesignContents:
     """The boxes."""
     arrows: list[DesignArrow]
     """The arrows. A box writes to its targets in this order."""
+    operations: list[DesignEntry]
+    """The operations. Without any, the design has `get` and `put`."""
+    attributes: list[DesignEntry]
+    """The attributes that keys can use."""
+    tables: list[DesignEntry]
+    """The tables."""
     claims: list[str]
     """The guarantees that the design claims."""
     workload: dict[str, str]
@@ -413,6 +429,22 @@ class StorePart:
     """The names of the store's settings that tune it."""
     idle_reason: str | None
     """Why the part has nothing to do in this store, if that is so."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class StoreFigure:
+    """One measurement of a small, simulated copy of a store. A lower value is better."""
+
+    id: str
+    """The figure's ID, such as `write-latency`."""
+    title: str
+    """What the figure measures."""
+    value: float | None
+    """The value, unless the store has nothing to measure or the requests failed."""
+    unit: str
+    """The unit of the value, such as `ms`. It is empty for a count."""
+    text: str
+    """The value with its unit."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -68,6 +68,9 @@ class DesignTest {
         Design indexed = design.withTable("emails", Map.of("holds", "account", "store", "db", "partition", "email"));
         assertEquals(0.0, indexed.runLoad().overall().errorRatio());
         assertEquals(design, indexed.withoutTable("emails"));
+        assertEquals("email", indexed.contents().tables().get(1).settings().get("partition"));
+        assertEquals("login", indexed.contents().operations().get(1).name());
+        assertEquals("user", indexed.contents().attributes().get(0).name());
         assertFails(InvalidArgumentException.class, "no table 'emails'", () -> design.withoutTable("emails"));
     }
 
@@ -83,6 +86,34 @@ class DesignTest {
         assertEquals(bare, built.withoutParts("db", "WAL", "Merkle tree"));
         assertFails(InvalidArgumentException.class, "leader orders", () -> bare.withParts("db", "raft", "CRDT"));
         assertFalse(SMALL.withoutParts("db", "replication").check("durable").passed());
+    }
+
+    @Test
+    void partsCanBeAListOrThoseOfAnotherStore() {
+        Design bare = SMALL.withSetting("db", "parts", List.of());
+        List<StorePart> parts = SMALL.parts("db");
+        assertEquals(parts, bare.withParts("db", parts).parts("db"));
+        assertEquals(parts, bare.withSetting("db", "parts", parts).parts("db"));
+        Design logged = bare.withParts("db", List.of("wal"));
+        assertEquals(bare, logged.withoutParts("db", logged.parts("db")));
+        assertFails(InvalidArgumentException.class, "a part must be", () -> bare.withParts("db", List.of(7)));
+    }
+
+    @Test
+    void aStoreWithPartsNeedsNoScenarioForItsRequirements() {
+        CheckReport report = SMALL.withSetting("db", "nodes", null)
+                .withSetting("db", "parts", List.of())
+                .checkRequirements();
+        assertEquals(
+                "the store survives a power failure", report.failures().get(0).claim());
+        report.failures()
+                .forEach(it -> assertEquals(
+                        it.description().indexOf(it.summary()),
+                        it.description().lastIndexOf(it.summary()),
+                        it.description()));
+        assertFalse(report.tradeOffs().isEmpty());
+        assertEquals(List.of(), report.extraRequirements());
+        assertEquals("ms", report.figures().get(0).unit());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.kvorum.design;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The results of checking a design's claims or requirements. */
@@ -8,10 +10,20 @@ public final class CheckReport {
 
     private final Design design;
     private final List<ClaimResult> results;
+    private final List<ClaimResult> extraRequirements;
+    private final List<ClaimResult> tradeOffs;
+    private final List<StoreFigure> figures;
 
-    CheckReport(Design design, Object json) {
+    CheckReport(Design design, Map<?, ?> json) {
         this.design = design;
-        this.results = DesignRecord.toList(json, ClaimResult::new);
+        this.results = readList(json, "results", ClaimResult::new);
+        this.extraRequirements = readList(json, "extra_requirements", ClaimResult::new);
+        this.tradeOffs = readList(json, "trade_offs", ClaimResult::new);
+        this.figures = readList(json, "figures", StoreFigure::new);
+    }
+
+    private static <T> List<T> readList(Map<?, ?> json, String name, Function<Object, T> read) {
+        return json.containsKey(name) ? DesignRecord.toList(json.get(name), read) : List.of();
     }
 
     /**
@@ -21,6 +33,33 @@ public final class CheckReport {
      */
     public List<ClaimResult> results() {
         return results;
+    }
+
+    /**
+     * Returns the requirements of a store with parts that the design's scenario doesn't count.
+     *
+     * @return the results, which don't affect {@link #passed}
+     */
+    public List<ClaimResult> extraRequirements() {
+        return extraRequirements;
+    }
+
+    /**
+     * Returns the guarantees that a sound store with parts can give up.
+     *
+     * @return the results, which don't affect {@link #passed}
+     */
+    public List<ClaimResult> tradeOffs() {
+        return tradeOffs;
+    }
+
+    /**
+     * Returns the measurements of a store with parts, such as its write latency.
+     *
+     * @return the figures
+     */
+    public List<StoreFigure> figures() {
+        return figures;
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.kvorum.internal.DesignProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class Design {
     }
 
     /**
-     * Returns the boxes, arrows, claims and settings.
+     * Returns the boxes, arrows, operations, attributes, tables, claims and settings.
      *
      * @return the contents
      */
@@ -157,7 +158,19 @@ public final class Design {
      * @throws dev.kvorum.InvalidArgumentException if a part is unknown, or another one excludes it
      */
     public Design withParts(String store, String... parts) {
-        return edit(Map.of("edit", "add_parts", "id", store, "parts", List.of(parts)));
+        return withParts(store, List.of(parts));
+    }
+
+    /**
+     * Adds a list of parts to a store, as in {@code withParts("db", other.parts("db"))}. It copies no settings.
+     *
+     * @param store the store's ID
+     * @param parts the parts, each of which is a name or a {@link StorePart}
+     * @return the changed design
+     * @throws dev.kvorum.InvalidArgumentException if a part is unknown, or another one excludes it
+     */
+    public Design withParts(String store, Collection<?> parts) {
+        return edit(Map.of("edit", "add_parts", "id", store, "parts", SettingText.partNames(parts)));
     }
 
     /**
@@ -169,7 +182,19 @@ public final class Design {
      * @throws dev.kvorum.InvalidArgumentException if the store doesn't have one of them
      */
     public Design withoutParts(String store, String... parts) {
-        return edit(Map.of("edit", "remove_parts", "id", store, "parts", List.of(parts)));
+        return withoutParts(store, List.of(parts));
+    }
+
+    /**
+     * Removes a list of parts and their settings from a store.
+     *
+     * @param store the store's ID
+     * @param parts the parts, each of which is a name or a {@link StorePart}
+     * @return the changed design
+     * @throws dev.kvorum.InvalidArgumentException if the store doesn't have one of them
+     */
+    public Design withoutParts(String store, Collection<?> parts) {
+        return edit(Map.of("edit", "remove_parts", "id", store, "parts", SettingText.partNames(parts)));
     }
 
     /**
@@ -337,12 +362,13 @@ public final class Design {
      */
     public CheckReport check(String... claims) {
         Design design = claims.length == 0 ? this : withClaims(claims);
-        return new CheckReport(design, design.call("check_claims", Map.of()));
+        return new CheckReport(design, Map.of("results", design.call("check_claims", Map.of())));
     }
 
     /**
-     * Checks the scenario's requirements, with its load and the built-in prices. Without a scenario, it checks the
-     * requirements of a store that lists its parts, apart from the trade-offs.
+     * Checks what {@code kvorum design --requirements} checks. The results are the scenario's requirements, with its
+     * load and the built-in prices. Without a scenario, they are those of a store that lists its parts. The report also
+     * has such a store's trade-offs and figures, which don't affect whether it passes.
      *
      * @return the results
      */
@@ -357,7 +383,7 @@ public final class Design {
      * @return the results
      */
     public CheckReport checkRequirements(int twists) {
-        return new CheckReport(this, call("check_requirements", Map.of("twists", twists)));
+        return new CheckReport(this, (Map<?, ?>) call("report_requirements", Map.of("twists", twists)));
     }
 
     /**

@@ -51,6 +51,33 @@ public final class DesignContents extends DesignRecord {
     }
 
     /**
+     * The operations. Without any, the design has {@code get} and {@code put}.
+     *
+     * @return the value
+     */
+    public List<DesignEntry> operations() {
+        return toList(field("operations"), item -> new DesignEntry(item));
+    }
+
+    /**
+     * The attributes that keys can use.
+     *
+     * @return the value
+     */
+    public List<DesignEntry> attributes() {
+        return toList(field("attributes"), item -> new DesignEntry(item));
+    }
+
+    /**
+     * The tables.
+     *
+     * @return the value
+     */
+    public List<DesignEntry> tables() {
+        return toList(field("tables"), item -> new DesignEntry(item));
+    }
+
+    /**
      * The guarantees that the design claims.
      *
      * @return the value
