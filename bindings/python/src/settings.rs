@@ -1,6 +1,7 @@
-//! Converts between Python keyword arguments and the cluster settings in the engine's `SETTINGS` table.
+//! Converts between Python keyword arguments and the cluster settings in the engine's table.
 
 use kvorum::base::mutant::Mutant;
+use kvorum::blocking::internal::all_setting_specs;
 use kvorum::blocking::{ClusterConfig, Conflict, SETTINGS, SettingChoice, SettingValue};
 use kvorum::node::{Hedge, Level};
 use kvorum::parts::PARTS;
@@ -33,18 +34,35 @@ pub fn build_config(
         match custom_part_name(&name, &value) {
             Some(part) => parts.push((part, value.unbind())),
             // Passing `None` for a component selects the built-in implementation.
-            None if value.is_none() && is_part_but_not_setting(&name) => {}
+            None if value.is_none() && defaults_to_none(&name) => {}
             None => apply_setting(&mut config, &name, &value)?,
         }
     }
     if parts.iter().any(|(part, _)| *part == "conflict") {
         config.conflict = Conflict::Merge;
     }
+    let is_given = |name: &str| settings.is_some_and(|it| it.contains(name).unwrap_or(true));
+    fit_defaults_to_nodes(&mut config, is_given);
     Ok((config, parts))
 }
 
-/// Returns whether `name` is a pluggable component that is not also an ordinary setting.
-fn is_part_but_not_setting(name: &str) -> bool {
+/// Lowers the default replication factor and quorums to fit a small cluster, as a script's `cluster` line does.
+fn fit_defaults_to_nodes(config: &mut ClusterConfig, is_given: impl Fn(&str) -> bool) {
+    if !is_given("replication") {
+        config.replication = config.replication.min(config.nodes as usize);
+    }
+    // The leader-based modes have no quorums, and there `read=1` would mean eventually consistent reads.
+    let has_quorums = !config.leaders.mode.has_leaders();
+    for (name, level) in [("read", &mut config.read), ("write", &mut config.write)] {
+        if let (true, Level::Count(count)) = (has_quorums && !is_given(name), level) {
+            *count = (*count).min(config.replication);
+        }
+    }
+}
+
+/// Returns whether `name` is a pluggable component whose keyword is `None` by default. A setting such as `compaction`
+/// can share that keyword.
+fn defaults_to_none(name: &str) -> bool {
     PARTS.iter().any(|part| part.name == name) && !SETTINGS.iter().any(|it| it.name == name)
 }
 
@@ -53,9 +71,15 @@ fn apply_setting(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny
     match name {
         "delay_min" => config.delay_min = extract_duration(name, given)?,
         "delay_max" => config.delay_max = extract_duration(name, given)?,
+        "delay" => {
+            return Err(PyTypeError::new_err(
+                "Cluster() has no setting 'delay'; use delay_min and delay_max",
+            ));
+        }
         _ => {
-            let mut known = SETTINGS.iter();
-            let known = known.find(|setting| setting.name == name && name != "delay");
+            let known = all_setting_specs()
+                .map(|spec| spec.setting)
+                .find(|setting| setting.name == name);
             let setting = known.ok_or_else(|| {
                 PyTypeError::new_err(format!(
                     "Cluster() has no setting '{name}'; see help(kvorum.Cluster) for the list"
@@ -116,10 +140,15 @@ pub fn config_to_dict<'py>(
     config: &ClusterConfig,
 ) -> PyResult<Bound<'py, PyDict>> {
     let settings = PyDict::new(py);
-    let mut config = config.clone();
-    for setting in SETTINGS {
-        let name = setting.name;
-        match (setting.value)(&mut config) {
+    let (mut config, mut default) = (config.clone(), ClusterConfig::default());
+    for setting in all_setting_specs().map(|spec| spec.setting) {
+        let (name, value) = (setting.name, (setting.value)(&mut config));
+        if defaults_to_none(name) && value.to_string() == (setting.value)(&mut default).to_string()
+        {
+            settings.set_item(name, py.None())?;
+            continue;
+        }
+        match value {
             SettingValue::Small(value) => settings.set_item(name, *value)?,
             SettingValue::Count(value) | SettingValue::Level(Level::Count(value)) => {
                 settings.set_item(name, *value)?;

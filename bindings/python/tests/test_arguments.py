@@ -58,6 +58,12 @@ BAD_SETTINGS: list[tuple[dict[str, Any], type[Exception], str]] = [
     ({"loss": -0.1}, kvorum.InvalidArgument, "loss"),
     ({"loss": 1.5}, kvorum.InvalidArgument, "loss"),
     ({"loss": math.nan}, kvorum.InvalidArgument, "loss"),
+    ({"nodes": 1, "read": 2}, kvorum.InvalidArgument, "read=2"),
+    ({"delay": 0.1}, TypeError, "use delay_min and delay_max"),
+    ({"wal": "off"}, TypeError, "wal must be True or False"),
+    ({"compaction": "none"}, kvorum.InvalidArgument, "leveled, tiered, off"),
+    ({"memory": 100}, kvorum.InvalidArgument, "memory must be at least"),
+    ({"mode": "raft", "tombstones": False}, kvorum.InvalidArgument, "only to mode=leaderless"),
     ({"replicaton": 3}, TypeError, "replicaton"),
 ]
 

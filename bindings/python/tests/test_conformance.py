@@ -1,6 +1,7 @@
 """The scripts that every language runs, and the one trace hash that each must give everywhere."""
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -47,6 +48,43 @@ def test_every_setting_is_an_argument(name: str, text: str, arguments: dict[str,
     given: dict[str, Any] = {"mode": mode, **arguments}
     with Cluster(**given) as cluster:
         assert f"{name}={text}" in cluster.to_script().splitlines()[0].split()
+
+
+def test_the_examples_cover_every_setting_of_the_reference() -> None:
+    page = (FOLDER.parents[1] / "book/text/language.md").read_text(encoding="utf-8")
+    table = page.partition("BEGIN GENERATED settings")[2].partition("END GENERATED")[0]
+    assert {name for name, *_ in settings()} == set(re.findall(r"^\| `(\w+)=`", table, re.MULTILINE))
+
+
+@pytest.mark.parametrize(("name", "text", "arguments", "mode"), settings())
+def test_a_config_starts_the_same_cluster(name: str, text: str, arguments: dict[str, Any], mode: str) -> None:
+    given: dict[str, Any] = {"mode": mode, **arguments}
+    with Cluster(**given) as cluster:
+        config: dict[str, Any] = dict(cluster.config)
+        with Cluster(**config) as copy:
+            assert f"{name}={text}" in copy.to_script().split()
+
+
+@pytest.mark.parametrize(
+    "given",
+    [{"nodes": 1}, {"nodes": 2}, {"replication": 1}, {"nodes": 2, "write": 1}, {"nodes": 1, "mode": "raft"}],
+)
+def test_the_defaults_fit_a_small_cluster_as_in_a_script(given: dict[str, Any]) -> None:
+    line = " ".join(f"{name}={value}" for name, value in given.items())
+    with Cluster(**given) as cluster:
+        cluster.put("cart", "milk")
+        cluster.get("cart")
+        assert cluster.trace.hash == run_script(f"cluster {line}\nput cart milk\nget cart").trace_hash
+
+
+@pytest.mark.parametrize(("wal", "values"), [(True, [b"milk"]), (False, [])])
+def test_only_the_write_ahead_log_saves_a_write_from_a_crash(wal: bool, values: list[bytes]) -> None:
+    with Cluster(nodes=1, wal=wal) as cluster:
+        cluster.put("cart", "milk")
+        cluster.kill("n1")
+        cluster.restart("n1")
+        cluster.run_for(5)
+        assert cluster.get("cart").values == values
 
 
 def examples(*modes: str) -> dict[str, Any]:

@@ -52,11 +52,12 @@ def test_the_examples_of_the_package_run(tmp_path: Path, monkeypatch: pytest.Mon
         (2, "None\n1\n"),
         (3, "[b'alice']\n"),
         (4, "True\nFalse\n"),
+        (5, "the store survives a power failure\nholds\n"),
     ],
 )
 def test_the_example_of_the_readme_runs_and_prints_what_it_says(place: int, expected: str) -> None:
     blocks = re.findall(r"```python\n(.*?)```", README.read_text(encoding="utf-8"), re.DOTALL)
-    assert len(blocks) == 5
+    assert len(blocks) == 6
     printed = io.StringIO()
     with contextlib.redirect_stdout(printed):
         exec(compile(blocks[place], str(README), "exec"), {})

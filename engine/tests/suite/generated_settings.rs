@@ -1,5 +1,5 @@
-//! Generates every list of cluster settings outside the engine from [`SETTING_SPECS`], and fails if a committed list is
-//! out of date. To rewrite the lists, run [`COMMAND`].
+//! Generates every list of cluster settings outside the engine from [`all_setting_specs`], and fails if a committed
+//! list is out of date. To rewrite the lists, run [`COMMAND`].
 #![expect(
     clippy::disallowed_methods,
     reason = "the generator reads and writes source files"
@@ -10,7 +10,7 @@ use std::fs;
 use std::path::Path;
 
 use kvorum::base::mutant::Mutant;
-use kvorum::blocking::internal::SWITCH_SPECS;
+use kvorum::blocking::internal::{SWITCH_SPECS, all_setting_specs};
 use kvorum::blocking::{ClusterConfig, SETTING_SPECS, SettingSection, SettingSpec, SettingValue};
 use kvorum::node::{Hedge, Level, ReplicationMode};
 use kvorum::parts::PARTS;
@@ -78,7 +78,7 @@ impl GeneratedFile {
 
 /// Returns all settings, with those named in `first` moved to the front.
 fn specs_starting_with(first: &[&str]) -> Vec<&'static SettingSpec> {
-    let mut specs: Vec<_> = SETTING_SPECS.iter().collect();
+    let mut specs: Vec<_> = all_setting_specs().collect();
     specs.sort_by_key(|spec| !first.contains(&spec.setting.name));
     specs
 }
@@ -253,16 +253,16 @@ fn python_keywords(spec: &SettingSpec, config: &mut ClusterConfig) -> Vec<Python
 
 fn python_part_type(part: &str) -> &'static str {
     match part {
-        "placement" => "parts.Placement",
-        "resolver" => "parts.ReadResolver",
+        "placement" => "parts.Placement | parts.Solution",
+        "resolver" => "parts.ReadResolver | parts.Solution",
         "compaction" => "parts.CompactionPicker",
-        "filter" => "parts.Filter",
+        "filter" => "parts.Filter | parts.Solution",
         "detector" => "Callable[[int], parts.Suspicion]",
         "conflict" => "parts.Merge",
-        "versions" => "parts.Causality",
+        "versions" => "parts.Causality | parts.Solution",
         "clock" => "Callable[[], parts.StampClock]",
-        "hints" => "Callable[[int], parts.HintStore]",
-        "difference" => "parts.TreeDifference",
+        "hints" => "Callable[[int], parts.HintStore] | parts.Solution",
+        "difference" => "parts.TreeDifference | parts.Solution",
         "eviction" => "Callable[[int], parts.EvictionPolicy]",
         "node" => "Callable[[parts.Env], parts.Node]",
         _ => panic!("add the Python type of the part '{part}' to this list"),
@@ -276,14 +276,22 @@ fn python_defaults(first: &[&str]) -> Vec<PythonKeyword> {
         .flat_map(|spec| python_keywords(spec, &mut ClusterConfig::default()))
         .collect();
     for part in PARTS {
-        if all.iter().all(|keyword| keyword.name != part.name) {
-            all.push(PythonKeyword {
+        let is_switch = SWITCH_SPECS.iter().any(|it| it.setting.name == part.name);
+        match all.iter_mut().find(|keyword| keyword.name == part.name) {
+            // A keyword such as `compaction` was released for a part, with `None` as its default.
+            Some(keyword) if is_switch => {
+                keyword.about += "; can also be a part";
+                keyword.accepted += " | None";
+                (keyword.reported, keyword.value) = ("object".into(), "None".into());
+            }
+            Some(_) => {}
+            None => all.push(PythonKeyword {
                 name: part.name,
                 about: format!("a part: {}", part.about),
                 accepted: format!("{} | None", python_part_type(part.name)),
                 reported: "object".into(),
                 value: "None".into(),
-            });
+            }),
         }
     }
     all
@@ -355,7 +363,7 @@ fn the_examples_for_the_bindings_are_current() {
     let mut text = format!(
         "# setting, value, Python arguments, mode; generated from {TABLE} by `{COMMAND}`\n"
     );
-    for spec in SETTING_SPECS {
+    for spec in all_setting_specs() {
         let (name, example) = (spec.setting.name, spec.example);
         let mut config = ClusterConfig::default();
         set_cluster(&mut config, name, example).unwrap();
@@ -455,7 +463,11 @@ fn java_methods(spec: &SettingSpec) -> Vec<String> {
     let name = spec.setting.name;
     let mut methods = Vec::new();
     for (_, field, kind) in JAVA_COMPONENTS.iter().filter(|it| it.0 == name) {
-        let change = format!("settings -> settings.{field} = {field}");
+        // A component that holds the whole setting replaces any text for it, which would otherwise take precedence.
+        let change = match *field == name {
+            true => format!("settings -> settings.withoutText({name:?}).{field} = {field}"),
+            false => format!("settings -> settings.{field} = {field}"),
+        };
         methods.push(method(field, &capitalized(field), kind, field, &change));
     }
     let mut suffix = spec.pascal_case.map_or(capitalized(name), str::to_owned);
@@ -495,7 +507,7 @@ fn java_methods(spec: &SettingSpec) -> Vec<String> {
 
 #[test]
 fn the_java_methods_are_current() {
-    let mut methods: Vec<_> = SETTING_SPECS.iter().flat_map(java_methods).collect();
+    let mut methods: Vec<_> = all_setting_specs().flat_map(java_methods).collect();
     methods.push(String::new());
     GeneratedFile::open("bindings/java/src/main/java/dev/kvorum/ClusterConfig.java")
         .region("    //", "methods", &methods)

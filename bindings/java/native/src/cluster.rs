@@ -4,9 +4,10 @@ use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use kvorum::base::limits::{CONTEXT_BYTES_MAX, VALUE_BYTES_MAX};
+use kvorum::blocking::internal::all_setting_specs;
 use kvorum::blocking::{
     Cluster, ClusterConfig, Conflict, Context, EndedRun, FailedCheck, GetOptions, PlacementKind,
-    PutOptions, Read, SETTINGS, owners_needed,
+    PutOptions, Read, owners_needed,
 };
 use kvorum::check::Verdict;
 use kvorum::crdt::Change;
@@ -577,21 +578,6 @@ fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
 
 /// Writes a cluster configuration to the response, in the field order of `dev.kvorum.ClusterConfig`.
 fn write_config(response: Response, config: &ClusterConfig) -> Response {
-    let conflict = CONFLICTS
-        .iter()
-        .position(|conflict| *conflict == config.conflict);
-    let conflict = conflict
-        .and_then(|place| u8::try_from(place).ok())
-        .unwrap_or_default();
-    let placement = match config.placement {
-        PlacementKind::Ring => 0,
-        PlacementKind::Modulo => 1,
-        PlacementKind::Rendezvous => 2,
-        PlacementKind::Jump => 3,
-        PlacementKind::Allocated => 4,
-        PlacementKind::Partitions => 5,
-        PlacementKind::Slots => 6,
-    };
     response
         .put_number(u64::from(config.nodes))
         .put_number(u64::from(config.zones))
@@ -599,8 +585,8 @@ fn write_config(response: Response, config: &ClusterConfig) -> Response {
         .put_number(config.replication as u64)
         .put_number(owners_needed(config.read, config.replication) as u64)
         .put_number(owners_needed(config.write, config.replication) as u64)
-        .put_enum(conflict)
-        .put_enum(placement)
+        .put_enum(position_in(&CONFLICTS, &config.conflict))
+        .put_enum(position_in(&PLACEMENTS, &config.placement))
         .put_bool(config.readrepair != ReadRepair::Off)
         .put_duration(config.repair)
         .put_duration(config.timeout)
@@ -611,6 +597,12 @@ fn write_config(response: Response, config: &ClusterConfig) -> Response {
         .put_list(non_default_settings(config), |response, (name, text)| {
             response.put_str(name).put_str(&text)
         })
+}
+
+/// Returns the ordinal of the Java constant that stands for `value`.
+fn position_in<T: PartialEq>(constants: &[T], value: &T) -> u8 {
+    let place = constants.iter().position(|it| it == value);
+    place.and_then(|it| it.try_into().ok()).unwrap_or_default()
 }
 
 /// Returns the name and value of each non-default setting that the fields of `dev.kvorum.ClusterConfig` cannot
@@ -634,7 +626,7 @@ fn non_default_settings(config: &ClusterConfig) -> Vec<(&'static str, String)> {
     ];
     let (mut config, mut usual) = (config.clone(), ClusterConfig::default());
     let mut descriptions = Vec::new();
-    for setting in SETTINGS {
+    for setting in all_setting_specs().map(|spec| spec.setting) {
         let text = (setting.value)(&mut config).to_string();
         let is_usual = text == (setting.value)(&mut usual).to_string();
         let named = match setting.name {

@@ -144,13 +144,19 @@ class _Config(TypedDict):
     regions: int
     regiondelay: float
     failover: float
-    resolver: object
+    wal: bool
+    sstables: bool
     compaction: object
+    bloom: bool
+    tombstones: bool
+    zoneaware: bool
+    memory: int
+    eviction: object
+    resolver: object
     filter: object
     versions: object
     clock: object
     difference: object
-    eviction: object
     node: object
 
 # END GENERATED
@@ -438,6 +444,8 @@ class Cluster:
     ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
     asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.
 
+    Unless you set them, ``replication``, ``read`` and ``write`` shrink to fit a small cluster, as in a script.
+
     A setting that has no effect, and an event such as a region failover, logs a warning to the "kvorum" logger.
 
     You can replace a node component (a "part") with your own object, as in ``placement=MyRing()``. See ``kvorum.parts``.
@@ -494,13 +502,19 @@ class Cluster:
     regions      number of regions; zones are assigned round-robin
     regiondelay  extra one-way delay between regions
     failover     how long a region is down before the others take over
+    wal          whether writes go to a write-ahead log
+    sstables     whether a full memtable is flushed to disk
+    compaction   how SSTables are merged; can also be a part
+    bloom        whether SSTables have Bloom filters
+    tombstones   whether replicas remember deletes
+    zoneaware    whether replicas are spread over zones
+    memory       memory per node in bytes; 0 for no limit
+    eviction     which keys a node evicts when its memory is full; can also be a part
     resolver     a part: which reply a read returns, and which replicas it repairs
-    compaction   a part: which sorted runs are compacted next
     filter       a part: which SSTables may contain a key
     versions     a part: which versions are concurrent, and which were overwritten
     clock        a part: the timestamps that last-write-wins compares
     difference   a part: which leaves of two Merkle trees differ
-    eviction     a part: which block is evicted from a full cache
     node         a part: the entire behavior of a node
     """
     def __new__(
@@ -516,12 +530,12 @@ class Cluster:
         write: _Level = 2,
         conflict: _Kind | parts.Merge = "siblings",
         ttl: float | timedelta | None = None,
-        placement: _Placement | parts.Placement = "ring",
+        placement: _Placement | parts.Placement | parts.Solution = "ring",
         sloppy: bool = False,
         readrepair: bool | Literal["off", "async", "blocking"] = "async",
         digests: bool = True,
         hedge: bool | Literal["off", "p99"] | float | timedelta = "p99",
-        hints: bool | Callable[[int], parts.HintStore] = True,
+        hints: bool | Callable[[int], parts.HintStore] | parts.Solution = True,
         hintwindow: float | timedelta = 10800.0,
         hintrate: int = 1048576,
         repair: float | timedelta = 1.0,
@@ -557,13 +571,19 @@ class Cluster:
         regions: int = 1,
         regiondelay: float | timedelta = 0.025,
         failover: float | timedelta = 10.0,
-        resolver: parts.ReadResolver | None = None,
-        compaction: parts.CompactionPicker | None = None,
-        filter: parts.Filter | None = None,  # noqa: A002
-        versions: parts.Causality | None = None,
+        wal: bool = True,
+        sstables: bool = True,
+        compaction: Literal["leveled", "tiered", "off"] | parts.CompactionPicker | None = None,
+        bloom: bool = True,
+        tombstones: bool = True,
+        zoneaware: bool = True,
+        memory: int = 0,
+        eviction: Literal["off", "lru"] | Callable[[int], parts.EvictionPolicy] | None = None,
+        resolver: parts.ReadResolver | parts.Solution | None = None,
+        filter: parts.Filter | parts.Solution | None = None,  # noqa: A002
+        versions: parts.Causality | parts.Solution | None = None,
         clock: Callable[[], parts.StampClock] | None = None,
-        difference: parts.TreeDifference | None = None,
-        eviction: Callable[[int], parts.EvictionPolicy] | None = None,
+        difference: parts.TreeDifference | parts.Solution | None = None,
         node: Callable[[parts.Env], parts.Node] | None = None,
         # END GENERATED
     ) -> Self: ...

@@ -51,6 +51,8 @@ use crate::trace::PyTrace;
 /// ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
 /// asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.
 ///
+/// Unless you set them, ``replication``, ``read`` and ``write`` shrink to fit a small cluster, as in a script.
+///
 /// A setting that has no effect, and an event such as a region failover, logs a warning to the "kvorum" logger.
 ///
 /// You can replace a node component (a "part") with your own object, as in ``placement=MyRing()``. See ``kvorum.parts``.
@@ -107,13 +109,19 @@ use crate::trace::PyTrace;
 /// regions      number of regions; zones are assigned round-robin
 /// regiondelay  extra one-way delay between regions
 /// failover     how long a region is down before the others take over
+/// wal          whether writes go to a write-ahead log
+/// sstables     whether a full memtable is flushed to disk
+/// compaction   how SSTables are merged; can also be a part
+/// bloom        whether SSTables have Bloom filters
+/// tombstones   whether replicas remember deletes
+/// zoneaware    whether replicas are spread over zones
+/// memory       memory per node in bytes; 0 for no limit
+/// eviction     which keys a node evicts when its memory is full; can also be a part
 /// resolver     a part: which reply a read returns, and which replicas it repairs
-/// compaction   a part: which sorted runs are compacted next
 /// filter       a part: which SSTables may contain a key
 /// versions     a part: which versions are concurrent, and which were overwritten
 /// clock        a part: the timestamps that last-write-wins compares
 /// difference   a part: which leaves of two Merkle trees differ
-/// eviction     a part: which block is evicted from a full cache
 /// node         a part: the entire behavior of a node
 #[pyclass(frozen, module = "kvorum", name = "Cluster")]
 pub struct Cluster {
@@ -232,8 +240,9 @@ impl Cluster {
             timeout=0.5, delay_min=0.001, delay_max=0.005, loss=0.0, duplicate=0.0, reorder=0.0, mutant=None, \
             mode='leaderless', partitions=4, heartbeat=0.1, election=0.5, backlog=1000, prevote=True, \
             checkquorum=True, leasereads=False, splitsize=67108864, splitrate=0, wait=0, minreplicas=0, \
-            regions=1, regiondelay=0.025, failover=10.0, resolver=None, compaction=None, filter=None, \
-            versions=None, clock=None, difference=None, eviction=None, node=None)"
+            regions=1, regiondelay=0.025, failover=10.0, wal=True, sstables=True, compaction=None, bloom=True, \
+            tombstones=True, zoneaware=True, memory=0, eviction=None, resolver=None, filter=None, versions=None, \
+            clock=None, difference=None, node=None)"
     )]
     fn new(
         py: Python<'_>,

@@ -38,6 +38,9 @@ import java.util.function.Supplier;
  * A cluster's settings, which have the same names as on a script's {@code cluster} line. Start from {@link #defaults}.
  * The settings are validated when the cluster starts.
  *
+ * <p>Unlike a script, a configuration never lowers a default to fit a small cluster. For one node, also set
+ * {@code replication}, {@code read} and {@code write} to 1.
+ *
  * @param nodes number of nodes, named n1 to nN
  * @param zones number of zones; nodes are assigned round-robin
  * @param tokens virtual nodes (tokens) per node on the ring
@@ -199,7 +202,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withNodes(int nodes) {
-        return with(settings -> settings.nodes = nodes);
+        return with(settings -> settings.withoutText("nodes").nodes = nodes);
     }
 
     /**
@@ -209,7 +212,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withZones(int zones) {
-        return with(settings -> settings.zones = zones);
+        return with(settings -> settings.withoutText("zones").zones = zones);
     }
 
     /**
@@ -219,7 +222,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withTokens(int tokens) {
-        return with(settings -> settings.tokens = tokens);
+        return with(settings -> settings.withoutText("tokens").tokens = tokens);
     }
 
     /**
@@ -229,7 +232,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withReplication(int replication) {
-        return with(settings -> settings.replication = replication);
+        return with(settings -> settings.withoutText("replication").replication = replication);
     }
 
     /**
@@ -239,7 +242,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withRead(int read) {
-        return with(settings -> settings.read = read);
+        return with(settings -> settings.withoutText("read").read = read);
     }
 
     /**
@@ -259,7 +262,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withWrite(int write) {
-        return with(settings -> settings.write = write);
+        return with(settings -> settings.withoutText("write").write = write);
     }
 
     /**
@@ -279,7 +282,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withConflict(Conflict conflict) {
-        return with(settings -> settings.conflict = conflict);
+        return with(settings -> settings.withoutText("conflict").conflict = conflict);
     }
 
     /**
@@ -299,7 +302,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withPlacement(Placement placement) {
-        return with(settings -> settings.placement = placement);
+        return with(settings -> settings.withoutText("placement").placement = placement);
     }
 
     /**
@@ -319,7 +322,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withReadrepair(boolean readrepair) {
-        return with(settings -> settings.readrepair = readrepair);
+        return with(settings -> settings.withoutText("readrepair").readrepair = readrepair);
     }
 
     /**
@@ -379,7 +382,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withRepair(Duration repair) {
-        return with(settings -> settings.repair = repair);
+        return with(settings -> settings.withoutText("repair").repair = repair);
     }
 
     /**
@@ -489,7 +492,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withTimeout(Duration timeout) {
-        return with(settings -> settings.timeout = timeout);
+        return with(settings -> settings.withoutText("timeout").timeout = timeout);
     }
 
     /**
@@ -519,7 +522,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withLoss(double loss) {
-        return with(settings -> settings.loss = loss);
+        return with(settings -> settings.withoutText("loss").loss = loss);
     }
 
     /**
@@ -549,7 +552,7 @@ public record ClusterConfig(
      * @return the new settings
      */
     public ClusterConfig withSeed(long seed) {
-        return with(settings -> settings.seed = seed);
+        return with(settings -> settings.withoutText("seed").seed = seed);
     }
 
     /**
@@ -710,6 +713,86 @@ public record ClusterConfig(
      */
     public ClusterConfig withFailover(Duration duration) {
         return with("failover", span(duration));
+    }
+
+    /**
+     * Returns a copy with a different {@code wal} setting.
+     *
+     * @param enabled whether writes go to a write-ahead log
+     * @return the new settings
+     */
+    public ClusterConfig withWal(boolean enabled) {
+        return with("wal", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code sstables} setting.
+     *
+     * @param enabled whether a full memtable is flushed to disk
+     * @return the new settings
+     */
+    public ClusterConfig withSstables(boolean enabled) {
+        return with("sstables", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code compaction} setting.
+     *
+     * @param name how SSTables are merged; one of {@code leveled}, {@code tiered}, {@code off}
+     * @return the new settings
+     */
+    public ClusterConfig withCompaction(String name) {
+        return with("compaction", name);
+    }
+
+    /**
+     * Returns a copy with a different {@code bloom} setting.
+     *
+     * @param enabled whether SSTables have Bloom filters
+     * @return the new settings
+     */
+    public ClusterConfig withBloom(boolean enabled) {
+        return with("bloom", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code tombstones} setting.
+     *
+     * @param enabled whether replicas remember deletes
+     * @return the new settings
+     */
+    public ClusterConfig withTombstones(boolean enabled) {
+        return with("tombstones", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code zoneaware} setting.
+     *
+     * @param enabled whether replicas are spread over zones
+     * @return the new settings
+     */
+    public ClusterConfig withZoneaware(boolean enabled) {
+        return with("zoneaware", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code memory} setting.
+     *
+     * @param bytes memory per node in bytes; 0 for no limit
+     * @return the new settings
+     */
+    public ClusterConfig withMemory(long bytes) {
+        return with("memory", Long.toString(bytes));
+    }
+
+    /**
+     * Returns a copy with a different {@code eviction} setting.
+     *
+     * @param name which keys a node evicts when its memory is full; one of {@code off}, {@code lru}
+     * @return the new settings
+     */
+    public ClusterConfig withEviction(String name) {
+        return with("eviction", name);
     }
 
     // END GENERATED
@@ -916,6 +999,11 @@ public record ClusterConfig(
             seed = config.seed;
             others = new TreeMap<>(config.others);
             parts = new HashMap<>(config.parts);
+        }
+
+        Settings withoutText(String name) {
+            others.remove(name);
+            return this;
         }
 
         ClusterConfig config() {

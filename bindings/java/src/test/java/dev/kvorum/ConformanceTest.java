@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -76,6 +77,47 @@ class ConformanceTest {
         try (Cluster cluster = Cluster.start(config)) {
             String first = cluster.toScript().lines().findFirst().orElseThrow();
             assertTrue(List.of(first.split(" ")).contains(name + "=" + value), first);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void aConfigurationStartsTheSameCluster(String name, String value, String ignored, String mode) {
+        ClusterConfig config = ClusterConfig.defaults().with("mode", mode).with(name, value);
+        try (Cluster cluster = Cluster.start(config);
+                Cluster copy = Cluster.start(cluster.config())) {
+            assertEquals(cluster.toScript(), copy.toScript());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void everySettingHasAMethod(String name) {
+        assertTrue(Stream.of(ClusterConfig.class.getMethods())
+                .anyMatch(it -> it.getName().matches("(?i)with" + name + "(Min)?")));
+    }
+
+    @Test
+    void theLastValueOfASettingWins() {
+        ClusterConfig config = ClusterConfig.defaults().withReadLevel(Level.ALL).with("nodes", "7");
+        assertEquals(ClusterConfig.defaults(), config.withRead(2).withNodes(5));
+    }
+
+    @Test
+    void onlyTheWriteAheadLogSavesAWriteFromACrash() {
+        ClusterConfig single = ClusterConfig.defaults()
+                .withNodes(1)
+                .withReplication(1)
+                .withRead(1)
+                .withWrite(1);
+        for (boolean hasLog : List.of(true, false)) {
+            try (Cluster cluster = Cluster.start(single.withWal(hasLog))) {
+                cluster.put("cart", "milk");
+                cluster.kill("n1");
+                cluster.restart("n1");
+                cluster.runFor(Duration.ofSeconds(5));
+                assertEquals(hasLog, cluster.get("cart").value().isPresent());
+            }
         }
     }
 
