@@ -129,7 +129,16 @@ pub(super) fn find_meanings(text: &str) -> Option<Vec<Meaning>> {
     if text.chars().count() > NAME_CHARACTERS_MAX {
         return None;
     }
-    let words = split_words(text);
+    let mut words = split_words(text);
+    // "1 replica per zone" isn't a replication factor of 1.
+    let is_each = || {
+        ["per", "each", "every"]
+            .iter()
+            .any(|it| text.to_lowercase().split(' ').any(|word| word == *it))
+    };
+    if let Some(first) = words.first_mut().filter(|it| *it == "1" && is_each()) {
+        "one".clone_into(first);
+    }
     let mut readings = vec![None; words.len()];
     readings.push(Some(Vec::new()));
     for start in (0..words.len()).rev() {
@@ -207,6 +216,8 @@ pub fn find_name(words: &[String]) -> Option<PartName> {
             _ if own.is_empty() || *known != key => continue,
             Meaning::Bundle(bundle, _) if bundle.is_product => continue,
             Meaning::Bundle(bundle, _) => Some(&bundle.incidental),
+            // In a sentence, "3 nodes" usually counts replicas.
+            Meaning::Idea(_) if key.starts_with(NUMBER_MARK) => continue,
             Meaning::Idea(idea) => Some(&idea.incidental),
             Meaning::Part(part) | Meaning::Loose(part) if !part.is_built_in => {
                 Some(&part.incidental)
