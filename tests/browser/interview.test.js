@@ -621,6 +621,47 @@ onPage(
   },
 );
 
+onPage(
+  "a puzzle keeps its moves across a reload, and the interviewer judges them",
+  `${SERVED}?scenario=locks&phase=deep-dive`,
+  DESKTOP,
+  async (page) => {
+    const scenarios = control(page, "combobox", "Scenario");
+    await scenarios.waitFor();
+    const first = await scenarios.locator("> option").evaluateAll((all) => all.map((it) => it.value));
+    assert.deepEqual(first, ["kv", "cache", "cart", "locks"]);
+    await start(page);
+    await talkUntil(page, ".iv-board-question", "The leader commits once a majority has the entry.");
+    await chooseFirstOptions(page);
+    const settles = () => page.locator('.puzzle[aria-busy="false"]').waitFor();
+    const move = async (node, label) => {
+      if (node) await page.locator(".puzzle [data-seat]", { has: page.getByText(node, { exact: true }) }).click();
+      await page.locator(".puzzle-offers button", { hasText: label }).click();
+      await settles();
+    };
+    await press(page, "Show it on the store");
+    await settles();
+    await move("B", "Crash");
+    await move("C", "Crash");
+    await page.reload();
+    await press(page, "Show it on the store");
+    await settles();
+    assert.equal(await page.locator(".puzzle-trail li").count(), 2);
+    await move("A", "Put");
+    await move("B", "Restart");
+    await move("", "Wait");
+    await move("A", "Get");
+    await press(page, "Continue");
+    assert.match(await page.locator(".talk").innerText(), /in 6 moves and without a hint/);
+    await press(page, "Show it on the store");
+    await settles();
+    await page.locator(".puzzle [data-main]").click();
+    await page.getByText("One solution is: cut C").waitFor();
+    await isAccessible(page);
+    await end(page);
+  },
+);
+
 const QUEUED = `scenario = "kv"
 claims = ["read-your-writes"]
 arrows = ["users -> queue -> worker -> db", "users -> db"]

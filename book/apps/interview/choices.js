@@ -118,7 +118,9 @@
           offer: { failures: false, workload: false },
           onVerdict: () => isStill || board?.replayRun(),
         });
-        if (steps.length > 0) await board.play({ claim, held: false, why: "", steps });
+        const played = run.store_script ? { script: run.store_script } : { steps: run.store_steps ?? steps };
+        const why = run.store_script ? (steps.at(-1)?.caption ?? "") : "";
+        if (steps.length > 0) await board.play({ claim, held: false, why, ...played });
         // A store with parts opens by itself, which would hide the load run.
         else board.openStore(undefined);
       });

@@ -100,6 +100,22 @@
       chip("Yes, that's right", () => room.call("say", { text: "Yes." })),
       chip("No, let me redraw it", () => room.call("say", { text: "No." })),
     );
+    const closing = element(
+      "div",
+      { className: "iv-topics", role: "group", ariaLabel: "Move on or say more" },
+      chip("No, let's move on", nextPhase),
+      button("Yes, I have more to say", () => field.focus(), { className: "iv-chip" }),
+    );
+    const showMe = parts.action(
+      "Show it on the store",
+      () =>
+        room.act(async () => {
+          const { step } = room.interview;
+          dictation.stop();
+          if (step.kind === "ask" && step.puzzle) await app.playPuzzle(room, step.puzzle);
+        }),
+      true,
+    );
     const allTopics = div("iv-topics", ...room.interview.topics.map(topicButton));
     const topicsToggle = button("Topics", () => showTopics(topicsToggle.ariaExpanded !== "true"), {
       className: "iv-quiet",
@@ -134,6 +150,7 @@
       if (isAtWhiteboard()) return ["Your message", "Explain or ask as you go."];
       if (hasChoices) return ["Your answer", "Say why, or ask a question."];
       if (isEstimate()) return ["Your question", ""];
+      if (!showMe.hidden) return ["Your answer", "Or explain it in words, which I can't check."];
       if (room.interview.phase?.id === "high-level" && room.interview.design === null)
         return ["Your answer", "Outline it in a sentence or two. You'll submit the drawing next."];
       return ["Your answer", "Answer the way you would say it, or ask a question."];
@@ -143,11 +160,12 @@
       "iv-composer",
       closest,
       confirmation,
+      closing,
       label,
       field,
       dictation.box,
       feedbackPlace,
-      parts.row(answer, ask),
+      parts.row(showMe, answer, ask),
       div(
         "iv-minor",
         dictation.control,
@@ -170,6 +188,8 @@
       show({ step, paused, offered = [], earlier }) {
         closest.replaceChildren(...offered.map(topicButton));
         confirmation.hidden = step.kind !== "ask" || !step.confirm;
+        closing.hidden = step.kind !== "ask" || !step.closing;
+        showMe.hidden = step.kind !== "ask" || !step.puzzle;
         if (step.kind === "wait") return;
         const question = step.kind === "ask" ? step.board : undefined;
         choices.show(question);
@@ -183,10 +203,10 @@
         if (box.hidden || paused) dictation.stop();
         answer.hidden = isEstimate();
         answer.textContent = isAside ? "Say" : "Answer";
-        answer.classList.toggle("plain", isAside);
+        answer.classList.toggle("plain", isAside || !showMe.hidden);
         skipQuestion.hidden = isEstimate() || isAside;
-        [ask.hidden, next.hidden] = [isAside || !!question, isAside || !!room.search.stage()];
-        field.rows = isAside || question || !confirmation.hidden ? 1 : 3;
+        [ask.hidden, next.hidden] = [isAside || !!question || !showMe.hidden, isAside || !!room.search.stage()];
+        field.rows = isAside || question || !confirmation.hidden || !showMe.hidden ? 1 : closing.hidden ? 3 : 2;
         [label.textContent, field.placeholder] = describeField(!!question);
       },
     };

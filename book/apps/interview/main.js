@@ -3,7 +3,8 @@
 "use strict";
 
 window.kvorum.appStarted = (async (kvorum) => {
-  const FILES = "api voice clock talk review results board choices composer tasks search room report start".split(" ");
+  const FILES =
+    "api voice clock talk review results board choices show-me composer tasks search room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
   const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js", "assistant.js"];
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));

@@ -44,14 +44,15 @@
     const scale = aside(
       "The simulator scales a large cluster down, so a run may show fewer nodes than your design has.",
     );
-    parent.append(title, stage, scale, details);
+    const unmet = element("div", { className: "iv-unmet", role: "group", ariaLabel: "Checks that didn't hold" });
+    parent.append(title, unmet, stage, scale, details);
     /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
     let mounted;
     let shown = "";
     signal.addEventListener("abort", () => mounted?.drawn.abort());
 
     /** @param {InterviewClaim} claim */
-    const play = async (claim) => (await mounted?.board)?.play(claim);
+    const play = async (claim) => (await mounted?.board)?.play({ ...claim, steps: claim.store_steps ?? claim.steps });
 
     /** Returns the control that shows a claim's run. @param {InterviewClaim} claim @param {string} text @param {string} className */
     const player = (claim, text, className) => {
@@ -90,6 +91,14 @@
       return Object.assign(item, { className: `iv-claim is-${claim.status}` });
     };
 
+    /** Plays a check's counterexample, or else goes to its explanation. @param {InterviewClaim} claim @param {HTMLElement} item */
+    const unmetChip = (claim, item) => {
+      const hasFailed = claim.status === "fell";
+      const show = () => (hasFailed && !claim.load ? play(claim) : item.scrollIntoView({ block: "nearest" }));
+      const text = `${hasFailed ? "Fails" : "Not tested"}: ${claim.claim}`;
+      return button(text, show, { className: `iv-chip${hasFailed ? " is-bad" : ""}` });
+    };
+
     return {
       title,
       play,
@@ -125,8 +134,10 @@
         const changeRows = changes.map((it) => [sentence(it.what), changeValue(it.before), changeValue(it.after)]);
         const costRows = costs.map(({ what, value }) => [sentence(what), value]);
         const predicted = [element("h3", {}, "Your predictions"), outcomeList(predictions.map(predictionItem))];
+        const items = listed.map(claimItem);
+        unmet.replaceChildren(...listed.flatMap((claim, at) => (claim.held ? [] : unmetChip(claim, items[at]))));
         details.replaceChildren(
-          outcomeList([...listed.map(claimItem), ...missing], "Claims"),
+          outcomeList([...items, ...missing], "Claims"),
           ...tableSection("Requirements", ["Requirement", "Result", "Run"], required.map(requirementRow)),
           ...tableSection("Changes since the last run", ["Claim or cost", "Before", "After"], changeRows),
           ...(predictions.length > 0 ? predicted : []),

@@ -40,12 +40,15 @@
     const asked = new URLSearchParams(location.search);
     /** @type {string[]} */
     const unknown = [];
-    /** @param {string} label @param {string[]} names The address's parameters. @param {string} fallback @param {string[][]} options */
-    const choice = (label, names, fallback, options) => {
+    /** @param {string} label @param {string[]} names The address's parameters. @param {string} fallback @param {string[][]} options @param {string[][]} more */
+    const choice = (label, names, fallback, options, more = []) => {
+      /** @param {string[]} pair */
+      const option = ([value, text]) => new Option(text, value);
       const select = element(
         "select",
         { id: `iv-${names[0]}` },
-        ...options.map(([value, text]) => new Option(text, value)),
+        ...options.map(option),
+        more.length > 0 ? element("optgroup", { label: "More" }, ...more.map(option)) : "",
       );
       const name = names.find((one) => asked.has(one));
       select.value = name ? (asked.get(name) ?? "") : fallback;
@@ -55,12 +58,10 @@
       }
       return { select, box: element("div", {}, element("label", { htmlFor: select.id }, label), select) };
     };
-    const scenario = choice(
-      "Scenario",
-      ["scenario"],
-      lobby.default,
-      lobby.scenarios.map(({ id, title }) => [id, title]),
-    );
+    /** @param {boolean} designsStore */
+    const scenarios = (designsStore) =>
+      lobby.scenarios.filter((it) => !!it.designs_store === designsStore).map(({ id, title }) => [id, title]);
+    const scenario = choice("Scenario", ["scenario"], lobby.default, scenarios(true), scenarios(false));
     const level = choice(
       "Level",
       ["level"],
@@ -101,12 +102,15 @@
       parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
     );
     app.hooks.settings?.(form);
+    const assistant = div("iv-with-assistant");
+    app.hooks.assistantStart?.(assistant);
 
     /** @param {InterviewSummary[]} some */
     const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
     const older = lobby.past.slice(PAST_SHOWN_MAX);
     app.root.replaceChildren(
       form,
+      assistant,
       ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
       older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
     );

@@ -12,7 +12,16 @@ type InterviewEdit = { key: string; value: string | null };
 type InterviewStore = { id: string; at: number; append: unknown[]; attempts: SavedAttempt[] };
 
 /** A counterexample if it has steps, and otherwise the design's load run. */
-type InterviewQuestionRun = { design: string; claim: string; steps: CounterexampleStep[] };
+type InterviewQuestionRun = {
+  design: string;
+  claim: string;
+  steps: CounterexampleStep[];
+  /** The same run as the open store plays it, if only one store takes part. */
+  store_steps?: CounterexampleStep[];
+  store_script?: string;
+};
+/** The open "Show me" puzzle, with the moves so far. */
+type InterviewPuzzle = { id: string; moves: string[] };
 type InterviewWatcher = (run: InterviewQuestionRun) => unknown;
 
 interface InterviewBoardQuestion {
@@ -49,6 +58,8 @@ interface InterviewClaim {
   why: string;
   script: string;
   steps?: CounterexampleStep[];
+  /** The same run as the open store plays it, if only one store takes part. */
+  store_steps?: CounterexampleStep[] | null;
   runs: number | null;
   fault: string | null;
   instead: string | null;
@@ -140,6 +151,9 @@ type InterviewStep =
       board?: InterviewBoardQuestion;
       /** Whether the interviewer reads back the request paths. */
       confirm?: boolean;
+      /** Whether the candidate chooses between moving on and saying more. */
+      closing?: boolean;
+      puzzle?: InterviewPuzzle;
     }
   | { kind: "design"; say: string; titles: string[] }
   | { kind: "mend"; say: string; titles: string[]; twist: boolean }
@@ -197,7 +211,7 @@ interface InterviewSummary extends InterviewNamed {
 }
 
 interface InterviewLobby {
-  scenarios: InterviewNamed[];
+  scenarios: (InterviewNamed & { designs_store?: boolean })[];
   default: string;
   phases: InterviewNamed[];
   levels: string[];
@@ -219,6 +233,7 @@ interface InterviewContext {
 /** The places where an optional language model takes part. */
 interface InterviewHooks {
   settings?(parent: HTMLElement): void;
+  assistantStart?(parent: HTMLElement): void;
   reportActions?(parent: HTMLElement, context: InterviewContext): void;
   /** Whether to call the two hooks below. */
   isActive?(): boolean;
@@ -338,6 +353,8 @@ interface InterviewApp {
   choicesCue(choices: HTMLElement, talk: HTMLElement): HTMLElement;
   /** The returned function shows a run, or without one closes the last. */
   questionRun(parent: HTMLElement, signal: AbortSignal): (run?: InterviewQuestionRun) => Promise<unknown>;
+  /** Covers the page with the puzzle, and returns once it is open. */
+  playPuzzle(room: InterviewRoom, puzzle: InterviewPuzzle): Promise<void>;
   composer(
     room: InterviewRoom,
     desk: HTMLElement,

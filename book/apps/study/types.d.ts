@@ -93,8 +93,11 @@ interface StudyParts {
 }
 
 interface Kvorum {
-  /** Fills `parent`, which needs a definite height. `onContinue` also handles Skip. */
-  mountPuzzle(parent: HTMLElement, options: { id: string; onContinue(): void }): Promise<{ destroy(): void }>;
+  /** Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call. */
+  mountPuzzle(
+    parent: HTMLElement,
+    options: { id: string; onContinue(): void; play?(request: PuzzleRequest): Promise<PuzzleView> },
+  ): Promise<{ destroy(): void }>;
   parts: StudyParts;
   questionKeys(): { onkeydown(event: KeyboardEvent): void; onpointerdown(): void };
   roundSummary(round: ReviewRound, changed: () => void): Promise<Children>;

@@ -10,7 +10,7 @@ import { createPuzzleBoard, recordRun } from "./board.js";
 const REPLAY_STEP_MS = 1300;
 
 /** @type {Kvorum["mountPuzzle"]} */
-export async function mountPuzzle(parent, { id, onContinue }) {
+export async function mountPuzzle(parent, { id, onContinue, play }) {
   /** @type {PuzzleView | undefined} */
   let view;
   /** The learner's run, and the same moves with the fix. @type {Partial<Record<"own" | "fixed", import("./board.js").RecordedRun>>} */
@@ -42,7 +42,7 @@ export async function mountPuzzle(parent, { id, onContinue }) {
       try {
         const before = view;
         const request = { id, hints: view?.hints, ...change(view?.moves ?? []) };
-        const next = await kvorum.study("puzzle", request);
+        const next = await (play?.(request) ?? kvorum.study("puzzle", request));
         const isSame = next.played.run.script === before?.played.run.script;
         if (!isSame) runs.own = await recordRun(next.played);
         [view, message, error] = [next, next.message, ""];

@@ -32,7 +32,7 @@ use crate::files::write_file;
 pub(crate) use drill::drill_on_path;
 use folder::StartedChallenge;
 pub(crate) use play::{ChallengeEnd, play_on_path, print_hints};
-pub(crate) use puzzle::play_puzzle;
+pub(crate) use puzzle::{PuzzleHost, play_hosted_puzzle, play_puzzle};
 use work::OpenChallenge;
 
 pub(crate) fn run_challenge(

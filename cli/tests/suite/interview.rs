@@ -113,6 +113,22 @@ fn the_next_attempt_has_the_other_variant_unless_a_design_file_names_the_problem
 }
 
 #[test]
+fn a_puzzle_is_played_in_the_deep_dive_and_resumes_with_its_moves() {
+    let place = Place::new();
+    // A part that doesn't run rules out the questions that need runs of the design.
+    place.write(
+        "kv.toml",
+        "scenario = 'kv'\narrows = ['users -> db']\nboxes = { users = {}, db = { parts = ['chain replication'] } }",
+    );
+    let args = ["interview", "--phase", "deep-dive", "--design", "kv.toml"];
+    let said = "The replicas handle that write.\n\nThe store handles that read.\n\nYes.\n\n/play\ncut A\n/stop\n";
+    let ran = place.feed(&args, said).ends_with(0);
+    ran.says("a small store of mine").says("Type /play");
+    let ran = place.feed(&["interview"], "/play\nput B, get A\n");
+    ran.ends_with(0).says("3. ").says("Solved.");
+}
+
+#[test]
 fn an_interrupted_interview_resumes() {
     let place = Place::new();
     let args = ["interview", "--minutes", "45", "--scenario", "cart"];

@@ -147,6 +147,7 @@ impl Session {
                     {
                         self.record_role(now_ms, LineRole::ReadsPaths);
                     }
+                    self.begin_puzzle(now_ms, &say);
                     Event::Asked { say }
                 }
                 Step::Run if self.unconfirmed_paths().is_some() => {
@@ -259,12 +260,11 @@ impl Session {
             self.record_event(now_ms, Event::Inquired { text });
             return self.go_back(now_ms, phase.name());
         }
-        if self.respond_to_paths(now_ms, &text) || self.respond_at_board(now_ms, &text) {
-            return Ok(());
-        }
-        if closing::declines_invitation(self, &text) {
-            self.record_event(now_ms, Event::Said { text });
-            self.record_event(now_ms, Event::Passed);
+        if self.respond_to_paths(now_ms, &text)
+            || self.respond_at_board(now_ms, &text)
+            || self.respond_to_puzzle(now_ms, &text)
+            || self.respond_to_invitation(now_ms, &text)
+        {
             return Ok(());
         }
         let response = self.prepare_response(&text);

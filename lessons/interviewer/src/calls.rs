@@ -11,6 +11,7 @@
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. With `practice`, each answer gets the points of a `strong` one. |
 //! | `open` | `id`, and optionally `away_ms` | The clock leaves out the last `away_ms`, during which the page was closed. The step of a finished interview holds its report. |
 //! | `say` | `text` | Answers the question or asks a clarifying one. A step with a `board` takes the letter of an option. Empty text skips the question. It also works while a design or a run is due. |
+//! | `say` | `puzzle`, with the `id` of the step's `puzzle`, all `moves` so far, and optionally `wants_hint` | Plays the moves. The interview comes back with the `puzzle`'s view. |
 //! | `ask` | `text` | Asks a clarifying question, or asks for a hint. It also works while a design or a run is due. |
 //! | `topic` | `topic` or `phase` | Asks for a fact by its id, or goes back to an earlier phase. |
 //! | `estimate` | `values`, as typed, by field id | |
@@ -309,7 +310,15 @@ fn apply_call(
     if name != "model-line" {
         session.advance_with_clock(clock);
     }
+    let mut puzzle = None;
     match name {
+        "say" if !sent["puzzle"].is_null() => {
+            if !sent["text"].is_null() {
+                return Err(field_type_error("text", "left out beside a \"puzzle\""));
+            }
+            let request = required_field(sent, "puzzle", "an object with an id and moves")?;
+            puzzle = Some(session.play_puzzle(now_ms, &request)?);
+        }
         "say" => session.say(now_ms, &text("text")?)?,
         "ask" => session.clarify(now_ms, &text("text")?)?,
         "topic" if sent["topic"].is_null() && !sent["phase"].is_null() => {
@@ -377,7 +386,11 @@ fn apply_call(
     if !holds {
         session.advance_with_clock(clock);
     }
-    Ok(build_reply(id, session, stored, clock(), holds))
+    let mut reply = build_reply(id, session, stored, clock(), holds);
+    if let Some(view) = puzzle {
+        reply.body["puzzle"] = json!(view);
+    }
+    Ok(reply)
 }
 
 /// Builds the reply for an interview whose first `stored` entries are already stored.

@@ -1,13 +1,15 @@
-//! Closes a phase. After the last question, the interviewer waits until the candidate wants to move on.
+//! Closes a phase. After the last question, the candidate chooses between moving on and saying more. A message that isn't
+//! clearly either one counts as an addition, and the choice is offered again.
 
 use crate::conversation::REPEATED_WORDS_MIN;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::{facts, probe, talk};
+use crate::{facts, paths, probe, talk};
 
 const FIRST_INVITATION: &str =
     "That's all I wanted to ask in this phase. Is there anything you'd like to add?";
+const REPEATED_INVITATION: &str = "Noted. Is there anything else you'd like to add?";
 const LATER_INVITATION: &str = "Go ahead, and tell me when you'd like to move on.";
 pub(crate) const OUT_OF_TIME: &str = "We're out of time for this phase, so let's move on.";
 /// The phrases that decline an invitation, if the message has nothing else but [`PADDING`].
@@ -27,7 +29,7 @@ const DESTINATIONS: &str = "to the on with it up ahead into go get move proceed 
 /// Returns whether a question only asks if the candidate has more to say.
 pub(crate) fn is_invitation(question: &str) -> bool {
     let mut shared = talk::shared().asks.iter();
-    [FIRST_INVITATION, LATER_INVITATION].contains(&question)
+    [FIRST_INVITATION, REPEATED_INVITATION, LATER_INVITATION].contains(&question)
         || shared.any(|ask| ask.phase == Some(Phase::Requirements) && ask.say == question)
 }
 
@@ -52,16 +54,54 @@ pub(crate) fn next_invitation(session: &Session) -> Option<&'static str> {
         || session.consecutive_unanswered_count() >= probe::UNANSWERED_MAX;
     let was_invited =
         turns.any(|event| matches!(event, Event::Asked { say } if is_invitation(say)));
-    (!is_finished).then_some(if was_invited {
-        LATER_INVITATION
-    } else {
-        FIRST_INVITATION
+    let has_added = session.rules().repeats_closing_choice && !wants_to_add(text);
+    (!is_finished).then_some(match (was_invited, has_added) {
+        (false, _) => FIRST_INVITATION,
+        (true, true) => REPEATED_INVITATION,
+        (true, false) => LATER_INVITATION,
     })
 }
 
-/// Returns whether the open question is an invitation to say more, and `text` declines it.
-pub(crate) fn declines_invitation(session: &Session, text: &str) -> bool {
-    session.unanswered_question().is_some_and(is_invitation) && has_nothing_to_add(session, text)
+pub(crate) fn wants_to_add(text: &str) -> bool {
+    matches!(
+        &*text.trim_end_matches(['.', '!']).to_lowercase(),
+        "y" | "yes"
+    )
+}
+
+/// Returns whether `text` answers with a no, as "No, that should do it" does. "No call can scan" and "No, wait" don't.
+fn answers_no(text: &str) -> bool {
+    let (first, rest) = text.split_once([',', '.', '!', ';']).unwrap_or((text, ""));
+    matches!(&*first.to_lowercase(), "n" | "no")
+        && !rest.contains('?')
+        && !paths::is_qualified(&facts::word_stems(rest))
+}
+
+impl Session {
+    /// Returns whether the open question is the choice between moving on and saying more.
+    pub(crate) fn is_closing_phase(&self) -> bool {
+        self.unanswered_question().is_some_and(is_invitation)
+    }
+
+    /// Handles a message that makes that choice. Returns false for any other message.
+    pub(crate) fn respond_to_invitation(&mut self, now_ms: i64, text: &str) -> bool {
+        let is_choice = self.is_closing_phase();
+        let moves_on = is_choice && declines(self, text);
+        let is_handled = moves_on || is_choice && wants_to_add(text);
+        if is_handled {
+            let text = text.to_owned();
+            self.record_event(now_ms, Event::Said { text });
+        }
+        if moves_on {
+            self.record_event(now_ms, Event::Passed);
+        }
+        is_handled
+    }
+}
+
+/// Returns whether `text` declines an invitation to say more.
+pub(crate) fn declines(session: &Session, text: &str) -> bool {
+    answers_no(text) || has_nothing_to_add(session, text)
 }
 
 /// Returns whether `text` says that the candidate has finished.

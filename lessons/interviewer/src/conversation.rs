@@ -40,7 +40,7 @@ const ESSENTIALS: [(&str, &[&str]); 7] = [
     ("availability", &["availability", "priority"]),
     ("durability", &["durability"]),
     ("latency", &["latency"]),
-    ("the scope", &["scope"]),
+    ("the scope", &["scope", "scans", "transactions"]),
 ];
 /// The most essentials that one reply points out.
 const UNASKED_MAX: usize = 2;
@@ -330,6 +330,7 @@ impl Session {
             JournalRecord::Plain(Event::Said { text } | Event::Inquired { text }) => {
                 !text.is_empty() && !self.is_conversational_remark(text) && !self.is_nonsense(text)
             }
+            JournalRecord::Puzzle(stored) => stored.parse().is_some_and(|it| !it.moves.is_empty()),
             JournalRecord::BoardAnswer(_)
             | JournalRecord::Plain(
                 Event::Estimated { .. }

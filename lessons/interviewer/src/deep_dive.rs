@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use kvorum::base::hash::hash64;
 use kvorum_design::internal::part_table;
 use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
@@ -10,9 +11,10 @@ use crate::condition::{ConditionalQuestion, QuestionContext};
 use crate::phase::Phase;
 use crate::probe::UNANSWERED_MAX;
 use crate::session::Session;
+use crate::show_me::SuitedPuzzle;
 use crate::transcript::Event;
 
-/// The number of these questions in one interview.
+/// The number of these questions in one interview, apart from the general one that a store gets.
 pub(crate) const DEEP_DIVES_MAX: usize = 4;
 /// How many of them come before the questions that a run judges.
 pub(crate) const OPENING_DEEP_DIVES: usize = 2;
@@ -24,6 +26,8 @@ pub(crate) struct DeepDiveFile {
     pub(crate) part: Vec<ConditionalQuestion>,
     #[serde(rename = "box")]
     pub(crate) boxes: Vec<ConditionalQuestion>,
+    #[serde(rename = "puzzle")]
+    pub(crate) puzzles: Vec<SuitedPuzzle>,
 }
 
 pub(crate) static DEEP_DIVES: LazyLock<DeepDiveFile> = LazyLock::new(|| {
@@ -49,7 +53,8 @@ pub(crate) fn find(question: &str) -> Option<&'static ConditionalQuestion> {
 }
 
 impl Session {
-    /// Returns the next deep dive, if fewer than `limit` were asked. Missing and drawn components take turns.
+    /// Returns the next deep dive, if fewer than `limit` were asked. Missing and drawn components take turns. After the
+    /// opening ones, a store gets one general question, which has no rank and would otherwise never come up.
     pub(crate) fn next_deep_dive(&self, phase: Phase, limit: usize) -> Option<String> {
         if phase != Phase::DeepDive
             || !self.rules().asks_deep_dives
@@ -64,8 +69,10 @@ impl Session {
                 .filter_map(find),
         );
         // A system has its central decision as well, so it gets half as many.
+        let adds_general =
+            self.rules().poses_puzzles && self.scenario.designs_store() && limit == DEEP_DIVES_MAX;
         let (all, limit) = match self.scenario.designs_store() {
-            true => (&DEEP_DIVES.part, limit),
+            true => (&DEEP_DIVES.part, limit + usize::from(adds_general)),
             false => (&DEEP_DIVES.boxes, limit / 2),
         };
         let context = (asked.len() < limit).then(|| QuestionContext::new(self))?;
@@ -76,7 +83,14 @@ impl Session {
                 && it.when.hold(&context)
                 && asked.iter().all(|old| old.say != it.say)
         };
-        let wants_drawn = asked.last().is_some_and(|it| !it.when.lacks.is_empty());
+        if adds_general && asked.len() == OPENING_DEEP_DIVES {
+            let shuffled = |say: &str| hash64(format!("{say} {}", self.begun_ms()).as_bytes());
+            let general = all.iter().filter(applies).filter(|it| it.rank.is_none());
+            let next = general.min_by_key(|it| (self.recency(&it.say), shuffled(&it.say)));
+            return next.map(|it| it.say.clone());
+        }
+        let last = asked.iter().rfind(|it| !adds_general || it.rank.is_some());
+        let wants_drawn = last.is_some_and(|it| !it.when.lacks.is_empty());
         let rank = |it: &&ConditionalQuestion| {
             (
                 it.when.lacks.is_empty() != wants_drawn,

@@ -4,6 +4,7 @@ mod range;
 
 use std::collections::BTreeMap;
 
+use kvorum_design::internal::format_count;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use range::parse_estimate;
@@ -58,13 +59,18 @@ impl CheckedEstimate {
 #[must_use]
 pub fn describe_assumed_load(scenario: &Scenario) -> Vec<String> {
     let written = |name: &str| scenario.load.get(name).map_or("?", String::as_str);
+    // An edition's counts are scaled, and have no suffix.
+    let count = |name: &str| {
+        let parsed = kvorum_quiz::typed::parse_count(written(name));
+        parsed.map_or_else(|_| written(name).to_owned(), format_count)
+    };
     let item = written("item");
     let unit = if item.ends_with('B') { "" } else { " bytes" };
     let assumed = assumed_load(scenario);
     let mut given = vec![
         format!(
             "{} clients, each with {} requests per day",
-            written("users"),
+            count("users"),
             written("requests")
         ),
         format!(
@@ -72,7 +78,7 @@ pub fn describe_assumed_load(scenario: &Scenario) -> Vec<String> {
             written("peak"),
             written("writes")
         ),
-        format!("{} items of {item}{unit} each", written("items")),
+        format!("{} items of {item}{unit} each", count("items")),
         format!(
             "{} replicas in {} zones, and enough nodes for the peak with one zone down",
             assumed.copies, assumed.zones

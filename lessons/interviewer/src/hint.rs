@@ -105,6 +105,7 @@ pub(crate) fn give_next_hint(session: &mut Session, now_ms: i64) {
     };
     if let Some(step) = steps.get(given) {
         let say = format!("Hint {} of {}: {step}", given + 1, steps.len());
+        session.count_spoken_puzzle_hint(now_ms);
         session.tell_with_role(now_ms, LineRole::Hint, say);
     } else {
         session.tell(now_ms, NO_MORE);
@@ -141,6 +142,9 @@ fn drawing_hints(session: &Session) -> Vec<String> {
 fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<String> {
     if let Some(BoardTurn::Choice(it) | BoardTurn::Explanation(it)) = session.board_turn() {
         return vec![it.hint];
+    }
+    if let Some(hint) = session.spoken_puzzle_hint() {
+        return vec![hint];
     }
     if session.wants_estimates() {
         return ESTIMATE_HINTS.map(str::to_owned).into();

@@ -1,5 +1,6 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
+use kvorum_challenges::internal::{PuzzleRequest, PuzzleView};
 use kvorum_design::internal::check_graph_version;
 use kvorum_design_check::internal::CounterexampleStep;
 
@@ -49,6 +50,30 @@ pub fn check_design_file_version(journal: &crate::journal::Journal) -> Result<()
         kvorum::live::text::read_text_leniently(&path, kvorum_design::internal::IMPORT_BYTES_MAX)
             .unwrap_or_default();
     check_graph_version(&text).map_err(|newer| format!("{}: {newer}", path.display()))
+}
+
+/// Returns whether the open question is the choice between moving on and saying more.
+#[must_use]
+pub fn is_closing_phase(session: &crate::session::Session) -> bool {
+    session.is_closing_phase()
+}
+
+/// Returns the "Show me" puzzle that is the open question, with the moves so far.
+#[must_use]
+pub fn open_puzzle(session: &crate::session::Session) -> Option<PuzzleRequest> {
+    session.open_puzzle().map(|it| it.to_request())
+}
+
+/// Plays and records the moves of the open puzzle. A win answers the question.
+///
+/// # Errors
+/// Fails if that puzzle isn't open, or the request doesn't fit it.
+pub fn play_open_puzzle(
+    session: &mut crate::session::Session,
+    now_ms: i64,
+    request: &PuzzleRequest,
+) -> Result<PuzzleView, crate::actions::InterviewRefusal> {
+    session.play_puzzle(now_ms, request)
 }
 
 /// Returns whether an event offers the candidate a choice of topics.

@@ -1,15 +1,15 @@
-//! The mock interview. The candidate writes a design for a scenario, and the simulator tests the design's claims.
+//! The mock interview. The candidate talks and draws, and the judge tests their design against a scenario's requirements.
 //!
 //! ```text
-//!   design.toml --> Design ---+--> one script for each claim and fault --> pass, or the line that fails
-//!   a Scenario, its faults ---'
+//!   journal --> Session::step --> a question, a design or a run --> an action --> more entries in the journal
+//!                                                   |
+//!   the design's graph + the scenario's context --> the judge (search, store scripts, load model) --> verdicts
 //! ```
 //!
 //! - [`scenario`] defines the interviewer's prompt and the faults to test. [`scenario::all`] lists every scenario.
 //! - [`fault`] defines the faults that the interviewer injects, as script lines.
 //! - [`design`] parses and validates the file that the candidate fills in. Claims use a few fixed sentence forms.
-//! - [`trial`] simulates a design. Each claim is judged by the responses that clients get, in a script that `kvorum
-//!   run` can replay.
+//! - [`trial`] asks the judge in `kvorum-design-check` about each claim. A failure comes with a run that can be replayed.
 //! - [`requirements`] turns what the interviewer requires into checks, which run whether or not the design claims them.
 //! - [`cost`] computes a design's node count, storage size and latencies, and checks the candidate's estimates.
 //! - [`drawing`] draws a design as it would appear on a whiteboard.
@@ -25,6 +25,7 @@
 //! - `board_question` asks what the candidate's own design will do, and `revisit` goes back to an earlier phase.
 //! - `attempt` and `agenda` vary an interview from the earlier ones. `paths` reads a drawing back, `inside` and
 //!   `deep_dive` ask about its parts, and `decision` asks about a scenario's central decision.
+//! - `show_me` poses the puzzles of `kvorum-challenges` in a store's deep dive.
 //! - `condition` says when the agenda, a follow-up or a question about the parts applies.
 //! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
 //! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
@@ -80,6 +81,7 @@ mod run_review;
 pub mod scenario;
 pub mod score;
 pub mod session;
+mod show_me;
 mod stepwise_run;
 pub mod talk;
 pub mod transcript;

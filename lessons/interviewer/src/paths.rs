@@ -11,6 +11,7 @@ use crate::transcript::line_role::LineRole;
 
 const CONFIRMED: &str = "Then that's what I'll test.";
 const REDRAW: &str = "Then show me on the board. An arrow goes from the caller to the box that it calls. To limit an arrow to some operations, label it with their names.";
+const REWORD: &str = "Then change the design. For a part that I left out, use other words or the nearest part that I can run. If you keep it, the checks that it could affect are not tested.";
 const YES_OR_NO: &str =
     "Before we go on, did I read the paths correctly? Say yes, or say no to change the drawing.";
 /// The phrases that agree, although they have one of the [`OBJECTING`] words.
@@ -34,11 +35,13 @@ pub(crate) struct PathReading {
     routes: Vec<Vec<(String, String)>>,
     /// What doesn't run as it is written. A change to that needs a new reading too.
     unrun_notes: Vec<String>,
+    /// Whether a store runs without a listed part that would make it another store.
+    lacks_part: bool,
     lines: String,
 }
 
 impl PathReading {
-    fn new(design: &Design) -> Option<Self> {
+    fn new(session: &Session, design: &Design) -> Option<Self> {
         let graph = design.to_graph(Catalog::built_in()).ok()?;
         let served = graph.operations.iter().filter(|it| !it.clients.is_empty());
         let (mut routes, mut paths) = (Vec::new(), Vec::<(Vec<&str>, String)>::new());
@@ -64,6 +67,7 @@ impl PathReading {
             routes,
             lines: notes.chain(lines).collect(),
             unrun_notes,
+            lacks_part: session.rules().confirms_unrun_parts && graph.runs_another_store(),
         })
     }
 
@@ -74,12 +78,18 @@ impl PathReading {
         )
     }
 
-    /// A drawing with a single arrow can be read in only one way, so the interviewer doesn't wait for a reply.
+    /// A drawing with a single arrow can be read in only one way, so the interviewer waits only if a part is left out.
     pub(crate) fn needs_reply(&self) -> bool {
         let mut arrows = self.routes.iter().flatten();
         let first = arrows.next();
-        arrows.any(|it| Some(it) != first)
+        self.lacks_part || arrows.any(|it| Some(it) != first)
     }
+}
+
+/// Returns whether the stems after an opening "yes" or "no" take it back.
+pub(crate) fn is_qualified(stems: &[String]) -> bool {
+    let mut qualifying = facts::word_stems(QUALIFYING).into_iter();
+    qualifying.any(|it| stems.contains(&it))
 }
 
 /// Returns whether a reply accepts the reading, or `None` if it doesn't say.
@@ -92,7 +102,7 @@ fn read_agreement(text: &str) -> Option<bool> {
         |stems: &[String], words| facts::word_stems(words).iter().any(|it| stems.contains(it));
     match said.split_at_checked(1) {
         None => Some(true),
-        Some((first, rest)) if has(first, AGREEING) => Some(!has(rest, QUALIFYING)),
+        Some((first, rest)) if has(first, AGREEING) => Some(!is_qualified(rest)),
         _ if has(&said, OBJECTING) => Some(false),
         _ => has(&said, AGREEING).then_some(true),
     }
@@ -116,8 +126,8 @@ impl Session {
         }
         let heard = self
             .design_before(read_at)
-            .and_then(|it| PathReading::new(&it));
-        let reading = PathReading::new(&self.design()?).filter(|new| {
+            .and_then(|it| PathReading::new(self, &it));
+        let reading = PathReading::new(self, &self.design()?).filter(|new| {
             heard.is_none_or(|it| (&it.routes, &it.unrun_notes) != (&new.routes, &new.unrun_notes))
         })?;
         // A program that records each step's question itself gives the line no role.
@@ -174,7 +184,14 @@ impl Session {
         }
         self.record_event(now_ms, Event::Said { text });
         match agrees {
-            Some(false) => self.tell_with_role(now_ms, LineRole::AsksToRedraw, REDRAW.to_owned()),
+            Some(false) => {
+                let reading = self.design().and_then(|it| PathReading::new(self, &it));
+                let say = match reading.is_some_and(|it| it.lacks_part) {
+                    true => REWORD,
+                    false => REDRAW,
+                };
+                self.tell_with_role(now_ms, LineRole::AsksToRedraw, say.to_owned());
+            }
             _ => self.tell(now_ms, CONFIRMED),
         }
         true

@@ -7,7 +7,7 @@ use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
 use crate::transcript::record::JournalRecord;
-use crate::{closing, model_answer, probe};
+use crate::{closing, model_answer, probe, show_me};
 
 /// The most points after one answer.
 const POINTS_MAX: usize = 3;
@@ -51,11 +51,14 @@ pub fn strong_points(session: &Session) -> Vec<(usize, Vec<String>)> {
             Event::Said { .. }
                 if [EXPLAIN_CHOICE, EXPLAIN_DECISION].contains(&question)
                     || session.is_path_question(question)
+                    || show_me::is_puzzle_question(question)
                     || at_board
                         .iter()
                         .any(|it| question.starts_with(&it.question.question)) => {}
             Event::Said { text } if !text.is_empty() => {
-                if closing::is_invitation(question) && closing::has_nothing_to_add(session, text) {
+                if closing::is_invitation(question)
+                    && (closing::declines(session, text) || closing::wants_to_add(text))
+                {
                     continue;
                 }
                 let points = match probe::strong_answer(session, question) {

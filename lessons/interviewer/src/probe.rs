@@ -8,7 +8,7 @@ use super::phase::{Level, Phase};
 use super::session::Session;
 use super::talk::{Ask, Talk, shared};
 use super::transcript::{Event, Transcript};
-use super::{agenda, deep_dive, inside, measure};
+use super::{agenda, deep_dive, inside, measure, show_me};
 
 #[allow(deprecated)]
 pub use crate::compat::aliases::probe::{Replies, main_line, replies};
@@ -87,6 +87,7 @@ pub(crate) fn may_follow_up(session: &Session, phase: Phase) -> bool {
         say == EXPLAIN_CHOICE
             || say == EXPLAIN_DECISION
             || session.is_path_question(say)
+            || show_me::is_puzzle_question(say)
             || inside::strong_answer(say).is_some()
             || at_board
                 .iter()

@@ -13,7 +13,7 @@ use super::talk::{self, Talk};
 use super::transcript::line_role::LineRole;
 use super::transcript::record::JournalRecord;
 use super::transcript::{Claimed, Entry, Event, Transcript};
-use super::{attempt, board_question, closing, estimates, measure, probe, score};
+use super::{attempt, board_question, closing, estimates, measure, probe, score, show_me};
 
 /// The maximum number of simulation runs before any twist, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -160,6 +160,9 @@ impl Session {
                 || self.is_board_question_due(phase, has_time))
         {
             return after_confirming_paths(Step::Ask(board_question::PREPARING.to_owned()));
+        }
+        if !is_passed && let Some(puzzle) = self.next_puzzle(phase, has_time) {
+            return Step::Ask(show_me::puzzle_question(puzzle));
         }
         let question = || {
             (has_time

@@ -14,6 +14,7 @@ use crate::exit::{Exit, Stop};
 use crate::study::quiz::prompt_for_reply;
 use crate::study::record::{self, database_error};
 
+const PLAIN: Style = Style::new();
 const MOVE_KEYS: &str =
     "Type a move, or press Enter for a hint.\nu undo   r restart   s skip   q quit";
 const POINTING_KEYS: &str = "Type the nodes, as in \"A B\", or press Enter to skip.\nq quit";
@@ -47,6 +48,53 @@ pub(super) fn run_puzzle(
     Ok(Exit::Done)
 }
 
+/// Where a puzzle is shown, and what judges and saves it. A mock interview has its own.
+pub(crate) trait PuzzleHost {
+    /// Prints wrapped `text` after `lead`, with a hanging indent.
+    fn print(&mut self, lead: &str, style: Style, text: &str) -> Result<(), Stop>;
+    /// Prints a line without wrapping it.
+    fn print_line(&mut self, style: Style, line: &str) -> Result<(), Stop>;
+    /// Returns `None` if the learner leaves.
+    fn read_reply(&mut self) -> Result<Option<String>, Stop>;
+    fn play(&mut self, request: &PuzzleRequest) -> Result<PuzzleView, Stop>;
+    /// Returns what to say after a win with hints.
+    fn verdict_with_hints(&self) -> &'static str;
+}
+
+/// A puzzle that is played by itself or on the path, and saved to the progress database.
+struct StudyHost<'a> {
+    db: Option<&'a Path>,
+    terminal: &'a mut Terminal,
+}
+
+impl PuzzleHost for StudyHost<'_> {
+    fn print(&mut self, lead: &str, style: Style, text: &str) -> Result<(), Stop> {
+        self.terminal.print_item(lead, lead.len(), style, text)
+    }
+
+    fn print_line(&mut self, style: Style, line: &str) -> Result<(), Stop> {
+        Ok(writeln!(self.terminal, "{style}{line}{style:#}")?)
+    }
+
+    fn read_reply(&mut self) -> Result<Option<String>, Stop> {
+        prompt_for_reply("> ", self.terminal)
+    }
+
+    fn play(&mut self, request: &PuzzleRequest) -> Result<PuzzleView, Stop> {
+        let view = request.play().map_err(Stop::Usage)?;
+        if view.status != PuzzleStatus::Open {
+            let record = record::open(self.db, self.terminal)?;
+            let saved = view.record(&record, SystemClock.now_ms());
+            saved.map_err(database_error)?;
+        }
+        Ok(view)
+    }
+
+    fn verdict_with_hints(&self) -> &'static str {
+        "Solved with hints. Review will offer it again."
+    }
+}
+
 /// Plays a puzzle until the learner finishes or leaves it.
 pub(crate) fn play_puzzle(
     id: &str,
@@ -57,17 +105,25 @@ pub(crate) fn play_puzzle(
         id: id.to_owned(),
         ..PuzzleRequest::default()
     };
-    let mut view = start.play().map_err(Stop::Usage)?;
+    play_hosted_puzzle(&start, &mut StudyHost { db, terminal })
+}
+
+/// Does the same for any host, and continues after the moves in `start`.
+pub(crate) fn play_hosted_puzzle(
+    start: &PuzzleRequest,
+    host: &mut dyn PuzzleHost,
+) -> Result<ChallengeEnd, Stop> {
+    let mut view = host.play(start)?;
     let is_pointing = !view.choices.is_empty();
-    print_opening(&view, terminal)?;
+    print_opening(&view, host)?;
     while view.status == PuzzleStatus::Open {
         let keys = if is_pointing {
             POINTING_KEYS
         } else {
             MOVE_KEYS
         };
-        writeln!(terminal, "\n{ASIDE}{keys}{ASIDE:#}")?;
-        let Some(line) = prompt_for_reply("> ", terminal)? else {
+        host.print_line(ASIDE, &format!("\n{keys}"))?;
+        let Some(line) = host.read_reply()? else {
             return Ok(ChallengeEnd::Quit);
         };
         let mut request = PuzzleRequest {
@@ -96,73 +152,66 @@ pub(crate) fn play_puzzle(
             "r" | "restart" | "start over" => request.moves.clear(),
             moves => request.moves.extend(moves.split(',').map(str::to_owned)),
         }
-        let next = request.play().map_err(Stop::Usage)?;
+        let next = host.play(&request)?;
         let known = view
             .moves
             .iter()
             .zip(&next.moves)
             .take_while(|(old, new)| old == new);
-        print_moves(&next, known.count(), terminal)?;
+        print_moves(&next, known.count(), host)?;
         view = next;
     }
-    let saved = view.record(&record::open(db, terminal)?, SystemClock.now_ms());
-    saved.map_err(database_error)?;
-    print_ending(&view, terminal).map(|()| ChallengeEnd::Passed)
+    print_ending(&view, host).map(|()| ChallengeEnd::Passed)
 }
 
-fn print_opening(view: &PuzzleView, terminal: &mut Terminal) -> Result<(), Stop> {
-    terminal.print_item("", 0, TITLE, view.ask)?;
+fn print_opening(view: &PuzzleView, host: &mut dyn PuzzleHost) -> Result<(), Stop> {
+    host.print("", TITLE, view.ask)?;
     let nodes = "A, B and C are the replicas of cart. Each row is a zone.";
-    terminal.print_prose(&format!("{} {nodes}", view.setup))?;
-    print_moves(view, 0, terminal)?;
+    host.print("", PLAIN, &format!("{} {nodes}", view.setup))?;
+    print_moves(view, 0, host)?;
     if !view.offers.is_empty() {
-        writeln!(
-            terminal,
-            "\nYou have {} moves, such as these:",
-            view.moves_max
-        )?;
+        let line = format!("\nYou have {} moves, such as these:", view.moves_max);
+        host.print_line(PLAIN, &line)?;
     }
     for offer in &view.offers {
         let example = offer.kind.word() + if offer.has_node { " A" } else { "" };
-        terminal.print_item(format!("  {example:<12}"), 14, ASIDE, offer.about)?;
+        host.print(&format!("  {example:<12}"), ASIDE, offer.about)?;
     }
     Ok(())
 }
 
 /// Prints the moves from index `first` on, and then the nodes.
-fn print_moves(view: &PuzzleView, first: usize, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_moves(view: &PuzzleView, first: usize, host: &mut dyn PuzzleHost) -> Result<(), Stop> {
     if !view.message.is_empty() {
-        terminal.print_prose(&view.message)?;
+        host.print("", PLAIN, &view.message)?;
     }
     for (at, played) in view.played.run.moves.iter().enumerate().skip(first) {
         let reply = played.reply.as_ref().map(|it| format!(" → {it}"));
         let (number, label, reply) = (at + 1, &played.label, reply.unwrap_or_default());
-        writeln!(terminal, "{TITLE}{number}. {label}{reply}{TITLE:#}")?;
-        terminal.print_item("   ", 3, Style::new(), &played.caption)?;
+        host.print_line(TITLE, &format!("{number}. {label}{reply}"))?;
+        host.print("   ", PLAIN, &played.caption)?;
     }
-    writeln!(terminal)?;
-    for zone in &view.zones {
-        writeln!(terminal, "  {zone}")?;
-    }
-    Ok(())
+    host.print_line(PLAIN, "")?;
+    let mut zones = view.zones.iter();
+    zones.try_for_each(|it| host.print_line(PLAIN, &format!("  {it}")))
 }
 
-fn print_ending(view: &PuzzleView, terminal: &mut Terminal) -> Result<(), Stop> {
-    writeln!(terminal)?;
+fn print_ending(view: &PuzzleView, host: &mut dyn PuzzleHost) -> Result<(), Stop> {
+    host.print_line(PLAIN, "")?;
     if view.status == PuzzleStatus::Won {
         let verdict = match view.hints {
             0 => "Solved.",
-            _ => "Solved with hints. Review will offer it again.",
+            _ => host.verdict_with_hints(),
         };
-        terminal.print_item("", 0, GOOD, verdict)?;
+        host.print("", GOOD, verdict)?;
     }
     if let Some(fix) = &view.fix {
-        terminal.print_prose(&fix.sentence)?;
+        host.print("", PLAIN, &fix.sentence)?;
         let changed = fix.changed.and_then(|at| fix.played.run.moves.get(at));
         if let Some(changed) = changed.filter(|it| !it.caption.is_empty()) {
-            terminal.print_item("   ", 3, Style::new(), &changed.caption)?;
+            host.print("   ", PLAIN, &changed.caption)?;
         }
     }
     let say = view.say.unwrap_or_default();
-    terminal.print_prose(&format!("In the interview, say: \"{say}\""))
+    host.print("", PLAIN, &format!("In the interview, say: \"{say}\""))
 }

@@ -2,6 +2,7 @@
 
 use std::io::Write as _;
 
+use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
 use kvorum_lessons::interview::scenario::{self, Scenario};
 use kvorum_quiz::interview::scored_interviews;
@@ -83,17 +84,30 @@ fn choose_scenario(
     if matches!(length, Length::Drill(_)) || !terminal.is_typed_into() {
         return Ok(scenario::all().first());
     }
-    let titles: Vec<String> = scenario::all()
-        .iter()
-        .map(|one| match times(one) {
+    let mut pick = |question, scenarios: &[&Scenario], more: Option<&str>| {
+        let titles = Vec::from_iter(scenarios.iter().map(|one| match times(one) {
             0 => one.title.clone(),
             1 => format!("{} (taken once)", one.title),
             times => format!("{} (taken {times} times)", one.title),
-        })
-        .collect();
-    let titles: Vec<&str> = titles.iter().map(String::as_str).collect();
-    let chosen = pick_from_menu("What would you like to design?", &titles, columns, terminal)?;
-    Ok(chosen.map(|chosen| &scenario::all()[chosen]))
+        }));
+        let titles = Vec::from_iter(titles.iter().map(String::as_str).chain(more));
+        pick_from_menu(question, &titles, columns, terminal)
+    };
+    let (stores, others) = stores_and_others();
+    let more = format!("More ({} systems that use a store)", others.len());
+    Ok(
+        match pick("What would you like to design?", &stores, Some(&more))? {
+            Some(chosen) if chosen == stores.len() => {
+                pick("Which system?", &others, None)?.map(|it| others[it])
+            }
+            chosen => chosen.map(|it| stores[it]),
+        },
+    )
+}
+
+/// Returns the scenarios that design a store, which are offered first, and the others.
+fn stores_and_others() -> (Vec<&'static Scenario>, Vec<&'static Scenario>) {
+    scenario::all().iter().partition(|it| it.designs_store())
 }
 
 /// Shows a numbered menu and returns the index of the chosen option, or `None` if the user quits.
@@ -145,7 +159,18 @@ pub(super) fn list_scenarios(
     terminal: &mut crate::console::terminal::Terminal,
 ) -> Result<Exit, Stop> {
     writeln!(terminal, "Print the interviewer's guide for a scenario:")?;
-    let commands: Vec<(String, &str)> = scenario::all()
+    let (stores, others) = stores_and_others();
+    list_guides(&stores, terminal)?;
+    writeln!(terminal, "\nMore:")?;
+    list_guides(&others, terminal)?;
+    Ok(Exit::Done)
+}
+
+fn list_guides(
+    scenarios: &[&Scenario],
+    terminal: &mut crate::console::terminal::Terminal,
+) -> Result<(), Stop> {
+    let commands: Vec<(String, &str)> = scenarios
         .iter()
         .map(|one| {
             let command = format!("kvorum interview --partner --scenario {}", one.id);
@@ -156,6 +181,5 @@ pub(super) fn list_scenarios(
         .iter()
         .map(|(command, title)| (command.as_str(), *title))
         .collect();
-    list_commands(&commands, terminal)?;
-    Ok(Exit::Done)
+    list_commands(&commands, terminal)
 }

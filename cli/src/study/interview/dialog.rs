@@ -7,7 +7,9 @@ use std::time::Duration;
 use anstyle::Style;
 use kvorum_design_check::internal::caption_with_wait;
 use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
-use kvorum_lessons::interview::internal::{board_question_run, offers_topics, strong_points};
+use kvorum_lessons::interview::internal::{
+    board_question_run, is_closing_phase, offers_topics, open_puzzle, strong_points,
+};
 use kvorum_lessons::interview::journal::{Journal, REPORT};
 use kvorum_lessons::interview::keep::InterviewProgress;
 use kvorum_lessons::interview::model::ModelTask;
@@ -324,6 +326,13 @@ impl InterviewDialog<'_> {
                 &format!("You started an answer in the browser. Type /edit to finish it: {text}"),
             )?;
         }
+        let (puzzle, is_closing) = (open_puzzle(&self.session), is_closing_phase(&self.session));
+        if puzzle.is_some() {
+            self.print_styled(ASIDE, "Type /play to make your moves on that store.")?;
+        } else if is_closing {
+            self.print_with_hanging_indent("  n  ", Style::new(), "No, let's move on")?;
+            self.print_with_hanging_indent("  y  ", Style::new(), "Yes, I have more to say")?;
+        }
         let after = loop {
             let label = if lines.is_empty() { "Your answer" } else { "" };
             let line = match self.read_indented_input(label, ahead.take()) {
@@ -352,6 +361,14 @@ impl InterviewDialog<'_> {
                     }
                 }
                 "" => break Ok(CandidateInput::Text(line)),
+                // Piped input ends every answer with an empty line.
+                "y" | "n" if is_closing && lines.is_empty() && self.terminal.has_keys() => {
+                    lines.push(line);
+                    break Ok(CandidateInput::Text(String::new()));
+                }
+                "/play" if let Some(start) = puzzle.as_ref().filter(|_| lines.is_empty()) => {
+                    return self.play_puzzle(start);
+                }
                 text if lines.is_empty() && text.split(' ').next() == Some("/back") => {
                     let name = text.trim_start_matches("/back").trim();
                     return self

@@ -19,6 +19,7 @@ mod model;
 mod partner;
 mod report;
 mod review;
+mod show_me;
 
 use std::io::Write as _;
 use std::path::Path;

@@ -60,7 +60,7 @@ struct PuzzleStore {
 pub struct Puzzle {
     pub id: String,
     pub title: String,
-    ask: String,
+    pub ask: String,
     store: String,
     #[serde(default)]
     moves: String,
@@ -69,7 +69,7 @@ pub struct Puzzle {
     #[serde(default)]
     shown: usize,
     fix: Option<StoreFix>,
-    say: String,
+    pub say: String,
 }
 
 #[derive(Debug, Deserialize)]
@@ -108,6 +108,12 @@ impl Puzzle {
     #[must_use]
     pub fn is_pointing(&self) -> bool {
         self.moves.is_empty()
+    }
+
+    /// Says how the puzzle's store is configured.
+    #[must_use]
+    pub fn setup(&self) -> &'static str {
+        &FILE.stores[&self.store].about
     }
 
     pub fn solution_moves(&self) -> impl Iterator<Item = &str> {

@@ -161,7 +161,7 @@ impl PuzzleView {
             id: &puzzle.id,
             title: &puzzle.title,
             ask: &puzzle.ask,
-            setup: &FILE.stores[&puzzle.store].about,
+            setup: puzzle.setup(),
             status: PuzzleStatus::Open,
             moves: game.moves.clone(),
             moves_max: MOVES_MAX,

@@ -87,8 +87,9 @@ impl Session {
         let count = all.iter().filter(|it| it.phase == phase).count();
         // Someone who keeps skipping gets one question in each later phase.
         let skipped = all.iter().rev().take_while(|it| !it.is_answered()).count();
+        // The puzzles take the place of one question.
         count
-            < if has_time {
+            < if has_time && self.suited_puzzles(phase).is_empty() {
                 QUESTIONS_PER_PHASE
             } else {
                 QUESTIONS_MIN

@@ -1,7 +1,9 @@
 //! Turns a template into a question by running the design. A question without a clear result isn't asked.
 
 use kvorum_design::internal::{BoxIndex, DesignGraph, SettingsByName, SystemClaim};
-use kvorum_design_check::internal::{CheckResult, CounterexampleStep, FAULT_TABLE, join_with_and};
+use kvorum_design_check::internal::{
+    CheckResult, CounterexampleStep, FAULT_TABLE, join_with_and, steps_on_open_store,
+};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
 use kvorum_load_model::{LoadResult, format_latency};
@@ -15,7 +17,7 @@ use super::template::{
 use super::{BoardOption, BoardQuestion, QuestionRun};
 use crate::cause::{find_cause_of_run, harm_of};
 use crate::facts::figures::format_count;
-use crate::requirements::with_health_checks;
+use crate::requirements::{LOAD_FAULT_PREFIX, with_health_checks};
 use crate::trial::ClaimStatus;
 
 /// The most options of a question. Each gets a letter.
@@ -224,6 +226,9 @@ fn counterexample(
         });
     let run = QuestionRun {
         claim: finding.claim,
+        store_steps: steps_on_open_store(graph, &finding.steps).filter(|_| subject.designs_store()),
+        store_script: (finding.steps.is_empty() && !example.fault.starts_with(LOAD_FAULT_PREFIX))
+            .then(|| example.script.clone()),
         script: example.script,
         steps: match finding.steps.is_empty() {
             true => outline.into(),

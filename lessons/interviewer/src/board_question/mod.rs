@@ -82,6 +82,12 @@ pub(crate) struct QuestionRun {
     pub(crate) design: String,
     pub(crate) claim: String,
     pub(crate) steps: Vec<CounterexampleStep>,
+    /// The steps as the open store plays them, if only one store takes part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) store_steps: Option<Vec<CounterexampleStep>>,
+    /// The script that the open store plays, if the run is one of the store alone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) store_script: Option<String>,
     /// What replays the run, as in [`Claimed::script`](crate::transcript::Claimed::script). Only a prediction stores it.
     #[serde(skip)]
     pub(crate) script: String,

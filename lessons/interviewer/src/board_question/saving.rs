@@ -1,24 +1,52 @@
-//! Builds the question of which saving a design can afford. A saving is right only if every requirement still holds.
+//! Builds the question of which saving a design can afford. A saving is right only if every requirement still holds, with
+//! headroom.
 
 use kvorum::base::hash::hash64;
+use kvorum_estimator::Catalog;
+use kvorum_estimator::internal::UTILIZATION_TARGET;
 
-use super::experiment::option;
+use super::experiment::{option, run_load};
 use super::subject::QuestionSubject;
 use super::template::SavingOption;
 use super::{BoardQuestion, QuestionRun};
 use crate::design::Design;
+use crate::design::board::RunnableDesign;
 use crate::requirements::{LOAD_FAULT_PREFIX, Requirements};
 use crate::trial::{ClaimFinding, ClaimStatus};
 
 /// The most savings that one question offers.
 const SAVINGS_MAX: usize = 3;
 
-/// Returns a check that doesn't hold. The checks under load are last in the list and the quickest, so they run first.
-fn find_unmet_check(design: &Design, requirements: &Requirements) -> Option<ClaimFinding> {
-    let checks = requirements.checks().iter().rev();
-    checks
-        .map(|it| it.run(design, &mut |_| {}))
-        .find(|it| it.status != ClaimStatus::Held)
+enum SavingOutcome {
+    Affordable,
+    Fails(Box<ClaimFinding>),
+    /// A check is untested, or holds only without the headroom that the capacity estimate plans for.
+    Unclear,
+}
+
+/// Returns whether a finding is a run at the peak in which some resource has no headroom.
+fn lacks_headroom(finding: &ClaimFinding) -> bool {
+    let utilization = finding.example.as_ref().and_then(|run| {
+        matches!(run.fault.strip_prefix(LOAD_FAULT_PREFIX)?, "peak" | "zone").then_some(())?;
+        let runnable = RunnableDesign::parse(&run.script, Catalog::built_in()).ok()?;
+        Some(run_load(runnable.graph())?.bottleneck.utilization)
+    });
+    utilization.is_some_and(|it| it > UTILIZATION_TARGET)
+}
+
+/// The checks under load are last in the list and the quickest, so they run first.
+fn judge_saving(design: &Design, requirements: &Requirements) -> SavingOutcome {
+    let mut outcome = SavingOutcome::Affordable;
+    for check in requirements.checks().iter().rev() {
+        let finding = check.run(design, &mut |_| {});
+        match finding.status {
+            ClaimStatus::Fell => return SavingOutcome::Fails(finding.into()),
+            ClaimStatus::Held if lacks_headroom(&finding) => outcome = SavingOutcome::Unclear,
+            ClaimStatus::Held => {}
+            _ => return SavingOutcome::Unclear,
+        }
+    }
+    outcome
 }
 
 pub(super) fn find_affordable_saving(
@@ -30,13 +58,13 @@ pub(super) fn find_affordable_saving(
     for (text, design) in savings.iter().filter_map(|it| subject.with_saving(it)) {
         let (verb, rest) = text.split_once(' ').unwrap_or((&text, ""));
         let condition = format!("If you {} {rest}", verb.to_lowercase());
-        match find_unmet_check(&design, &subject.requirements) {
-            None if !has_affordable => {
+        match judge_saving(&design, &subject.requirements) {
+            SavingOutcome::Affordable if !has_affordable => {
                 has_affordable = true;
                 results.push(format!("{condition}, every requirement still holds."));
                 question.options.push(option(&text, true));
             }
-            Some(unmet) if unmet.status == ClaimStatus::Fell => {
+            SavingOutcome::Fails(unmet) => {
                 results.push(format!(
                     "{condition}, the design fails \"{}\".",
                     unmet.claim
@@ -54,7 +82,7 @@ pub(super) fn find_affordable_saving(
                 question.run = question.run.or(run);
                 question.options.push(option(&text, false));
             }
-            // An untested saving has no answer, and a second affordable one would reward guessing.
+            // An unclear saving has no answer, and a second affordable one would reward guessing.
             _ => {}
         }
         if question.options.len() == SAVINGS_MAX {

@@ -58,6 +58,10 @@ impl QuestionSubject {
             })
     }
 
+    pub(super) fn designs_store(&self) -> bool {
+        self.design.scenario.designs_store()
+    }
+
     /// Returns the read or the write that carries the traffic.
     fn usual_operation(&self, is_read: bool) -> Option<usize> {
         let mut operations = self.graph.operations.iter();
@@ -103,6 +107,16 @@ impl QuestionSubject {
                 .effect
                 .word(),
             "main" => flag(self.graph.main_store())?,
+            "beside-data" => {
+                let mut others = self.used_boxes().into_iter().filter(|&it| it != index);
+                let holds_data = |it: BoxIndex| {
+                    matches!(
+                        self.graph.boxes[it].kind(),
+                        BehaviorKind::Store | BehaviorKind::Cache | BehaviorKind::Queue
+                    )
+                };
+                others.any(holds_data).then_some("yes")?
+            }
             "acknowledges" => flag(self.acknowledging_box())?,
             "read" | "write" => self.level(index, name == "read")?,
             _ => match each.settings.get(name) {

@@ -1,10 +1,11 @@
 use std::collections::BTreeMap;
 
 use kvorum::base::hash::hash64_with;
-use kvorum_design_check::internal::FAULT_TABLE;
+use kvorum_design_check::internal::{FAULT_TABLE, provisionally};
 use kvorum_design_scenarios::internal::methods::*;
 
 use super::experiment::build_question;
+use super::saving::find_affordable_saving;
 use super::subject::QuestionSubject;
 use super::template::{Measurement, TEMPLATES};
 use super::{BoardQuestion, BoardTurn, EXPLAIN_CHOICE, PREPARING, asked_questions};
@@ -241,6 +242,39 @@ fn a_key_follows_from_what_the_question_states() {
         right_letters(&ask("leaderboard", &leaderboard, "delivery", "indexer")),
         "B"
     );
+}
+
+#[test]
+fn a_question_needs_more_than_one_sensible_answer() {
+    let template = TEMPLATES.question.iter().find(|it| it.id == "store-dies");
+    let alone = "scenario = 'cart'\narrows = ['users -> api -> db']\nboxes = { users = {}, api = {}, db = {} }";
+    for (design, is_asked) in [(alone, false), (QUEUED, true)] {
+        let subject = QuestionSubject::new(&begin("cart", design, Length::Minutes45, 0)).unwrap();
+        let store = subject.graph.find_box("db").unwrap();
+        assert_eq!(subject.matches(store, &template.unwrap().when), is_asked);
+    }
+}
+
+#[test]
+fn a_saving_without_headroom_is_not_offered() {
+    let template = TEMPLATES.question.iter().find(|it| it.id == "saving");
+    let Measurement::AffordableSaving(savings) = &template.unwrap().measure else {
+        panic!("the template has another measure");
+    };
+    // After the tenfold twist, 60 nodes survive a zone outage at nearly all of their CPU.
+    for (nodes, is_offered) in [("120", false), ("180", true)] {
+        let design = reference_design(scenario::find("kv").unwrap(), 1).replace("114", nodes);
+        let session = meet_twist("kv", 1, [&design, &design], None);
+        let subject = QuestionSubject::new(&session).unwrap();
+        let question = provisionally(|| find_affordable_saving(&subject, &savings[..1]));
+        assert_eq!(
+            question.options.len(),
+            1 + usize::from(is_offered),
+            "{}",
+            question.why
+        );
+        assert!(question.options[0].is_right, "{}", question.why);
+    }
 }
 
 #[test]

@@ -1,8 +1,11 @@
 //! Builds the JSON that the interview page shows. It leaves out whatever would give an answer away.
 
+use std::cell::OnceCell;
+
 use kvorum_design_board::internal::blank_file_text;
-use kvorum_design_check::internal::with_steps;
+use kvorum_design_check::internal::{steps_on_open_store, with_steps};
 use kvorum_design_scenarios::internal::methods::*;
+use kvorum_estimator::Catalog;
 use serde_json::{Value, json};
 
 use crate::board_question::{BoardTurn, asked_questions};
@@ -18,9 +21,9 @@ use crate::{estimates, practice, report, review, scenario, score};
 
 /// Returns what the page needs before an interview begins.
 pub(super) fn start_page_json(sessions: &[(String, Session)], interview: Value) -> Value {
-    let scenarios = scenario::all()
-        .iter()
-        .map(|one| json!({ "id": one.id, "title": one.title }));
+    let scenarios = scenario::all().iter().map(
+        |one| json!({ "id": one.id, "title": one.title, "designs_store": one.designs_store() }),
+    );
     json!({
         "scenarios": scenarios.collect::<Value>(),
         "default": scenario::all()[0].id,
@@ -135,6 +138,12 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
                     .iter()
                     .map(|it| json!({ "text": it.text, "boxes": it.boxes }));
                 step["board"] = json!({ "question": it.question, "given": it.given, "options": Value::from_iter(options), "wants_rate": it.rate.is_some() });
+            }
+            if let Some(it) = session.open_puzzle() {
+                step["puzzle"] = json!({ "id": it.id, "moves": it.moves });
+            }
+            if session.is_closing_phase() {
+                step["closing"] = true.into();
             }
             if session.is_confirming_paths() {
                 step["confirm"] = true.into();
@@ -316,9 +325,23 @@ fn run_json(session: &Session, run: &RecordedRun<'_>) -> Value {
         measure::requirement_outcomes(session, run),
         measure::design_claim_sentences(run),
     );
+    let graph = OnceCell::new();
+    let store_steps = |claim| {
+        let steps = run
+            .steps(claim)
+            .filter(|_| session.scenario.designs_store())?;
+        let read = || {
+            session
+                .read_design(run.design?)?
+                .to_graph(Catalog::built_in())
+                .ok()
+        };
+        steps_on_open_store(graph.get_or_init(read).as_ref()?, &steps)
+    };
     let claims = run.claims.iter().map(|claim| {
         let search = run.search(claim);
         let object = json!({
+            "store_steps": store_steps(claim),
             "claim": claim.claim,
             "held": claim.held,
             "status": claim.outcome(),

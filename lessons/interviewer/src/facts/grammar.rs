@@ -265,8 +265,28 @@ pub(super) fn is_question(words: &[String]) -> bool {
     !is_plan && question_start_positions(words).next().is_some()
         || REQUESTS.iter().any(|phrase| has(phrase))
         || asks_amount && !has("that is how")
-        || words.ends_with(&["or".to_owned(), "not".to_owned()]) && !has("whether")
-        || matches!(words, [_, _, .., comma, tag] if comma == "," && list_contains("right correct yes yeah ok okay", tag))
+        || without_tag(words).is_some()
+}
+
+/// Returns the words before a closing tag, such as ", right" or "or not".
+fn without_tag(words: &[String]) -> Option<&[String]> {
+    let (rest, [before, tag]) = words.split_last_chunk()?;
+    let is_tag = match before.as_str() {
+        "or" => tag == "not" && find_phrase(words, "whether").is_none(),
+        "," => rest.len() >= 2 && list_contains("right correct yes yeah ok okay", tag),
+        _ => false,
+    };
+    is_tag.then_some(rest)
+}
+
+/// Returns whether a sentence is a reply that only resembles a question, because it ends in a tag or leaves out its
+/// subject. Examples are "With clock skew, yes" and "Should be rare."
+pub(super) fn is_elliptical_reply(words: &[String], has_period: bool) -> bool {
+    let is_reply_tag = words.last().is_some_and(|it| list_contains("yes yeah", it));
+    let is_tagged = without_tag(words).is_some_and(|it| !is_question(it));
+    let lacks_subject = matches!(words, [first, second, ..]
+        if list_contains("should would will may might must could", first) && !list_contains(SUBJECTS, second));
+    is_tagged && (has_period || is_reply_tag) || has_period && lacks_subject
 }
 
 /// Returns whether dictated words, which have no punctuation, ask something without starting like a question. They may put

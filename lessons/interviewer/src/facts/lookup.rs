@@ -62,6 +62,14 @@ impl FactSheet {
         explained != 0 && self.count_unexplained_words(&stems, explained) == 0
     }
 
+    /// Returns the fact that the words name, unless they name several.
+    pub(super) fn only_named_fact(&self, words: &[String]) -> Option<&SheetTopic> {
+        let matches = self.find_matches(&word_stems(words)).into_iter();
+        let mut named = matches.filter(|it| it.strength >= PatternStrength::Fair);
+        let first = named.next()?.topic;
+        named.all(|it| it.topic == first).then_some(first)
+    }
+
     /// Returns whether the words clearly name a fact, even if the question about it is unclear.
     pub(super) fn mentions_fact(&self, words: &[String]) -> bool {
         let mut matches = self.find_matches(&word_stems(words)).into_iter();

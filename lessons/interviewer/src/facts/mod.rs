@@ -383,8 +383,10 @@ impl FactSheet {
         let is_clarifying = phase == Phase::Requirements;
         let sentence = |text: &'t str| {
             let words = self.corrected_words(text);
+            let has_period = text.ends_with('.');
             let is_answer = !is_clarifying
-                && grammar::is_statement_with_question_opener(&words, text.ends_with('.'));
+                && (grammar::is_statement_with_question_opener(&words, has_period)
+                    || grammar::is_elliptical_reply(&words, has_period));
             let asks = text.ends_with(['?', '？'])
                 || grammar::is_question(&words) && !is_answer
                 || is_clarifying

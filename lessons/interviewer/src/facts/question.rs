@@ -89,7 +89,10 @@ impl FactSheet {
         let named = items
             .into_iter()
             .filter(|it| it.len() <= LIST_ITEM_WORDS_MAX && self.has_only_topics_and_filler(it));
-        let mut facts = Vec::from_iter(named.filter_map(|it| self.rank_topics(it).clear()));
+        let mut facts = Vec::from_iter(named.filter_map(|it| {
+            // An item is too short a question for the classifier, so the one fact that it names can decide.
+            (self.rank_topics(it).clear()).or_else(|| self.only_named_fact(it))
+        }));
         facts.retain(|it| it.is_fact());
         facts.dedup();
         facts

@@ -16,6 +16,7 @@ use crate::board_question::{BoardAnswer, BoardQuestion};
 use crate::measure::{OpenPrediction, PosedPrediction};
 use crate::phase::Phase;
 use crate::run_review::RunReview;
+use crate::show_me::PuzzleAttempt;
 
 const VERSION_KEY: &str = "rules";
 const ATTEMPTS_PREFIX: &str = "earlier-attempts:";
@@ -33,6 +34,7 @@ const BOARD_KEY: &str = "board";
 const RATE_KEY: &str = "board-rate";
 const SKIPPED_KEY: &str = "board-skipped";
 const NO_QUESTION: &str = "null";
+const PUZZLE_KEY: &str = "show-me";
 const REVIEW_KEY: &str = "run-review";
 const ADVICE_KEY: &str = "advice";
 
@@ -51,6 +53,7 @@ pub(crate) enum JournalRecord<'a> {
     /// The design offers no further question in this phase.
     NoBoardQuestion,
     BoardAnswer(BoardAnswer),
+    Puzzle(StoredJson<'a, PuzzleAttempt>),
     RunReview(StoredJson<'a, RunReview>),
     /// What a language model suggests practicing, with one suggestion per line.
     Advice {
@@ -109,6 +112,9 @@ impl<'a> JournalRecord<'a> {
                     rate: given.get(RATE_KEY).copied(),
                 })
             }
+            Event::Offered { topics } if topics.first()? == PUZZLE_KEY => {
+                Self::Puzzle(StoredJson::from_text(topics.get(1)?))
+            }
             Event::Offered { topics } if topics.first()? == REVIEW_KEY => {
                 Self::RunReview(StoredJson::from_text(topics.get(1)?))
             }
@@ -160,6 +166,9 @@ impl<'a> JournalRecord<'a> {
                     given: parts.map(|(id, value)| (id.to_owned(), value)).collect(),
                 }
             }
+            Self::Puzzle(attempt) => Event::Offered {
+                topics: vec![PUZZLE_KEY.to_owned(), attempt.0.into_owned()],
+            },
             Self::RunReview(review) => Event::Offered {
                 topics: vec![REVIEW_KEY.to_owned(), review.0.into_owned()],
             },
@@ -212,6 +221,7 @@ mod tests {
 {"event":"posed","predictions":[{"id":"board","question":"","options":[""],"actual":0,"why":"","script":"{}"}]}
 {"event":"predicted","given":{"board":1,"board-rate":50000}}
 {"event":"predicted","given":{"board-skipped":0}}
+{"event":"offered","topics":["show-me","{}"]}
 {"event":"offered","topics":["run-review","{}"]}
 {"event":"model-scored","model":"m","dimension":"advice","score":0,"quote":"","reason":"Practice."}"#;
         let plain = r#"{"event":"marked","dimension":"api","mark":3}

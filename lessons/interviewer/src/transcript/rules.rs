@@ -20,6 +20,12 @@ pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
 /// What an interview can do. All of these are true for a new one.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct InterviewRules {
+    /// A store's deep dive has "Show me" puzzles, and one question that applies to any store.
+    pub(crate) poses_puzzles: bool,
+    /// The interviewer waits for a yes before it tests a store without one of the listed parts.
+    pub(crate) confirms_unrun_parts: bool,
+    /// The choice between moving on and saying more is offered again after each addition.
+    pub(crate) repeats_closing_choice: bool,
     /// Self-assessment comes at the end, and never counts toward a verdict.
     pub(crate) uses_checklists: bool,
     /// A run checks every requirement, and not only the design's claims. Twists can then change a requirement.
@@ -49,6 +55,9 @@ impl InterviewRules {
     pub(crate) fn from_entries(entries: &[Entry]) -> Self {
         let version = journal_version(entries);
         Self {
+            poses_puzzles: version >= 8,
+            confirms_unrun_parts: version >= 8,
+            repeats_closing_choice: version >= 8,
             uses_checklists: version >= 2,
             checks_requirements: version >= 2,
             has_service_twist: version >= 3,

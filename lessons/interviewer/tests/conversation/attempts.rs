@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::env;
 
-use kvorum_design::internal::{find_part, find_preset};
+use kvorum_design::internal::{PartLookup, find_part, find_preset, look_up_part};
 use kvorum_design_check::internal::provisionally;
+use kvorum_design_scenarios::internal::methods::*;
 use kvorum_interviewer::calls::{self, StoredJournal};
 use kvorum_interviewer::design::Design;
-use kvorum_interviewer::internal::validated_editions;
+use kvorum_interviewer::internal::{is_closing_phase, validated_editions};
 use kvorum_interviewer::measure::{self, OpenPrediction, PosedPrediction};
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::{Requirements, reference_design, scenario_twists};
@@ -15,7 +16,7 @@ use kvorum_interviewer::scenario::{self, Scenario};
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::transcript::{Claimed, Event};
 use kvorum_interviewer::trial::ClaimStatus;
-use kvorum_interviewer::{facts, probe};
+use kvorum_interviewer::{estimates, facts, probe};
 use serde_json::{Value, json};
 
 const STORES: [&str; 4] = ["kv", "cache", "cart", "locks"];
@@ -544,7 +545,11 @@ fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
             },
         );
         session.advance(0);
-        answer_everything(&mut session, false)[..4].join(" ")
+        let mut questions = answer_everything(&mut session, false);
+        questions.retain(|it| !it.contains("a small store of mine"));
+        // The third question is a general one.
+        questions.remove(2);
+        questions[..4].join(" ")
     };
     for (id, parts, asked, not_asked) in [
         ("kv", "", "only in memory", "Raft"),
@@ -569,6 +574,12 @@ fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
             "'hash mod N'",
             "from 10 nodes to 11",
             "power failure",
+        ),
+        (
+            "cache",
+            "'hash ring', '2 replicas', 'TTL', 'LRU'",
+            "evict",
+            "nobody reads",
         ),
     ] {
         let questions = ask_about(id, parts);
@@ -728,6 +739,11 @@ fn a_plain_no_ends_the_phase_and_an_addition_does_not() {
         ("No, that's all. Thanks!", true),
         ("Nothing from my side, we can wrap up.", true),
         ("I think that's it for now", true),
+        ("n", true),
+        ("No, I think the API is covered.", true),
+        ("No. That should do it!", true),
+        ("y", false),
+        ("No, wait: can a value be empty?", false),
         ("Let me think.", false),
         ("I'm not ready for the next part.", false),
         ("No, but let me add one thing.", false),
@@ -739,6 +755,164 @@ fn a_plain_no_ends_the_phase_and_an_addition_does_not() {
         say(&mut session, text);
         assert_eq!(session.is_past(Phase::Api), ends, "{text}");
     }
+}
+
+#[test]
+fn an_unclear_reply_at_the_end_of_a_phase_gets_the_choice_again() {
+    let mut invited = drill("kv", Phase::Api);
+    while !is_closing_phase(&invited) {
+        let count = invited.transcript.entries.len();
+        say(&mut invited, &format!("A put carries {count} versions."));
+    }
+    for text in [
+        "Not at the moment, let's get to the diagram.",
+        "I'm happy with that, let's keep going.",
+        "Nothing comes to mind.",
+        "A delete also takes a version.",
+        "y",
+    ] {
+        let mut session = invited.clone();
+        let reply = say(&mut session, text);
+        assert_eq!(
+            reply.contains("anything else you'd like to add"),
+            text != "y",
+            "{text}: {reply}"
+        );
+        let view = call("look", &json!({}), std::slice::from_ref(&session)).body;
+        assert_eq!(view["interview"]["step"]["closing"], true, "{text}");
+        say(&mut session, "n");
+        assert!(session.is_past(Phase::Api), "{text}");
+    }
+}
+
+#[test]
+fn a_reply_that_resembles_a_question_is_an_answer() {
+    for (text, is_answer) in [
+        ("With clock skew, yes. I would use version vectors.", true),
+        ("for large values, yeah", true),
+        ("Retries are safe, acknowledged or not.", true),
+        ("Should be under the latency target.", true),
+        ("So the clocks can be skewed, right?", false),
+        ("Should we support a TTL.", false),
+    ] {
+        let mut session = drill("kv", Phase::Api);
+        let question = session.unanswered_question().map(str::to_owned);
+        let reply = say(&mut session, text);
+        let has_moved_on = session.unanswered_question() != question.as_deref();
+        assert_eq!(has_moved_on, is_answer, "{text}: {reply}");
+    }
+}
+
+#[test]
+fn a_list_gets_each_fact_and_scans_settle_the_scope() {
+    let mut session = interview("kv.2", &[]);
+    let reply = say(
+        &mut session,
+        "how much data and traffic are we talking about?",
+    );
+    assert!(
+        reply.contains("On total data size") && reply.contains("On traffic"),
+        "{reply}"
+    );
+    for topic in [
+        "consistency",
+        "availability",
+        "durability",
+        "latency",
+        "scans",
+    ] {
+        session.choose_topic(0, topic).unwrap();
+    }
+    let reply = say(&mut session, "Is there anything I haven't asked about?");
+    assert!(
+        reply.starts_with("You've asked about the essentials"),
+        "{reply}"
+    );
+    let given = estimates::describe_assumed_load(session.scenario).join("\n");
+    assert!(
+        given.contains("40 million clients") && given.contains("4 billion items"),
+        "{given}"
+    );
+}
+
+#[test]
+fn a_store_without_a_listed_part_is_tested_only_after_a_yes() {
+    let mut session = drill("kv", Phase::HighLevel);
+    submit(
+        &mut session,
+        &store("kv", "parts = ['LSM tree', 'chain replication']"),
+    );
+    session.say(0, "A write goes to the head.").unwrap();
+    session.advance(0);
+    let question = session.unanswered_question().unwrap();
+    assert!(
+        question.contains("leave out 'chain replication'"),
+        "{question}"
+    );
+    let reply = say(&mut session, "No, that's not my design.");
+    assert!(reply.contains("nearest part"), "{reply}");
+    assert_eq!(session.step(0), Step::Design);
+}
+
+#[test]
+fn ordinary_words_for_a_store_with_leaders_run() {
+    for entry in ["one replica per AZ", "1 replica in each zone"] {
+        let parts = format!(
+            "nodes = 40, parts = ['Raft group per range', '{entry}', 'placement service', '4096 fixed slots', '40 nodes']"
+        );
+        let design = Design::read(&store("kv", &parts)).unwrap();
+        assert_eq!(design.unrun_notes(), [""; 0]);
+        assert_eq!(
+            ["replication", "partitions"].map(|it| design.number(it)),
+            [3, 4096]
+        );
+    }
+    for (entry, advice) in [
+        ("admission control", "overload"),
+        ("12 machines", "setting nodes"),
+    ] {
+        let PartLookup::NotRun { note, nearest } = look_up_part(entry) else {
+            panic!("{entry} is unclear");
+        };
+        assert!(note.contains(advice) && nearest.is_empty(), "{note}");
+    }
+}
+
+#[test]
+fn a_failure_is_explained_once_and_by_its_own_cause() {
+    let parts = "nodes = 60, parts = ['LSM tree', 'hash ring', '2 replicas', 'W = 1', 'R = 1']";
+    let text = store("kv", parts);
+    let unmet = unmet_requirements(scenario::find("kv").unwrap(), 0, &text, &["repair"]);
+    assert_eq!(
+        unmet[0].1.matches("Nobody has kept").count(),
+        1,
+        "{unmet:?}"
+    );
+
+    let mut session = drill("kv", Phase::Failures);
+    submit(&mut session, &text);
+    say(&mut session, "A zone outage takes both replicas.");
+    session.run_design(&|| 0, &mut |_| {}).unwrap();
+    session.advance(0);
+    let reply = say(&mut session, "Why?");
+    let blamed = reply.lines().find(|it| it.contains("no get is refused"));
+    assert!(
+        blamed
+            .unwrap()
+            .starts_with("Placing replicas in the same zone"),
+        "{reply}"
+    );
+
+    // Only the client and the store take part, so the page plays the run on the store's nodes.
+    let view = call("look", &json!({}), &[session]).body;
+    let lines = view["interview"]["said"].as_array().unwrap();
+    let lost = &lines.iter().find(|it| it["who"] == "run").unwrap()["claims"][0];
+    let steps = lost["store_steps"].as_array().unwrap();
+    assert!(
+        steps.iter().all(|it| it["boxes"] == json!(["store"])),
+        "{lost}"
+    );
+    assert_eq!(steps.last().unwrap()["kind"], "violation");
 }
 
 #[test]

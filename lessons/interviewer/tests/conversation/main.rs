@@ -14,3 +14,4 @@ mod ranked_candidates;
 mod scenario_data;
 mod scoring;
 mod scripted_candidate;
+mod show_me;

@@ -1,0 +1,271 @@
+//! The "Show me" puzzles of a store's deep dive, in which the candidate breaks a store by hand.
+//!
+//! A puzzle has its own fixed store, because the candidate's might have no solution. `deep-dives.toml` says which puzzles
+//! suit which architecture. Every move is played and judged here, and the journal has the moves so far.
+
+use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView};
+use kvorum_design_scenarios::internal::methods::*;
+use serde::{Deserialize, Serialize};
+
+use crate::actions::InterviewRefusal;
+use crate::condition::{Conditions, QuestionContext};
+use crate::deep_dive::DEEP_DIVES;
+use crate::phase::{Level, Phase};
+use crate::probe::UNANSWERED_MAX;
+use crate::session::Session;
+use crate::transcript::record::{JournalRecord, StoredJson};
+use crate::transcript::{Event, Transcript};
+
+/// The most puzzles in one interview.
+const PUZZLES_MAX: usize = 2;
+const OPENING: &str = "Let's put your design aside, and use a small store of mine.";
+
+/// A puzzle, and the designs that get it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SuitedPuzzle {
+    pub(crate) id: String,
+    #[serde(default)]
+    from: Level,
+    when: Conditions,
+}
+
+/// The state of a puzzle, as the journal stores it when the puzzle is posed and after each change.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct PuzzleAttempt {
+    pub(crate) id: String,
+    pub(crate) title: String,
+    pub(crate) moves: Vec<String>,
+    pub(crate) hints: u32,
+    pub(crate) is_won: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PuzzleOutcome {
+    SolvedAlone,
+    SolvedWithHints,
+    NotSolved,
+    /// The candidate skipped it, or answered only in words.
+    NotPlayed,
+}
+
+/// A puzzle in the transcript.
+pub(crate) struct ShownPuzzle {
+    /// The index of the entry that asks it.
+    pub(crate) entry: usize,
+    pub(crate) attempt: PuzzleAttempt,
+}
+
+impl PuzzleAttempt {
+    pub(crate) fn outcome(&self) -> PuzzleOutcome {
+        match (self.is_won, self.hints) {
+            (true, 0) => PuzzleOutcome::SolvedAlone,
+            (true, _) => PuzzleOutcome::SolvedWithHints,
+            (false, 0) if self.moves.is_empty() => PuzzleOutcome::NotPlayed,
+            (false, _) => PuzzleOutcome::NotSolved,
+        }
+    }
+
+    /// Returns the request that replays the moves so far.
+    pub(crate) fn to_request(&self) -> PuzzleRequest {
+        PuzzleRequest {
+            id: self.id.clone(),
+            moves: self.moves.clone(),
+            hints: self.hints,
+            ..PuzzleRequest::default()
+        }
+    }
+}
+
+/// Returns the interview's puzzles, oldest first, each with its latest state.
+pub(crate) fn shown_puzzles(transcript: &Transcript) -> Vec<ShownPuzzle> {
+    let mut shown = Vec::<ShownPuzzle>::new();
+    for (index, record) in transcript.records().enumerate() {
+        if let JournalRecord::Puzzle(stored) = record
+            && let Some(attempt) = stored.parse()
+        {
+            match shown.last_mut().filter(|it| it.attempt.id == attempt.id) {
+                Some(last) => last.attempt = attempt,
+                None => shown.push(ShownPuzzle {
+                    entry: index + 1,
+                    attempt,
+                }),
+            }
+        }
+    }
+    shown
+}
+
+pub(crate) fn puzzle_question(puzzle: &Puzzle) -> String {
+    format!("{OPENING} {}\n{}", puzzle.setup(), puzzle.ask)
+}
+
+pub(crate) fn is_puzzle_question(say: &str) -> bool {
+    say.starts_with(OPENING)
+}
+
+/// Returns the moves in a message, if it has nothing else.
+fn read_moves(text: &str, view: &PuzzleView) -> Option<Vec<String>> {
+    let is_move = |entry: &str| {
+        let words = Vec::from_iter(entry.split_whitespace());
+        let mut kinds = view.offers.iter().map(|it| it.kind.word());
+        matches!(words[..], [word] | [word, _] if kinds.any(|it| it.eq_ignore_ascii_case(word)))
+    };
+    let entries = text.split([',', ';', '.', '\n']).map(str::trim);
+    let moves = Vec::from_iter(entries.filter(|it| !it.is_empty()).map(str::to_owned));
+    (!moves.is_empty() && moves.iter().all(|it| is_move(it))).then_some(moves)
+}
+
+impl Session {
+    /// Returns the puzzles for the latest design, starting with the one that an attempt asked longest ago.
+    pub(crate) fn suited_puzzles(&self, phase: Phase) -> Vec<&'static Puzzle> {
+        if phase != Phase::DeepDive || !self.rules().poses_puzzles || !self.scenario.designs_store()
+        {
+            return Vec::new();
+        }
+        let context = QuestionContext::new(self);
+        let suited = DEEP_DIVES.puzzles.iter().filter(|it| {
+            it.from <= self.level && context.components().is_some() && it.when.hold(&context)
+        });
+        let mut puzzles = Vec::from_iter(suited.filter_map(|it| Puzzle::find(&it.id).ok()));
+        puzzles.sort_by_cached_key(|it| self.recency(&puzzle_question(it)));
+        puzzles
+    }
+
+    /// Returns the puzzle to pose now. The first comes even if the time is up, and the second only after a solved one.
+    pub(crate) fn next_puzzle(&self, phase: Phase, has_time: bool) -> Option<&'static Puzzle> {
+        let questions = self.transcript.events().filter_map(Event::question);
+        let asked = Vec::from_iter(questions.filter(|it| is_puzzle_question(it)));
+        let is_due = match shown_puzzles(&self.transcript).last() {
+            None => asked.is_empty() && self.consecutive_unanswered_count() < UNANSWERED_MAX,
+            Some(last) => last.attempt.is_won && has_time && asked.len() < PUZZLES_MAX,
+        };
+        let suited =
+            (is_due && self.has_answered_in_phase()).then(|| self.suited_puzzles(phase))?;
+        suited
+            .into_iter()
+            .find(|it| !asked.contains(&puzzle_question(it).as_str()))
+    }
+
+    /// Records that the next line poses a puzzle, if `say` does.
+    pub(crate) fn begin_puzzle(&mut self, now_ms: i64, say: &str) {
+        let suited = is_puzzle_question(say).then(|| self.suited_puzzles(Phase::DeepDive));
+        let mut suited = suited.into_iter().flatten();
+        if let Some(puzzle) = suited.find(|it| puzzle_question(it) == say) {
+            let attempt = PuzzleAttempt {
+                id: puzzle.id.clone(),
+                title: puzzle.title.clone(),
+                ..PuzzleAttempt::default()
+            };
+            self.record_attempt(now_ms, &attempt);
+        }
+    }
+
+    fn record_attempt(&mut self, now_ms: i64, attempt: &PuzzleAttempt) {
+        let record = JournalRecord::Puzzle(StoredJson::new(attempt));
+        self.record_event(now_ms, record.encode());
+    }
+
+    /// Returns the puzzle that is the open question.
+    pub(crate) fn open_puzzle(&self) -> Option<PuzzleAttempt> {
+        let last = shown_puzzles(&self.transcript).pop()?;
+        let question = self.transcript.entries.get(last.entry)?.event.question()?;
+        (self.unanswered_question() == Some(question)).then_some(last.attempt)
+    }
+
+    /// Returns the hint that a candidate gets by asking for one in the conversation.
+    pub(crate) fn spoken_puzzle_hint(&self) -> Option<String> {
+        let puzzle = Puzzle::find(&self.open_puzzle()?.id).ok()?;
+        Some(format!(
+            "One solution has {} moves, and starts with \"{}\".",
+            puzzle.solution_moves().count(),
+            puzzle.solution_moves().next()?
+        ))
+    }
+
+    pub(crate) fn count_spoken_puzzle_hint(&mut self, now_ms: i64) {
+        if let Some(mut attempt) = self.open_puzzle() {
+            attempt.hints = attempt.hints.saturating_add(1);
+            self.record_attempt(now_ms, &attempt);
+        }
+    }
+
+    /// Plays the open puzzle with the request's moves. The number of hints comes from the journal.
+    pub(crate) fn play_puzzle(
+        &mut self,
+        now_ms: i64,
+        request: &PuzzleRequest,
+    ) -> Result<PuzzleView, InterviewRefusal> {
+        let open = self.open_puzzle().filter(|it| it.id == request.id);
+        let before =
+            open.ok_or_else(|| InterviewRefusal::wrong_step("this puzzle isn't open right now"))?;
+        let request = PuzzleRequest {
+            hints: before.hints,
+            ..request.clone()
+        };
+        let view = request.play().map_err(InterviewRefusal::invalid)?;
+        let attempt = PuzzleAttempt {
+            moves: view.moves.clone(),
+            hints: view.hints,
+            is_won: view.status == PuzzleStatus::Won,
+            ..before.clone()
+        };
+        if attempt != before {
+            self.record_attempt(now_ms, &attempt);
+        }
+        let help = match attempt.outcome() {
+            PuzzleOutcome::SolvedAlone => "without a hint",
+            PuzzleOutcome::SolvedWithHints => "with help from the hints",
+            _ => return Ok(view),
+        };
+        let text = format!("(played: {})", attempt.moves.join(", "));
+        self.record_event(now_ms, Event::Said { text });
+        let moves = attempt.moves.len();
+        self.tell(
+            now_ms,
+            format!("That shows it, in {moves} moves and {help}."),
+        );
+        Ok(view)
+    }
+
+    /// Handles typed moves, or an answer in words, which ends the puzzle. Returns false for any other message.
+    pub(crate) fn respond_to_puzzle(&mut self, now_ms: i64, text: &str) -> bool {
+        let Some(attempt) = self.open_puzzle() else {
+            return false;
+        };
+        let mut request = attempt.to_request();
+        if let Some(moves) = request.play().ok().and_then(|it| read_moves(text, &it)) {
+            request.moves.extend(moves);
+            let Ok(view) = self.play_puzzle(now_ms, &request) else {
+                return false;
+            };
+            if view.status == PuzzleStatus::Open {
+                let played = view.played.run.moves.iter().skip(attempt.moves.len());
+                let lines = played.map(|it| it.caption.as_str()).chain([&*view.message]);
+                let say = Vec::from_iter(lines.filter(|it| !it.is_empty())).join("\n");
+                let text = text.to_owned();
+                self.record_event(now_ms, Event::Inquired { text });
+                self.tell(now_ms, format!("{say}\nThat doesn't show it yet."));
+            }
+            return true;
+        }
+        if self.prepare_response(text).waits {
+            return false;
+        }
+        let opening = match text.is_empty() || self.is_conversational_remark(text) {
+            true => "Let's leave that one.",
+            false => "I can check only moves, so I won't judge that.",
+        };
+        let text = text.to_owned();
+        self.record_event(now_ms, Event::Said { text });
+        if let Ok(puzzle) = Puzzle::find(&attempt.id) {
+            let moves = Vec::from_iter(puzzle.solution_moves()).join(", ");
+            let say = format!(
+                "{opening} One solution is: {moves}. A strong candidate would say: \"{}\"",
+                puzzle.say
+            );
+            self.tell(now_ms, say);
+        }
+        true
+    }
+}

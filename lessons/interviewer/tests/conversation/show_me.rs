@@ -1,0 +1,214 @@
+//! A store's deep dive has puzzles for its architecture, and only the engine's runs decide them.
+
+use kvorum_challenges::internal::Puzzle;
+use kvorum_interviewer::calls::{self, StoredJournal};
+use kvorum_interviewer::internal::open_puzzle;
+use kvorum_interviewer::phase::{Length, Level, Phase};
+use kvorum_interviewer::probe;
+use kvorum_interviewer::session::Session;
+use kvorum_interviewer::transcript::{Entry, Event};
+use serde_json::{Value, json};
+
+/// Records that the design offers no question, which saves the runs.
+const NO_BOARD_QUESTION: &str = r#"{"event":"posed","predictions":[{"id":"board","question":"","options":[""],"actual":0,"why":"","script":"null"}]}"#;
+
+fn say(session: &mut Session, text: &str) -> String {
+    let from = session.transcript.entries.len();
+    session.say(0, text).unwrap();
+    session.advance(0);
+    let lines = session.transcript.events().skip(from);
+    String::from_iter(lines.filter_map(|it| match it {
+        Event::Told { say } | Event::Asked { say } => Some(format!("{say}\n")),
+        _ => None,
+    }))
+}
+
+/// Returns a deep dive under these rules, after the two opening questions.
+fn after_opening(scenario: &str, parts: &str, version: u8, at_ms: i64) -> Session {
+    let text = format!(
+        "scenario = '{scenario}'\narrows = ['users -> db']\nboxes = {{ users = {{}}, db = {{ nodes = 9, parts = [{parts}] }} }}"
+    );
+    let phase = Phase::DeepDive;
+    let events = [
+        Event::Began {
+            scenario: scenario.to_owned(),
+            level: Level::Senior,
+            length: Length::Drill(phase),
+        },
+        Event::Marked {
+            dimension: "rules".to_owned(),
+            mark: version,
+        },
+        Event::Designed { text },
+        Event::Phase { phase },
+        serde_json::from_str(NO_BOARD_QUESTION).unwrap(),
+    ];
+    let entries = events.map(|event| Entry { at_ms, event });
+    let mut session = Session::from_entries(entries.into()).unwrap();
+    session.advance(0);
+    say(&mut session, "The replicas handle that write.");
+    say(&mut session, "The store handles that read.");
+    session
+}
+
+fn open_id(session: &Session) -> Option<String> {
+    open_puzzle(session).map(|it| it.id)
+}
+
+fn solution(id: &str) -> String {
+    Vec::from_iter(Puzzle::find(id).unwrap().solution_moves()).join(", ")
+}
+
+/// Sends a request as the page does, and keeps only what the call asks to store.
+fn play(session: &mut Session, puzzle: &Value) -> Result<Value, u16> {
+    let journal = StoredJournal {
+        id: "kv-1".to_owned(),
+        entries: session.transcript.entries.clone(),
+    };
+    let reply = calls::call("say", &json!({ "puzzle": puzzle }), vec![journal], &|| 0);
+    let reply = reply.map_err(|it| it.status)?;
+    let added = reply.change.into_iter().flat_map(|it| it.entries);
+    session.transcript.entries.extend(added);
+    Ok(reply.body)
+}
+
+#[test]
+fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
+    for (scenario, parts, expected) in [
+        (
+            "kv",
+            "'LSM tree', 'sloppy quorums', '3 replicas', 'quorums'",
+            &["sloppy", "failed-write"][..],
+        ),
+        ("kv", "'LSM tree', '3 replicas'", &["stale", "one-copy"]),
+        (
+            "locks",
+            "'LSM tree', 'Multi-Paxos'",
+            &["raft-timeout", "follower"],
+        ),
+        (
+            "cache",
+            "'hash mod N', 'primary', '2 replicas'",
+            &["async", "empty-primary"],
+        ),
+        ("cache", "'hash ring', 'LRU'", &["stale"]),
+        ("chat", "'Raft'", &[]),
+    ] {
+        let (mut session, mut posed) = (after_opening(scenario, parts, 8, 0), Vec::new());
+        while let Some(id) = open_id(&session) {
+            let question = session.unanswered_question().unwrap();
+            assert!(question.starts_with("Let's put your design aside"));
+            let reply = say(&mut session, &solution(&id));
+            assert!(reply.contains("without a hint"), "{id}: {reply}");
+            posed.push(id);
+        }
+        assert_eq!(posed, expected, "{parts}");
+    }
+    assert_eq!(open_id(&after_opening("kv", "'Raft'", 7, 0)), None);
+}
+
+#[test]
+fn every_listed_puzzle_exists_and_has_moves() {
+    let file = include_str!("../../../10-mock-interview/interview/deep-dives.toml");
+    let file: toml::Table = toml::from_str(file).unwrap();
+    for listed in file["puzzle"].as_array().unwrap() {
+        let puzzle = Puzzle::find(listed["id"].as_str().unwrap()).unwrap();
+        assert!(!puzzle.is_pointing(), "{}", puzzle.id);
+    }
+}
+
+#[test]
+fn the_journal_keeps_the_moves_and_the_hints() {
+    let mut session = after_opening("kv", "'3 replicas'", 8, 0);
+    for (request, status) in [
+        (json!({ "id": "sloppy" }), 409),
+        (json!({ "id": "stale", "picked": ["A"] }), 422),
+        (json!("cut A"), 400),
+    ] {
+        assert_eq!(play(&mut session, &request), Err(status));
+    }
+    let reply = play(
+        &mut session,
+        &json!({ "id": "stale", "moves": ["put B", "get A"] }),
+    )
+    .unwrap();
+    assert_eq!(reply["puzzle"]["status"], "open");
+    assert_eq!(reply["step"]["puzzle"]["moves"], json!(["put B", "get A"]));
+
+    play(&mut session, &json!({ "id": "stale", "wants_hint": true })).unwrap();
+    let moves = ["cut C", "put A", "get C"];
+    let reply = play(
+        &mut session,
+        &json!({ "id": "stale", "moves": moves, "hints": 0 }),
+    )
+    .unwrap();
+    assert_eq!(reply["puzzle"]["status"], "won");
+    assert!(
+        reply["said"]
+            .to_string()
+            .contains("with help from the hints")
+    );
+    assert_eq!(play(&mut session, &json!({ "id": "stale" })), Err(409));
+}
+
+#[test]
+fn typed_moves_are_played_and_words_are_not_judged() {
+    let posed = after_opening("kv", "'3 replicas'", 8, 0);
+    let mut session = posed.clone();
+    for (text, expected) in [
+        ("What's the latency target?", "10 ms"),
+        ("Cut B. Put A.", "doesn't show it yet"),
+        ("get Q", "Name one of the nodes"),
+        ("Can I have a hint?", "starts with \"cut A\""),
+    ] {
+        let reply = say(&mut session, text);
+        assert!(reply.contains(expected), "{text}: {reply}");
+        assert_eq!(open_id(&session).as_deref(), Some("stale"));
+    }
+    assert!(say(&mut session, "get B").contains("in 3 moves and with help"));
+
+    for (text, opening) in [
+        (
+            "Cut one replica off, write to another, and read the first.",
+            "I can check only moves",
+        ),
+        ("", "Let's leave that one"),
+    ] {
+        let mut session = posed.clone();
+        let reply = say(&mut session, text);
+        assert!(
+            reply.starts_with(opening) && reply.contains(&solution("stale")),
+            "{reply}"
+        );
+        assert_eq!(open_id(&session), None);
+    }
+}
+
+#[test]
+fn a_first_attempt_can_get_any_of_the_general_questions() {
+    let asked = String::from_iter((0..60).map(|at_ms| {
+        let mut session = after_opening("kv", "'LSM tree', '3 replicas'", 8, at_ms);
+        session.record_event(
+            0,
+            Event::Said {
+                text: "I'd cut a zone off.".to_owned(),
+            },
+        );
+        session.advance(0);
+        let question = session.unanswered_question().unwrap();
+        assert!(
+            probe::strong_answer(&session, question).is_some(),
+            "{question}"
+        );
+        question.to_owned()
+    }));
+    for topic in [
+        "on one machine",
+        "range scans",
+        "100 MB",
+        "an earlier time",
+        "How would you test",
+    ] {
+        assert!(asked.contains(topic), "{topic}");
+    }
+}
