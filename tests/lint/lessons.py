@@ -6,9 +6,11 @@ a marked solution is checked too, and is reported as the starter file next to th
 """
 
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
+import tomllib
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -63,14 +65,21 @@ def check_python(folder: Path) -> bool:
             copy = folder / together.get(file.name, f"{package_of(file)}.py")
             copy.write_text(text, encoding="utf-8")
             copies[copy] = file
+        # This program imports the solution under the name that it has in a learner's folder.
+        if file.name == "in_cluster.py":
+            card = tomllib.loads((ROOT / file.parents[1] / "exercise.toml").read_text(encoding="utf-8"))
+            solution = file.with_name("solution.py")
+            shutil.copy(ROOT / solution, folder / card["python"])
+            copies[folder / card["python"]] = solution
     return run([sys.executable, "-m", "mypy", "--strict"], copies)
 
 
 def check_java(folder: Path) -> bool:
     copies = {}
     for file, source in sources("*.java").items():
-        # An adapter is compiled with the learner's file.
-        package = package_of(file.with_name("solution.java") if file.name == "Adapter.java" else file)
+        # These are compiled with the learner's file.
+        uses_solution = file.name in ("Adapter.java", "InCluster.java")
+        package = package_of(file.with_name("solution.java") if uses_solution else file)
         # In a learner's folder, these two files are one package.
         if file.name in ("Solution.java", "Harness.java"):
             package = "kvorum"

@@ -9,6 +9,9 @@ use bytes::Bytes;
 use kvorum::base::stop::Stop;
 use kvorum::causal::VersionVector;
 use kvorum::parts::{Given, ObjectParts, PARTS, PartObject, PartValue, Raised};
+use kvorum::sim::OwnParts;
+use kvorum_exercise_runner::Language;
+use kvorum_exercise_runner::internal::{PluggableExercise, combine_parts};
 use pyo3::exceptions::PyException;
 use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;
@@ -109,15 +112,46 @@ pub fn wrap_custom_parts(
     given: &GivenParts,
     stop: &Stop,
     raised: &RaisedError,
-) -> PyResult<ObjectParts> {
-    let mut parts = ObjectParts::new(stop.clone());
+) -> PyResult<Option<Arc<dyn OwnParts>>> {
+    let mut hooks = ObjectParts::new(stop.clone());
+    let mut parts = Vec::new();
     for (name, object) in given {
-        let object = PythonPart::new(py, name, object.bind(py), raised)?;
-        parts = parts
-            .with(name, Arc::new(object))
-            .map_err(Failure::Engine)?;
+        let object = object.bind(py);
+        if let Some(solution) = adapt_solution(name, object, stop, raised)? {
+            parts.push(solution);
+        } else {
+            let object = Arc::new(PythonPart::new(py, name, object, raised)?);
+            hooks = hooks.with(name, object).map_err(Failure::Engine)?;
+        }
     }
-    Ok(parts)
+    parts.push(Arc::new(hooks));
+    Ok((!given.is_empty()).then(|| combine_parts(parts)))
+}
+
+/// Adapts `given` if it is a solution to the exercise that belongs to the setting `name`.
+fn adapt_solution(
+    name: &str,
+    given: &Bound<'_, PyAny>,
+    stop: &Stop,
+    raised: &RaisedError,
+) -> PyResult<Option<Arc<dyn OwnParts>>> {
+    let hook = PARTS.iter().find(|kind| kind.name == name);
+    let Some((exercise, hook)) = PluggableExercise::for_setting(name).zip(hook) else {
+        return Ok(None);
+    };
+    let arguments = (given, name, exercise.class, exercise.methods, hook.methods);
+    let module = given.py().import("kvorum._solution")?;
+    let host = module.call_method1("host_for", arguments)?;
+    if host.is_none() {
+        return Ok(None);
+    }
+    let host = Arc::new(PythonPart {
+        object: host.unbind(),
+        maker: None,
+        raised: raised.clone(),
+    });
+    let solution = exercise.adapt(Language::Python, host, stop);
+    Ok(Some(solution.map_err(Failure::Engine)?))
 }
 
 #[derive(Debug)]

@@ -189,6 +189,7 @@ fn write_starter(
     }
     let text = format!("{} {what}", display_path(&file));
     terminal.print_prose(&text)?;
+    debug::mention_cluster_program(exercise, language, workshop, terminal)?;
     levels::print_current_level(exercise, language, workshop, terminal)?;
     levels::suggest_clock(exercise, workshop, terminal)?;
     Ok(file)

@@ -7,7 +7,7 @@ mod jump_hash;
 #[path = "plan-moves/check.rs"]
 mod plan_moves;
 #[path = "ring/check.rs"]
-mod ring;
+pub(crate) mod ring;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[

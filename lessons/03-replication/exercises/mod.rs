@@ -12,7 +12,7 @@ mod raft_election;
 #[path = "raft-replication/check.rs"]
 mod raft_replication;
 #[path = "resolve-read/check.rs"]
-mod resolve_read;
+pub(crate) mod resolve_read;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[

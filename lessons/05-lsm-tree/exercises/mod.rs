@@ -3,7 +3,7 @@
 use super::EmbeddedExercise;
 
 #[path = "bloom/check.rs"]
-mod bloom;
+pub(crate) mod bloom;
 #[path = "merge-runs/check.rs"]
 mod merge_runs;
 #[path = "mini-lsm/check.rs"]

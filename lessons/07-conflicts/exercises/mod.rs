@@ -10,12 +10,16 @@ mod hlc;
 mod or_set;
 mod vectors;
 #[path = "version-vector/check.rs"]
-mod version_vector;
+pub(crate) mod version_vector;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder_with_starters!("07-conflicts/exercises/version-vector", version_vector)
-        .with_directed_rules(version_vector::directed::rules),
+    folder_with_starters!(
+        "07-conflicts/exercises/version-vector",
+        version_vector,
+        part
+    )
+    .with_directed_rules(version_vector::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),
         ..folder_with_starters!("07-conflicts/exercises/dvv-cell", dvv_cell, part)

@@ -3,9 +3,9 @@
 use super::EmbeddedExercise;
 
 #[path = "hint-store/check.rs"]
-mod hint_store;
+pub(crate) mod hint_store;
 #[path = "merkle/check.rs"]
-mod merkle;
+pub(crate) mod merkle;
 #[path = "repair-pair/check.rs"]
 mod repair_pair;
 

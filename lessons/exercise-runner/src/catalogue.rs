@@ -143,19 +143,19 @@ macro_rules! folder_with_starters {
 #[path = "../../01-single-node/exercises/mod.rs"]
 mod lesson_01;
 #[path = "../../02-consistent-hashing/exercises/mod.rs"]
-mod lesson_02;
+pub(crate) mod lesson_02;
 #[path = "../../03-replication/exercises/mod.rs"]
-mod lesson_03;
+pub(crate) mod lesson_03;
 #[path = "../../04-consistency/exercises/mod.rs"]
 mod lesson_04;
 #[path = "../../05-lsm-tree/exercises/mod.rs"]
-mod lesson_05;
+pub(crate) mod lesson_05;
 #[path = "../../06-gossip/exercises/mod.rs"]
 mod lesson_06;
 #[path = "../../07-conflicts/exercises/mod.rs"]
-mod lesson_07;
+pub(crate) mod lesson_07;
 #[path = "../../08-anti-entropy/exercises/mod.rs"]
-mod lesson_08;
+pub(crate) mod lesson_08;
 #[path = "../../09-expiry/exercises/mod.rs"]
 mod lesson_09;
 #[path = "../../10-mock-interview/exercises/mod.rs"]

@@ -1,5 +1,8 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
+use std::path::PathBuf;
+
+pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
 pub use crate::workspace::rename_to_backup;
 use crate::{Exercise, ExerciseError, Language, Workshop};
 
@@ -16,6 +19,17 @@ pub fn write_level_files(
     language: Language,
 ) -> Result<(), ExerciseError> {
     workshop.write_revealed_level_files(exercise, language)
+}
+
+/// Returns the path of the program that runs the learner's solution in a cluster, if it exists.
+#[must_use]
+pub fn cluster_program(
+    workshop: &Workshop,
+    exercise: &Exercise,
+    language: Language,
+) -> Option<PathBuf> {
+    let path = workshop.cluster_program(exercise, language);
+    path.filter(|path| path.is_file())
 }
 
 /// Checks the `format` key in the TOML settings of a learner's folder. Without that key, the folder has format 1.

@@ -5,6 +5,7 @@
 //!   kvorum-exercises/
 //!     pyproject.toml  conftest.py           `pytest` runs in every folder
 //!     2.1-ring/       ring.py  test_ring.py  test_failure_2_1.py  results.json
+//!                     in_cluster.py  InCluster.java
 //!     kvorum_testing/                        helpers for the Python tests
 //!     java/           pom.xml                `mvn test -Dtest=RingTest`
 //!       src/main/java/  Ring.java
@@ -17,6 +18,7 @@
     reason = "this writes the files that the learner asked for"
 )]
 
+mod cluster_program;
 mod levels;
 mod packages;
 mod test_files;
@@ -317,6 +319,7 @@ impl Workshop {
         self.settings.exercise = Some(exercise.card.id.clone());
         self.save_settings()?;
         let is_new = write_if_missing(&file, &exercise.starter(language))?;
+        self.write_cluster_program(exercise, language)?;
         if self.supports_tests(exercise, language) {
             let project: &[_] = match language {
                 Language::Python => &PYTHON_PROJECT,

@@ -1,6 +1,6 @@
 //! Implements the operations that Java calls on a simulated cluster.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 
 use bytes::Bytes;
 use kvorum::base::limits::{CONTEXT_BYTES_MAX, VALUE_BYTES_MAX};
@@ -14,7 +14,6 @@ use kvorum::crdt::Change;
 use kvorum::draw::{self, SpacetimeOptions};
 use kvorum::node::{Level, ReadRepair};
 use kvorum::script::{RunOptions, Session, replay, set_cluster};
-use kvorum::sim::OwnParts;
 use kvorum::sim::trace::Trace;
 use kvorum::{Error, NodeId};
 
@@ -55,7 +54,6 @@ impl OpenCluster {
         let interrupts = Interrupts::default();
         let stop = interrupts.stop_signal();
         let own = parts::read_custom_parts(request, &stop)?;
-        let own = (!own.is_empty()).then(|| Arc::new(own) as Arc<dyn OwnParts>);
         let mut cluster = Cluster::with_parts(config, own, stop)?;
         cluster.world().check_not_stopped()?;
         cluster.keep_journal();

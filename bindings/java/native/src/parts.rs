@@ -11,6 +11,9 @@ use jni::objects::{JByteArray, JValue};
 use jni::{JavaVM, jni_sig, jni_str};
 use kvorum::base::stop::Stop;
 use kvorum::parts::{ObjectParts, OwnersOf, PartObject, PartValue, Raised};
+use kvorum::sim::OwnParts;
+use kvorum_exercise_runner::Language;
+use kvorum_exercise_runner::internal::{PluggableExercise, combine_parts};
 
 use crate::failure::Failure;
 use crate::op::Op;
@@ -84,21 +87,30 @@ fn is_interrupted() -> Result<bool, JniError> {
     })
 }
 
-/// Reads the list of custom components from a request. Each entry is a component name and the handle of its Java
-/// object.
+/// Reads the list of custom components from a request. Each entry has a component's name, the handle of its Java
+/// object, and whether that object wraps the solution to an exercise.
 pub(crate) fn read_custom_parts(
     request: &mut Request<'_>,
     stop: &Stop,
-) -> Result<ObjectParts, Failure> {
-    let mut parts = ObjectParts::new(stop.clone());
+) -> Result<Option<Arc<dyn OwnParts>>, Failure> {
     let named = request.read_list(|request| {
         let name = request.read_str("part", TEXT_BYTES_MAX)?;
-        Ok((name, request.read_handle()?.cast_signed()))
+        let number = request.read_handle()?.cast_signed();
+        Ok((name, Arc::new(JavaPart { number }), request.read_bool()?))
     })?;
-    for (name, number) in named {
-        parts = parts.with(name, Arc::new(JavaPart { number }))?;
+    if named.is_empty() {
+        return Ok(None);
     }
-    Ok(parts)
+    let mut hooks = ObjectParts::new(stop.clone());
+    let mut parts = Vec::new();
+    for (name, object, is_solution) in named {
+        match PluggableExercise::for_setting(name).filter(|_| is_solution) {
+            Some(exercise) => parts.push(exercise.adapt(Language::Java, object, stop)?),
+            None => hooks = hooks.with(name, object)?,
+        }
+    }
+    parts.push(Arc::new(hooks));
+    Ok(Some(combine_parts(parts)))
 }
 
 /// A Java object, identified by its handle in `dev.kvorum.internal.Parts`. Dropping this value releases the object.

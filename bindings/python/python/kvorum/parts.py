@@ -33,6 +33,10 @@ node          10      all that a node does: the class of a :class:`Node`
 What keeps state for a node is given as a class, or as whatever makes objects: each life of each node has one of its
 own.
 
+A class or module that solves one of six exercises needs none of these methods. Pass it unchanged, as in
+``placement=Ring``, ``resolver=resolve_read``, ``filter=Bloom``, ``versions=version_vector``, ``hints=HintStore`` or
+``difference=Merkle``.
+
 A run is the same for the same seed as long as a part goes by its arguments alone. An exception, or an answer that makes
 no sense, ends what runs with :class:`kvorum.PartFailed`, each time; the built-in decision takes its place, and the
 cluster goes on. A part cannot call its cluster, which waits for it.
@@ -42,7 +46,8 @@ import pickle
 from collections.abc import Callable, Iterable, Sequence
 from functools import total_ordering
 from random import Random
-from typing import NamedTuple, Protocol
+from types import ModuleType
+from typing import NamedTuple, Protocol, TypeAlias
 
 from kvorum._native import VersionVector
 
@@ -62,12 +67,16 @@ __all__ = [
     "ReadResolver",
     "Reply",
     "Run",
+    "Solution",
     "Stamp",
     "StampClock",
     "Suspicion",
     "TreeDifference",
     "Versions",
 ]
+
+Solution: TypeAlias = type[object] | ModuleType | Callable[..., object]
+"""The class, module or function that solves an exercise."""
 
 
 class Member(NamedTuple):

@@ -24,7 +24,6 @@ use kvorum::check::Verdict;
 use kvorum::parts::PARTS;
 use kvorum::ring::NodeNames;
 use kvorum::script::{Session, replay};
-use kvorum::sim::OwnParts;
 use kvorum::{Error, NodeId};
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict, PyTuple};
@@ -256,7 +255,6 @@ impl Cluster {
         let mut notices = Vec::new();
         let cluster = py.detach(|| {
             catch_panic(|| {
-                let own = (!own.is_empty()).then(|| Arc::new(own) as Arc<dyn OwnParts>);
                 let mut cluster = blocking::Cluster::with_parts(config, own, stop.clone())?;
                 cluster.world().check_not_stopped()?;
                 cluster.keep_journal();

@@ -3,6 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_lessons::exercise::internal::cluster_program;
 use kvorum_lessons::exercise::{
     Exercise, ExerciseError, Failure, Happened, Harness, Language, Sheet, Workshop, run_attached,
 };
@@ -86,6 +87,22 @@ pub(super) fn suggest_torture_command(
     if exercise.ordeal.is_some() {
         let torture = format!("kvorum exercise torture {number}");
         terminal.suggest_command("Try many more seeds: ", &torture)?;
+    }
+    Ok(())
+}
+
+/// Points to the program that runs the learner's solution in a cluster, if the exercise has one.
+pub(super) fn mention_cluster_program(
+    exercise: &Exercise,
+    language: Language,
+    workshop: &Workshop,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    if let Some(program) = cluster_program(workshop, exercise, language) {
+        let path = display_path(&program);
+        terminal.print_prose(&format!(
+            "{path} runs your code in a cluster, with the Kvorum package. Its first lines say how to start it."
+        ))?;
     }
     Ok(())
 }

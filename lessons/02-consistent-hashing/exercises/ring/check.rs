@@ -10,7 +10,7 @@ use kvorum::{NodeId, Zone};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, properties};
 
 pub(super) mod directed;
-pub(super) mod part;
+pub(crate) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

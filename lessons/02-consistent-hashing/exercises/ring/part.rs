@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use kvorum::base::limits::OWNER_LISTS_MAX;
 use kvorum::ring::{Member, Placement, Rendezvous};
 use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
@@ -122,6 +123,9 @@ impl LearnerRing {
         let members = members.map(|member| (member.node.0, member.zone.0, member.weight));
         let asked = (members.collect(), key.to_vec(), copies);
         let mut lists = self.lists.lock().unwrap_or_else(PoisonError::into_inner);
+        if lists.len() >= OWNER_LISTS_MAX {
+            lists.clear();
+        }
         let (first, listed) = lists
             .entry(asked)
             .or_insert_with(|| (self.node, list.to_vec()));
@@ -172,9 +176,10 @@ impl Placement for LearnerRing {
     }
 
     fn owners(&self, key: &[u8], copies: usize) -> Vec<NodeId> {
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        // The lock isn't held while the learner's code runs, because that code may wait for Python's own lock.
+        let lock_known = || self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let asked = (key.to_vec(), copies);
-        if let Some((list, times)) = known.get_mut(&asked) {
+        if let Some((list, times)) = lock_known().get_mut(&asked) {
             *times += 1;
             if !times.is_multiple_of(ASKED_AGAIN) {
                 return list.clone();
@@ -183,6 +188,10 @@ impl Placement for LearnerRing {
         let Some(list) = self.learner_preference_list(key, copies) else {
             return self.members.owners(key, copies);
         };
+        let mut known = lock_known();
+        if known.len() >= OWNER_LISTS_MAX {
+            known.clear();
+        }
         known
             .entry(asked)
             .or_insert((Vec::new(), 0))

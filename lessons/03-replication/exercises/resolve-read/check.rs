@@ -9,7 +9,7 @@ use kvorum::causal::{Actor, Cell, Dot, KeepLatest, Stamp, Version, VersionVector
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod directed;
-pub(super) mod part;
+pub(crate) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -1,5 +1,8 @@
 //! Plugs the learner's read resolution into a simulated cluster. It decides which value each read returns and which
 //! replicas to repair.
+//!
+//! The task assumes that the last write wins. If the replies contain concurrent versions, the engine merges them
+//! instead, so that a table with siblings loses none of them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -74,6 +77,12 @@ impl Held {
 
 impl ResolveRead for Reader {
     fn resolve(&mut self, replies: &[(NodeId, &Cell)]) -> Option<(usize, Nodes)> {
+        if replies
+            .iter()
+            .any(|(_, cell)| cell.live().dots().count() > 1)
+        {
+            return None;
+        }
         let held: Vec<Held> = replies.iter().map(Held::from_cell).collect();
         // Replace timestamps with their ranks. Only their order matters, and the task promises small numbers.
         let mut times: Vec<(u64, u32)> = vec![(0, 0)];
@@ -98,7 +107,7 @@ impl ResolveRead for Reader {
         let answers: Vec<Value> = answers.collect();
         let asked = call!("resolve_read", answers.clone(), replies.len());
         let learner = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        learner.call_read_only(asked, |plan| {
+        let (place, repairs) = learner.call_read_only(asked, |plan| {
             let wrong = || Wrong::rule("`resolve_read` must return a valid `ReadPlan`.");
             let Some([value, repair]) = plan.items() else {
                 return Err(wrong());
@@ -117,6 +126,11 @@ impl ResolveRead for Reader {
                 .map(|held| held.items()?.first()?.text()?.parse().ok());
             let nodes: Option<Nodes> = nodes.collect();
             place.zip(nodes).ok_or_else(wrong)
-        })
+        })?;
+        let chosen = replies[place].1;
+        let cells = || replies.iter().map(|(_, cell)| cell);
+        let is_newest = cells().all(|cell| cell.stamp() <= chosen.stamp());
+        let has_seen_all = cells().all(|cell| chosen.seen().includes(cell.seen()));
+        (has_seen_all || !is_newest).then_some((place, repairs))
     }
 }

@@ -7,7 +7,7 @@ use kvorum::storage::table::filter::expected_false_positive_rate;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
 pub(super) mod directed;
-pub(super) mod part;
+pub(crate) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

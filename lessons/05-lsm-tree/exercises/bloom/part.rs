@@ -1,6 +1,7 @@
 //! Plugs the learner's Bloom filter into the SSTables of a simulated cluster. A read skips any SSTable whose filter
 //! rejects the key.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kvorum::NodeId;
@@ -27,17 +28,36 @@ pub(crate) const PART: Part = Part {
     then: &["load 100 keys=50 size=200 mix=0%", "expect no-lost-writes"],
     cases: 4,
     made: |stage| {
-        Arc::new(Disks(Arc::new(Filters {
-            stage: stage.clone(),
-            built: Mutex::default(),
-        })))
+        crate::cluster::combine_parts(vec![Arc::new(SmallMemtables), create_adapter(stage)])
     },
 };
+
+pub(crate) fn create_adapter(stage: &Stage) -> Arc<dyn OwnParts> {
+    Arc::new(Disks(Arc::new(Filters {
+        stage: stage.clone(),
+        built: Mutex::default(),
+    })))
+}
 
 /// The memtable size in bytes. It is tiny so that each node flushes many SSTables.
 const MEMTABLE_BYTES: usize = 2 << 10;
 /// The number of filter bits per key.
 const BITS_PER_KEY: u64 = 10;
+
+/// The maximum number of filter objects that a cluster keeps. A read always searches an SSTable whose filter is older.
+const FILTERS_MAX: usize = 4_096;
+
+#[derive(Debug)]
+struct SmallMemtables;
+
+impl OwnParts for SmallMemtables {
+    fn storage(&self, _node: NodeId, usual: Options) -> Options {
+        Options {
+            memtable_bytes: MEMTABLE_BYTES,
+            ..usual
+        }
+    }
+}
 
 #[derive(Debug)]
 struct Disks(Arc<Filters>);
@@ -46,18 +66,17 @@ impl OwnParts for Disks {
     fn storage(&self, _node: NodeId, usual: Options) -> Options {
         let filters: Arc<Filters> = Arc::clone(&self.0);
         Options {
-            memtable_bytes: MEMTABLE_BYTES,
             filter: FilterChoice::Custom(filters),
             ..usual
         }
     }
 }
 
-/// All filter objects built during a run. Each SSTable stores only the index of its filter in `built`.
+/// The filter objects built during a run. Each SSTable stores only the number of its filter in `built`.
 #[derive(Debug)]
 struct Filters {
     stage: Stage,
-    built: Mutex<Vec<Object>>,
+    built: Mutex<BTreeMap<u64, Object>>,
 }
 
 fn hash_to_key(hash: u64) -> Value {
@@ -70,18 +89,22 @@ impl FilterPolicy for Filters {
     }
 
     fn build(&self, hashes: &[u64], _bits_per_key: f64) -> Vec<u8> {
-        let mut steps = vec![call!("new", hashes.len() as u64, BITS_PER_KEY)];
+        let mut steps = vec![call!("new", hashes.len().max(1), BITS_PER_KEY)];
         steps.extend(hashes.iter().map(|hash| call!("add", hash_to_key(*hash))));
         let filter = self.stage.create_object(steps);
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
-        built.push(filter);
-        (built.len() as u64 - 1).to_le_bytes().to_vec()
+        let number = built.last_key_value().map_or(0, |(last, _)| last + 1);
+        built.insert(number, filter);
+        if built.len() > FILTERS_MAX {
+            built.pop_first();
+        }
+        number.to_le_bytes().to_vec()
     }
 
     fn may_contain(&self, filter: &[u8], hash: u64) -> bool {
         let number = filter.try_into().map_or(0, u64::from_le_bytes);
         let built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
-        let filter = built.get(number as usize);
+        let filter = built.get(&number);
         let answer = filter.and_then(|filter| {
             filter.call_read_only(
                 call!("may_contain", hash_to_key(hash)),

@@ -7,6 +7,7 @@ use super::vectors::Vector;
 use crate::{Checks, Done, Example, Step, Value, Wrong, adapters, call, examples, properties};
 
 pub(super) mod directed;
+pub(crate) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

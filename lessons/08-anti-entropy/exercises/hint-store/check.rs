@@ -5,7 +5,7 @@ use kvorum::base::rng::Rng;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties, record};
 
 pub(super) mod directed;
-pub(super) mod part;
+pub(crate) mod part;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,

@@ -2,6 +2,7 @@
 //! Repair is turned off, so a replica never receives a write whose hint is dropped.
 
 use core::time::Duration;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use kvorum::NodeId;
@@ -36,6 +37,9 @@ pub(crate) const PART: Part = Part {
     made: |stage| Arc::new(Stores(stage.clone())),
 };
 
+/// The maximum number of hints that a node accepts between two restarts. It rejects further ones.
+const HINTS_MAX: usize = 100_000;
+
 #[derive(Debug)]
 struct Stores(Stage);
 
@@ -47,6 +51,8 @@ impl OwnParts for Stores {
             store: self.0.create_object(vec![call!("new", window_ms)]),
             stage: self.0.clone(),
             kept: Vec::new(),
+            matched: BTreeMap::new(),
+            unmatched: Vec::new(),
             begun: None,
         }))
     }
@@ -60,6 +66,10 @@ struct LearnerHintStore {
     stage: Stage,
     /// Every hint that the learner's store has accepted. Hint number N is at index N - 1.
     kept: Vec<HintLink>,
+    /// The index in `kept` of each hint whose number on disk is known, by its target and that number.
+    matched: BTreeMap<(NodeId, u64), usize>,
+    /// The indexes of the other hints in `kept`.
+    unmatched: Vec<usize>,
     /// The wall time of the first call, which the learner's store sees as time 0.
     begun: Option<Wall>,
 }
@@ -70,8 +80,6 @@ struct HintLink {
     target: NodeId,
     /// The hint's creation time, key and cell digest, which together identify it on disk.
     write: (Wall, Vec<u8>, u64),
-    /// The hint's number on disk, once it has been matched.
-    on_disk: Option<u64>,
 }
 
 impl HintLink {
@@ -88,8 +96,7 @@ impl LearnerHintStore {
 
     /// Returns the index in `kept` of the hint that was already matched to the on-disk number `on_disk`.
     fn index_of_hint(&self, target: NodeId, on_disk: u64) -> Option<usize> {
-        let is_it = |kept: &HintLink| kept.target == target && kept.on_disk == Some(on_disk);
-        self.kept.iter().position(is_it)
+        self.matched.get(&(target, on_disk)).copied()
     }
 
     /// Returns the number of an on-disk hint in the learner's store, or `None` if the hint predates the node's last
@@ -97,12 +104,14 @@ impl LearnerHintStore {
     fn hint_number(&mut self, target: NodeId, hint: &Hint) -> Option<usize> {
         let place = self.index_of_hint(target, hint.number).or_else(|| {
             let write = (hint.at, hint.key.to_vec(), hint.cell.digest());
-            let is_it = |kept: &HintLink| {
-                kept.target == target && kept.on_disk.is_none() && kept.write == write
+            let is_it = |place: &usize| {
+                let kept = &self.kept[*place];
+                kept.target == target && kept.write == write
             };
-            self.kept.iter().position(is_it)
+            let at = self.unmatched.iter().position(is_it)?;
+            Some(self.unmatched.remove(at))
         })?;
-        self.kept[place].on_disk = Some(hint.number);
+        self.matched.insert((target, hint.number), place);
         Some(place + 1)
     }
 
@@ -140,6 +149,9 @@ impl HintStore for LearnerHintStore {
         _oldest: Option<Wall>,
         now: Wall,
     ) -> bool {
+        if self.kept.len() >= HINTS_MAX {
+            return false;
+        }
         let name = HintLink::placeholder_write(self.kept.len() + 1);
         let missed = call!("add", target.to_string(), name, self.elapsed_ms(now));
         let is_kept = self.store.call(missed, |answer| match answer {
@@ -149,10 +161,10 @@ impl HintStore for LearnerHintStore {
             )),
         });
         if is_kept == Some(true) {
+            self.unmatched.push(self.kept.len());
             self.kept.push(HintLink {
                 target,
                 write: (now, key.to_vec(), cell.digest()),
-                on_disk: None,
             });
         }
         is_kept.unwrap_or(true)

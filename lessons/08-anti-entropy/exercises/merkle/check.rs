@@ -8,7 +8,7 @@ use kvorum::base::rng::Rng;
 use crate::{Checks, Done, Example, Language, Step, Value, Wrong, call, properties};
 
 mod directed;
-pub(super) mod part;
+pub(crate) mod part;
 
 use directed::{
     identical_trees, leaf_edges, mirrored_children, one_differing_leaf, reordered_items,

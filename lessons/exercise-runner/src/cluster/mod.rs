@@ -8,9 +8,15 @@
 //!
 //! A part is an adapter in the exercise's folder that implements an engine trait by calling [`Object`]s. An exception,
 //! a timeout or an invalid result stops the run, and is reported in the same way as in the other layers.
+//!
+//! The Python and Java packages use the same adapters for the [pluggable](pluggable) exercises. There, the learner's
+//! object lives [in the same process](in_process).
 
+mod combined;
+mod in_process;
 mod kinds;
 mod object;
+mod pluggable;
 mod runner;
 mod script;
 
@@ -19,9 +25,11 @@ use std::sync::Arc;
 use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
+pub use combined::combine_parts;
 pub(super) use kinds::ClusterTest;
 pub use kinds::Front;
 pub use object::{Object, Stage};
+pub use pluggable::{PLUGGABLE_EXERCISES, PluggableExercise};
 
 /// A cluster test in which the learner's code replaces one of the engine's components.
 #[derive(Clone, Copy, Debug)]

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kvorum::base::stop::Stop;
 
+use super::in_process::{InProcessSolution, ObjectLease};
 use crate::check::{FailedCase, FailureCause, PRINTED_CHARS_MAX, lock_harness};
 use crate::error::ExerciseError;
 use crate::form::{Step, Wrong};
@@ -22,9 +23,17 @@ pub struct Stage(Arc<Inner>);
 
 #[derive(Debug)]
 struct Inner {
-    harness: Arc<Mutex<Harness>>,
+    solution: Solution,
     stop: Stop,
     state: Mutex<State>,
+}
+
+/// Where the learner's code runs.
+#[derive(Debug)]
+enum Solution {
+    Harness(Arc<Mutex<Harness>>),
+    /// The learner's own program owns the cluster. Its calls aren't recorded, because it may run for a long time.
+    InProcess(Arc<InProcessSolution>),
 }
 
 #[derive(Debug, Default)]
@@ -44,10 +53,25 @@ impl Stage {
     /// Creates the state for a cluster run that can be ended through `stop`.
     pub(super) fn new(harness: &Arc<Mutex<Harness>>, stop: Stop) -> Self {
         Self(Arc::new(Inner {
-            harness: Arc::clone(harness),
+            solution: Solution::Harness(Arc::clone(harness)),
             stop,
             state: Mutex::default(),
         }))
+    }
+
+    pub(super) fn in_process(solution: InProcessSolution, stop: Stop) -> Self {
+        Self(Arc::new(Inner {
+            solution: Solution::InProcess(Arc::new(solution)),
+            stop,
+            state: Mutex::default(),
+        }))
+    }
+
+    fn in_process_solution(&self) -> Option<&Arc<InProcessSolution>> {
+        match &self.0.solution {
+            Solution::InProcess(solution) => Some(solution),
+            Solution::Harness(_) => None,
+        }
     }
 
     pub(super) fn lock_state(&self) -> MutexGuard<'_, State> {
@@ -62,8 +86,12 @@ impl Stage {
         state.objects += 1;
         let number = state.objects;
         drop(state);
-        self.run_steps(number, Vec::new, &steps);
+        let lease = (self.in_process_solution()).map(|it| it.create_object(number, &steps));
+        if lease.is_none() {
+            self.run_steps(number, Vec::new, &steps);
+        }
         Object {
+            lease,
             stage: self.clone(),
             number,
             steps: Mutex::new(steps),
@@ -81,8 +109,16 @@ impl Stage {
         if self.0.stop.is_stopped() || steps.is_empty() {
             return None;
         }
+        let harness = match &self.0.solution {
+            Solution::Harness(harness) => harness,
+            Solution::InProcess(solution) => {
+                return steps
+                    .iter()
+                    .try_fold(Value::Nothing, |_, step| solution.call(object, step));
+            }
+        };
         let calls: Vec<Step> = steps.iter().map(|step| step.clone().on(object)).collect();
-        let mut replies = match lock_harness(&self.0.harness).calls(&calls) {
+        let mut replies = match lock_harness(harness).calls(&calls) {
             Ok(replies) => replies,
             Err(error) => {
                 self.stop_run(Err(error));
@@ -134,6 +170,8 @@ pub struct Object {
     stage: Stage,
     number: u64,
     steps: Mutex<Vec<Step>>,
+    /// This is set only if the object lives in this process.
+    lease: Option<ObjectLease>,
 }
 
 impl Object {
@@ -141,7 +179,9 @@ impl Object {
     /// then on, calls return `None` and the adapter should fall back to any valid value.
     pub fn call<T>(&self, step: Step, read: impl FnOnce(&Value) -> Result<T, Wrong>) -> Option<T> {
         let answer = self.call_read_only(step.clone(), read);
-        self.lock_steps().push(step);
+        if self.lease.is_none() {
+            self.lock_steps().push(step);
+        }
         answer
     }
 
@@ -158,6 +198,10 @@ impl Object {
         match read(&answer) {
             Ok(answer) => Some(answer),
             Err(wrong) => {
+                if let Some(solution) = self.stage.in_process_solution() {
+                    solution.reject_answer(&steps[0], &answer, &wrong);
+                    return None;
+                }
                 let steps = [self.history(), steps.into()].concat();
                 self.stage
                     .stop_run(Ok((steps, FailureCause::Wrong(wrong, answer))));
@@ -170,8 +214,10 @@ impl Object {
     /// afterward, because it becomes part of the other object's history.
     #[must_use]
     pub fn to_argument(&self) -> Value {
-        let steps = self.history();
-        self.stage.lock_state().handed.insert(self.number, steps);
+        if self.lease.is_none() {
+            let steps = self.history();
+            self.stage.lock_state().handed.insert(self.number, steps);
+        }
         Value::Object(self.number)
     }
 

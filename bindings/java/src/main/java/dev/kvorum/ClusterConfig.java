@@ -8,6 +8,7 @@ import dev.kvorum.internal.Op;
 import dev.kvorum.internal.Parts;
 import dev.kvorum.internal.Request;
 import dev.kvorum.internal.Response;
+import dev.kvorum.internal.Solution;
 import dev.kvorum.parts.Causality;
 import dev.kvorum.parts.CompactionPicker;
 import dev.kvorum.parts.Env;
@@ -809,6 +810,16 @@ public record ClusterConfig(
     }
 
     /**
+     * Returns a copy that runs your solution to the exercise about the hash ring.
+     *
+     * @param solution your class, such as {@code Ring.class}
+     * @return the new settings
+     */
+    public ClusterConfig withPlacement(Class<?> solution) {
+        return with(settings -> settings.parts.put("placement", new Solution(solution)));
+    }
+
+    /**
      * Returns a copy that uses your {@code resolver} part, which decides which reply a read returns, and which
      * replicas it repairs.
      *
@@ -818,6 +829,16 @@ public record ClusterConfig(
     public ClusterConfig withResolver(ReadResolver part) {
         Objects.requireNonNull(part, "part");
         return with(settings -> settings.parts.put("resolver", part));
+    }
+
+    /**
+     * Returns a copy that runs your solution to the exercise about read repair.
+     *
+     * @param solution your class, such as {@code ResolveRead.class}
+     * @return the new settings
+     */
+    public ClusterConfig withResolver(Class<?> solution) {
+        return with(settings -> settings.parts.put("resolver", new Solution(solution)));
     }
 
     /**
@@ -840,6 +861,16 @@ public record ClusterConfig(
     public ClusterConfig withFilter(Filter part) {
         Objects.requireNonNull(part, "part");
         return with(settings -> settings.parts.put("filter", part));
+    }
+
+    /**
+     * Returns a copy that runs your solution to the exercise about the Bloom filter.
+     *
+     * @param solution your class, such as {@code Bloom.class}
+     * @return the new settings
+     */
+    public ClusterConfig withFilter(Class<?> solution) {
+        return with(settings -> settings.parts.put("filter", new Solution(solution)));
     }
 
     /**
@@ -882,6 +913,16 @@ public record ClusterConfig(
     }
 
     /**
+     * Returns a copy that runs your solution to the exercise about version vectors.
+     *
+     * @param solution your class, such as {@code VersionVector.class}
+     * @return the new settings
+     */
+    public ClusterConfig withVersions(Class<?> solution) {
+        return with(settings -> settings.parts.put("versions", new Solution(solution)));
+    }
+
+    /**
      * Returns a copy that uses your {@code clock} part, which decides the timestamps that last-write-wins compares.
      *
      * @param part a factory, such as {@code MyClock::new}, that is called each time a node starts
@@ -906,6 +947,16 @@ public record ClusterConfig(
     }
 
     /**
+     * Returns a copy that runs your solution to the exercise about the hint store.
+     *
+     * @param solution your class, such as {@code HintStore.class}
+     * @return the new settings
+     */
+    public ClusterConfig withHints(Class<?> solution) {
+        return with(settings -> settings.parts.put("hints", new Solution(solution)));
+    }
+
+    /**
      * Returns a copy that uses your {@code difference} part, which decides which leaves of two Merkle trees differ.
      *
      * @param part an object that all nodes share
@@ -914,6 +965,16 @@ public record ClusterConfig(
     public ClusterConfig withDifference(TreeDifference part) {
         Objects.requireNonNull(part, "part");
         return with(settings -> settings.parts.put("difference", part));
+    }
+
+    /**
+     * Returns a copy that runs your solution to the exercise about the Merkle tree.
+     *
+     * @param solution your class, such as {@code Merkle.class}
+     * @return the new settings
+     */
+    public ClusterConfig withDifference(Class<?> solution) {
+        return with(settings -> settings.parts.put("difference", new Solution(solution)));
     }
 
     /**
@@ -1049,7 +1110,9 @@ public record ClusterConfig(
                         (fields, setting) -> fields.text(setting.getKey()).text(setting.getValue()))
                 .list(
                         List.copyOf(parts.entrySet()),
-                        (fields, part) -> fields.text(part.getKey()).number(Parts.open(part.getValue())));
+                        (fields, part) -> fields.text(part.getKey())
+                                .number(Parts.open(part.getValue()))
+                                .flag(part.getValue() instanceof Solution));
     }
 
     static ClusterConfig read(Response response) {

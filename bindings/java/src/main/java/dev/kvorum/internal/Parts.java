@@ -62,7 +62,7 @@ public final class Parts {
      */
     public static long open(Object part) {
         long number = LAST.incrementAndGet();
-        OPEN.put(number, part);
+        OPEN.put(number, part instanceof Solution solution ? new SolutionHost(solution.type()) : part);
         return number;
     }
 
@@ -99,6 +99,9 @@ public final class Parts {
         try {
             List<Object> told = fields.list(Values::read);
             Object part = OPEN.get(number);
+            if (part instanceof SolutionHost host) {
+                return answer(false, host.handle(method, told));
+            }
             return answer(false, method.equals("new") ? open(((Maker) part).make(told)) : invoke(part, method, told));
         } catch (Throwable raised) { // Whatever a learner's method throws ends the request, and not the process.
             StackTraceElement[] frames = raised.getStackTrace();

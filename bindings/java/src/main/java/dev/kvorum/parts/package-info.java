@@ -15,6 +15,10 @@
  * }
  * }</pre>
  *
+ * <p>A class that solves one of six exercises needs none of these interfaces. Pass it unchanged, as in {@code
+ * withPlacement(Ring.class)}, {@code withResolver(ResolveRead.class)}, {@code withFilter(Bloom.class)}, {@code
+ * withVersions(VersionVector.class)}, {@code withHints(HintStore.class)} or {@code withDifference(Merkle.class)}.
+ *
  * <p>A run is the same for the same seed as long as a part goes by its arguments alone. An exception, or an answer that
  * makes no sense, ends what runs with {@link dev.kvorum.PartFailedException}, once; the built-in decision takes its place,
  * and the cluster goes on. A part cannot call its cluster, which waits for it.
