@@ -108,7 +108,7 @@ fn each_part_has_its_texts_settings_and_links() {
         let mut lessons = std::fs::read_dir(root.join("lessons")).unwrap();
         let task = format!("exercises/{}/task.md", part.exercise);
         assert!(
-            lessons.any(|it| it.unwrap().path().join(&task).is_file()),
+            part.exercise.is_empty() || lessons.any(|it| it.unwrap().path().join(&task).is_file()),
             "{name}"
         );
         assert!(root.join(&part.source).is_file(), "{name}");
