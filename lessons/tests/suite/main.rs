@@ -5,6 +5,7 @@ mod bug_hunts;
 mod call_timeouts;
 mod drawn_graphs;
 mod exercise_lint;
+mod expected_values_are_true;
 mod interview_boards;
 mod interview_designs_are_read;
 mod interview_designs_are_searched;

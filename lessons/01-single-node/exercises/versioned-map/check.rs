@@ -134,13 +134,10 @@ fn check_one_writer_wins(done: &[Done]) -> Result<(), Wrong> {
                 }
                 _ => "it was deleted".to_owned(),
             };
-            Err(Wrong::answer(
-                Value::Nothing,
-                format!(
-                    "Key {key} was no longer at version {seen}, because {change}. The put of '{value}' must be \
+            Err(Wrong::rule(format!(
+                "Key {key} was no longer at version {seen}, because {change}. The put of '{value}' must be \
                      rejected, or that update is lost."
-                ),
-            ))
+            )))
         }
         (None, None) => Err(Wrong::rule(format!(
             "Key {key} was still at version {seen}, so the put of '{value}' must succeed."

@@ -327,10 +327,7 @@ fn check_minimal_movement(done: &[Done]) -> Result<(), Wrong> {
                 true => "No node joined or left, so no key may move".to_owned(),
                 false => what.join("; "),
             };
-            Err(Wrong::answer(
-                vec![*old],
-                format!("{what}. This key was on {old}."),
-            ))
+            Err(Wrong::rule(format!("{what}. This key was on {old}.")))
         }
         _ => Ok(()),
     }

@@ -555,11 +555,11 @@ pub(super) fn check_seeded_order(done: &[Done]) -> Result<(), Wrong> {
     };
     let are_twins = new.step.with == new_twin.step.with && first.step.with == second.step.with;
     match are_twins && first.answer != second.answer {
-        true => Err(Wrong::answer(
-            first.answer.clone(),
-            "Both nodes got a generator with the same seed, so they must ping the members in the same order. Use \
-             `rng` for all random choices.",
-        )),
+        true => Err(Wrong::rule(format!(
+            "The first node's order was {}. Both nodes got a generator with the same seed, so they must ping the \
+             members in the same order. Use `rng` for all random choices.",
+            first.answer.format_for_report(crate::Language::Python)
+        ))),
         false => Ok(()),
     }
 }

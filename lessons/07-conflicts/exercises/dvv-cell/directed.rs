@@ -176,12 +176,9 @@ pub(super) fn check_context_is_unchanged(done: &[Done]) -> Result<(), Wrong> {
     if last.answer == *held {
         return Ok(());
     }
-    Err(Wrong::answer(
-        held.clone(),
-        format!(
-            "The client's context was {}, and the cell changed it. The client's next write could replace values that \
+    Err(Wrong::rule(format!(
+        "The client's context was {}, and the cell changed it. The client's next write could replace values that \
              the client has never read, so {rule}.",
-            held.format_for_report(Language::Python)
-        ),
-    ))
+        held.format_for_report(Language::Python)
+    )))
 }

@@ -140,6 +140,10 @@ fn replica_name(on: u64) -> &'static str {
     NAMES[(on as usize - 1) % NAMES.len()]
 }
 
+fn format_elements(answer: &Value) -> String {
+    answer.format_for_report(crate::Language::Python)
+}
+
 fn check_replicas_are_isolated(done: &[Done]) -> Result<(), Wrong> {
     let [.., before, merged, after] = done else {
         return Ok(());
@@ -154,13 +158,11 @@ fn check_replicas_are_isolated(done: &[Done]) -> Result<(), Wrong> {
         return Ok(());
     }
     let (on, other) = (replica_name(merged.step.on), replica_name(after.step.on));
-    Err(Wrong::answer(
-        before.answer.clone(),
-        format!(
-            "Replica {on} merged in the state of replica {other}. A merge works in one direction only, so replica \
-             {other} must not change."
-        ),
-    ))
+    Err(Wrong::rule(format!(
+        "Replica {on} merged in the state of replica {other}. A merge works in one direction only, so replica \
+             {other} must not change. Before the merge, it returned {}.",
+        format_elements(&before.answer)
+    )))
 }
 
 fn check_convergence(done: &[Done]) -> Result<(), Wrong> {
@@ -173,15 +175,13 @@ fn check_convergence(done: &[Done]) -> Result<(), Wrong> {
     if !are_asked || on == with || !have_met || one.answer == other.answer {
         return Ok(());
     }
-    Err(Wrong::answer(
-        one.answer.clone(),
-        format!(
-            "Replicas {0} and {1} have merged in both directions, so replica {1} must return the same elements as \
-             replica {0}.",
-            replica_name(on),
-            replica_name(with)
-        ),
-    ))
+    Err(Wrong::rule(format!(
+        "Replicas {0} and {1} have merged in both directions, so replica {1} must return the same elements as \
+             replica {0}, which returned {2}.",
+        replica_name(on),
+        replica_name(with),
+        format_elements(&one.answer)
+    )))
 }
 
 fn check_against_engine(done: &[Done]) -> Result<(), Wrong> {

@@ -132,31 +132,17 @@ fn swapped_call_pair(done: &[Done]) -> Option<(&Done, &Value)> {
         .then_some((last, &first.answer))
 }
 
+/// Each result is compared with the true order. Otherwise, a wrong first result would be blamed on the second call.
 fn check_compare_is_antisymmetric(done: &[Done]) -> Result<(), Wrong> {
-    let Some((last, other)) = swapped_call_pair(done) else {
-        return Ok(());
-    };
-    let expected = match other.text() {
-        Some("before") => "after",
-        Some("after") => "before",
-        Some(word @ ("equal" | "concurrent")) => word,
-        _ => {
-            return Err(Wrong::rule(format!(
-                "The first call returned {}. `compare` must return \"equal\", \"before\", \"after\" or \"concurrent\".",
+    check_against_engine(done).map_err(|mut wrong| {
+        if let Some((_, other)) = swapped_call_pair(done) {
+            wrong.why += &format!(
+                " With the arguments swapped, `compare` correctly returned {}.",
                 format_result(other)
-            )));
+            );
         }
-    };
-    if last.answer.text() == Some(expected) {
-        return Ok(());
-    }
-    Err(Wrong::answer(
-        expected,
-        format!(
-            "With the arguments swapped, `compare` returned {}.",
-            format_result(other)
-        ),
-    ))
+        wrong
+    })
 }
 
 fn check_join_commutes(done: &[Done]) -> Result<(), Wrong> {

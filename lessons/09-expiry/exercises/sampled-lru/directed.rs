@@ -66,11 +66,11 @@ fn check_same_seed_same_result(done: &[Done]) -> Result<(), Wrong> {
         .zip(&second)
         .all(|(a, b)| a.step.with == b.step.with);
     match (first.last(), second.last()) {
-        (Some(a), Some(b)) if is_same && a.answer != b.answer => Err(Wrong::answer(
-            a.answer.clone(),
-            "Both caches had the same seed and the same calls, so they must evict the same keys. Make every random \
-             choice with `rng`.",
-        )),
+        (Some(a), Some(b)) if is_same && a.answer != b.answer => Err(Wrong::rule(format!(
+            "The first cache evicted {}. Both caches had the same seed and the same calls, so they must evict the \
+             same keys. Make every random choice with `rng`.",
+            a.answer.text().unwrap_or("nothing")
+        ))),
         _ => Ok(()),
     }
 }
