@@ -30,10 +30,13 @@ const COMMAND_COLUMNS: usize = 26;
 const ABOUT_COLUMNS_MIN: usize = 24;
 
 static TYPED: OnceLock<String> = OnceLock::new();
-static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| {
+/// The subcommands and options that can follow the program's name.
+static FIRST_ARGUMENTS: LazyLock<Vec<String>> = LazyLock::new(|| {
     let whole = CommandLine::command();
     let names = whole.get_subcommands().map(|one| one.get_name().to_owned());
-    names.collect()
+    let options = whole.get_arguments().filter_map(clap::Arg::get_long);
+    let options = options.chain(["help", "version"]);
+    names.chain(options.map(|it| format!("--{it}"))).collect()
 });
 
 /// Records the text that starts the program. This is `kvorum` if that is on the `PATH`, and `started_by` otherwise.
@@ -96,15 +99,15 @@ fn is_bare_command(before: &str, rest: &str) -> bool {
     ["    ", "Command: "].contains(&start) && rest.starts_with('\n')
 }
 
-/// Returns whether `rest`, the text after `kvorum`, starts with a subcommand or an option. If it doesn't, the word
-/// refers to the store and must not be rewritten.
+/// Returns whether `rest`, the text after `kvorum`, starts with one of its own subcommands or options. If it doesn't,
+/// the word refers to the store or the crate, and must not be rewritten.
 fn starts_with_command_or_option(rest: &str) -> bool {
     let Some(rest) = rest.strip_prefix(' ') else {
         return false;
     };
     let is_part = |c: char| c.is_ascii_lowercase() || c == '-';
     let word = rest.split(|c| !is_part(c)).next().unwrap_or_default();
-    word.starts_with("--") || COMMANDS.iter().any(|command| command == word)
+    FIRST_ARGUMENTS.iter().any(|argument| argument == word)
 }
 
 /// Prints the named subcommands, each with its summary from `--help`.
@@ -193,6 +196,13 @@ mod tests {
         let text = "This is kvorum\n    kvorum\nCommand: kvorum\n";
         let told = "This is kvorum\n    ./kv\nCommand: ./kv\n";
         assert_eq!(replace_program_name(text, "./kv"), told);
+    }
+
+    #[test]
+    fn the_crate_keeps_its_name_in_a_cargo_command() {
+        let text = "cargo run --release -p kvorum --example lsm; cargo add kvorum --path engine";
+        assert_eq!(replace_program_name(text, "./kv"), text);
+        assert_eq!(replace_program_name("kvorum --db a", "./kv"), "./kv --db a");
     }
 
     #[test]
