@@ -31,6 +31,8 @@ pub use source::{BookSource, SOURCE_GUIDE};
 pub mod internal {
     /// The Markdown of "The whole design in five minutes", with its directives unexpanded.
     pub const OVERVIEW: &str = include_str!("../text/five-minutes.md");
+    /// The Markdown of the glossary.
+    pub const GLOSSARY: &str = include_str!("../text/glossary.md");
 
     pub use crate::builder::build_with_progress;
     pub use crate::player::design::design_page;

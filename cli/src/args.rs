@@ -13,7 +13,6 @@ mod hunt;
 mod interview;
 mod learner;
 mod lenient;
-mod lesson;
 mod live;
 mod project;
 mod topology;
@@ -43,7 +42,6 @@ pub use learner::{
 pub(crate) use learner::{
     DatabaseOperation, EstimateOptions, PlanOptions, ProgressOperation, ProgressOptions,
 };
-pub(crate) use lesson::{find_lesson, parse_lesson_number};
 pub use live::{
     BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
     ServeArgs, ServeNodeArgs, TopArgs,
@@ -89,7 +87,7 @@ pub(crate) struct CommandLine {
     pub command: Option<CliCommand>,
 }
 
-/// The subcommands, in the order that `--help` lists them. `groups.rs` inserts the group headings.
+/// The subcommands. `groups.rs` says where `--help` lists each.
 #[derive(Debug, Subcommand)]
 pub(crate) enum CliCommand {
     /// Open the course in your browser
@@ -99,11 +97,11 @@ pub(crate) enum CliCommand {
         #[command(flatten)]
         own: interview::ScenarioFolderArgs,
     },
-    /// Read a lesson in the terminal
+    /// Read a lesson or a topic in the terminal
     Read(ReadArgs),
     /// Spread the path over the days until your interview
     Plan(PlanOptions),
-    /// Build a store, and draw it from memory
+    /// Fix a failing store, solve a puzzle, or draw a store from memory
     #[command(subcommand, after_help = challenge::CHALLENGE_HELP)]
     Challenge(ChallengeOperation),
     /// Answer quiz questions, with spaced repetition
@@ -249,16 +247,17 @@ pub fn command() -> clap::Command {
     groups::with_grouped_help(add_examples("", CommandLine::command()))
 }
 
-/// Adds the examples to the command at `path` and to all its subcommands.
+/// Adds the examples to the command at `path` and to all its subcommands, and hides those for the course's authors.
 fn add_examples(path: &str, command: clap::Command) -> clap::Command {
-    let command = examples::append_examples(path, command);
+    let is_hidden = command.is_hide_set() || groups::AUTHOR_COMMANDS.contains(&path);
+    let command = examples::append_examples(path, command).hide(is_hidden);
     command.mut_subcommands(|subcommand| {
         let path = format!("{path} {}", subcommand.get_name());
         add_examples(path.trim_start(), subcommand)
     })
 }
 
-/// Returns the clap command without the hidden subcommands, which only other programs call.
+/// Returns the clap command without the hidden top-level subcommands, which only other programs call.
 #[must_use]
 pub fn public_command() -> clap::Command {
     let whole = add_examples("", CommandLine::command());
@@ -313,34 +312,36 @@ mod tests {
     }
 
     #[test]
-    fn the_help_groups_the_commands_with_study_first_and_one_line_each() {
+    fn the_help_describes_the_main_commands_and_names_every_other_one() {
+        use super::groups::{MAIN_COMMANDS, OTHER_COMMANDS};
         let help = super::command().render_help().to_string();
-        let landmarks = [
-            "Study:
-  learn ",
-            "
-  interview ",
-            "Experiment:
-",
-            "Run a live cluster:
-  serve ",
-            "Manage data:
-  backup ",
-            "Other:
-",
-            "--db",
-        ];
-        let places = landmarks.map(|text| help.find(text).expect(text));
-        assert!(places.is_sorted(), "{help}");
-        for command in super::public_command().get_subcommands() {
-            let about = command.get_about().expect("every command has help");
-            let line = format!(
-                "
-  {:13}  {about}
-",
-                command.get_name()
-            );
-            assert!(help.contains(&line), "{line}");
+        let (main, others) = help.split_once("More commands:").expect(&help);
+        let public = super::public_command();
+        for name in MAIN_COMMANDS {
+            let about = public.find_subcommand(name).and_then(|it| it.get_about());
+            let line = format!("\n  {name:10}  {}\n", about.expect(name));
+            assert!(main.contains(&line), "{line}");
+        }
+        let mut listed = MAIN_COMMANDS.to_vec();
+        for (_, names) in OTHER_COMMANDS {
+            assert!(others.contains(&names.join(", ")), "{help}");
+            listed.extend(names);
+        }
+        let mut all = Vec::from_iter(public.get_subcommands().map(clap::Command::get_name));
+        listed.sort_unstable();
+        all.sort_unstable();
+        assert_eq!(listed, all);
+    }
+
+    #[test]
+    fn the_authors_commands_work_but_the_learners_help_omits_them() {
+        for path in super::groups::AUTHOR_COMMANDS {
+            let (parent, name) = path.split_once(' ').expect(path);
+            let mut root = super::command();
+            let help = root.find_subcommand_mut(parent).expect(path);
+            let help = help.render_long_help().to_string();
+            assert!(!help.contains(&format!("\n  {name} ")), "{help}");
+            assert!(root.try_get_matches_from(["kvorum", parent, name]).is_ok());
         }
     }
 }

@@ -12,9 +12,9 @@
 //! | 3 | environment error (a port, a file or the progress database) |
 //! | 130 | interrupted |
 //!
-//! Each subcommand has its own module. The folders follow the groups of `kvorum --help`: `study`, `experiment`, `live`
-//! (a live cluster and its backups), `store` and `other`. The `console` folder has the input and output that they
-//! share. All commands print through [`terminal`] and access files through [`files`].
+//! Each subcommand has its own module. The folders group them: `study`, `experiment`, `live` (a live cluster and its
+//! backups), `store` and `other`. The `console` folder has the input and output that they share, and `topic` finds the
+//! lesson or exercise that an argument names. All commands print through [`terminal`] and access files through [`files`].
 
 pub mod args;
 mod compat;
@@ -27,6 +27,7 @@ pub mod live;
 mod other;
 pub mod store;
 mod study;
+mod topic;
 
 pub use console::{browser, interrupt, keyboard, markdown, name, numbers, pager, terminal};
 pub use experiment::{estimate, repl, ring, run, session, topology, torture, tour};

@@ -91,7 +91,7 @@ for (const isStatic of [false, true])
       assert.equal(await onward(), step);
       assert.equal(await page.locator('[data-app="drill"] .kv-button').last().textContent(), "Continue");
       await reloadAt("drill.html?lesson=2");
-      await press("Another drill");
+      await press("Another drawing");
       await shows(".drill-title", "Warehouse stock");
       assert.equal(await page.evaluate(() => scrollY), 0);
       assert.equal((await study("export")).text.match(/"drill\//g).length, 1);

@@ -44,7 +44,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     return work.settled();
   };
   const resumed = aside(
-    "You are continuing an unfinished drill. ",
+    "You are continuing an unfinished drawing. ",
     kvorum.button("Start over", () => forget().then(() => location.reload()), { className: "drill-restart" }),
   );
   const unsaved = element("p", { className: "refused", role: "alert", hidden: true });
@@ -65,7 +65,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   /** @param {number} stage */
   const stageBar = (stage) => {
     const bar = parts.steps(`Step ${stage + 1} of ${STAGES.length}: ${STAGES[stage]}`, stage, STAGES.length);
-    bar.querySelector("a")?.setAttribute("title", "Leave this drill. It is saved, and counts after its run.");
+    bar.querySelector("a")?.setAttribute("title", "Leave this drawing. It is saved, and counts after its run.");
     return bar;
   };
 
@@ -159,7 +159,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       { length: lesson_count },
       (_, at) => new Option(at ? `Lessons 1 to ${at + 1}` : "Lesson 1", `${at + 1}`, false, at + 1 === id.lesson),
     );
-    const select = element("select", { ariaLabel: "Start a drill on other lessons" }, ...options);
+    const select = element("select", { ariaLabel: "Start a drawing on other lessons" }, ...options);
     const then = onward ? `&then=${encodeURIComponent(onward)}` : "";
     select.onchange = () => location.assign(`drill.html?lesson=${select.value}${then}`);
     return select;

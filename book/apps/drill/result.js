@@ -49,7 +49,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   });
   if (missed.length > 0) observer.observe(board);
 
-  const again = action("Another drill", () => {
+  const again = action("Another drawing", () => {
     history.replaceState(null, "", `drill.html?lesson=${drill.id.lesson}`);
     scrollTo({ top: 0, behavior: "instant" });
     location.reload();
@@ -124,7 +124,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
     ...(forgotten.length > 0
       ? [
           heading("Parts that you left out"),
-          aside("Your next drills bring these back."),
+          aside("Your next drawings bring these back."),
           list(forgotten.map(forgottenItem)),
         ]
       : []),

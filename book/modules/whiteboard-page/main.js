@@ -107,7 +107,7 @@ async function start() {
   };
 
   const bare = examples.find((it) => it.id === "hash-map") ?? first;
-  const fresh = { label: "Build a store from nothing", run: () => open({ name: "My store", text: bare.text }) };
+  const fresh = { label: "Start from a hash map", run: () => open({ name: "My store", text: bare.text }) };
   const designs = textButton(
     "Designs",
     () =>

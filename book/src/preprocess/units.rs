@@ -44,7 +44,7 @@ pub(super) fn render_challenge(
             String::new(),
             "drill.html".to_owned(),
             "Draw it from memory",
-            "Build your store on an empty board.",
+            "Draw your store on an empty board.",
         ),
         [id] if unit_of_challenge(id).is_some() => (
             format!(" id=\"challenge-{id}\" data-challenge=\"{id}\""),

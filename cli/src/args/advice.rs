@@ -4,37 +4,40 @@ use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
+use crate::console::name::name;
 use crate::console::shell::ShellSyntax;
+use crate::topic::is_topic;
 
-/// Words that people try as commands, each with the real command and any further step.
-const GUESSED_COMMANDS: [(&str, &str, &str); 8] = [
+/// Words that people try as commands, each with the real command and any further words of the tip. The name of a
+/// nested command, such as `hint`, needs no entry.
+#[rustfmt::skip]
+const GUESSED_COMMANDS: [(&str, &str, &str); 10] = [
+    ("next", "", " to continue on the path"),
+    ("continue", "", " to continue on the path"),
+    ("drill", "challenge draw", " to draw your store from memory"),
+    ("drill", "interview --phase requirements", " for a 10-minute drill"),
     ("review", "quiz --review", ""),
     ("exam", "quiz --exam", ""),
-    ("export", "progress export", ""),
-    ("import", "progress import", ""),
     ("lesson", "read", ""),
     ("today", "plan", ""),
-    (
-        "whiteboard",
-        "learn",
-        ", and open the whiteboard in your browser",
-    ),
-    ("whiteboard", "design", ""),
+    ("whiteboard", "learn", ", and open the whiteboard in your browser"),
+    ("whiteboard", "design", " to check a design in the terminal"),
 ];
 
-/// Adds a tip to `error` if replacing the word that it rejects makes `words` a valid command line.
+/// Adds tips to `error` if replacing the word that it rejects makes `words` a valid command line.
 pub(crate) fn with_advice(mut error: clap::Error, words: &[OsString]) -> clap::Error {
-    if let Some(tip) = find_tip(&error, words) {
+    let tips = find_tips(&error, words).unwrap_or_default();
+    if !tips.is_empty() {
         error.remove(ContextKind::SuggestedSubcommand);
         error.insert(
             ContextKind::Suggested,
-            ContextValue::StyledStrs(vec![tip.into()]),
+            ContextValue::StyledStrs(tips.into_iter().map(Into::into).collect()),
         );
     }
     error
 }
 
-fn find_tip(error: &clap::Error, words: &[OsString]) -> Option<String> {
+fn find_tips(error: &clap::Error, words: &[OsString]) -> Option<Vec<String>> {
     let rejected = match error.kind() {
         ErrorKind::UnknownArgument => error.get(ContextKind::InvalidArg),
         _ => error.get(ContextKind::InvalidSubcommand),
@@ -45,24 +48,51 @@ fn find_tip(error: &clap::Error, words: &[OsString]) -> Option<String> {
         .skip(1)
         .map(|it| it.to_str())
         .collect::<Option<_>>()?;
-    let commands = GUESSED_COMMANDS.iter().filter(|it| it.0 == rejected);
-    let commands = commands.map(|&(_, command, step)| (command.split(' ').collect(), step));
-    let flag = format!("--{rejected}");
-    let options = [
-        vec![&*flag],
-        vec!["--lesson", rejected],
-        vec!["--count", rejected],
-    ];
-    for (replacement, step) in commands.chain(options.map(|it| (it, ""))) {
-        for at in (0..words.len()).filter(|at| words[*at] == rejected) {
-            let line = [&["kvorum"], &words[..at], &replacement, &words[at + 1..]].concat();
-            if super::command().try_get_matches_from(&line).is_ok() {
-                let quoted = line
-                    .iter()
-                    .map(|it| ShellSyntax::current().quote_argument(it));
-                return Some(format!("run `{}`{step}", Vec::from_iter(quoted).join(" ")));
-            }
-        }
+    let places = || (0..words.len()).filter(|at| words[*at] == rejected);
+    let replace = |replacement: &[&str], step: &str| {
+        places().find_map(|at| tip(&[&words[..at], replacement, &words[at + 1..]], step))
+    };
+
+    let guesses = GUESSED_COMMANDS.iter().filter(|it| it.0 == rejected);
+    let guesses = guesses
+        .filter_map(|(_, line, step)| replace(&Vec::from_iter(line.split_whitespace()), step));
+    let root = super::public_command();
+    let parents = root.get_subcommands().filter(|parent| {
+        let mut nested = parent.get_subcommands();
+        nested.any(|it| it.get_name() == rejected)
+    });
+    let nested = parents.filter_map(|parent| replace(&[parent.get_name(), rejected], ""));
+    let commands = Vec::from_iter(guesses.chain(nested));
+    if !commands.is_empty() {
+        return Some(commands);
     }
-    None
+
+    let tip = replace(&[&format!("--{rejected}")], "")
+        .or_else(|| places().find_map(|at| topic_tip(&words, at)))
+        .or_else(|| replace(&["--lesson", rejected], ""))
+        .or_else(|| replace(&["--count", rejected], ""))?;
+    Some(vec![tip])
+}
+
+/// Returns a tip if the rejected word is part of a topic, which lacks its quotes or its command.
+fn topic_tip(words: &[&str], rejected_at: usize) -> Option<String> {
+    let options_at = (rejected_at..words.len()).find(|at| words[*at].starts_with('-'));
+    let end = options_at.unwrap_or(words.len());
+    (rejected_at.saturating_sub(1)..=rejected_at).find_map(|start| {
+        let topic = Some(words[start..end].join("-")).filter(|it| is_topic(it))?;
+        let leads: [&[&str]; 3] = [&[], &["--lesson"], &["read"]];
+        let mut lines = leads.into_iter();
+        lines.find_map(|lead| tip(&[&words[..start], lead, &[&topic], &words[end..]], ""))
+    })
+}
+
+/// Returns a tip to run the command that `pieces` make up, if it is valid.
+fn tip(pieces: &[&[&str]], step: &str) -> Option<String> {
+    let arguments = pieces.concat();
+    let line = [&["kvorum"], &arguments[..]].concat();
+    super::command().try_get_matches_from(line).ok()?;
+    let shell = ShellSyntax::current();
+    let quoted = arguments.iter().map(|it| shell.quote_argument(it));
+    let line = Vec::from_iter(core::iter::once(name().into()).chain(quoted));
+    Some(format!("run `{}`{step}", line.join(" ")))
 }

@@ -2,12 +2,12 @@
 
 use clap::Subcommand;
 
-use super::lesson::parse_lesson_number;
+use crate::topic::parse_lesson_number;
 
 pub(super) const CHALLENGE_HELP: &str = "\
 A challenge shows a store that fails. You say what you would add, or edit the
 design's file, and a run decides whether it passes. The next challenge continues
-from your store, and the drill asks you to draw it from memory.
+from your store, and `draw` asks you to draw a whole store from memory.
 
 Exit codes:
   0    success, or your design passed
@@ -71,6 +71,7 @@ pub(crate) enum ChallengeOperation {
         puzzle: Option<String>,
     },
     /// Draw a store from memory for a product, in five minutes
+    #[command(name = "draw", alias = "drill")]
     Drill {
         /// The product, such as `carts` [default: one that needs the parts that you are forgetting]
         brief: Option<String>,

@@ -4,6 +4,7 @@ use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Command, FromArgMatches as _};
 
 use super::examples::EXAMPLES;
+use super::groups::AUTHOR_COMMANDS;
 use super::{CliCommand, CommandLine, ProgressOperation, ProgressOptions, command};
 
 /// The commands without `--json`, because they print no report. Decide this for every new command.
@@ -12,7 +13,7 @@ const NOT_REPORTS: &[&str] = &[
     // These hold a conversation, or coach the learner. The exit code says whether a check passed.
     "", "learn", "quiz", "speak", "tour", "cluster", "exercise check", "exercise watch", "exercise run",
     "exercise torture", "exercise clock", "hunt check", "hunt trace", "challenge start", "challenge answer",
-    "challenge drill", "challenge hint", "challenge puzzle", "challenge reset", "challenge solution", "challenge watch",
+    "challenge draw", "challenge hint", "challenge puzzle", "challenge reset", "challenge solution", "challenge watch",
     // These print a document, or the user's own data.
     "read", "cheatsheet", "exercise hint", "exercise solution", "hunt hint", "hunt solution", "progress export",
     "store dump", "store get", "completions", "man", "project show", "project hint", "project play",
@@ -22,19 +23,20 @@ const NOT_REPORTS: &[&str] = &[
     "book build", "project start",
 ];
 
-/// Returns every command that the help lists, with its path.
+/// Returns every command that a learner or an author runs, with its path.
 fn visible_commands() -> Vec<(String, Command)> {
     let mut root = command();
     root.build();
     let mut all = vec![(String::new(), root)];
     let mut next = 0;
     while let Some((path, parent)) = all.get(next).cloned() {
-        let children = parent.get_subcommands();
-        let children = children.filter(|one| !one.is_hide_set() && one.get_name() != "help");
-        all.extend(children.map(|one| {
-            let path = format!("{path} {}", one.get_name());
-            (path.trim().to_owned(), one.clone())
-        }));
+        for child in parent.get_subcommands() {
+            let path = format!("{path} {}", child.get_name()).trim().to_owned();
+            let is_shown = !child.is_hide_set() && child.get_name() != "help";
+            if is_shown || AUTHOR_COMMANDS.contains(&path.as_str()) {
+                all.push((path, child.clone()));
+            }
+        }
         next += 1;
     }
     all
@@ -183,7 +185,7 @@ fn every_choice_takes_any_letter_case_and_every_count_takes_a_suffix() {
 }
 
 #[test]
-fn every_lesson_argument_takes_a_number_or_a_name() {
+fn every_lesson_argument_takes_a_number_a_name_or_a_topic() {
     let mut found = 0;
     // `read` keeps its argument as text, because it also takes `source`.
     for (path, command) in visible_commands().iter().filter(|(path, _)| path != "read") {
@@ -194,6 +196,7 @@ fn every_lesson_argument_takes_a_number_or_a_name() {
             let flag = if arg.is_positional() { "" } else { "--lesson" };
             let with = |lesson| parse_to_debug_text(&format!("kvorum {path} {flag} {lesson}"));
             assert_eq!(with("replication"), with("3"));
+            assert_eq!(with("raft"), with("3"));
             assert_ne!(with("lsm"), with("3"));
             found += 1;
         }
@@ -210,6 +213,7 @@ fn old_spellings_still_work_but_no_help_page_shows_them() {
             "plan-topology --join n6 --replication 2",
         ),
         ("record check", "progress check"),
+        ("challenge drill carts", "challenge draw carts"),
         (
             "exercise start 2.1 --language java",
             "exercise start 2.1 --lang java",

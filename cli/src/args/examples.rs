@@ -8,9 +8,11 @@ use super::STYLES;
 #[rustfmt::skip]
 pub(super) const EXAMPLES: &[(&str, &str, &str)] = &[
     ("", "Open the course in your browser", "kvorum learn"),
+    ("", "Read about one topic", "kvorum read bloom"),
     ("", "See the options and examples of one command", "kvorum quiz --help"),
     ("learn", "Serve the course on any free port", "kvorum learn --port 0"),
     ("read", "Read lesson 3, by name", "kvorum read replication"),
+    ("read", "Read only the sections about one topic", "kvorum read \"read repair\""),
     ("plan", "Plan 45 minutes per day until your interview", "kvorum plan --interview \"in 3 weeks\" --minutes 45"),
     ("challenge", "Start the next challenge", "kvorum challenge start"),
     ("challenge list", "See which challenges you have passed", "kvorum challenge list"),
@@ -20,7 +22,7 @@ pub(super) const EXAMPLES: &[(&str, &str, &str)] = &[
     ("challenge watch", "Run your design on every save", "kvorum challenge watch"),
     ("challenge solution", "See a solution before you have passed", "kvorum challenge solution --show-me"),
     ("challenge reset", "Start the first challenge over", "kvorum challenge reset power-failure"),
-    ("challenge drill", "Draw the store of the first three lessons", "kvorum challenge drill --lesson 3"),
+    ("challenge draw", "Draw the store of the first three lessons", "kvorum challenge draw --lesson 3"),
     ("challenge puzzle", "Cause a stale read by hand", "kvorum challenge puzzle stale"),
     ("challenge hint", "Get a hint for the challenge that you started last", "kvorum challenge hint"),
     ("quiz", "Answer five questions about one lesson", "kvorum quiz --lesson replication --count 5"),

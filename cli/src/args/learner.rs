@@ -11,9 +11,9 @@ use kvorum_quiz::simulate::{DAYS_MAX, LEARNERS_MAX};
 use kvorum_quiz::typed;
 
 use super::lenient::{Lenient, choice};
-use super::lesson::parse_lesson_number;
 use super::{parse_count, to_bounded_count};
 use crate::exit::EXIT_CODES_HELP;
+use crate::topic::parse_lesson_number;
 
 /// The maximum number of questions in one quiz session.
 pub const QUESTIONS_MAX: usize = 500;
@@ -25,7 +25,7 @@ pub struct QuizArgs {
     /// The subcommand to run instead of a quiz session.
     #[command(subcommand)]
     pub command: Option<QuizCommand>,
-    /// Ask only questions from this lesson, given by number or name
+    /// Ask only questions from one lesson. Give its number, its name, or a topic that it teaches
     #[arg(long, value_parser = parse_lesson_number)]
     pub lesson: Option<u8>,
     /// The number of questions [default: 10, or all of them with --exam]
@@ -121,7 +121,7 @@ pub struct LintArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, after_long_help = SPEAK_HELP)]
 pub struct SpeakArgs {
-    /// Ask only questions from this lesson, given by number or name
+    /// Ask only questions from one lesson. Give its number, its name, or a topic that it teaches
     #[arg(long, value_parser = parse_lesson_number)]
     pub lesson: Option<u8>,
     /// The number of questions
@@ -163,7 +163,7 @@ pub struct LearnArgs {
     #[arg(long)]
     pub no_open: bool,
     /// Serve the course from this source folder instead of the built-in one
-    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    #[arg(long, hide = true, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     pub book: Option<PathBuf>,
     /// Write a static website to this folder instead of starting a server (same as `kvorum book build`)
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with_all = ["port", "no_open"])]
@@ -174,9 +174,9 @@ pub struct LearnArgs {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, after_long_help = READ_HELP)]
 pub struct ReadArgs {
-    /// The lesson's number or part of its name, such as `replication` or `staff`. Add a heading to read one section,
-    /// as in `3/in-the-interview`. Use `overview` for the whole design in five minutes, and `source` for a guide to the
-    /// engine's code
+    /// The lesson's number or part of its name, such as `replication` or `staff`, or a topic, such as `bloom`. Add a
+    /// heading to read one section, as in `3/in-the-interview`. Use `overview` for the whole design in five minutes, and
+    /// `source` for a guide to the engine's code
     pub lesson: String,
 }
 
@@ -190,7 +190,7 @@ or to edit the labs, use `kvorum learn`.
 
 Exit codes:
   0    success
-  2    the lesson doesn't exist";
+  2    the lesson or topic doesn't exist, or several lessons cover it";
 
 /// `kvorum plan`
 #[derive(Clone, Debug, clap::Args)]
@@ -265,7 +265,7 @@ pub(crate) enum ProgressOperation {
     /// Start a lesson or the whole course over, after saving a backup
     #[command(group = clap::ArgGroup::new("scope").required(true))]
     Reset {
-        /// The number or name of the lesson
+        /// The lesson to reset in full. Give its number, its name, or a topic that it teaches
         #[arg(long, value_parser = parse_lesson_number, group = "scope")]
         lesson: Option<u8>,
         /// Reset every lesson, and remove your interviews
@@ -280,7 +280,7 @@ pub(crate) enum ProgressOperation {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
 pub struct CheatsheetArgs {
-    /// The number or name of the lesson. Omit it to print the cheat sheet for the whole course
+    /// The lesson's number or name, or a topic that it teaches. Omit it to print the cheat sheet for the whole course
     #[arg(value_parser = parse_lesson_number)]
     pub lesson: Option<u8>,
 }

@@ -12,9 +12,10 @@ use crate::args::{
     ExerciseRunArgs, FaultArgs, Folder, HuntArgs, InterviewArgs, LearnArgs, LoadOptions, ManArgs,
     MemberArgs, PlanArgs, PlanTopologyArgs, PreprocessArgs, ProjectArgs, QuizArgs, ReadArgs,
     RestoreArgs, RingArgs, RunArgs, STYLES, ServeArgs, ServeNodeArgs, SpeakArgs, TopArgs,
-    TortureArgs, TourArgs, Which, language_parser, parse_lesson_number,
+    TortureArgs, TourArgs, Which, language_parser,
 };
 use crate::exit::EXIT_CODES_HELP;
+use crate::topic::parse_lesson_number;
 
 /// Prepare for the "design a distributed key-value store" interview.
 ///

@@ -125,7 +125,7 @@ fn list(progress: &ChallengeProgress, terminal: &mut Terminal) -> Result<Exit, S
         writeln!(terminal)?;
         terminal.suggest_command("Next: ", &format!("kvorum challenge start {}", next.id))?;
     }
-    terminal.suggest_command("To review: ", "kvorum challenge drill")?;
+    terminal.suggest_command("To review: ", "kvorum challenge draw")?;
     Ok(Exit::Done)
 }
 
@@ -144,7 +144,7 @@ fn start<'a>(
         .or(progress.recommend().map(|it| it.id.as_str()))
         .ok_or_else(|| {
             Stop::Usage(
-                "no challenge is left; name one to try it again, or run `kvorum challenge drill`"
+                "no challenge is left; name one to try it again, or run `kvorum challenge draw`"
                     .to_owned(),
             )
         })?;

@@ -15,10 +15,7 @@ mod watch;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use kvorum::script::nearest;
-use kvorum_lessons::exercise::{
-    Card, Exercise, ExerciseError, Harness, Language, Sheet, Workshop, exercises, find,
-};
+use kvorum_lessons::exercise::{Exercise, ExerciseError, Harness, Language, Sheet, Workshop, find};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::watching::InputMode;
@@ -26,13 +23,11 @@ use crate::args::{ExerciseOperation, Which};
 use crate::console::name::with_program_name;
 use crate::console::terminal::{COMMAND, Terminal, printable, printable_path};
 use crate::exit::{Exit, Stop};
+use crate::topic::find_exercise;
 use course::Course;
 
 pub use crate::compat::commands::exercise;
 pub(crate) use course::{CourseLearner, available_exercises, priority_topics};
-
-/// The maximum number of suggestions for an unknown exercise name.
-const NEAR_MAX: usize = 4;
 
 /// Runs a subcommand of `kvorum exercise`, in which the learner implements and tests a part of the store.
 ///
@@ -223,44 +218,6 @@ fn named_or_current_exercise(
     workshop: &Workshop,
 ) -> Result<&'static Exercise, Stop> {
     name.map_or_else(|| current_exercise(workshop), find_exercise)
-}
-
-fn find_exercise(name: &str) -> Result<&'static Exercise, Stop> {
-    find(name).ok_or_else(|| {
-        let near: Vec<String> = similar_exercises(name)
-            .iter()
-            .map(|card| format!("{} ({})", card.number, card.id))
-            .collect();
-        let near = match near.as_slice() {
-            [] => ".".to_owned(),
-            near => format!("; did you mean {}?", near.join(", ")),
-        };
-        Stop::Usage(format!(
-            "no exercise '{name}'{near} To list the exercises, run `kvorum exercise list`"
-        ))
-    })
-}
-
-/// Returns suggestions for an unknown exercise name: the exercises of the lesson with that number, the exercise with a
-/// similar id, or the exercises that mention the word.
-fn similar_exercises(name: &str) -> Vec<&'static Card> {
-    let cards: Vec<&Card> = exercises().iter().map(|exercise| &exercise.card).collect();
-    let name = name.to_lowercase();
-    let lesson: Option<u8> = name
-        .split('.')
-        .next()
-        .and_then(|lesson| lesson.parse().ok());
-    let written = nearest(&name, cards.iter().map(|card| card.id.as_str()));
-    let has_word = |card: &Card| {
-        let text = format!("{} {} {}", card.id, card.title, card.concepts.join(" "));
-        text.to_lowercase().contains(&name)
-    };
-    let is_near = |card: &&Card| match (lesson, written) {
-        (Some(lesson), _) => card.lesson() == lesson,
-        (None, Some(id)) => card.id == id,
-        (None, None) => has_word(card),
-    };
-    cards.into_iter().filter(is_near).take(NEAR_MAX).collect()
 }
 
 /// Returns the exercise whose folder contains the working directory, or else the most recently started exercise.

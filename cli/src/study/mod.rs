@@ -1,4 +1,4 @@
-//! The commands under "Study" in the help, the path that `kvorum` plays without a command, and their access to the progress database.
+//! The commands for studying, the path that `kvorum` plays without a command, and their access to the progress database.
 
 pub(crate) mod challenge;
 pub mod cheatsheet;

@@ -3,23 +3,25 @@
 mod part;
 
 pub use self::part::diagram;
+use kvorum_lessons::Lesson;
 use kvorum_lessons::internal::section_text;
 use kvorum_lessons::internal::units::{step_text, summary_text};
 use kvorum_quiz::Bank;
 use kvorum_quiz::internal::path::UnitStep;
 
 use self::part::{Reader, split_into_parts};
-use crate::args::{ReadArgs, find_lesson};
+use crate::args::ReadArgs;
 use crate::console::name::with_program_name;
 use crate::console::pager::Pager;
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 use crate::study::record;
+use crate::topic::{Topic, find_lesson};
 
-/// Shows a lesson in a pager. Parts are rendered one at a time, as the pager accepts more text.
+/// Shows a lesson or a topic in a pager. Parts are rendered one at a time, as the pager accepts more text.
 ///
 /// # Errors
-/// Returns [`Stop::Usage`] if the lesson or the section doesn't exist.
+/// Returns [`Stop::Usage`] if the lesson, the topic or the section doesn't exist.
 pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let (lesson, text) = find_text(args.lesson.trim())?;
     let bank = record::bank()?;
@@ -29,7 +31,7 @@ pub fn read(args: &ReadArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         bank: &bank,
     };
     let mut pager = Pager::open(terminal)?;
-    for (number, part) in split_into_parts(text).iter().enumerate() {
+    for (number, part) in split_into_parts(&text).iter().enumerate() {
         let shown = reader.render_part(part);
         let gap = if number > 0 && !shown.is_empty() {
             "\n"
@@ -77,27 +79,45 @@ pub(crate) fn step_pages(
 
 /// Returns the Markdown that `name` stands for, and the number of its lesson. The two guides have no polls, questions or
 /// exercises, so their number is 0.
-fn find_text(name: &str) -> Result<(u8, &'static str), Stop> {
+fn find_text(name: &str) -> Result<(u8, String), Stop> {
     match name.to_ascii_lowercase().as_str() {
-        "source" => return Ok((0, kvorum_book::SOURCE_GUIDE)),
-        "overview" => return Ok((0, kvorum_book::internal::OVERVIEW)),
+        "source" => return Ok((0, kvorum_book::SOURCE_GUIDE.to_owned())),
+        "overview" => return Ok((0, kvorum_book::internal::OVERVIEW.to_owned())),
         _ => {}
     }
-    let (lesson, heading) = match name.split_once('/') {
+    let (name, heading) = match name.split_once('/') {
         Some((lesson, heading)) => (lesson, Some(heading)),
         None => (name, None),
     };
-    let lesson = find_lesson(lesson).map_err(|advice| {
-        Stop::Usage(format!("no lesson '{lesson}'; {advice}, overview, source"))
-    })?;
+    let (lesson, topic) = find_lesson(name)
+        .map_err(|problem| Stop::Usage(format!("cannot read '{name}': {problem}")))?;
     let Some(heading) = heading else {
-        return Ok((lesson.number, lesson.text().unwrap_or_default()));
+        let text = topic.and_then(|topic| topic_text(lesson, topic));
+        let text = text.unwrap_or_else(|| lesson.text().unwrap_or_default().to_owned());
+        return Ok((lesson.number, text));
     };
-    section_text(lesson, heading).ok_or_else(|| {
+    let (number, text) = section_text(lesson, heading).ok_or_else(|| {
         Stop::Usage(format!(
             "lesson {0} has no section '{heading}'; write a heading in lowercase with hyphens, such as {0}/in-the-interview",
             lesson.number
         ))
+    })?;
+    Ok((number, text.to_owned()))
+}
+
+/// Returns the sections that teach a topic, and a pointer to their lesson. Returns `None` if it takes the whole lesson.
+fn topic_text(lesson: &Lesson, topic: &Topic) -> Option<String> {
+    let mut text = String::new();
+    for anchor in &topic.sections {
+        let (_, section) = section_text(lesson, anchor)?;
+        // A section includes its subsections, which the topic may list too.
+        if !text.contains(section) {
+            text.push_str(section);
+        }
+    }
+    let Lesson { number, title, .. } = lesson;
+    (!text.is_empty()).then(|| {
+        format!("{text}\nThis is part of lesson {number}, {title}.\n\nTo read all of it, run `kvorum read {number}`.\n")
     })
 }
 

@@ -23,12 +23,27 @@ fn an_ordinary_mistake_names_the_command_that_was_meant() {
             "--db mine import saved.jsonl",
             "--db mine progress import saved.jsonl",
         ),
+        ("drill", "challenge draw"),
+        ("drill", "interview --phase requirements"),
+        ("check", "challenge check"),
+        ("check 2.1", "exercise check 2.1"),
+        ("hint", "exercise hint"),
+        ("puzzle stale", "challenge puzzle stale"),
+        ("raft", "read raft"),
+        ("quiz read repair", "quiz --lesson read-repair"),
+        ("read last write wins", "read last-write-wins"),
+        (
+            "exercise start consistent hashing --lang java",
+            "exercise start consistent-hashing --lang java",
+        ),
         ("run design.toml", "design design.toml"),
     ] {
         run(typed).complains(&format!("`kvorum {meant}`"));
     }
     assert!(!run("review").err.contains("interview"));
     assert!(!run("quiz zebra").err.contains("tip: run"));
+    run("next").complains("run `kvorum` to continue");
+    assert!(!run("hint").err.contains("similar"));
     run("quizz").complains("'quiz'");
     assert!(!place.record().exists());
 }

@@ -52,6 +52,7 @@ mod store_load;
 mod stored_formats;
 mod study_plan;
 mod thread_safety;
+mod topics;
 mod torture_command;
 mod torture_table;
 mod tour;

@@ -58,7 +58,7 @@ fn the_source_guide_shows_every_excerpt_without_a_checkout() {
 
 #[test]
 fn an_unknown_lesson_error_lists_the_available_lessons() {
-    let ran = Place::new().run(&["read", "raft"]);
+    let ran = Place::new().run(&["read", "zebra"]);
     ran.ends_with(2).complains("3 replication");
 }
 

@@ -129,7 +129,7 @@ impl OpenSearch {
                     None,
                     drill.title,
                     format!("drill.html?brief={brief}&lesson={lesson}&refuted"),
-                    format!("kvorum challenge drill {brief} --lesson {lesson}"),
+                    format!("kvorum challenge draw {brief} --lesson {lesson}"),
                     Some(drill),
                 )
             }

@@ -1,4 +1,4 @@
-//! `kvorum challenge drill`: the learner draws a store from memory, and answers questions about it.
+//! `kvorum challenge draw`: the learner draws a store from memory, and answers questions about it.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -66,10 +66,10 @@ fn play_drill(
     )?;
     if let Some(end) = ask(&drill, &history, &mut saved, is_on_path, terminal)? {
         writeln!(terminal)?;
-        terminal.print_prose("The drill counts only after its run.")?;
+        terminal.print_prose("The drawing counts only after its run.")?;
         if saved.unopened.is_none() {
             let command = format!(
-                "kvorum challenge drill {} --lesson {}",
+                "kvorum challenge draw {} --lesson {}",
                 drill.id.brief, drill.id.lesson
             );
             terminal.suggest_command("To continue it: ", &command)?;
@@ -234,7 +234,7 @@ fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Re
         .iter()
         .map(|it| format!("{}: {}", it.title, it.purpose));
     report::print_list(
-        "Parts that you left out, which your next drills bring back",
+        "Parts that you left out, which your next drawings bring back",
         forgotten,
         terminal,
     )?;

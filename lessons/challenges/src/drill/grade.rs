@@ -72,8 +72,9 @@ pub struct GradedExplanation {
 fn grade_explanation((name, chosen): &(String, String)) -> Result<GradedExplanation, String> {
     let other = PartNote::find(chosen).filter(|it| it.name != name);
     Ok(GradedExplanation {
-        part: PartNote::find(name)
-            .ok_or_else(|| format!("a drill doesn't ask about '{name:.60}'; start it again"))?,
+        part: PartNote::find(name).ok_or_else(|| {
+            format!("this drawing doesn't ask about '{name:.60}'; start it again")
+        })?,
         is_right: name == chosen,
         correction: other
             .map(|it| {
@@ -90,7 +91,7 @@ impl Drill {
     pub fn grade(&self, answers: &DrillAnswers) -> Result<DrillResult, String> {
         if answers.failures.len() > EXPLAINED_PARTS {
             return Err(format!(
-                "a drill asks about at most {EXPLAINED_PARTS} parts; start it again"
+                "a drawing asks about at most {EXPLAINED_PARTS} parts; start it again"
             ));
         }
         let explanations = answers

@@ -95,7 +95,7 @@ impl Drill {
     pub fn new(id: DrillId) -> Result<Self, String> {
         if !(1..=LESSON_COUNT).contains(&id.lesson) {
             return Err(format!(
-                "there is no drill for lesson {}; choose one from 1 to {LESSON_COUNT}",
+                "there is no drawing for lesson {}; choose one from 1 to {LESSON_COUNT}",
                 id.lesson
             ));
         }

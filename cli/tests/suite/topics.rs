@@ -1,0 +1,51 @@
+//! A topic works wherever a lesson or an exercise is expected.
+
+use crate::command::Place;
+
+#[test]
+fn reading_a_topic_shows_its_sections_and_names_the_lesson() {
+    let ran = Place::new().run(&["read", "bloom"]).ends_with(0);
+    assert!(ran.out.starts_with("Bloom filters\n"), "{}", ran.out);
+    assert!(!ran.out.contains("In the interview"), "{}", ran.out);
+    ran.says("kvorum read 5");
+}
+
+#[test]
+fn a_topic_selects_the_lesson_of_a_quiz_or_a_cheat_sheet() {
+    let out = |line: &[&str]| Place::new().feed(line, "q\n").ends_with(0).out;
+    let quiz = |lesson| out(&["quiz", "--lesson", lesson, "--seed", "1"]);
+    assert_eq!(quiz("raft"), quiz("3"));
+    assert_eq!(out(&["cheatsheet", "merkle"]), out(&["cheatsheet", "8"]));
+}
+
+#[test]
+fn a_topic_starts_its_exercise() {
+    let place = Place::new();
+    for (topic, number) in [
+        ("consistent-hashing", "2.1 "),
+        ("Bloom filters", "5.1 "),
+        ("commit-log", "1.1 "),
+        ("2pc", "10.5 "),
+    ] {
+        let ran = place.run(&["exercise", "start", topic]).ends_with(0);
+        assert!(ran.out.starts_with(number), "{topic}: {}", ran.out);
+    }
+}
+
+#[test]
+fn an_ambiguous_or_unknown_topic_lists_the_choices_and_changes_nothing() {
+    let place = Place::new();
+    for (line, choices) in [
+        ("read clock", &["vector-clocks", "(lesson"][..]),
+        ("read tombstne", &["tombstone?"]),
+        ("progress reset --lesson clock", &["vector-clocks"]),
+        ("exercise start replication", &["3.1", "3.5"]),
+        ("exercise start 2.9", &["2.1", "2.3"]),
+        ("exercise start merkel", &["8.2"]),
+        ("exercise start zebra", &["no exercise 'zebra'"]),
+    ] {
+        let ran = place.run(&Vec::from_iter(line.split(' '))).ends_with(2);
+        assert!(choices.iter().all(|it| ran.err.contains(it)), "{ran:#?}");
+    }
+    assert!(!place.record().exists() && !place.path("kvorum-exercises").exists());
+}
