@@ -27,6 +27,25 @@ const FULL_EFFORT: CheckEffort = CheckEffort::Full {
     seed: 0,
 };
 
+/// The figures that many parts move as a side effect, each with the parts whose own mechanism moves it. The page shows
+/// such a figure only in their rows.
+#[rustfmt::skip]
+const FIGURE_OWNERS: [(&str, &[&str]); 13] = [
+    ("Bytes written to disks per byte stored", &["Write-ahead log", "SSTables", "Compaction", "Replication", "Raft"]),
+    ("Fullest node, compared with the average", &["Virtual nodes"]),
+    ("Hashes sent per node to compare replicas", &["Merkle trees"]),
+    ("Hints stored per write during an outage", &["Hinted handoff"]),
+    ("Key ranges to keep track of", &["Virtual nodes", "Fixed partitions", "Partition map", "Splitting"]),
+    ("Largest partition after growth", &["Fixed partitions", "Partition map", "Splitting"]),
+    ("Median read latency", &["Quorums", "Partition map", "Leases"]),
+    ("Median write latency", &["Quorums", "Partition map", "Raft"]),
+    ("Memory for Bloom filters per node", &["Bloom filters"]),
+    ("Messages per second from an idle node", &["Gossip", "Primary", "Raft"]),
+    ("Popular keys still stale after an outage", &["Read repair"]),
+    ("SSTables searched for a missing key", &["SSTables", "Bloom filters"]),
+    ("p99 read latency with a node down", &["Gossip"]),
+];
+
 static PAGE_LOCK: Mutex<()> = Mutex::new(());
 
 fn without(graph: &DesignGraph, parts: &[&PartSpec]) -> DesignGraph {
@@ -261,6 +280,10 @@ impl Removal {
             !(needs.is_empty() && gains.is_empty()),
             "the store is no worse without {title}"
         );
+        let [gains, costs] = [gains, costs].map(|mut figures| {
+            figures.retain(|figure| !is_side_effect(figure, title));
+            figures
+        });
         let mut about = format!("**{title}.** {purpose}");
         if !self.dependents.is_empty() {
             let titles = Vec::from_iter(self.dependents.iter().map(|it| it.title.as_str()));
@@ -278,6 +301,11 @@ impl Removal {
             format!("| {about} | {} | {} |", cells[0], cells[1])
         })
     }
+}
+
+fn is_side_effect(figure: &str, part: &str) -> bool {
+    let mut owned = FIGURE_OWNERS.iter();
+    owned.any(|(title, owners)| figure.starts_with(title) && !owners.contains(&part))
 }
 
 /// Returns a row of the book without its figures.
@@ -371,6 +399,18 @@ fn raft_per_partition_is_worse_without_any_one_part() {
 #[test]
 fn redis_cluster_is_worse_without_any_one_part() {
     remove_each_part("redis cluster");
+}
+
+#[test]
+fn every_row_of_the_page_has_a_benefit_and_no_side_effect() {
+    let _lock = PAGE_LOCK.lock();
+    let page = std::fs::read_to_string(PAGE).expect(PAGE);
+    for row in page.lines().filter_map(|it| it.strip_prefix("| **")) {
+        let (part, _) = row.split_once(".**").expect(row);
+        assert_ne!(row.split(" | ").nth(1), Some(""), "{part}");
+        let mut lines = row.split(" | ").flat_map(|cell| cell.split("<br>"));
+        assert!(!lines.any(|it| is_side_effect(it, part)), "{row}");
+    }
 }
 
 #[test]
