@@ -21,11 +21,11 @@ ROOT = Path(__file__).resolve().parents[2]
 RUN_TIME = {
     "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
     "CHANGELOG.md": ["work/"],
-    "README.md": ["dist/"],
     "bindings/java/README.md": ["target/kvorum-book.jar"],
     "book/README.md": ["target/*"],
     "book/text/architectures.md": ["compare.kv"],
     "book/text/design-files.md": ["views.toml"],
+    "book/text/install.md": ["dist/"],
     "book/text/live-operations.md": ["n2/", "n2.old-1/"],
     "book/text/live-leaderless.md": ["n[12]/*", "n2.old-1/", "lives/", "recovery/*", "kvorum-data/*"],
     "book/text/project.md": ["kvorum-project.toml"],
