@@ -9,6 +9,7 @@ const BUNDLES = {
   challenge: "generated/site/apps/challenges/store-challenge.js",
   "challenge-page": "generated/site/apps/challenges/main.js",
   "challenge-progress": "generated/site/apps/challenges/progress.js",
+  "exercise-replay": "generated/site/apps/exercises/replay.js",
   frame: "generated/frame.js",
   labs: "generated/labs.js",
   narrator: "generated/narrator.js",

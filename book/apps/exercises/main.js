@@ -1,5 +1,5 @@
 // The exercises page. It shows the list, or the workspace for the task in the address: `#2.1`, `#hunt-ID`,
-// `#playground` or `?exercise=ID`.
+// `#playground` or `?exercise=ID`. `#store` runs the learner's parts together.
 "use strict";
 
 window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
@@ -63,19 +63,20 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
     document.body.classList.toggle("has-workspace", !isShown);
   };
 
+  const createStorePage = async () => {
+    await load(...scripts("results", "replay"));
+    return window.kvorum.exerciseReplay.storePage({ run: exercises.backend.replayStore, describe: exercises.result });
+  };
+
   /** @param {string} exercise */
-  const openWorkspace = async (exercise) => {
-    showList(false);
-    list.after(loading);
-    await loadBackend();
+  const createWorkspace = async (exercise) => {
     const [task] = await Promise.all([
       exercises.backend.open({ exercise, language }),
       load("editor.js", "apps/study/parts.js", ...scripts("draft", "levels", "results", "task", "workspace")),
     ]);
-    if (wanted() !== exercise) return;
-    openAnchor = task.exercise;
-    history.replaceState(history.state, "", `#${openAnchor}`);
-    workspace = exercises.workspace(task, {
+    if (wanted() !== exercise) return undefined;
+    history.replaceState(history.state, "", `#${task.exercise}`);
+    return exercises.workspace(task, {
       isPlanned: history.state?.isPlanned === true,
       hasPassed: () => passed.has(task.exercise),
       onPass: () => passed.add(task.exercise),
@@ -87,6 +88,16 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
         route();
       },
     });
+  };
+
+  /** @param {string} exercise */
+  const openWorkspace = async (exercise) => {
+    showList(false);
+    list.after(loading);
+    await loadBackend();
+    workspace = await (exercise === "store" ? createStorePage() : createWorkspace(exercise));
+    if (!workspace) return;
+    openAnchor = wanted();
     loading.replaceWith(workspace.section);
     document.title = listTitle.replace("Exercises", workspace.title);
     scrollTo(0, 0);

@@ -1,4 +1,4 @@
-// Renders the result of a check or of a playground run.
+// Renders the result of a check, of a program or of a replay.
 "use strict";
 
 (({ element, listItems, fold, button, prose, exercises }) => {
@@ -42,8 +42,15 @@
 
   const describeCheck = ({ name, cases }) => (cases > 1 ? `${name} (${cases} cases)` : name);
 
-  const pass = ({ headline, held, beyond }) => [
+  /** @param {string[]} lines */
+  const outputOf = (lines) =>
+    lines.length > 0
+      ? [Object.assign(fold("Your code printed", element("pre", {}, lines.join("\n"))), { open: true })]
+      : [];
+
+  const pass = ({ headline, held, beyond, output = [] }) => [
     verdict(headline, true),
+    ...outputOf(output),
     fold(`${held.length} checks passed`, element("ul", {}, ...listItems(held.map(describeCheck)))),
     ...notesOf(beyond),
   ];
@@ -81,14 +88,31 @@
     ...(told.causes ? rootCause(told) : []),
   ];
 
-  const program = ({ printed, more, failure, advice }) => [
-    element("pre", {}, printed || "The program printed nothing."),
+  const program = ({ printed, more, failure, advice, how_to_test }) => [
+    ...(how_to_test
+      ? detailsOf(["Your file printed nothing.", ...how_to_test])
+      : [element("pre", {}, printed || "The program printed nothing.")]),
     ...(more > 0 ? [element("p", {}, `... and ${more} more bytes`)] : []),
     ...(failure ? [verdict(failure, false)] : []),
     ...(advice ? [element("p", {}, ...prose(advice))] : []),
   ];
 
+  // A replay that goes well gets no check mark, because it doesn't show that the code is right.
+  /** @param {CodeReplay} told */
+  const replay = (told) => {
+    const { headline, details, remark, conclusion, ran } = told;
+    const ending = told.replay.at(-1)?.caption ?? "";
+    const again = button("Play it again", () => window.kvorum.exerciseReplay.play(told));
+    return [
+      told.ends_well ? element("p", {}, ending) : verdict(headline ?? ending, false),
+      ...detailsOf(details),
+      ...(remark && !headline ? [element("p", {}, ...prose(remark))] : []),
+      ...(ran ? [element("p", {}, conclusion), again] : []),
+    ];
+  };
+
   exercises.result = (told) => {
+    if ("replay" in told) return replay(told);
     if ("printed" in told) return program(told);
     if ("unlocked" in told) return levelPassed(told);
     if ("events" in told) return hunt(told);

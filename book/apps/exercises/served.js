@@ -15,14 +15,17 @@
     look: ({ exercise, language }, version) => call("look", { exercise, language, version }),
     save: ({ exercise, language }, text, version) => call("save", { exercise, language, text, version }),
     prepare: async () => {},
-    async execute({ exercise, language, kind }, _text, signal, onProgress) {
+    replayStore: (_parts, signal) => post("/api/internal/exercise/replay-store", {}, signal),
+    async execute({ exercise, language, kind }, action, _text, signal, onProgress) {
       const poll = async () => {
         const { hold, test } = await call("doing", {});
         if (test) onProgress(`${hold} passed, now checking: ${test}`);
       };
-      const polling = kind === "exercise" ? setInterval(() => poll().catch(() => {}), PROGRESS_EVERY_MS) : undefined;
+      const hasProgress = kind === "exercise" && action === "check";
+      const polling = hasProgress ? setInterval(() => poll().catch(() => {}), PROGRESS_EVERY_MS) : undefined;
       try {
-        return await post(`/api/exercise/${kind === "playground" ? "run" : "check"}`, { exercise, language }, signal);
+        const group = action === "replay" ? "internal/exercise" : "exercise";
+        return await post(`/api/${group}/${action}`, { exercise, language }, signal);
       } finally {
         clearInterval(polling);
       }

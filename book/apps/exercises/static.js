@@ -8,9 +8,9 @@
   const isFromDisk = location.protocol === "file:";
   const pyodide = /** @type {{ version: string, isIncluded: boolean }} */ (files.python);
 
-  /** @param {ExerciseTask} task */
+  /** @param {Pick<ExerciseTask, "item">} task */
   const draftKey = ({ item }) => `exercise/draft/${item ?? "playground"}`;
-  /** @param {ExerciseTask} task @returns {Promise<string | null>} */
+  /** @param {Pick<ExerciseTask, "item">} task @returns {Promise<string | null>} */
   const readDraft = async (task) => (await work.read(draftKey(task)))[draftKey(task)] ?? null;
 
   /**
@@ -40,7 +40,7 @@
 
   /**
    * Returns why this site can't run the task, if it can't.
-   * @param {ExerciseTask} task
+   * @param {Pick<ExerciseTask, "kind" | "language" | "needs_threads">} task
    */
   const obstacle = ({ kind, language, needs_threads }) => {
     const learn = "Install Kvorum and run `kvorum learn`, which opens this page with your own";
@@ -84,16 +84,25 @@
     async prepare({ kind }) {
       if (kind !== "hunt") await exercises.checker.exchange(undefined, { needsPython: true });
     },
-    async execute({ exercise, kind }, text, signal, onProgress) {
+    async replayStore(parts, signal, onProgress) {
+      const problem = obstacle({ kind: "exercise", language: "python" });
+      if (problem) throw new Error(problem);
+      const drafts = await Promise.all(parts.map(async ({ id }) => [id, await readDraft({ item: id })]));
+      const texts = Object.fromEntries(drafts.filter(([, text]) => text !== null));
+      const request = { call: "exercise/replay", sent: { exercise: "store", texts } };
+      onProgress("Starting Python…");
+      return exercises.checker.exchange(request, { needsPython: true, signal, onProgress });
+    },
+    async execute({ exercise, kind }, action, text, signal, onProgress) {
       const sent = { exercise, text, settings: await storage.get(SETTINGS_KEY) };
-      const request = { call: kind === "playground" ? "exercise/run" : "exercise/check", sent, now_ms: Date.now() };
+      const request = { call: `exercise/${action}`, sent, now_ms: Date.now() };
       const needsPython = kind !== "hunt";
       if (needsPython) onProgress("Starting Python…");
       // A page that was opened from a folder can't start a worker from a file, so a hunt uses the shared one.
       const check = await (isFromDisk
         ? study.exchange(request)
         : exercises.checker.exchange(request, { needsPython, signal, onProgress }));
-      if (kind === "playground") return check;
+      if (action !== "check") return check;
       const record = (settings) => study.record({ call: "exercise/record", sent: { check, settings } });
       return (await withSettings(record)) ?? check.told;
     },

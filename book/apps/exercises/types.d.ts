@@ -1,6 +1,9 @@
 // The types that the scripts of the exercises page share.
 
+/// <reference path="../../modules/exercise-replay/types.d.ts" />
+
 type Language = "python" | "java";
+type WorkspaceAction = "check" | "run" | "replay";
 
 /** A stored draft. The text is null if the file was deleted. */
 interface DraftVersion {
@@ -27,6 +30,8 @@ interface ExerciseTask {
   revealed: Hints;
   levels?: LevelsState | null;
   needs_threads?: boolean;
+  /** The title of its replay, if it has one. */
+  story?: string | null;
   /** Why this site can't run it. */
   obstacle?: string;
 }
@@ -67,8 +72,16 @@ interface ExerciseBackend {
     version: unknown,
   ): Promise<{ version?: unknown; found?: DraftVersion; isVolatile?: boolean }>;
   prepare(task: ExerciseTask): Promise<void>;
-  /** Checks the draft and records the result, or runs the playground. */
-  execute(task: ExerciseTask, text: string, signal: AbortSignal, onProgress: (text: string) => void): Promise<any>;
+  /** Runs the draft. Only a check records its result. */
+  execute(
+    task: ExerciseTask,
+    action: WorkspaceAction,
+    text: string,
+    signal: AbortSignal,
+    onProgress: (text: string) => void,
+  ): Promise<any>;
+  /** Runs the parts that the learner has passed together. */
+  replayStore(parts: WritablePart[], signal: AbortSignal, onProgress: (text: string) => void): Promise<CodeReplay>;
 }
 
 interface ExerciseChecker {

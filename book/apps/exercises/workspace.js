@@ -3,11 +3,23 @@
 
 (({ element, div, button, prose, makeReachable, exercises }) => {
   const LANGUAGES = { python: "Python", java: "Java" };
+  /** The label and the tooltip of each button that runs the learner's code. */
+  const ACTIONS = {
+    check: ["Check", "Test your code"],
+    run: ["Run", "Run your file as a program, and see what it prints"],
+    replay: ["Replay", "Watch a store run on your code"],
+  };
   const KEYS_ID = "editor-keys";
 
   /** @param {ExerciseTask} task */
   const titleOf = ({ kind, number, title }) =>
     kind === "playground" ? "Playground" : `${kind === "hunt" ? `Hunt ${number}:` : number} ${title}`;
+
+  /** The first action is the main one. @param {ExerciseTask} task @returns {WorkspaceAction[]} */
+  const actionsOf = ({ kind, story }) => {
+    if (kind !== "exercise") return [kind === "hunt" ? "check" : "run"];
+    return story ? ["check", "run", "replay"] : ["check", "run"];
+  };
 
   /**
    * @param {ExerciseTask} task
@@ -17,14 +29,15 @@
    */
   const workbench = (task, host, levels) => {
     const { backend } = exercises;
-    const verb = task.kind === "playground" ? "Run" : "Check";
+    const actions = actionsOf(task);
     const draft = exercises.draft(task, KEYS_ID);
     const status = element("span", { className: "note status" });
     const placeholder = task.kind === "playground" ? "Your program's output" : "The results of the checks";
+    const invitation = task.story ? ` Replay runs the story “${task.story}” on a store that uses your code.` : "";
     const outcome = element(
       "div",
       { className: "outcome", role: "region", ariaLabel: "Results", ariaLive: "polite", tabIndex: 0 },
-      element("p", { className: "note" }, `${placeholder} will appear here.`),
+      element("p", { className: "note" }, `${placeholder} will appear here.`, invitation),
     );
     /** @param {Error} error */
     const refusal = (error) => element("p", { className: "refused" }, ...prose(error.message));
@@ -39,8 +52,10 @@
         draft.editor.mark(line);
         draft.editor.scrollTo(line);
       }
+      if (told.ends_well) outcome.append(" ", element("a", { href: "#store" }, "Run all of your parts together"));
       if (!told.passed) return;
       host.onPass();
+      if (task.story) outcome.firstElementChild?.after(button("See it run in the store", () => execute("replay")));
       if (host.isPlanned) outcome.firstElementChild?.after(element("p", {}, window.kvorum.parts.continueLink()));
       else if (host.next)
         outcome.append(element("p", {}, "Next: ", element("a", { href: host.next.href }, host.next.title)));
@@ -48,14 +63,22 @@
 
     /** @type {AbortController | undefined} */
     let running;
-    const execute = async () => {
+    /** @param {WorkspaceAction} [action] The running action's button stops it, and the others wait. */
+    const showButtons = (action) => {
+      for (const [at, own] of actions.entries()) {
+        starts[at].textContent = own === action ? "Stop" : ACTIONS[own][0];
+        starts[at].disabled = action !== undefined && own !== action;
+      }
+    };
+    /** @param {WorkspaceAction} action */
+    const execute = async (action) => {
       if (running) {
         running.abort();
         return;
       }
       const current = new AbortController();
       running = current;
-      start.textContent = "Stop";
+      showButtons(action);
       status.textContent = "Running…";
       outcome.ariaBusy = "true";
       /** @param {string} text */
@@ -64,19 +87,31 @@
       };
       try {
         if (!(await draft.settle())) throw new Error("The file is not saved yet.");
-        show(await backend.execute(task, draft.editor.text(), current.signal, onProgress));
+        if (action === "replay") await window.kvorum.load("apps/exercises/replay.js");
+        const told = await backend.execute(task, action, draft.editor.text(), current.signal, onProgress);
+        show(told);
+        if (action === "replay") {
+          // The dialog returns the focus to this button.
+          starts.at(-1)?.focus();
+          await window.kvorum.exerciseReplay.play(told);
+        }
       } catch (error) {
         outcome.replaceChildren(refusal(error));
       }
       running = undefined;
-      start.textContent = verb;
+      showButtons();
       status.textContent = "";
       outcome.ariaBusy = "false";
       outcome.scrollTop = 0;
       makeReachable(outcome);
       outcome.firstElementChild?.scrollIntoView({ block: "nearest" });
     };
-    const start = button(verb, execute, { className: "" });
+    const starts = actions.map((action, at) =>
+      button(ACTIONS[action][0], () => execute(action), {
+        className: at > 0 ? "plain" : "",
+        title: ACTIONS[action][1],
+      }),
+    );
 
     const question = element("div", { className: "conflict", role: "alert" });
     const reset = button("Reset", () =>
@@ -99,14 +134,14 @@
       if (task.kind === "exercise") draft.editor.scrollTo(Math.max(first, 0) + 1);
     };
 
-    const keys = `Tab indents, and Esc and then Tab leaves the editor. Ctrl+Enter ${verb.toLowerCase()}s your code.`;
+    const keys = `Tab indents, and Esc and then Tab leaves the editor. Ctrl+Enter ${actions[0]}s your code.`;
     const code = div(
       "code",
       element("p", { className: "where" }, element("code", {}, task.file), " ", draft.note),
       draft.question,
       draft.box,
       element("p", { className: "keys", id: KEYS_ID }, keys),
-      div("workspace-bar", start, reset, status),
+      div("workspace-bar", ...starts, reset, status),
       question,
     );
     /** @param {KeyboardEvent} event */
@@ -114,7 +149,7 @@
       if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
       event.preventDefault();
       event.stopPropagation();
-      if (!event.repeat) execute();
+      if (!event.repeat) execute(actions[0]);
     };
     code.addEventListener("keydown", onKey, true);
 

@@ -1,4 +1,5 @@
 // The learner's store, with a tab for each of the three that the path builds.
+import { keepOwnPartsMarked, loadWritableParts } from "../exercise-replay/own-parts.js";
 import { button, element, kvorum } from "../kvorum.js";
 
 /** @type {[PathUnit["store"], string][]} */
@@ -11,6 +12,12 @@ const STORES = [
 /** A narrower picture has the inside of a node below the cluster, so that its labels stay readable. */
 const WIDE_PIXELS_MIN = 700;
 
+/** Returns the parts that the learner can write. Before their first pass, the static site needn't load the study module. */
+async function loadParts() {
+  const hasPass = async () => (await kvorum.ledger.read()).some(({ kind, right }) => kind === "exercise" && right);
+  return kvorum.live || (await hasPass()) ? loadWritableParts() : [];
+}
+
 export function createStorePanel() {
   const picture = element("div", { className: "path-picture", id: "path-picture", role: "tabpanel" });
   /** @type {PathUnit["store"] | undefined} */
@@ -21,6 +28,20 @@ export function createStorePanel() {
   /** @type {PathUnit[]} */
   let pathUnits = [];
   const nextPart = element("a", { className: "path-next-part" }, "Next part: ?");
+  /** The names of the parts whose exercises the learner has passed. @type {string[]} */
+  let ownParts = [];
+  // The learner's code runs only in the cart store.
+  const markOwnParts = keepOwnPartsMarked(picture, () => (chosen === "carts" ? ownParts : []));
+  const runLink = element("a", { className: "path-own-parts", href: "exercises.html#store", hidden: true });
+
+  const showOwnParts = async () => {
+    // The picture reports a module or a server that fails.
+    const parts = await loadParts().catch(() => []);
+    ownParts = parts.filter((it) => it.is_passed).map((it) => it.name);
+    runLink.textContent = `You wrote ${ownParts.length} of ${parts.length} parts. Run the store on your code`;
+    runLink.hidden = ownParts.length === 0;
+    markOwnParts();
+  };
 
   const mount = async () => {
     const store = chosen;
@@ -64,7 +85,7 @@ export function createStorePanel() {
     tabs[index].focus();
   };
   const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList);
-  const box = element("section", { className: "path-store" }, header, picture);
+  const box = element("section", { className: "path-store" }, header, picture, runLink);
 
   return {
     box,
@@ -76,6 +97,7 @@ export function createStorePanel() {
         const from = element("span", { className: "from" }, `, from lesson ${own[0].lesson}`);
         tabs[at].replaceChildren(title, isBegun ? "" : from);
       }
+      if (isStarted) showOwnParts();
       const before = JSON.stringify(challengeMarks);
       [pathUnits, challengeMarks] = [units, {}];
       for (const { challenges, status } of units)
@@ -91,6 +113,7 @@ export function createStorePanel() {
         observer.disconnect();
         isStarted = true;
         mount();
+        showOwnParts();
       });
       observer.observe(picture);
     },

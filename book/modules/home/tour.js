@@ -56,5 +56,5 @@ export const STEPS = [
 
 export const CONCLUSION = {
   title: "You just learned quorums",
-  text: "Write to two of three nodes and read from two, and every read overlaps the last successful write. In an interview, you call this rule R + W > N. Next, you build your own store, starting from its requirements.",
+  text: "Write to two of three nodes and read from two, and every read overlaps the last successful write. In an interview, you call this rule R + W > N. Next, you design a store, starting from its requirements.",
 };

@@ -13,7 +13,15 @@
 //! | `check` | `exercise`, `language` | the tests that passed, or the first failure; see `check.rs` |
 //! | `doing` | empty | the progress of the running check |
 //! | `passed` | empty | the exercises and hunts that were passed |
-//! | `run` | `exercise`, `language` | the output of the playground program |
+//! | `run` | `exercise`, `language` | the output of the playground's program, or of the learner's own test |
+//!
+//! These calls are under `/api/internal/exercise/`:
+//!
+//! | Call | Request | Response |
+//! |---|---|---|
+//! | `parts` | empty | the store's parts that have a replay, and which of them were passed |
+//! | `replay` | `exercise`, `language` | the steps of the exercise's story, and their recording |
+//! | `replay-store` | empty | the same for all the parts that were passed |
 //!
 //! `"exercise": "playground"` selects a scratch file that doesn't belong to any exercise, and `"exercise":
 //! "hunt-ID"` selects a bug hunt.
@@ -31,6 +39,7 @@ use kvorum_lessons::hunt::HUNTS;
 use kvorum_quiz::{Clock as _, SystemClock};
 use kvorum_stage::Declined;
 use kvorum_study::exercise::{PageTask, passed_tasks};
+use kvorum_study::internal::store_parts_json;
 use serde_json::{Value, json};
 
 use self::check::SolutionRunner;
@@ -124,6 +133,10 @@ impl Exercises {
             PageTask::Hunt(_) => HUNTS,
             _ => WORKSHOP,
         };
+        self.open_folder(folder)
+    }
+
+    fn open_folder(&self, folder: &str) -> Result<Workshop, HttpError> {
         Workshop::discover_named(folder, &self.from, SystemClock.now_ms().unsigned_abs())
             .map_err(unavailable_error)
     }
@@ -191,6 +204,11 @@ impl Exercises {
         Ok(passed_tasks(&items))
     }
 
+    fn list_store_parts(&self) -> Result<Value, HttpError> {
+        let items = self.answers.exercise_items().map_err(unavailable_error)?;
+        Ok(store_parts_json(&items))
+    }
+
     /// Handles one of the [`FILE_CALLS`].
     fn handle_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
         match call {
@@ -245,7 +263,19 @@ pub(crate) fn exercise_routes(exercises: &Arc<Exercises>) -> Routes {
     let running = |handler: check::Handler| check::post_route(exercises, handler);
     let mut routes = Routes::new()
         .route("/api/exercise/check", running(Exercises::check_solution))
-        .route("/api/exercise/run", running(Exercises::run_playground));
+        .route("/api/exercise/run", running(Exercises::run_program))
+        .route(
+            "/api/internal/exercise/replay",
+            running(Exercises::replay_exercise),
+        )
+        .route(
+            "/api/internal/exercise/replay-store",
+            running(Exercises::replay_store),
+        )
+        .route(
+            "/api/internal/exercise/parts",
+            json_route(exercises, |it, _, _| it.list_store_parts()),
+        );
     for call in FILE_CALLS {
         let route = json_route(exercises, move |it, sent, _| it.handle_call(call, sent));
         routes = routes.route(&format!("/api/exercise/{call}"), route);

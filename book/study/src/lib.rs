@@ -34,6 +34,8 @@ pub mod internal {
     pub use kvorum_challenges::internal::Puzzle;
 
     pub use crate::data::{encode_data_files, encode_plan_data_files};
+    pub use crate::exercise::program::program_json;
+    pub use crate::exercise::replay::{replay_json, store_parts_json, story_for_task};
     pub use crate::quiz::search::search_goal_json;
     pub use crate::quiz::transfer::{export_json, import_with, lesson_to_reset};
 

@@ -45,6 +45,7 @@ pub use crate::compat::aliases::root::perform;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::events::typed_json;
+    pub use crate::run::OpenRunRecorder;
 }
 
 /// The names of the API calls that [`handle_stateless_call`] handles.

@@ -1,9 +1,12 @@
 //! Implements the `run` call, which runs a script and records it for the player.
 
 use kvorum::base::stop::Stop;
+use kvorum::blocking::Cluster;
 use kvorum::node::ReplicationMode;
 use kvorum::script::internal::outline_line;
-use kvorum::script::{self, ModeOverride, Report, RunOptions, ScriptError, Session, Step};
+use kvorum::script::{
+    self, ModeOverride, Report, RunOptions, ScriptError, Session, Step, StepResult,
+};
 use serde_json::{Value, json};
 
 use crate::Declined;
@@ -172,6 +175,36 @@ fn run_and_record(
         scenes,
         placement,
     })
+}
+
+/// Collects what the picture of an open store needs from a run that another crate drives.
+#[derive(Debug, Default)]
+pub struct OpenRunRecorder {
+    steps: Vec<Value>,
+    last_layout: Value,
+}
+
+impl OpenRunRecorder {
+    /// Adds a line that has just run on `cluster`.
+    pub fn add_line(&mut self, step: &Step, result: Option<&StepResult>, cluster: &Cluster) {
+        let mut told = step_json(step, result.map_or(Value::Null, result_json));
+        // A layout looks up sample keys. Leaving out the first one lets a faulty ring fail on a client's key instead.
+        if !self.steps.is_empty() {
+            let layout = cluster_layout_json(cluster);
+            if layout != self.last_layout {
+                told["layout"] = layout.clone();
+                self.last_layout = layout;
+            }
+        }
+        self.steps.push(told);
+    }
+
+    /// Returns the steps and the scene as the `run` call does, or `None` if there is nothing to draw.
+    #[must_use]
+    pub fn finish(self, cluster: &Cluster) -> Option<Value> {
+        let scene = animation_json(cluster).filter(|_| !self.last_layout.is_null())?;
+        Some(json!({ "steps": self.steps, "scenes": [scene] }))
+    }
 }
 
 /// Returns a placeholder step for a line that depends on a request that was never sent, such as a request to a node

@@ -67,6 +67,17 @@ pub(crate) enum ExerciseOperation {
     },
     /// Start over with a fresh starter file (your old file is kept as a backup)
     Reset(Which),
+    /// Watch a store run on your code, with the calls to it at each step
+    Replay {
+        /// The number or name of an exercise that builds a part of the store. Name several to run them together, or
+        /// `store` for all that you have passed [default: the exercise in the current folder, or the one you started
+        /// last]
+        #[arg(value_name = "EXERCISE")]
+        exercises: Vec<String>,
+        /// The programming language [default: the one in which you wrote each part]
+        #[arg(long, alias = "language", value_parser = language_parser())]
+        lang: Option<Language>,
+    },
     /// Run a script on a simulated cluster that uses your solution
     Run(ExerciseRunArgs),
     /// Serve the checks to a test in the exercise folder, which calls the solution in its own process.

@@ -8,6 +8,7 @@ mod judge;
 mod levels;
 mod lint;
 mod list;
+mod replay;
 mod run;
 mod torture;
 mod watch;
@@ -119,6 +120,9 @@ pub(crate) fn run_exercise(
             let workshop = open_workspace()?;
             let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             torture::torture_solution(exercise, *lang, *seeds, workshop, db, terminal)
+        }
+        ExerciseOperation::Replay { exercises, lang } => {
+            replay::replay_story(exercises, *lang, &open_workspace()?, db, terminal)
         }
         ExerciseOperation::Run(args) => run::run_script(args, &open_workspace()?, terminal),
         ExerciseOperation::Attach(Which { exercise, lang }) => {

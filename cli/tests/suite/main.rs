@@ -20,6 +20,7 @@ mod design_sandbox;
 mod design_services;
 mod exercise_check;
 mod exercise_debug;
+mod exercise_replay;
 mod exercise_torture;
 mod exercise_watch;
 mod file_safety;

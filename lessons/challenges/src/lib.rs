@@ -49,7 +49,9 @@ pub mod internal {
     pub use crate::search::{OpenSearch, search_goal};
     pub use crate::store::answer::{AnswerEdit, apply_answer};
     pub use crate::store::choice::HelpRequest;
-    pub use crate::store::course::{CourseStage, course_stages, model_design, part_origins};
+    pub use crate::store::course::{
+        CourseStage, course_stages, model_design, part_origins, stage_exercise,
+    };
     pub use crate::store::exchange::{ChallengeReply, PendingQuestion};
     pub use crate::store::judge_store;
     pub use crate::system::offer::ChallengeOffer;

@@ -1,10 +1,17 @@
 //! Items that Kvorum's other crates share. They aren't part of the public API.
 
 use std::path::PathBuf;
+use std::sync::Mutex;
 
+use crate::check::lock_harness;
 pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
+pub use crate::playground::{own_test_advice, run_own_test};
+pub use crate::story::{
+    LineObserver, Replay, ReplayStep, ReplayStepKind, ShownCall, StepCalls, Story, StoryPart,
+    WHOLE_STORE,
+};
 pub use crate::workspace::rename_to_backup;
-use crate::{Exercise, ExerciseError, Language, Workshop};
+use crate::{Exercise, ExerciseError, Harness, Language, Workshop};
 
 /// The newest format of an exercise, hunt or project folder that this release opens.
 const FOLDER_FORMAT: i64 = 1;
@@ -30,6 +37,25 @@ pub fn cluster_program(
 ) -> Option<PathBuf> {
     let path = workshop.cluster_program(exercise, language);
     path.filter(|path| path.is_file())
+}
+
+/// Returns the first lines that the learner's code has printed since the last call of this function.
+pub fn take_printed_lines(harness: &Mutex<Harness>) -> Vec<String> {
+    lock_harness(harness).take_printed_lines()
+}
+
+/// Returns the language in which the learner has changed an exercise's starter, if any. If they have changed both, it is
+/// the one that they used last.
+#[must_use]
+#[expect(clippy::disallowed_methods, reason = "this reads the learner's files")]
+pub fn written_language(workshop: &Workshop, exercise: &Exercise) -> Option<Language> {
+    let mut languages = [workshop.settings.language]
+        .into_iter()
+        .chain(Language::ALL);
+    languages.find(|language| {
+        let code = std::fs::read(workshop.file(exercise, *language));
+        code.is_ok_and(|code| code != exercise.starter(*language).as_bytes())
+    })
 }
 
 /// Checks the `format` key in the TOML settings of a learner's folder. Without that key, the folder has format 1.

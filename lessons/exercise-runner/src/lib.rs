@@ -14,6 +14,7 @@
 //! - [`check()`] runs the test layers in order: the task's examples, property tests, comparisons with the engine, a
 //!   cluster that uses the learner's [`Part`], and the time complexity. It reports only the first failure, shrunk
 //!   to a minimal case.
+//! - A replay runs a story with the learner's parts, so that they can watch their code in the store.
 //! - [`whole`] simulates a faulty network for exercises in which the learner implements a whole node.
 //! - [`Workshop`] manages the learner's exercise folder.
 //! - [`lint()`](lint::lint) validates the exercises themselves.
@@ -54,6 +55,7 @@ mod results;
 mod script_run;
 mod sheet;
 mod starter;
+mod story;
 mod suite;
 mod value;
 pub mod whole;

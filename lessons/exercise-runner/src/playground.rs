@@ -1,6 +1,7 @@
-//! The playground: a scratch file in each language for experimenting with the Kvorum bindings.
+//! Runs the learner's own programs: the playground, which is a scratch file in each language, and their own test in an
+//! exercise's file.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::error::ExerciseError;
 use super::harness::{Harness, Ran};
@@ -21,6 +22,49 @@ pub fn playground_starter(language: Language, has_bindings: bool) -> &'static st
         (Language::Java, true) => include_str!("project/Playground.java"),
         (Language::Python, false) => include_str!("project/standalone/playground.py"),
         (Language::Java, false) => include_str!("project/standalone/Playground.java"),
+    }
+}
+
+/// Says how to add a test to an exercise's file. Its indented lines are code.
+#[must_use]
+pub fn own_test_advice(language: Language) -> &'static str {
+    match language {
+        Language::Python => {
+            "Run executes your file as a program, and shows what it prints. To try your code, add a test at the end of \
+             the file. The checks skip it.\n\n    if __name__ == \"__main__\":\n        print(\"Call your code here\")"
+        }
+        Language::Java => {
+            "Run executes your file as a program, and shows what it prints. To try your code, add a test to the file's \
+             first class. The checks skip it.\n\n    public static void main(String[] args) {\n        \
+             System.out.println(\"Call your code here\");\n    }"
+        }
+    }
+}
+
+/// Runs an exercise's file as a program. A Java file without a `main` method prints nothing, as a Python file would.
+///
+/// # Errors
+/// Returns the errors of [`Harness::run`].
+#[expect(clippy::disallowed_methods, reason = "this reads the learner's file")]
+pub fn run_own_test(
+    harness: &Harness,
+    file: &Path,
+    library: Option<&Path>,
+) -> Result<Ran, ExerciseError> {
+    let code = std::fs::read(file).map_err(ExerciseError::map_io_error(file))?;
+    let code = String::from_utf8_lossy(&code);
+    let words = Vec::from_iter(
+        code.split(|c: char| !c.is_alphanumeric())
+            .filter(|it| !it.is_empty()),
+    );
+    let has_main = words.windows(2).any(|pair| pair == ["void", "main"]);
+    match harness.language() == Language::Java && !has_main {
+        true => Ok(Ran {
+            printed: String::new(),
+            more: 0,
+            failure: None,
+        }),
+        false => harness.run(file, library),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Handles `POST /api/exercise/check` and `run`. Only one request runs at a time, and the Python or Java process is
+//! Handles the calls that run the learner's code. Only one request runs at a time, and the Python or Java process is
 //! reused between requests.
 //!
 //! The learner's program is stopped if the page cancels the request or is closed.
@@ -13,10 +13,17 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::{self, MethodRouter};
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check as run};
+use kvorum_lessons::exercise::internal::{
+    Story, StoryPart, run_own_test, take_printed_lines, written_language,
+};
+use kvorum_lessons::exercise::{
+    Checked, Exercise, ExerciseError, Harness, Language, Sheet, WORKSHOP, Workshop, check as run,
+};
 use kvorum_lessons::hunt::Hunt;
+use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{Clock as _, SystemClock};
 use kvorum_study::exercise::{PageCheck, PageTask};
+use kvorum_study::internal::{program_json, replay_json, story_for_task};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -70,12 +77,13 @@ impl SolutionRunner {
         done
     }
 
+    /// Returns the result, and the first lines that the learner's code printed.
     fn check_solution(
         &self,
         sheet: &Sheet,
         cache: &Path,
         stop: Stop,
-    ) -> Result<Checked, ExerciseError> {
+    ) -> Result<(Checked, Vec<String>), ExerciseError> {
         *lock_ignoring_poison(&self.doing) = (0, String::new());
         let mut begun = 0;
         let mut hear = |test: &str| {
@@ -84,8 +92,41 @@ impl SolutionRunner {
         };
         let (exercise, file, seed) = (sheet.exercise, &sheet.file, sheet.seed);
         self.with_harness(sheet.language, cache, stop, |harness| {
+            // The harness may still hold the output of an earlier request.
+            take_printed_lines(harness);
             let checked = run(exercise, harness, file, seed, &mut hear)?;
-            sheet.save_test(&checked, harness).map(|()| checked)
+            let printed = take_printed_lines(harness);
+            sheet.save_test(&checked, harness)?;
+            Ok((checked, printed))
+        })
+    }
+
+    /// Runs a story with the learner's files for the `written` exercises, of which there must be at least one.
+    fn replay(
+        &self,
+        story: &'static Story,
+        written: &[(&'static Exercise, Language)],
+        workshop: &Workshop,
+        stop: &Stop,
+    ) -> Result<Value, ExerciseError> {
+        let (first, cache) = (written[0].1, workshop.internal_dir());
+        self.with_harness(first, &cache, stop.clone(), |usual| {
+            let (mut other, mut parts) = (None, Vec::new());
+            for &(exercise, language) in written {
+                if language != first && other.is_none() {
+                    let mut harness = Harness::start(language, &cache)?;
+                    harness.set_stopper(stop.clone());
+                    other = Some(Arc::new(Mutex::new(harness)));
+                }
+                let harness = other.as_ref().filter(|_| language != first);
+                let file = workshop.file(exercise, language);
+                parts.push(StoryPart::from_file(
+                    exercise,
+                    harness.unwrap_or(usual),
+                    file,
+                )?);
+            }
+            replay_json(story, &parts)
         })
     }
 
@@ -110,14 +151,11 @@ impl Exercises {
         json!({ "hold": hold, "test": test })
     }
 
-    /// Runs the playground's file.
-    pub(super) fn run_playground(
-        &self,
-        wanted: &RequestedTask,
-        stop: Stop,
-    ) -> Result<Value, HttpError> {
-        if !matches!(wanted.task, PageTask::Playground) {
-            let wanted = "only the playground can be run; use Check for an exercise";
+    /// Runs the file of the playground or of an exercise as a program.
+    pub(super) fn run_program(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+        let wanted = &RequestedTask::from_request(sent)?;
+        if matches!(wanted.task, PageTask::Hunt(_)) {
+            let wanted = "a bug hunt can only be checked";
             return Err(http_error(StatusCode::NOT_FOUND, wanted));
         }
         let workshop = self.open_workspace(wanted)?;
@@ -127,23 +165,55 @@ impl Exercises {
         let ran = self
             .runner
             .with_harness(language, &workshop.internal_dir(), stop, |harness| {
-                lock_ignoring_poison(harness).run(&file, library.as_deref())
+                let harness = lock_ignoring_poison(harness);
+                match wanted.task {
+                    PageTask::Exercise(_) => run_own_test(&harness, &file, library.as_deref()),
+                    _ => harness.run(&file, library.as_deref()),
+                }
             });
         let ran = ran.map_err(unavailable_error)?;
-        Ok(json!({
-            "printed": ran.printed,
-            "more": ran.more,
-            "failure": ran.failure,
-            "advice": ran.advice(language),
-        }))
+        let advice = ran.advice(language);
+        Ok(program_json(wanted.task, language, &ran, advice.as_deref()))
+    }
+
+    /// Runs an exercise's story with the learner's file.
+    pub(super) fn replay_exercise(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+        let wanted = RequestedTask::from_request(sent)?;
+        let (exercise, story) = story_for_task(wanted.task)?;
+        let workshop = self.open_workspace(&wanted)?;
+        let written = [(exercise, wanted.language_or_default(&workshop))];
+        let told = self.runner.replay(story, &written, &workshop, &stop);
+        told.map_err(unavailable_error)
+    }
+
+    /// Runs the whole store with all the parts that the learner has passed.
+    pub(super) fn replay_store(&self, _sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+        let workshop = self.open_folder(WORKSHOP)?;
+        let items = self.answers.exercise_items().map_err(unavailable_error)?;
+        let written = Vec::from_iter(Story::with_exercises().filter_map(|(exercise, _)| {
+            let is_passed = items
+                .get(&exercise.card.id)
+                .is_some_and(ItemState::was_right);
+            Some((exercise, written_language(&workshop, exercise)?)).filter(|_| is_passed)
+        }));
+        if written.is_empty() {
+            let folder = self.display_path(workshop.root());
+            return Err(http_error(
+                StatusCode::UNPROCESSABLE_ENTITY,
+                format!(
+                    "The folder {folder} has no code for a part that you have passed. Write one there, or start `kvorum learn` in the folder that has your code."
+                ),
+            ));
+        }
+        let told = self
+            .runner
+            .replay(Story::whole_store(), &written, &workshop, &stop);
+        told.map_err(unavailable_error)
     }
 
     /// Checks the learner's file as it is saved on disk, and records the result.
-    pub(super) fn check_solution(
-        &self,
-        wanted: &RequestedTask,
-        stop: Stop,
-    ) -> Result<Value, HttpError> {
+    pub(super) fn check_solution(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+        let wanted = &RequestedTask::from_request(sent)?;
         let exercise = match wanted.task {
             PageTask::Exercise(exercise) => exercise,
             PageTask::Hunt(hunt) => return self.check_hunt(wanted, hunt, &stop),
@@ -164,7 +234,7 @@ impl Exercises {
             };
             Ok((sheet, workshop.internal_dir()))
         })?;
-        let checked = self
+        let (checked, printed) = self
             .runner
             .check_solution(&sheet, &cache, stop)
             .map_err(unavailable_error)?;
@@ -179,7 +249,10 @@ impl Exercises {
                 self.answers.save_attempt(&attempt)?;
             }
             workshop.save_settings().map_err(unavailable_error)?;
-            let (task, told) = (wanted.task, PageCheck::describe(exercise, &checked));
+            let (task, mut told) = (wanted.task, PageCheck::describe(exercise, &checked));
+            if checked.failure.is_none() {
+                told["output"] = printed.into();
+            }
             Ok(task.with_levels(told, sheet.language, (&before, &workshop.settings), now_ms))
         })
     }
@@ -214,7 +287,7 @@ pub(super) fn post_route(exercises: &Arc<Exercises>, handler: Handler) -> Method
     routing::post(answer).with_state(Arc::clone(exercises))
 }
 
-pub(super) type Handler = fn(&Exercises, &RequestedTask, Stop) -> Result<Value, HttpError>;
+pub(super) type Handler = fn(&Exercises, &Value, Stop) -> Result<Value, HttpError>;
 
 async fn run_exclusively(
     exercises: Arc<Exercises>,
@@ -222,7 +295,7 @@ async fn run_exclusively(
     bytes: Bytes,
     handler: Handler,
 ) -> Result<Response, HttpError> {
-    let wanted = RequestedTask::from_request(&parse_json_body(&headers, &bytes)?)?;
+    let sent = parse_json_body(&headers, &bytes)?;
     let turn = Arc::clone(&exercises.runner.room).acquire_owned();
     let Ok(Ok(room)) = tokio::time::timeout(TURN_WAIT, turn).await else {
         let busy = "another check is running; stop it, or wait for it to finish";
@@ -232,6 +305,6 @@ async fn run_exclusively(
         "the check failed with an internal error; please report the bug and include your file";
     let late =
         "the check timed out in the browser; run `kvorum exercise check` in a terminal instead";
-    let work = move |stop| handler(&exercises, &wanted, stop);
+    let work = move |stop| handler(&exercises, &sent, stop);
     run_stoppable(room, CHECK_WAIT, [crashed, late], work).await
 }

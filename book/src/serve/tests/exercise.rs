@@ -218,5 +218,60 @@ fn the_playground_runs_as_a_plain_program_without_checks_or_hints() {
     for action in ["check", "hint"] {
         assert_eq!(server.exercise(action, &about("playground")).0, 404);
     }
-    assert_eq!(server.exercise("run", &about("2.1")).0, 404);
+    assert_eq!(server.exercise("run", &about("hunt-3")).0, 404);
+}
+
+#[test]
+fn an_exercise_runs_its_own_test_and_a_pass_shows_what_it_printed() {
+    let server = Running::with_one_page();
+    let (_, file) = server.opened("2.2");
+    let (_, ran) = server.exercise("run", &about("2.2"));
+    assert!(ran["how_to_test"].to_string().contains("__main__"), "{ran}");
+    let solution = find("2.2").unwrap().solution(Language::Python);
+    let test = "print('loaded')\nif __name__ == '__main__':\n    print(jump_hash(42, 57))\n";
+    fs::write(file, format!("{solution}\n{test}")).unwrap();
+    let (_, ran) = server.exercise("run", &about("2.2"));
+    assert_eq!(ran["printed"], "loaded\n43\n", "{ran}");
+    assert_eq!(ran["how_to_test"], Value::Null);
+    // The second check reuses the process, and must not repeat the output of the first.
+    for _ in 0..2 {
+        let (_, told) = server.exercise("check", &about("2.2"));
+        assert_eq!(
+            (&told["passed"], &told["output"]),
+            (&json!(true), &json!(["loaded"]))
+        );
+    }
+}
+
+#[test]
+fn the_whole_store_runs_only_passed_parts_and_a_replay_records_no_attempt() {
+    let server = Running::with_one_page();
+    let internal =
+        |call: &str, sent: &Value| server.post(&format!("/api/internal/exercise/{call}"), sent);
+    let passed = || {
+        let (_, told) = internal("parts", &json!({}));
+        let parts = told["parts"].as_array().unwrap().iter();
+        Vec::from_iter(
+            parts
+                .filter(|it| it["is_passed"] == true)
+                .map(|it| it["name"].clone()),
+        )
+    };
+    for exercise in ["3.2", "8.1", "8.2"] {
+        server.solve(exercise);
+    }
+    let (_, told) = internal("replay", &about("8.2"));
+    assert_eq!(told["ends_well"], true, "{}", told["replay"]);
+    assert!(passed().is_empty());
+    assert_eq!(internal("replay-store", &json!({})).0, 422);
+    assert_eq!(internal("replay", &about("2.2")).0, 404);
+    for exercise in ["3.2", "8.1"] {
+        assert_eq!(server.exercise("check", &about(exercise)).1["passed"], true);
+    }
+    let (_, told) = internal("replay-store", &json!({}));
+    assert_eq!(told["ends_well"], true, "{}", told["replay"]);
+    assert_eq!(told["own_parts"], json!(passed()));
+    assert_eq!(passed().len(), 2);
+    // The process now holds two files, and a check must still use the right one.
+    assert_eq!(server.exercise("check", &about("3.2")).1["passed"], true);
 }

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use kvorum::base::stop::Stop;
+use kvorum_lessons::exercise::internal::{Story, StoryPart, WHOLE_STORE, take_printed_lines};
 use kvorum_lessons::exercise::lint::lint_embedded;
 use kvorum_lessons::exercise::{
     DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text,
@@ -11,7 +12,9 @@ use kvorum_quiz::AttemptKind;
 use kvorum_stage::{Declined, read};
 use serde_json::{Value, json};
 
+use super::program::program_json;
 use super::python::{PYODIDE, notify_test_started};
+use super::replay::{replay_json, store_parts_json, story_for_task};
 use super::{PageCheck, PageTask, passed_tasks};
 use crate::quiz::with_answer_log;
 use crate::{malformed, unknown};
@@ -28,7 +31,23 @@ pub(crate) fn handle_page_call(name: &str, request: &Value) -> Result<Value, Dec
     };
     let told = match name {
         "setup" => return Ok(EmbeddedPython::setup()),
-        "run" => return run_playground(draft_text(sent)?),
+        "run" if sent["exercise"].is_null() => {
+            return run_program(PageTask::Playground, draft_text(sent)?);
+        }
+        "run" => return run_program(task()?.0, draft_text(sent)?),
+        "replay" if sent["exercise"] == WHOLE_STORE => return replay_store(&sent["texts"]),
+        "replay" => {
+            let (exercise, story) = story_for_task(task()?.0)?;
+            let harness = exercise_harness(exercise)?;
+            let part = StoryPart::from_text(exercise, &harness, draft_text(sent)?);
+            return replay_json(story, &[part]).map_err(Declined::impossible);
+        }
+        "parts" => {
+            return with_answer_log(request, |store, _| {
+                let items = store.items(AttemptKind::Exercise);
+                Ok(store_parts_json(&items.map_err(Declined::impossible)?))
+            });
+        }
         "lint" => return lint_exercise(task()?.0, sent),
         "check" => {
             return Ok(json!(check_solution(
@@ -71,7 +90,11 @@ pub(crate) fn handle_page_call(name: &str, request: &Value) -> Result<Value, Dec
 }
 
 fn draft_text(sent: &Value) -> Result<&str, Declined> {
-    match sent["text"].as_str() {
+    code_text(&sent["text"])
+}
+
+fn code_text(text: &Value) -> Result<&str, Declined> {
+    match text.as_str() {
         Some(text) if text.len() <= DRAFT_BYTES_MAX => Ok(text),
         Some(_) => Err(Declined::new(
             Declined::TOO_LARGE,
@@ -108,6 +131,9 @@ fn check_solution(
     let checked = checked.map_err(Declined::impossible)?;
     let is_starter = text == exercise.starter(Language::Python);
     let mut check = PageCheck::for_exercise(exercise, &checked, is_starter, seed, now_ms);
+    if checked.failure.is_none() {
+        check.told["output"] = take_printed_lines(&harness).into();
+    }
     // Remove the report's line about the saved diagram, because the browser doesn't write that file.
     let run = checked.failure.and_then(|failure| failure.run);
     if let (Some(run), Some(details)) = (run, check.told["details"].as_array_mut()) {
@@ -116,16 +142,34 @@ fn check_solution(
     Ok(check)
 }
 
-fn run_playground(text: &str) -> Result<Value, Declined> {
-    let ran = PYODIDE.run("playground.py", text);
-    let ran = ran.map_err(Declined::impossible)?;
+fn replay_store(texts: &Value) -> Result<Value, Declined> {
+    let harness = Arc::new(Mutex::new(Harness::embedded(PYODIDE)));
+    let mut parts = Vec::new();
+    for (exercise, _) in Story::with_exercises() {
+        if let Some(text) = texts.get(&exercise.card.id) {
+            parts.push(StoryPart::from_text(exercise, &harness, code_text(text)?));
+        }
+    }
+    if parts.is_empty() {
+        return Err(Declined::impossible(
+            "This browser has no Python code for a part that you have passed. Open one of the exercises, and write it here.",
+        ));
+    }
+    replay_json(Story::whole_store(), &parts).map_err(Declined::impossible)
+}
+
+fn run_program(task: PageTask, text: &str) -> Result<Value, Declined> {
+    let name = match task {
+        PageTask::Exercise(exercise) => exercise.card.file(Language::Python),
+        PageTask::Playground => "playground.py",
+        PageTask::Hunt(_) => return Err(unknown("a bug hunt can only be checked")),
+    };
+    let ran = PYODIDE.run(name, text).map_err(Declined::impossible)?;
     let advice = ran.advice(Language::Python).map(|_| {
         "The `kvorum` package isn't available in the browser. To use it, install it with pip and run `kvorum learn`. \
          To experiment with a cluster here, use the cluster player."
     });
-    Ok(
-        json!({ "printed": ran.printed, "more": ran.more, "failure": ran.failure, "advice": advice }),
-    )
+    Ok(program_json(task, Language::Python, &ran, advice))
 }
 
 /// Lints an exercise with all of its mutants or, if `mutant` is a number, with the one that it selects.

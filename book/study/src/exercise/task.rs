@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use kvorum_lessons::exercise::internal::Story;
 use kvorum_lessons::exercise::{self, Exercise, Language, Settings};
 use kvorum_lessons::hunt::{self, Hunt};
 use kvorum_quiz::learner::ItemState;
@@ -116,6 +117,7 @@ impl PageTask {
                     "task": task,
                     "file": exercise.card.file(language),
                     "needs_threads": exercise.needs_threads(),
+                    "story": Story::for_exercise(exercise).map(|it| &it.title),
                     "levels": self.levels(language, settings, now_ms),
                 })
             }

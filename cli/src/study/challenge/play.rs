@@ -186,6 +186,7 @@ impl Attempt<'_> {
             Some(debrief) => {
                 let status = load_progress(self.db, terminal)?.status(&self.challenge.outline.id);
                 report::print_pass(status, debrief, verdict.is_provisional, terminal)?;
+                report::offer_exercise(&self.challenge.outline.id, terminal)?;
                 searches::resume(self.db)?;
             }
             None => terminal.print_prose(

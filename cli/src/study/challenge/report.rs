@@ -5,10 +5,11 @@ use std::io::Write as _;
 use anstyle::Style;
 use kvorum_challenges::internal::{
     AnswerEdit, ChallengeDebrief, ChallengeReply, ChallengeStatus, ChallengeVerdict, ClaimStatus,
-    DesignChallenge, GoalResult, outline_store,
+    DesignChallenge, GoalResult, outline_store, stage_exercise,
 };
 use kvorum_design::internal::format_dollars;
 use kvorum_design_check::internal::{caption_with_wait, counterexample_steps};
+use kvorum_lessons::exercise::find;
 
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal};
 use crate::exit::Stop;
@@ -261,6 +262,15 @@ pub(super) fn print_offer(
         }
     }
     Ok(())
+}
+
+/// Offers the exercise in which the learner writes the part that a challenge adds, if there is one.
+pub(super) fn offer_exercise(challenge: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+    let Some(exercise) = stage_exercise(challenge).and_then(find) else {
+        return Ok(());
+    };
+    let command = format!("kvorum exercise start {}", exercise.card.number);
+    terminal.suggest_command("\nTo write this part in Python or Java: ", &command)
 }
 
 pub(super) fn print_pass(

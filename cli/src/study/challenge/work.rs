@@ -228,6 +228,7 @@ impl<'a> OpenChallenge<'a> {
             verdict.is_provisional,
             terminal,
         )?;
+        report::offer_exercise(id, terminal)?;
         if verdict.is_provisional && mode == InputMode::ByCommand {
             terminal.suggest_command("\nTo finish the search now: ", "kvorum challenge check")?;
         }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use anstyle::Style;
+use kvorum_lessons::exercise::internal::{Story, take_printed_lines};
 use kvorum_lessons::exercise::{
     Checked, Exercise, Failure, Happened, Harness, Sheet, Tested, Workshop, check as run,
 };
@@ -43,15 +44,19 @@ pub(super) fn check_solution(
             holds += 1;
         },
     );
+    let printed = take_printed_lines(&harness);
     let checked = checked.and_then(|checked| sheet.save_test(&checked, &harness).map(|()| checked));
     line.finish_and_clear();
-    save_and_print_result(
-        sheet,
-        &checked.map_err(environment_error)?,
-        workshop,
-        db,
-        terminal,
-    )
+    let checked = checked.map_err(environment_error)?;
+    // A failure's report has the output of its own case.
+    if checked.failure.is_none() && !printed.is_empty() {
+        writeln!(terminal, "Your code printed:")?;
+        for line in printed {
+            writeln!(terminal, "    {}", printable(&line))?;
+        }
+        writeln!(terminal)?;
+    }
+    save_and_print_result(sheet, &checked, workshop, db, terminal)
 }
 
 /// Formats the status line for a running check, in which `holds` tests have passed so far.
@@ -95,6 +100,10 @@ pub(super) fn save_and_print_result(
             let course = Course::load(&workshop, db, terminal)?;
             writeln!(terminal)?;
             debug::suggest_torture_command(sheet.exercise, terminal)?;
+            if Story::for_exercise(sheet.exercise).is_some() {
+                let replay = format!("kvorum exercise replay {}", sheet.exercise.card.number);
+                terminal.suggest_command("See it run in the store: ", &replay)?;
+            }
             let next = course.recommend_next(Some(sheet.exercise));
             print_next_exercise(next.as_ref(), InputMode::ByCommand, terminal)?;
         }

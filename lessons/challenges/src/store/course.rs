@@ -136,6 +136,20 @@ pub fn part_origins(branch: StoreBranch) -> BTreeMap<&'static str, &'static str>
     origins
 }
 
+/// Returns the ID of the exercise that builds a part that this challenge adds to the course's own store, if any does.
+#[must_use]
+pub fn stage_exercise(id: &str) -> Option<&'static str> {
+    let mut paths = COURSE
+        .stores
+        .keys()
+        .map(|branch| course_stages(*branch, id));
+    let stages = paths.find(|stages| stages.last().is_some_and(|it| it.id == id))?;
+    let before = build_model(&stages[..stages.len() - 1]);
+    let added = build_model(&stages).parts_beyond(&before);
+    let mut exercises = added.into_iter().map(|it| it.exercise.as_str());
+    exercises.find(|it| !it.is_empty())
+}
+
 /// Returns the course's own store after a challenge.
 #[must_use]
 pub fn model_design(branch: StoreBranch, last_id: &str) -> DesignDrawing {

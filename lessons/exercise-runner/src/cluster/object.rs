@@ -15,6 +15,7 @@ use crate::check::{FailedCase, FailureCause, PRINTED_CHARS_MAX, lock_harness};
 use crate::error::ExerciseError;
 use crate::form::{Step, Wrong};
 use crate::harness::Harness;
+use crate::story::CallLog;
 use crate::value::Value;
 
 /// The connection between one cluster run and the learner's process. Clones share the same run.
@@ -24,6 +25,8 @@ pub struct Stage(Arc<Inner>);
 #[derive(Debug)]
 struct Inner {
     solution: Solution,
+    /// The harness's slot that holds the learner's file.
+    slot: usize,
     stop: Stop,
     state: Mutex<State>,
 }
@@ -47,13 +50,32 @@ pub(super) struct State {
     pub(super) remark: Option<String>,
     pub(super) printed: String,
     pub(super) more: u64,
+    /// The calls that a replay shows.
+    log: Option<CallLog>,
 }
 
 impl Stage {
     /// Creates the state for a cluster run that can be ended through `stop`.
     pub(super) fn new(harness: &Arc<Mutex<Harness>>, stop: Stop) -> Self {
+        Self::in_slot(harness, stop, 0)
+    }
+
+    /// Creates the state of one part in a replay, which records every call in `log`.
+    pub(crate) fn logged(
+        harness: &Arc<Mutex<Harness>>,
+        stop: Stop,
+        slot: usize,
+        log: CallLog,
+    ) -> Self {
+        let stage = Self::in_slot(harness, stop, slot);
+        stage.lock_state().log = Some(log);
+        stage
+    }
+
+    fn in_slot(harness: &Arc<Mutex<Harness>>, stop: Stop, slot: usize) -> Self {
         Self(Arc::new(Inner {
             solution: Solution::Harness(Arc::clone(harness)),
+            slot,
             stop,
             state: Mutex::default(),
         }))
@@ -62,6 +84,7 @@ impl Stage {
     pub(super) fn in_process(solution: InProcessSolution, stop: Stop) -> Self {
         Self(Arc::new(Inner {
             solution: Solution::InProcess(Arc::new(solution)),
+            slot: 0,
             stop,
             state: Mutex::default(),
         }))
@@ -72,6 +95,16 @@ impl Stage {
             Solution::InProcess(solution) => Some(solution),
             Solution::Harness(_) => None,
         }
+    }
+
+    /// Runs `work` on the log of calls, if there is one.
+    pub(crate) fn with_log<T>(&self, work: impl FnOnce(&mut CallLog) -> T) -> Option<T> {
+        self.lock_state().log.as_mut().map(work)
+    }
+
+    /// Returns the diagnostic that an adapter has recorded, if any.
+    pub(crate) fn diagnostic(&self) -> Option<String> {
+        self.lock_state().remark.clone()
     }
 
     pub(super) fn lock_state(&self) -> MutexGuard<'_, State> {
@@ -118,7 +151,11 @@ impl Stage {
             }
         };
         let calls: Vec<Step> = steps.iter().map(|step| step.clone().on(object)).collect();
-        let mut replies = match lock_harness(harness).calls(&calls) {
+        let mut harness = lock_harness(harness);
+        harness.select_slot(self.0.slot);
+        let replies = harness.calls(&calls);
+        drop(harness);
+        let mut replies = match replies {
             Ok(replies) => replies,
             Err(error) => {
                 self.stop_run(Err(error));
@@ -126,7 +163,10 @@ impl Stage {
             }
         };
         let mut state = self.lock_state();
-        for reply in &replies {
+        for (call, reply) in calls.iter().zip(&replies) {
+            if let Some(log) = &mut state.log {
+                log.record(call, reply);
+            }
             if state.printed.len() < PRINTED_CHARS_MAX {
                 state.printed.push_str(&reply.printed);
             }

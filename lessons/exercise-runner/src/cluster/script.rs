@@ -119,7 +119,7 @@ impl CheckRunner<'_> {
     }
 
     /// Returns the exception, timeout or invalid result that stopped a run, if there was one.
-    fn take_stopping_failure(
+    pub(crate) fn take_stopping_failure(
         &self,
         stage: &Stage,
         test: &str,

@@ -84,7 +84,11 @@ public final class Harness {
     private final long limitNanos;
     private final Thread caller = Thread.currentThread();
     private final Printed printed = new Printed();
-    private final Map<Long, Object> objects = new HashMap<>();
+    /** The slots apart from the selected one, whose contents are in the fields below. */
+    private final Map<Long, Slot> otherSlots = new HashMap<>();
+
+    private long slot;
+    private Map<Long, Object> objects = new HashMap<>();
     private Class<?> made;
     private Class<?> adapter;
     private boolean hasObjects;
@@ -97,6 +101,15 @@ public final class Harness {
     private volatile long due;
     /** And how much of the processor it may have taken by then: on a busy machine a call waits for its turn. */
     private volatile long dueOfProcessor;
+
+    /** One loaded file and its objects. */
+    private record Slot(
+            Map<Long, Object> objects,
+            Class<?> made,
+            Class<?> adapter,
+            boolean hasObjects,
+            Path classes,
+            URLClassLoader libraryLoader) {}
 
     private Harness(PrintStream told, long limitNanos) {
         this.told = told;
@@ -134,7 +147,7 @@ public final class Harness {
         for (String line = asked.readLine(); line != null; line = asked.readLine()) {
             harness.follow((List<?>) new Json(line).value());
         }
-        harness.forget();
+        harness.forgetAll();
         Runtime.getRuntime().halt(0);
     }
 
@@ -174,10 +187,28 @@ public final class Harness {
                 answer.put("restart", true);
                 printed.addTo(answer);
                 tell(answers + (answers.isEmpty() ? "[" : ",") + Json.text(answer) + "]");
-                forget();
+                forgetAll();
                 Runtime.getRuntime().halt(0);
             }
         }
+    }
+
+    private void select(long wanted) {
+        if (wanted == slot) {
+            return;
+        }
+        otherSlots.put(slot, new Slot(objects, made, adapter, hasObjects, classes, libraryLoader));
+        Slot next = otherSlots.remove(wanted);
+        if (next == null) {
+            next = new Slot(new HashMap<>(), null, null, false, null, null);
+        }
+        slot = wanted;
+        objects = next.objects();
+        made = next.made();
+        adapter = next.adapter();
+        hasObjects = next.hasObjects();
+        classes = next.classes();
+        libraryLoader = next.libraryLoader();
     }
 
     private void beginCall() {
@@ -187,6 +218,7 @@ public final class Harness {
 
     private Map<String, Object> answer(Map<?, ?> order) {
         printed.reset();
+        select(order.get("slot") instanceof Long wanted ? wanted : 0);
         Map<String, Object> answer = new LinkedHashMap<>();
         try {
             if (order.get("load") instanceof Map<?, ?> load) {
@@ -242,7 +274,7 @@ public final class Harness {
 
     /** Compiles the learner's file and makes its class ready; gives the compiler's words where it does not compile. */
     private String load(String file, String make, String adapterSource, List<Path> libraries) throws Exception {
-        forget();
+        forget(classes, libraryLoader);
         objects.clear();
         try {
             classes = Files.createTempDirectory("kvorum-classes");
@@ -372,7 +404,12 @@ public final class Harness {
         };
     }
 
-    private void forget() {
+    private void forgetAll() {
+        forget(classes, libraryLoader);
+        otherSlots.values().forEach(other -> forget(other.classes(), other.libraryLoader()));
+    }
+
+    private static void forget(Path classes, URLClassLoader libraryLoader) {
         if (classes == null) {
             return;
         }

@@ -19,7 +19,7 @@ import threading
 import time
 import traceback
 import types
-from collections import ChainMap
+from collections import ChainMap, defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from random import Random
@@ -252,6 +252,8 @@ class Responder:
 
     def __init__(self) -> None:
         self.learner = Learner()
+        # Each slot holds one file. `learner` is the slot of the latest order.
+        self.slots = defaultdict(Learner, {0: self.learner})
         self.printed = Printed()
         self.answers: list[str] = []
 
@@ -268,6 +270,7 @@ class Responder:
         end = time.monotonic() + timer.limit_s
         for order in orders:
             sys.stdout = sys.stderr = self.printed = Printed()
+            self.learner = self.slots[order.get("slot", 0)]
             answer = guarded(partial(follow, order, self.learner), self.learner, timer)
             self.add(answer)
             goes_on = "value" in answer or ("raised" in answer and order.get("may_raise"))

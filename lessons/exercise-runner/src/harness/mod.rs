@@ -2,6 +2,9 @@
 //!
 //! Each call has a time limit, the process has a memory limit, and output is truncated. If the process exits for any
 //! reason, the next call starts a new one and reloads the file.
+//!
+//! A process has numbered *slots*, which each hold one file and its objects. Only a replay of several parts uses any but the
+//! first.
 
 mod embedded;
 mod jdk;
@@ -10,6 +13,7 @@ mod process;
 mod program;
 mod runtime;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use kvorum::base::stop::Stop;
@@ -22,7 +26,7 @@ pub use self::program::Ran;
 use self::runtime::Runtime;
 use super::check::FailingCase;
 use super::error::ExerciseError;
-use super::failure::Frame;
+use super::failure::{Frame, truncate};
 use super::form::Step;
 use super::language::Language;
 use super::value::Value;
@@ -31,13 +35,21 @@ use super::value::Value;
 pub const CALL_SECONDS_MAX: u32 = 2;
 /// The memory limit for the learner's code, in MiB.
 pub const MEMORY_MIB_MAX: u32 = 512;
+/// The most lines of output that are kept across calls, and the most characters of each.
+const KEPT_LINES_MAX: usize = 20;
+const KEPT_LINE_CHARS_MAX: usize = 400;
 
 /// A Python or Java child process that loads a learner's file and runs calls on it.
 #[derive(Debug)]
 pub struct Harness {
     transport: HarnessTransport,
+    /// The slot that loads and calls go to, its file, and the files in the other slots.
+    slot: usize,
     source: Option<Source>,
+    other_sources: BTreeMap<usize, Source>,
     stop: Stop,
+    /// The first lines that the learner's code has printed, and the number of later ones.
+    printed: (Vec<String>, u64),
     /// The inputs of the latest failure that a check reported since the file was loaded.
     pub(crate) failing_case: Option<FailingCase>,
 }
@@ -110,38 +122,67 @@ impl Harness {
     /// can't be written.
     pub fn start(language: Language, cache: &Path) -> Result<Self, ExerciseError> {
         let (runtime, process) = Runtime::find_and_start(language, cache)?;
-        Ok(Self {
-            transport: HarnessTransport::Child {
-                runtime,
-                process: Some(process),
-            },
+        Ok(Self::new(HarnessTransport::Child {
+            runtime,
+            process: Some(process),
+        }))
+    }
+
+    fn new(transport: HarnessTransport) -> Self {
+        Self {
+            transport,
+            slot: 0,
             source: None,
+            other_sources: BTreeMap::new(),
             stop: Stop::default(),
+            printed: Default::default(),
             failing_case: None,
-        })
+        }
     }
 
     /// Creates a harness that needs no process, disk or system clock. Use it with [`check_text`](crate::check_text).
     #[must_use]
     pub fn embedded(python: EmbeddedPython) -> Self {
         crate::budget::set_clock(python.clock);
-        Self {
-            transport: HarnessTransport::Embedded(python),
-            source: None,
-            stop: Stop::default(),
-            failing_case: None,
-        }
+        Self::new(HarnessTransport::Embedded(python))
     }
 
     /// Creates a harness whose calls run in the learner's own test, where a debugger can stop them. `exchange` sends a
     /// line of JSON to the test and returns its reply, or `None` if the test has ended. Calls have no time limit.
     #[must_use]
     pub fn attached(language: Language, exchange: fn(&str) -> Option<String>) -> Self {
-        Self {
-            transport: HarnessTransport::Attached { language, exchange },
-            source: None,
-            stop: Stop::default(),
-            failing_case: None,
+        Self::new(HarnessTransport::Attached { language, exchange })
+    }
+
+    /// Sends later loads and calls to another slot. A process that restarts reloads only the selected one.
+    pub(crate) fn select_slot(&mut self, slot: usize) {
+        if slot != self.slot {
+            let previous = core::mem::replace(&mut self.source, self.other_sources.remove(&slot));
+            self.other_sources
+                .extend(previous.map(|it| (self.slot, it)));
+            self.slot = slot;
+        }
+    }
+
+    /// Returns the first lines that the learner's code has printed since the last call of this method.
+    pub(crate) fn take_printed_lines(&mut self) -> Vec<String> {
+        let (mut lines, more) = core::mem::take(&mut self.printed);
+        match more {
+            0 => {}
+            1 => lines.push("... and 1 more line".to_owned()),
+            _ => lines.push(format!("... and {more} more lines")),
+        }
+        lines
+    }
+
+    fn keep_printed_lines(&mut self, reply: &Reply) {
+        let (lines, more) = &mut self.printed;
+        *more += reply.more;
+        for line in reply.printed.lines() {
+            match lines.len() < KEPT_LINES_MAX {
+                true => lines.push(truncate(line, KEPT_LINE_CHARS_MAX)),
+                false => *more += 1,
+            }
         }
     }
 
@@ -375,6 +416,21 @@ impl Harness {
     /// Sends a batch of requests and returns the replies to a non-empty prefix of them. The inner `Err` describes why
     /// the process didn't reply.
     fn send_batch(
+        &mut self,
+        mut orders: Vec<Json>,
+        more_seconds: u32,
+    ) -> Result<Result<Vec<Reply>, Reply>, ExerciseError> {
+        for order in orders.iter_mut().filter(|_| self.slot > 0) {
+            order["slot"] = self.slot.into();
+        }
+        let replies = self.exchange_batch(orders, more_seconds)?;
+        for reply in replies.iter().flatten() {
+            self.keep_printed_lines(reply);
+        }
+        Ok(replies)
+    }
+
+    fn exchange_batch(
         &mut self,
         orders: Vec<Json>,
         more_seconds: u32,

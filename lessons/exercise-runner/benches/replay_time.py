@@ -1,0 +1,66 @@
+"""Measures the processor time of each replay, and fails if one is over its target. It needs Linux or macOS, and a JDK.
+
+    python3 lessons/exercise-runner/benches/replay_time.py [KVORUM]
+
+KVORUM is the command to measure. The default is the variable of that name, or else `kvorum` on the PATH.
+"""
+
+from __future__ import annotations
+
+import os
+import resource
+import statistics
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import tomllib
+
+TARGET_SECONDS = {"python": 2.0, "java": 4.0}
+ROUNDS = 3
+STORIES = Path(__file__).parent.parent / "stories.toml"
+
+
+def run(kvorum: str, folder: Path, *arguments: str) -> tuple[str, float]:
+    """Returns the output of an exercise command, and the processor seconds that it and its children used."""
+    command = [kvorum, "--db", str(folder / "record.sqlite"), "exercise", *arguments]
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    if done.returncode != 0:
+        sys.exit(f"{' '.join(command)} failed:\n{done.stdout}{done.stderr}")
+    return done.stdout, after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def write_solution(kvorum: str, folder: Path, exercise: str, language: str) -> None:
+    run(kvorum, folder, "start", exercise, "--lang", language)
+    source = next(STORIES.parent.parent.glob(f"*/exercises/{exercise}"))
+    name = tomllib.loads((source / "exercise.toml").read_text())[language]
+    # The starter's lines are comments in this file, so it runs as the solution.
+    next(folder.rglob(name)).write_text(next((source / language).glob("solution.*")).read_text())
+
+
+def main() -> None:
+    if len(sys.argv) > 2:
+        sys.exit(__doc__)
+    kvorum = sys.argv[1] if len(sys.argv) == 2 else os.environ.get("KVORUM", "kvorum")
+    kvorum = str(Path(kvorum).resolve()) if os.sep in kvorum else kvorum
+    exercises = [story["id"] for story in tomllib.loads(STORIES.read_text())["story"] if "part" in story]
+    replays = {name: [name] for name in exercises} | {"all together": exercises}
+    is_over = False
+    for language, target in TARGET_SECONDS.items():
+        with tempfile.TemporaryDirectory() as name:
+            folder = Path(name)
+            for exercise in exercises:
+                write_solution(kvorum, folder, exercise, language)
+            for title, names in replays.items():
+                rounds = [run(kvorum, folder, "replay", *names, "--lang", language)[1] for _ in range(ROUNDS)]
+                seconds = statistics.median(rounds)
+                is_over |= seconds > target
+                print(f"{language:<8}{title:<16}{seconds:5.2f} s  (the target is {target:.0f} s)")
+    sys.exit(is_over)
+
+
+if __name__ == "__main__":
+    main()
