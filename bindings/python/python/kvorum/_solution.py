@@ -1,4 +1,7 @@
-"""Calls the solution to an exercise for a cluster. The exercise runner's `cluster/in_process.rs` describes the requests."""
+"""Calls the solution to an exercise for a cluster.
+
+The exercise runner's `cluster/in_process.rs` describes the requests.
+"""
 
 import copy
 import dataclasses

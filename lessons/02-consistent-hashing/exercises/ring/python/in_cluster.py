@@ -1,7 +1,6 @@
 """Your ring chooses the replicas of each key. A node crashes, and then another one joins."""
 
 import kvorum
-
 from ring import Ring
 
 KEYS = [f"cart-{number}" for number in range(60)]

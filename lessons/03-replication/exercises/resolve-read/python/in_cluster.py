@@ -1,7 +1,6 @@
 """Your read plan repairs a replica that missed a write. Hints and anti-entropy are off, so nothing else can."""
 
 import kvorum
-
 import resolve_read
 
 with kvorum.Cluster(nodes=3, seed=7, conflict="lww", hints=False, repair=0, resolver=resolve_read) as cluster:

@@ -3,7 +3,6 @@
 from collections import Counter
 
 import kvorum
-
 from bloom import Bloom
 
 answers: Counter[bool] = Counter()

@@ -1,7 +1,6 @@
 """Your version vectors decide whether a write replaces a value or becomes its sibling."""
 
 import kvorum
-
 import version_vector
 
 with kvorum.Cluster(nodes=3, read=1, write=1, seed=7, versions=version_vector) as cluster:

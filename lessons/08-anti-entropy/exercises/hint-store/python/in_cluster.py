@@ -1,7 +1,6 @@
 """Your hint store delivers the writes that a replica missed. Anti-entropy is off, so nothing else can."""
 
 import kvorum
-
 from hint_store import HintStore
 
 with kvorum.Cluster(nodes=3, seed=7, repair=0, hints=HintStore) as cluster:

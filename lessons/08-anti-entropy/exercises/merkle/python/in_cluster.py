@@ -1,7 +1,6 @@
 """Anti-entropy uses your Merkle trees to find the write that a replica missed. Hints are off, and nobody reads."""
 
 import kvorum
-
 from merkle import Merkle
 
 with kvorum.Cluster(nodes=3, seed=7, conflict="lww", hints=False, repair=5, difference=Merkle) as cluster:
