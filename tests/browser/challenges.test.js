@@ -14,6 +14,7 @@ import {
 } from "./boards.js";
 import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
+import { deployments } from "./sweeps.js";
 
 const HEADING_RULES = ["heading-order", "aria-allowed-role"];
 const COMMON = { stepped: true, serviceWorkers: "block" };
@@ -29,7 +30,7 @@ const isInView = async (locator) => {
   assert.ok(isOnTop, `${locator} is hidden`);
 };
 
-for (const isStatic of [false, true])
+for (const isStatic of deployments("served"))
   describe(isStatic ? "the static site" : "kvorum learn", () => {
     let page, wrong, close, site;
 

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
 import { host, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
+import { deployments } from "./sweeps.js";
 
 const PHONE = { width: 390, height: 664 };
 const LARGEST_STORE =
   "wal, sstables, compaction, bloom filters, tombstones, ttls, ring, vnodes, partition map, replication, zones, quorums, " +
   "sloppy quorums, vector clocks, request ids, gossip, hints, read repair, merkle trees";
 
-for (const isStatic of [false, true])
+for (const isStatic of deployments("served"))
   describe(isStatic ? "the static site" : "kvorum learn", () => {
     let page, wrong, close, site;
     before(async () => {

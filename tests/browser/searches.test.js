@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { control, press, reachChallenge, solveChallenge } from "./boards.js";
 import { staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
+import { deployments } from "./sweeps.js";
 
 /** A failover can promote the replica that lacks a write, but it doesn't in the story. */
 const LUCKY_ANSWER = "a primary with W = 2";
@@ -26,7 +27,7 @@ const controlSearches = (key) => {
     address === "/api/internal/search" ? released().then(() => fetch(address, options)) : fetch(address, options);
 };
 
-for (const isStatic of [false, true])
+for (const isStatic of deployments("static"))
   describe(isStatic ? "the static site, offline" : "kvorum learn", () => {
     let page, wrong, close;
     before(async () => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
-import { EXHAUSTIVE } from "./sweeps.js";
+import { deployments, EXHAUSTIVE } from "./sweeps.js";
 
 const LESSON = "03-replication.html";
 const PHONE = { width: 360, height: 640 };
@@ -32,7 +32,7 @@ const answerQuestion = async (question) => {
   if (kind === "short") await press("Confirm these points");
 };
 
-for (const isStatic of [false, true])
+for (const isStatic of deployments("static"))
   describe(isStatic ? "the static site" : "kvorum learn", () => {
     let page, wrong, close;
     /** @type {string[]} */

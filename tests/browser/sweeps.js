@@ -5,6 +5,13 @@ import { join } from "node:path";
 export const EXHAUSTIVE = Boolean(process.env.EXHAUSTIVE || process.env.FULL);
 
 /**
+ * Returns the ways to serve a page that a file's tests repeat over, as values of `isStatic`. The two run the same scripts,
+ * so only an exhaustive run tries both.
+ * @param {"static" | "served"} usual
+ */
+export const deployments = (usual) => (EXHAUSTIVE ? [false, true] : [usual === "static"]);
+
+/**
  * Returns a few of the items, in their order, that together have every kind. An exhaustive run gets all of them.
  * @template T @param {T[]} items @param {(item: T) => string[]} kindsOf @returns {T[]}
  */

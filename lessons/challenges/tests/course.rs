@@ -26,6 +26,13 @@ fn is_exhaustive() -> bool {
     std::env::var_os("EXHAUSTIVE").is_some()
 }
 
+/// Keeps every item if `EXHAUSTIVE` is set, and otherwise one in `SAMPLE_STEP`. Each `turn` keeps different ones.
+fn sample<T>(items: impl IntoIterator<Item = T>, turn: usize) -> impl Iterator<Item = T> {
+    const SAMPLE_STEP: usize = 5;
+    let step = if is_exhaustive() { 1 } else { SAMPLE_STEP };
+    items.into_iter().skip(turn % step).step_by(step)
+}
+
 /// Runs only each requirement's story, which is all that a learner waits for.
 fn briefly<T>(work: impl FnOnce() -> T) -> T {
     provisionally(work)
@@ -519,7 +526,7 @@ fn answers_in_other_words_make_the_changes_that_they_mean() {
 #[test]
 fn no_wrong_or_negated_answer_passes() {
     let (mut flaws, wrong) = (Vec::new(), include_str!("wrong-answers.txt"));
-    for outline in course_order() {
+    for (at, outline) in course_order().enumerate() {
         let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
         let listed = wrong
             .lines()
@@ -533,7 +540,7 @@ fn no_wrong_or_negated_answer_passes() {
             ]
             .map(|it| it.replace("{}", words))
         });
-        for words in listed.map(str::to_owned).chain(negated) {
+        for words in sample(listed.map(str::to_owned).chain(negated), at) {
             let edit = insist(&challenge, &words).0.edit;
             if edit.is_changed
                 && briefly(|| missed(&challenge, &edit.text)).is_empty()
@@ -950,7 +957,8 @@ fn no_request_for_help_changes_a_store() {
         let text = challenge.opening().text;
         // Every other request comes while the challenge's choices are open.
         let pending = [None, challenge.reply(&text, "xyzzy", None).pending];
-        for (request, open) in requests.iter().zip(pending.iter().cycle().skip(at % 2)) {
+        for (request, open) in sample(requests.iter().zip(pending.iter().cycle().skip(at % 2)), at)
+        {
             let words = request.replace("{}", answer.trim_start_matches("Add "));
             let reply = challenge.reply(&text, &words, open.as_ref());
             let offers_help = reply.wants_help.is_some() || !reply.choices.is_empty();
