@@ -150,6 +150,20 @@ inStore("an experiment survives an edit and a reload, and travels in a link", li
   await attempt(other, "Undo the last move", "Your 3 moves ran again");
 });
 
+inStore("a day outlasts a hint, and an edit reads before it writes", linkTo(HINTED), LAPTOP, async (page) => {
+  const replica = page.locator("[data-seat]", { hasText: "replica" }).last();
+  const name = `n${await replica.getAttribute("data-seat")}`;
+  await replica.click();
+  await attempt(page, `Crash ${name}`, "is down");
+  await press(page, "More");
+  await attempt(page, "Read cart, and then write eggs", "acknowledges");
+  await press(page, "More");
+  await attempt(page, "Wait a day, so that hints expire", `One day passes. The hint for ${name} expires`);
+  await attempt(page, `Restart ${name}`, "running again");
+  await attempt(page, "Wait", new RegExp(`No value changes: .*${name} has milk`));
+  assert.equal(await seats(page, /cart = milk.*stale/), 1);
+});
+
 test("a drawn node keeps its name in the picture and in the captions", async (context) => {
   const nodes = ["A", "B", "C"].map((it) => `${it} = { kind = "node", label = "Node ${it}" }`).join("\n");
   const { page, close } = await open(

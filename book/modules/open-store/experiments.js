@@ -5,7 +5,7 @@ import { callBoard } from "../whiteboard/calls.js";
 import { aside, div, openDialog, textButton, whenChanged } from "../whiteboard/controls.js";
 import { record } from "./calls.js";
 import { summarizeLines } from "./chapters.js";
-import { CLIENT, readRecording } from "./recording.js";
+import { CLIENT, readRecording, withoutHintsOn } from "./recording.js";
 import { storyOf } from "./story.js";
 
 const WORD_CHARACTERS_MAX = 16;
@@ -53,7 +53,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       if (isAdded && last?.is_impossible) throw new Error(last.caption);
       const ran = await record(script, true);
       if (own !== session) return;
-      const recording = readRecording(script, ran, last?.key ?? store.key);
+      const recording = withoutHintsOn(last?.expired_hints ?? [], readRecording(script, ran, last?.key ?? store.key));
       const { scene, length } = recording.film;
       if (isAdded && (scene.is_cut || scene.keys.every((it) => it.name !== last?.key)))
         throw new Error("This run has no room for more keys or steps. Choose “More”, and then “Start over”.");
@@ -68,7 +68,8 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       });
       const where = describeEnd(recording, own.end);
       if (last && isAdded) {
-        const steps = storyOf(recording, last.first_line);
+        // A day has too many background messages to play one by one.
+        const steps = wanted.at(-1)?.kind === "day" ? [] : storyOf(recording, last.first_line);
         // The summary takes the place of the response's own step.
         if (steps.at(-1)?.trips[0]?.to === CLIENT) steps.pop();
         return play(recording, [...steps, stepOf(last)]);
@@ -106,13 +107,13 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
     field("Value", VALUES[0]),
     element("select", { ariaLabel: "Coordinator" }),
   ];
-  /** @param {"put" | "get" | "delete"} verb */
+  /** @param {"put" | "get" | "delete" | "edit"} verb */
   const send = (verb) => {
-    if (!keyField.reportValidity() || (verb === "put" && !valueField.reportValidity())) return;
+    const hasValue = verb === "put" || verb === "edit";
+    if (!keyField.reportValidity() || (hasValue && !valueField.reportValidity())) return;
     const [key, value, through] = [keyField.value, valueField.value, via.value];
-    if (verb === "put" && VALUES.includes(value))
-      valueField.value = VALUES[(VALUES.indexOf(value) + 1) % VALUES.length];
-    return add(verb, { key, value: verb === "put" ? value : undefined, node: Number(through) || undefined });
+    if (hasValue && VALUES.includes(value)) valueField.value = VALUES[(VALUES.indexOf(value) + 1) % VALUES.length];
+    return add(verb, { key, value: hasValue ? value : undefined, node: Number(through) || undefined });
   };
 
   const nodes = () => session?.end?.nodes ?? [];
@@ -170,10 +171,12 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       [
         ["Undo the last move", moves.length, () => run((moves) => moves.slice(0, -1))],
         ["Start over", moves.length, () => run(() => [])],
+        [`Read ${keyField.value}, and then write ${valueField.value}`, true, () => send("edit")],
         [`Delete ${keyField.value}`, true, () => send("delete")],
         ["Write many other values", true, () => add("load")],
         [`Destroy the disk of ${name}`, true, () => cause("wipe")],
         [`Set the clock of ${name} ahead`, true, () => cause("skew")],
+        ["Wait a day, so that hints expire", session?.store.architecture === "leaderless", () => add("day")],
       ],
       moves.length > 0 ? element("ol", { ariaLabel: "Moves so far" }, ...history) : "",
     );

@@ -156,3 +156,16 @@ export function readRecording(script, ran, keyName) {
       `play.html#${new URLSearchParams({ script, scene: `${ran.scenes.indexOf(scene)}`, place: `${place}` })}`,
   };
 }
+
+/**
+ * Hides the hints on these nodes. A node drops an expired hint only when it would deliver it.
+ * @param {number[]} nodes @param {StoreRecording} recording @returns {StoreRecording}
+ */
+export function withoutHintsOn(nodes, recording) {
+  /** @param {number} place */
+  const sightAt = (place) => {
+    const sight = recording.sightAt(place);
+    return { ...sight, nodes: sight.nodes.map((it) => (nodes.includes(it.node) ? { ...it, hints: [] } : it)) };
+  };
+  return nodes.length > 0 ? { ...recording, sightAt } : recording;
+}

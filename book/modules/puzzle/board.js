@@ -2,7 +2,7 @@
 import { record } from "../open-store/calls.js";
 import { summarizeLines } from "../open-store/chapters.js";
 import { createStorePicture } from "../open-store/picture.js";
-import { readRecording } from "../open-store/recording.js";
+import { readRecording, withoutHintsOn } from "../open-store/recording.js";
 import { div, loadStyles, prefersStill } from "../whiteboard/controls.js";
 
 const MOVE_MS = 900;
@@ -46,12 +46,8 @@ export function createPuzzleBoard(onNode, isSelected) {
       summary.trips = summary.trips.filter((it) => (played?.reply ? it.label !== "down" : it.label === "hint"));
       const expired = played?.expired_hints ?? [];
       const step = { place: recording.placeAfter(lastLine), caption: "", hidesCounts: true, expired, ...summary };
-      /** A node drops an expired hint only when it would deliver it. @param {number} place */
-      const sightAt = (place) => {
-        const sight = recording.sightAt(place);
-        return { ...sight, nodes: sight.nodes.map((it) => (expired.includes(it.node) ? { ...it, hints: [] } : it)) };
-      };
-      const move = picture.show({ ...recording, sightAt }, step, { node_names, nodes: node_names.length, parts: [] });
+      const store = { node_names, nodes: node_names.length, parts: [] };
+      const move = picture.show(withoutHintsOn(expired, recording), step, store);
       const start = performance.now();
       const advance = () => {
         const progress = prefersStill() ? 1 : Math.min(1, (performance.now() - start) / MOVE_MS);

@@ -155,7 +155,7 @@ impl Game {
         moves.into_iter().try_for_each(|it| self.play(it))
     }
 
-    /// Returns the run, whose captions also say how each move bears on the goal.
+    /// Returns the run, whose captions also say how each move affects the goal.
     pub(super) fn to_run(&self) -> ExperimentRun {
         let mut run = self.experiment.to_run();
         for (played, remark) in run.moves.iter_mut().zip(&self.remarks) {

@@ -150,7 +150,10 @@ pub(super) fn experiment(request: &ExperimentRequest) -> Result<ExperimentReply,
     let play = |text: &str| {
         let store = with_store(text, &request.store, describe_store)?;
         let words = [store.write_verb, store.write_suffix];
-        let mut experiment = Experiment::start(&store.script, words)?;
+        let mut experiment = match request.moves.iter().any(|it| it.kind == MoveKind::Day) {
+            true => Experiment::start_for_days(&store.script, words)?,
+            false => Experiment::start(&store.script, words)?,
+        };
         for wanted in &request.moves {
             if wanted.kind == MoveKind::Join && !store.is_partitioned {
                 let reason =

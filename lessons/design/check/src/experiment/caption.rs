@@ -74,8 +74,9 @@ impl Captioner<'_> {
     pub(super) fn new_origins(&self) -> BTreeMap<NodeId, Origin> {
         let (kind, after) = (self.wanted.kind, self.after());
         let config = self.experiment.cluster().config();
+        let repairs_only_at_end = self.unrepaired.is_some() && config.repair > self.took;
         let has_only_hints =
-            config.hints == Hints::On && (config.repair.is_zero() || self.unrepaired.is_some());
+            config.hints == Hints::On && (config.repair.is_zero() || repairs_only_at_end);
         let changed = after.replicas.iter().filter_map(|(&node, held)| {
             let old = self.before.replicas.get(&node).filter(|it| *it != held)?;
             let has_hint = |state: &KeyState| state.hints.iter().any(|it| it.1 == node);

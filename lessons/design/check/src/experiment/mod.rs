@@ -37,6 +37,11 @@ const AFTER_FAULT: &str = "run 1ms";
 /// A wait outlasts failure detection and hinted handoff, or with leaders, this many election timeouts.
 const LEADERLESS_WAIT: Duration = Duration::from_secs(60);
 const WAIT_ELECTIONS: u32 = 8;
+/// Simulating a whole day would take too long. So whatever expires within a day lasts only `SHORTENED_PERIOD`, and the
+/// move outlasts that.
+const DAY: Duration = Duration::from_secs(24 * 3_600);
+const SHORTENED_PERIOD: Duration = Duration::from_secs(600);
+const SIMULATED_DAY: Duration = Duration::from_secs(660);
 
 /// A move, and what came of it.
 #[derive(Clone, Debug, Serialize)]
@@ -183,6 +188,32 @@ impl Experiment {
         Ok(experiment)
     }
 
+    /// Works like [`start`](Self::start), but first shortens the periods that the move [`MoveKind::Day`] must outlast.
+    ///
+    /// # Errors
+    /// Returns the error of the first invalid line.
+    pub fn start_for_days(script: &str, write_words: [&'static str; 2]) -> Result<Self, String> {
+        let unchanged = Self::start(script, write_words)?;
+        if unchanged.cluster().mode().has_leaders() {
+            return Ok(unchanged);
+        }
+        let config = unchanged.cluster().config();
+        let periods = [
+            ("hintwindow=", config.hint_window),
+            ("grace=", config.grace),
+            ("ttl=", config.ttl.unwrap_or_default()),
+        ];
+        let (first, rest) = script.split_once('\n').unwrap_or((script, ""));
+        let mut words = Vec::from_iter(first.split(' ').map(str::to_owned));
+        for (name, period) in periods {
+            if SHORTENED_PERIOD < period && period <= DAY {
+                words.retain(|word| !word.starts_with(name));
+                words.push(format!("{name}{}s", SHORTENED_PERIOD.as_secs()));
+            }
+        }
+        Self::start(&format!("{}\n{rest}", words.join(" ")), write_words)
+    }
+
     /// # Panics
     /// Panics if the opening script was empty.
     #[must_use]
@@ -292,6 +323,9 @@ impl Experiment {
             }
             Heal if self.cuts.is_empty() => {
                 "No link is cut, so there is nothing to heal.".to_owned()
+            }
+            Day if cluster.mode().has_leaders() => {
+                "This store has no hints or grace periods that a day would outlast. Use Wait instead.".to_owned()
             }
             Join if nodes.len() >= NODES_MAX => {
                 format!("The picture has room for {NODES_MAX} nodes.")
@@ -456,7 +490,7 @@ impl Experiment {
 
     /// Lets hints and grace periods expire, and then runs any anti-entropy. Returns the key's state before that repair.
     fn pass_day(&mut self) -> Result<Option<KeyState>, String> {
-        self.run_line("run 11m")?;
+        self.run_line(&format!("run {}s", SIMULATED_DAY.as_secs()))?;
         let hints = self.cluster().hints().into_iter();
         self.expired_hints = hints.map(|(holder, target, _)| (holder, target)).collect();
         let unrepaired = (!self.cluster().config().repair.is_zero()).then(|| self.key_state());

@@ -32,7 +32,7 @@ pub enum MoveKind {
     Skew,
     /// Lets failure detection, elections and hinted handoff finish.
     Wait,
-    /// Lets hints and grace periods expire. The cluster's settings must make both shorter than eleven minutes.
+    /// Lets hints and grace periods expire. Both must last at most ten minutes, which `Experiment::start_for_days` ensures.
     Day,
     /// Adds a node.
     Join,
