@@ -26,11 +26,13 @@ RULES = {
     # An attribute with a `reason` is for a third-party item.
     "use the new name instead of allowing the old one": re.compile(r"(?:allow|expect)\(deprecated\)"),
 }
-# The only living code that may name the older design format: where it opens an old file, or passes on an old request.
+# The only living code that may name an older format: where it opens an old file, or passes on an old request.
 ENTRIES = {
     "lessons/design/scenarios/src/design/mod.rs": "use crate::compat::OlderFormat;",
     "lessons/design/board/src/convert.rs": "use crate::compat::OlderFile;",
     "lessons/design/board/src/request.rs": "crate::compat::handle_older_request",
+    # Interviews that began under earlier rules keep their checked scores.
+    "lessons/interviewer/src/score.rs": "use crate::compat::checked_scores;",
     # The lessons' load labs are written in that format.
     "book/src/load_lab.rs": "use kvorum_load_model::SystemDesign;",
 }

@@ -1,4 +1,4 @@
-// The report of a finished interview. Self-assessments that were skipped can still be done here.
+// The report of a finished interview, where an assistant, a friend and the candidate can add their scores.
 "use strict";
 
 (({ interview: app, element, listItems, div, button, parts, live, saveFile }) => {
@@ -9,35 +9,54 @@
   const listed = (title, items, className = "") =>
     items.length > 0 ? [heading(title), element("ul", { className }, ...items)] : [];
 
-  /** @param {InterviewState} interview @param {InterviewReport} report */
-  const verdictOf = ({ drill }, { verdict, verdict_note, average, ended_early }) =>
+  /** @param {string} text */
+  const paragraph = (text, className = "") => (text ? element("p", { className }, text) : "");
+
+  /** @param {string[]} lines */
+  const bullets = (lines) => (lines.length > 0 ? element("ul", {}, ...listItems(lines)) : "");
+
+  /** @param {InterviewSection["items"]} items */
+  const itemList = (items) =>
+    items.length > 0
+      ? element("ul", {}, ...items.map(({ text, details }) => element("li", {}, text, bullets(details))))
+      : "";
+
+  /** @param {InterviewSection} section */
+  const sectionOf = ({ title, summary, items }) => div("iv-facts", heading(title), paragraph(summary), itemList(items));
+
+  /** @param {InterviewSheet} sheet */
+  const sheetOf = ({ title, headline, unmet, note, scores, advice }) =>
     div(
-      "iv-verdict",
-      heading(verdict ? `Verdict: ${verdict}` : drill && !ended_early ? "Drill complete" : "No verdict"),
-      verdict && average !== null ? element("p", {}, `Your average score is ${average.toFixed(1)} of 4.`) : "",
-      element("p", {}, verdict_note),
+      "iv-sheet",
+      heading(title),
+      headline || note
+        ? div(
+            "iv-verdict",
+            headline ? element("h3", {}, headline) : "",
+            paragraph(unmet.join(" "), "iv-unmet"),
+            paragraph(note),
+          )
+        : "",
+      element("ul", { className: "iv-scores" }, ...scores.map((it) => element("li", {}, app.score(it, it.points)))),
+      advice.length > 0 ? div("iv-comments", element("h3", {}, "This reader's advice"), bullets(advice)) : "",
     );
 
-  /** @param {string} title @param {Children} content */
-  const titledItem = (title, ...content) => element("li", {}, element("b", {}, title), ...content);
-
-  /** @param {InterviewReport["study"][number]} place */
+  /** @param {InterviewOutline["study"][number]} place */
   const studyItem = ({ name, lesson, read, section, exercise, exercise_url }) => {
     const reading = link(section ? `lesson ${lesson}, ${section}` : `lesson ${lesson}`, read);
-    return titledItem(`${name}: `, "read ", reading, ", and then do ", link(`exercise ${exercise}`, exercise_url), ".");
+    const doing = link(`exercise ${exercise}`, exercise_url);
+    return element("li", {}, element("b", {}, `${name}: `), "read ", reading, ", and then do ", doing, ".");
   };
 
-  /** @param {InterviewComment} comment */
-  const commentItem = ({ title, text, quote }) =>
-    titledItem(`${title}: `, text, quote ? aside(`You said: "${quote}"`) : "");
-
   app.report = (first, signal) => {
+    if (first.step.kind !== "over") return;
+    const { report: opened, file } = first.step;
     let interview = first;
     const drafts = app.drafts(first.id);
     drafts.clear("board");
-    const [overview, summary, transcript] = [element("div"), element("div"), fold("Show the transcript")];
+    const [overview, transcript] = [element("div"), fold("Show the transcript")];
     const assistant = div("iv-assistant");
-    const design = div("iv-results");
+    const checklists = element("div");
     const message = element("p", { role: "status" });
     /** @param {string} text */
     const notice = (text) => void Object.assign(message, { textContent: text });
@@ -60,28 +79,22 @@
       signal,
     };
 
-    /** @param {InterviewScore} score */
-    const isChecklist = ({ source }) => !!interview.checklists && (source === "self" || source === null);
-
-    /** @param {InterviewScore} score @param {InterviewReport} report */
-    const scoreItem = (score, { reviews, legacy }) => {
-      const item = element("li", { tabIndex: -1 }, app.score(score, isChecklist(score)));
-      item.dataset.dimension = score.dimension;
-      const review = reviews.find(({ dimension }) => dimension === score.dimension);
-      if (!review || legacy) return item;
+    /** @param {InterviewReview} review */
+    const checklistOf = (review) => {
+      const { dimension, name, covered, points, unanswered } = review;
       const form = app.review(review, drafts, signal);
       const refusal = element("div");
       const save = parts.guarded(refusal, async () => {
-        await context.call("assess", { dimension: review.dimension, covered: form.covered() });
+        await context.call("assess", { dimension, covered: form.covered() });
         form.forget();
-        /** @type {HTMLElement | null} */ (summary.querySelector(`[data-dimension="${score.dimension}"]`))?.focus();
+        /** @type {HTMLElement | null} */ (
+          checklists.querySelector(`[data-dimension="${dimension}"] > summary`)
+        )?.focus();
       });
-      if (review.unanswered) {
-        item.append(fold("Read the model answer", form.box));
-        return item;
-      }
-      const title = score.score === null ? "Assess it now" : "Compare with the model answer";
-      item.append(fold(title, form.box, refusal, parts.row(parts.action("Save assessment", save, true))));
+      const ticked = covered && !unanswered ? `: you ticked ${covered.length} of ${points.length}` : "";
+      const actions = unanswered ? "" : parts.row(parts.action("Save assessment", save, true));
+      const item = fold(name + ticked, form.box, refusal, actions);
+      item.dataset.dimension = dimension;
       return item;
     };
 
@@ -95,6 +108,7 @@
       lesson,
       read,
       section,
+      unit,
       challenge,
       challenge_title,
     }) => {
@@ -109,98 +123,112 @@
         {},
         element("h3", {}, title),
         element("p", {}, evidence),
-        mistakes.length > 0 ? element("ul", {}, ...listItems(mistakes)) : "",
+        bullets(mistakes),
         element(
           "div",
           {},
-          button(`See the moment (${time})`, showMoment, { className: "iv-link" }),
+          unit ? link(`Unit: ${unit.title}`, unit.href, "iv-link iv-unit") : "",
           link(`Lesson ${lesson}: ${section}`, read, "iv-link"),
-          link(`Challenge: ${challenge_title}`, `challenges.html?challenge=${challenge}`, "iv-link"),
+          challenge ? link(`Challenge: ${challenge_title}`, `challenges.html?challenge=${challenge}`, "iv-link") : "",
+          time ? button(`See the moment (${time})`, showMoment, { className: "iv-link" }) : "",
         ),
       );
     };
 
     const draw = () => {
       if (interview.step.kind !== "over") return;
-      const { id, scenario, level, step } = interview;
-      const { report } = step;
-      const names = new Map(report.scores.map(({ dimension, name }) => [dimension, name]));
-      const refusal = element("div");
-      const replay = parts.guarded(refusal, () => app.begin({ scenario, level, phase: report.replay.id }));
-      const tools = parts.row(
-        parts.action("Download", () => saveFile(`interview-${id}.md`, "text/markdown", report.markdown)),
-        parts.action("Print", () => print()),
-      );
-      const checklists = report.scores.filter(isChecklist);
-      // The checklists already show their own missed points.
-      const missed = report.missed
-        .filter((point) => checklists.every(({ dimension }) => dimension !== point.dimension))
-        .map(({ dimension, text }) => titledItem(`${names.get(dimension)}: `, text));
-      const hints = (report.hints ?? []).map(({ phase, text }) => titledItem(`${phase}. `, text));
-      const [scored, ticked] = [report.scores.filter((score) => !isChecklist(score)), checklists].map((scores) =>
-        scores.map((score) => scoreItem(score, report)),
-      );
+      const { outline, reviews, legacy } = interview.step.report;
+      const { fixes_title, fixes, fixes_note } = outline;
       overview.replaceChildren(
-        ...listed("Fix these next", report.fixes.map(fixItem), "iv-fixes"),
-        report.fixes.length > 0
-          ? aside("From tomorrow, your plan includes these challenges, after any units that are left.")
-          : "",
-        verdictOf(interview, report),
-        tools,
-        message,
+        fixes.length > 0 || fixes_note ? heading(fixes_title) : "",
+        fixes.length > 0 ? element("ul", { className: "iv-fixes" }, ...fixes.map(fixItem)) : "",
+        fixes_note ? aside(fixes_note) : "",
+        ...outline.facts.map(sectionOf),
+        ...outline.sheets.map(sheetOf),
+        ...outline.remarks.map(sectionOf),
+        ...listed("What to study next", outline.study.map(studyItem)),
       );
-      summary.replaceChildren(
-        ...listed("Scores", scored, "iv-scores"),
-        ...listed(
-          "Comments from your assistant (model-labeled)",
-          (report.comments ?? []).map(commentItem),
-          "iv-comments",
-        ),
-        ...listed("Your checklist (optional)", ticked, "iv-scores"),
-        ...listed("Hints that you used", hints),
-        ...(report.deciding
-          ? [heading("The requirement that drives the design"), element("p", {}, sentence(report.deciding))]
-          : []),
-        ...listed("Key points that you didn't tick", missed),
-        ...listed(
-          "Where you ran over",
-          report.over_time.map(({ phase, over_ms }) => element("li", {}, `${phase}: ${app.duration(over_ms)} over`)),
-        ),
-        ...listed("What to study next", report.study.map(studyItem)),
-        refusal,
-        parts.row(
-          parts.continueLink(),
-          parts.action(`Practice "${report.replay.title}"`, replay),
-          link("Start another interview", "interview.html", "kv-button plain"),
-        ),
+      checklists.replaceChildren(
+        reviews.length > 0 && !legacy
+          ? div("iv-checklists", heading("Compare your answers with the model answers"), ...reviews.map(checklistOf))
+          : "",
       );
     };
 
-    const reference = first.step.kind === "over" && first.step.report.reference;
+    const { store, takes_readers: takesReaders } = opened.outline;
+    const drawing = first.design ?? drafts.get("board");
+    const board = div("iv-store");
+    const storeTitle = store?.title ?? (first.design ? "Your design" : "Your whiteboard, which you didn't submit");
+
+    const runCount = app.runs(first).length;
+    const runView = div("iv-results");
+    const runs = fold("Show every check of the last run, and play it", runView);
+    /** @type {ReturnType<typeof app.results> | undefined} */
+    let results;
+    /** Opens the results, which mount a second whiteboard. @param {number} at */
+    const openRun = (at) => {
+      results ??= app.results(runView, signal);
+      results.show(interview, at);
+      runs.open = true;
+      return results;
+    };
+    runs.addEventListener("toggle", () => results ?? openRun(runCount - 1));
+
+    const { reference, deciding, replay } = opened;
     const modelDesign = fold("Show the model answer's drawing");
     if (reference)
       modelDesign.addEventListener("toggle", () => app.drawing(modelDesign, first.scenario, reference, signal), {
         once: true,
       });
 
-    const file = live && first.step.kind === "over" && first.step.file;
+    const refusal = element("div");
+    const again = takesReaders && !first.drill ? undefined : replay;
+    const repeat = parts.guarded(refusal, () =>
+      app.begin({ scenario: first.scenario, level: first.level, phase: replay.id }),
+    );
+    const download = () => {
+      if (interview.step.kind === "over")
+        saveFile(`interview-${first.id}.md`, "text/markdown", interview.step.report.markdown);
+    };
+    // An interview without phases took place elsewhere, so Kvorum has neither its answers nor its time.
+    const hasAnswers = first.phase !== null;
+    const about = [
+      "Interview report",
+      sentence(first.level),
+      first.length,
+      first.practice && !first.drill && "Practice mode",
+      opened.ended_early && "Ended early",
+      hasAnswers && `${app.duration(first.spent_ms)} used`,
+    ];
     root.replaceChildren(
       div(
         "iv-report",
         element("p", { className: "iv-back" }, link("All interviews", "interview.html")),
         element("h1", { tabIndex: -1 }, first.title),
-        aside(
-          `Interview report · ${sentence(first.level)} · ${first.length}${first.practice && !first.drill ? " · Practice mode" : ""} · ${app.duration(first.spent_ms)} used`,
-        ),
+        aside(about.filter(Boolean).join(" · ")),
+        drawing
+          ? div("iv-facts", heading(storeTitle), paragraph(store?.summary ?? ""), board, itemList(store?.items ?? []))
+          : "",
         overview,
-        assistant,
-        summary,
-        design,
+        runCount > 0 ? runs : "",
+        message,
+        hasAnswers ? assistant : "",
+        takesReaders ? fold("Add a friend's scores", app.friendForm(opened.rubric, context)) : "",
+        checklists,
+        ...(deciding ? [heading("The requirement that drives the design"), paragraph(sentence(deciding))] : []),
         reference ? modelDesign : "",
         heading("Transcript"),
         transcript,
+        refusal,
+        parts.row(
+          parts.continueLink(),
+          again ? parts.action(`Practice "${again.title}"`, repeat) : "",
+          link("Start another interview", "interview.html", "kv-button plain"),
+          parts.action("Download", download),
+          parts.action("Print", () => print()),
+        ),
         aside(
-          ...(file
+          ...(live && file
             ? ["This report is also saved in ", element("code", {}, file), "."]
             : ["This report is saved only in this browser. Download it to keep a copy."]),
         ),
@@ -209,20 +237,10 @@
     hooks.reportActions?.(assistant, context);
     draw();
     parts.focus(root);
+    if (drawing) app.drawing(board, first.scenario, drawing, signal);
 
-    const runCount = app.runs(first).length;
-    const results = runCount > 0 ? app.results(design, signal) : undefined;
-    results?.show(first, runCount - 1);
-    const drawing = first.design ?? drafts.get("board");
-    if (!results && drawing) {
-      design.append(heading(first.design ? "Your design" : "Your whiteboard, which you didn't submit"));
-      app.drawing(design, first.scenario, drawing, signal);
-    }
     /** @param {number} at */
-    const showRun = (at) => {
-      results?.show(interview, at);
-      results?.title.focus();
-    };
+    const showRun = (at) => openRun(at).title.focus();
     const answerView = element("div");
     const playAnswer = app.questionRun(answerView, signal);
     /** @param {InterviewQuestionRun} run */

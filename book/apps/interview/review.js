@@ -1,16 +1,16 @@
-// A dimension's score with its source, and the self-assessment that compares the candidate's answers with a model answer.
+// A dimension's score with its source, and the forms in which a friend and the candidate give scores.
 "use strict";
 
 (({ interview: app, element, div, parts }) => {
   const SCORE_MAX = 4;
 
-  app.score = ({ name, score, source, source_label, summary, evidence, quote }, isChecklist) => {
+  app.score = ({ name, score, source, source_label, summary, evidence, quote }, shown = score) => {
     const dots = "●".repeat(score ?? 0) + "○".repeat(SCORE_MAX - (score ?? 0));
     const points = element(
       "span",
       { className: "iv-points" },
       element("span", { ariaHidden: "true" }, dots),
-      score ? ` ${score} of ${SCORE_MAX}` : "",
+      ` ${shown} of ${SCORE_MAX}`,
     );
     const found = evidence.map(({ text, good }) =>
       element(
@@ -30,12 +30,42 @@
         "iv-score-head",
         element("h3", {}, name),
         element("span", { className: `iv-source is-${source ?? "none"}` }, parts.sentence(source_label)),
-        isChecklist ? "" : points,
+        shown === null ? "" : points,
       ),
       element("p", {}, summary),
       quote ? element("blockquote", {}, quote) : "",
       found.length > 0 ? element("ul", { className: "iv-evidence" }, ...found) : "",
     );
+  };
+
+  app.friendForm = (rubric, context) => {
+    const groups = rubric.map(({ id, name, levels }) => {
+      const options = levels.map((level, at) =>
+        element(
+          "label",
+          { className: "iv-option" },
+          element("input", { type: "radio", name: id, value: `${at + 1}` }),
+          `${at + 1}. ${level}`,
+        ),
+      );
+      return element("fieldset", {}, element("legend", {}, name), ...options);
+    });
+    const [refusal, message] = [element("div"), element("p", { role: "status" })];
+    const form = div(
+      "iv-friend",
+      parts.aside("Have your friend choose a level for what they heard or read."),
+      ...groups,
+    );
+    const save = parts.guarded(refusal, async () => {
+      message.textContent = "";
+      const chosen = [...form.querySelectorAll("input")].filter((input) => input.checked);
+      const scores = chosen.map(({ name, value }) => ({ dimension: name, score: Number(value) }));
+      await context.call("mark", { reader: "friend", scores });
+      message.textContent = "The report now has your friend's scores.";
+      message.scrollIntoView({ block: "nearest" });
+    });
+    form.append(refusal, parts.row(parts.action("Save these scores", save, true)), message);
+    return form;
   };
 
   /** @param {InterviewReview["answers"][number]} answer */

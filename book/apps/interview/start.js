@@ -19,10 +19,11 @@
     scored,
     dimensions,
     legacy,
+    outcome: summary,
   }) => {
     const date = new Date(begun_ms).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
     const scores = `${ended_early ? "Ended early, " : ""}${scored} of ${dimensions} scored`;
-    const outcome = !finished ? "In progress" : verdict ? sentence(verdict) : scores;
+    const outcome = !finished ? "In progress" : sentence(summary ?? verdict ?? scores);
     const open = link(finished ? "Open report" : "Continue", `?id=${encodeURIComponent(id)}`, "kv-button plain");
     open.ariaLabel = `${open.textContent}: ${title}, ${date}`;
     const position = finished ? undefined : app.drafts(id).get("position");

@@ -42,6 +42,7 @@ interface InterviewFix {
   lesson: number;
   read: string;
   section: string;
+  unit: { title: string; href: string } | null;
   challenge: string;
   challenge_title: string;
 }
@@ -119,25 +120,45 @@ interface InterviewReview {
   score: InterviewScore | null;
 }
 
-type InterviewComment = { title: string; text: string; quote: string | null };
+interface InterviewSection {
+  title: string;
+  summary: string;
+  items: { text: string; details: string[] }[];
+}
+
+/** One reader's scores. */
+interface InterviewSheet {
+  title: string;
+  headline: string | null;
+  /** The required checks that the design didn't pass. */
+  unmet: string[];
+  note: string;
+  scores: (InterviewScore & { points: number | null })[];
+  advice: string[];
+}
+
+/** The parts of a report, in their order. */
+interface InterviewOutline {
+  store: InterviewSection | null;
+  fixes_title: string;
+  fixes: InterviewFix[];
+  fixes_note: string;
+  facts: InterviewSection[];
+  sheets: InterviewSheet[];
+  remarks: InterviewSection[];
+  study: { name: string; lesson: number; read: string; section: string; exercise: string; exercise_url: string }[];
+  takes_readers: boolean;
+}
 
 interface InterviewReport {
-  comments?: InterviewComment[];
-  verdict: string | null;
-  verdict_note: string;
-  average: number | null;
+  outline: InterviewOutline;
+  rubric: { id: string; name: string; levels: string[] }[];
   legacy: boolean;
   ended_early: boolean;
   deciding: string;
-  fixes: InterviewFix[];
   /** The design that the model answer describes. */
   reference?: string;
-  scores: InterviewScore[];
   reviews: InterviewReview[];
-  missed: { dimension: string; text: string }[];
-  hints?: { phase: string; question: string; text: string }[];
-  over_time: { phase: string; over_ms: number }[];
-  study: { name: string; lesson: number; read: string; section: string; exercise: string; exercise_url: string }[];
   replay: InterviewNamed;
   markdown: string;
 }
@@ -207,6 +228,8 @@ interface InterviewSummary extends InterviewNamed {
   verdict: string | null;
   scored: number;
   dimensions: number;
+  /** The last run and each reader's verdict, unless an earlier version scored the interview. */
+  outcome: string | null;
   legacy: boolean;
 }
 
@@ -300,7 +323,10 @@ interface InterviewApp {
   /** Returns a group of radio buttons, each with its label. */
   radios(name: string, options: string[]): InterviewRadios;
   claimOutcome(claim: InterviewClaim): HTMLElement;
-  score(score: InterviewScore, isChecklist?: boolean): HTMLElement;
+  /** Shows `points` out of 4, or no number if that is null. */
+  score(score: InterviewScore, points?: number | null): HTMLElement;
+  /** Returns the form in which a friend chooses a level of each dimension. */
+  friendForm(rubric: InterviewReport["rubric"], context: InterviewContext): HTMLElement;
   lines(
     interview: InterviewState,
     showRun: (at: number) => void,

@@ -70,6 +70,12 @@ function chartOf(days) {
   return element("div", {}, chart, kvorum.parts.fold("The numbers for each day", list));
 }
 
+/** @param {ProgressReport["interviews"][number]["sources"][number]} source */
+function describeScores({ label, marks }) {
+  const scores = marks.map(([dimension, score]) => `${dimension} ${score}`).join(", ");
+  return label ? `${kvorum.parts.sentence(label)}: ${scores}` : scores;
+}
+
 /** @param {ProgressReport} report @returns {Children} */
 export function historySection({ history, interviews, totals }) {
   const { aside, counted } = kvorum.parts;
@@ -78,19 +84,19 @@ export function historySection({ history, interviews, totals }) {
   );
   const chart = history.some(isActive) ? chartOf(history) : aside("You haven't studied in the last four weeks.");
   if (interviews.length === 0) return [sums, chart];
-  const items = interviews.map(({ begun_ms, scenario, marks }) =>
+  const items = interviews.map(({ begun_ms, scenario, sources }) =>
     element(
       "li",
       {},
       element("b", {}, `${new Date(begun_ms).toLocaleDateString("en", { dateStyle: "medium" })}, ${scenario}: `),
-      marks.map(([dimension, score]) => `${dimension} ${score}`).join(", "),
+      sources.length > 0 ? element("ul", {}, ...listItems(sources.map(describeScores))) : "Nobody has scored it.",
     ),
   );
   return [
     sums,
     chart,
     element("h3", {}, "Mock interviews"),
-    aside("Each score is from 1 to 4."),
+    aside("Each score is from 1 to 4, and a fraction is rounded down."),
     element("ul", {}, ...items),
   ];
 }

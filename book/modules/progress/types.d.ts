@@ -15,7 +15,7 @@ interface ProgressReport {
   totals: { challenges: number; drawings: number; interviews: number };
   history: StudyDay[];
   weak: { name: string; is_misconception: boolean; truth: string; href: string; heading: string | null }[];
-  interviews: { begun_ms: number; scenario: string; marks: [string, number][] }[];
+  interviews: { begun_ms: number; scenario: string; sources: { label: string; marks: [string, number][] }[] }[];
 }
 
 interface StudyReplies {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueHint;
 use clap::builder::TypedValueParser as _;
-use kvorum_lessons::interview::internal::model_providers;
+use kvorum_lessons::interview::internal::{InterviewReader, model_providers};
 use kvorum_lessons::interview::model::chat::{
     REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
@@ -44,6 +44,9 @@ pub struct InterviewArgs {
     /// Show the report of a past interview, or continue an unfinished one. --review lists the ids
     #[arg(long, value_name = "ID", conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "review", "partner"])]
     pub(crate) open: Option<String>,
+    /// Add a friend's scores, or your own, to the report that --open names
+    #[arg(long, value_name = "READER", value_parser = reader_parser(), requires = "open", conflicts_with_all = ["practice", "import_reply", "json", "LanguageModelArgs"])]
+    pub(crate) score: Option<InterviewReader>,
     /// Print a guide that a friend can use to interview you
     #[arg(long, conflicts_with_all = ["phase", "design", "new", "review"])]
     pub partner: bool,
@@ -132,9 +135,9 @@ Any other line is part of your answer, even if it starts with / or #.
 
 In the high-level design phase, you describe your design in a file, and /say
 lets you talk meanwhile. In the failure phase, you predict what it will do, and
-the simulator tests each requirement. Your estimates, predictions and design are
-checked. For the rest, you compare your answers with the model answers at the
-end. The timer never interrupts an answer. Every answer is saved immediately,
+the simulator tests each requirement. The report states what Kvorum checked.
+Scores come only from someone who reads your answers: an assistant, a friend or
+you. The timer never interrupts an answer. Every answer is saved immediately,
 so you can run the same command later to resume.
 
 With --model-url and --model, a language model also asks follow-up questions
@@ -158,6 +161,13 @@ fn length_parser() -> impl clap::builder::TypedValueParser<Value = Length> {
     choice(["45", "60"]).map(|minutes| match minutes.as_str() {
         "60" => Length::Minutes60,
         _ => Length::Minutes45,
+    })
+}
+
+fn reader_parser() -> impl clap::builder::TypedValueParser<Value = InterviewReader> {
+    choice(["friend", "me"]).map(|name| match name.as_str() {
+        "me" => InterviewReader::Candidate,
+        _ => InterviewReader::Friend,
     })
 }
 

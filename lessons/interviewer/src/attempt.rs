@@ -7,6 +7,7 @@ use kvorum_design_scenarios::internal::methods::*;
 
 use crate::board_question::asked_questions;
 use crate::phase::{Length, Level};
+use crate::report::changes::record_last_attempt;
 use crate::requirements::scenario_twists;
 use crate::scenario::edition::Edition;
 use crate::scenario::{self, Scenario};
@@ -120,7 +121,8 @@ impl AttemptRequest {
         });
         let events = [began, JournalRecord::Version(CURRENT_VERSION).encode()]
             .into_iter()
-            .chain(summary.map(JournalRecord::encode));
+            .chain(summary.map(JournalRecord::encode))
+            .chain(record_last_attempt(earlier, self.length));
         events.map(|event| Entry { at_ms, event }).collect()
     }
 }
@@ -131,7 +133,7 @@ impl Session {
         self.transcript.events().any(|it| {
             matches!(
                 it,
-                Event::Said { .. } | Event::Inquired { .. } | Event::Passed
+                Event::Said { .. } | Event::Inquired { .. } | Event::Passed | Event::Tried { .. }
             )
         })
     }

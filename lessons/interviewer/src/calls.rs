@@ -26,6 +26,7 @@
 //! | `run` | `meanwhile` | Asks a question to fill the wait. The run is due again after its answer. |
 //! | `assess` | `dimension`, and the ids that were `covered` or `skip` | |
 //! | `mark` | `dimension`, `mark` | Gives a self-assessed score without the checklist. |
+//! | `mark` | `id`, `reader`, and `scores` with a `dimension` and a `score` each | Adds a reader's scores to a finished interview. |
 //! | `limit` | whether the candidate `named` a limitation | |
 //! | `model-line` | `model`, `text`, `asks` | Records a language model's reply or follow-up question. |
 //! | `model-score` | `model`, `dimension`, `score`, `quote`, `reason` | Records a language model's score. |
@@ -364,6 +365,15 @@ fn apply_call(
                 )?),
             };
             session.assess(now_ms, &text("dimension")?, covered)?;
+        }
+        "mark" if !sent["scores"].is_null() => {
+            let scores: Vec<_> = required_field(
+                sent,
+                "scores",
+                "a list of objects, each with a \"dimension\" and a \"score\"",
+            )?;
+            let reader = required_field(sent, "reader", "friend, candidate or assistant")?;
+            crate::reader::record_reader_scores(session, now_ms, reader, &scores, &[])?;
         }
         "mark" => session.assess_directly(now_ms, &text("dimension")?, score("mark")?)?,
         "limit" => session

@@ -14,8 +14,12 @@ pub use crate::model::context::{CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN, ContextW
 pub use crate::model::exchange::ModelExchange;
 pub use crate::model::pasted::{PASTED_BYTES_MAX, import_reply};
 pub use crate::practice::{is_practice, strong_points, turn_on_practice};
-pub use crate::report::fixes::{NextFix, next_fixes};
-pub use crate::report::model_feedback::{MODEL_FEEDBACK_TITLE, ModelComment, model_comments};
+pub use crate::reader::{InterviewReader, ReaderScore, record_reader_scores};
+pub use crate::report::fixes::{FixUnit, NextFix, next_fixes};
+pub use crate::report::outline::{
+    ReportItem, ReportOutline, ReportSection, ScoreSheet, SheetScore, describe_outcome,
+    report_json, report_outline, report_sections,
+};
 pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
 use crate::transcript::rules::{CURRENT_VERSION, journal_version};
 use crate::transcript::{Entry, Event};

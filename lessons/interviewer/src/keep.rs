@@ -1,12 +1,14 @@
-//! Converts an interview's scores to the form that the progress database stores.
+//! Converts an interview's scores and things to practice to the form that the progress database stores.
 
 use kvorum_quiz::internal::challenges::assignment;
+use kvorum_quiz::internal::path::{find_unit, review_assignment};
 use kvorum_quiz::interview::Mark;
 use kvorum_quiz::store::{RecordError, StudyStore};
 use kvorum_quiz::{Attempt, mock_completed};
 
 use super::phase::Level;
-use super::report::fixes::next_fixes;
+use super::reader::readings;
+use super::report::fixes::{NextFix, next_fixes};
 use super::score;
 use super::session::Session;
 use super::transcript::Event;
@@ -20,14 +22,14 @@ pub struct InterviewProgress {
     marks: Vec<Mark>,
     /// Tells the study plan that the interview was completed, even if nothing was scored.
     completed: Option<Attempt>,
-    /// Puts the challenges that the report recommends into the study plan.
+    /// Puts the report's units into Review, and its challenges into the study plan.
     assignments: Vec<Attempt>,
     at_ms: i64,
 }
 
 impl InterviewProgress {
-    /// Returns what the entries from index `from` on have added or changed. Scores are saved once the interview has
-    /// ended, because the checked ones can change until then.
+    /// Returns what the entries from index `from` on have added or changed. Nothing is saved until the interview has
+    /// ended.
     #[must_use]
     pub fn since(session: &Session, from: usize) -> Self {
         let (old, new) = session
@@ -39,11 +41,8 @@ impl InterviewProgress {
         };
         let before = Session::from_entries(old.to_vec()).filter(Session::has_ended);
         let is_completed = before.is_none() && !session.transcript.has(&Event::EndedEarly);
-        let fixes = if before.is_none() {
-            next_fixes(session)
-        } else {
-            Vec::new()
-        };
+        let known = before.as_ref().map(next_fixes).unwrap_or_default();
+        let assignments = assign_practice(&next_fixes(session), &known, last.at_ms);
         let before = before.as_ref().map(score_records).unwrap_or_default();
         Self {
             marks: score_records(session)
@@ -58,9 +57,7 @@ impl InterviewProgress {
                     last.at_ms,
                 )
             }),
-            assignments: Vec::from_iter(
-                fixes.iter().map(|it| assignment(it.challenge, last.at_ms)),
-            ),
+            assignments,
             at_ms: last.at_ms,
         }
     }
@@ -86,10 +83,35 @@ impl InterviewProgress {
     }
 }
 
+/// Returns the records for the things to practice, unless all of them are `known`. A reader's scores can add some.
+fn assign_practice(fixes: &[NextFix], known: &[NextFix], at_ms: i64) -> Vec<Attempt> {
+    let is_new = |fix: &&NextFix| known.iter().all(|it| it.title != fix.title);
+    let new = fixes.iter().filter(is_new);
+    let units = new.clone().filter_map(|it| find_unit(it.unit.as_ref()?.id));
+    // The plan keeps only the challenges that were assigned last, so they are assigned together.
+    let has_new_challenge = new.clone().any(|it| !it.challenge.is_empty());
+    let challenges = fixes
+        .iter()
+        .filter(|it| has_new_challenge && !it.challenge.is_empty());
+    let challenges = challenges.map(|it| assignment(it.challenge, at_ms));
+    Vec::from_iter(challenges.chain(units.map(|it| review_assignment(it, at_ms))))
+}
+
 /// Returns the database entry for each score. Its text names the score's source.
 fn score_records(session: &Session) -> Vec<Mark> {
-    let scores = score::score_card(session).scores.into_iter();
-    let scores = scores.filter(|one| one.source != Some(score::ScoreSource::Keywords));
+    let scores = match session.rules().reports_facts {
+        true => Vec::from_iter(
+            readings(session)
+                .into_iter()
+                .rev()
+                .flat_map(|it| it.scores)
+                .map(|it| it.details),
+        ),
+        false => score::score_card(session).scores,
+    };
+    let scores = scores
+        .into_iter()
+        .filter(|one| one.source != Some(score::ScoreSource::Keywords));
     scores
         .filter_map(|one| {
             let text = format!(

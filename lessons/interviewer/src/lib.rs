@@ -30,8 +30,8 @@
 //! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
 //! - [`estimates`] records the candidate's numbers, and [`measure`] records the runs of their design.
 //! - `cause` finds the choice in a design that is behind a mistake, and `run_review` records that with each run.
-//! - [`score`] scores each dimension and names the score's source. [`review`] prepares self-assessment, and [`report`]
-//!   sums up. [`keep`] converts scores for the progress database.
+//! - [`report`] states what Kvorum checked. `reader` keeps the scores of whoever read the answers, and [`score`] presents
+//!   them. [`review`] prepares self-assessment, and [`keep`] converts the results for the progress database.
 //! - `practice` gives the points of a strong answer after each spoken one.
 //! - [`model`] lets an optional language model clarify, follow up and score.
 //! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
@@ -72,6 +72,7 @@ mod paths;
 pub mod phase;
 mod practice;
 pub mod probe;
+mod reader;
 pub mod report;
 pub mod requirements;
 pub mod review;

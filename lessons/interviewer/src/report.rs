@@ -1,9 +1,13 @@
-//! The report after an interview: the scores with their sources, the missed points, and what to study next.
+//! The report after an interview: the candidate's store, what to practice, the facts that Kvorum checked, and the scores
+//! of each reader. `outline` lays it out once for the terminal, the page and the Markdown file.
 
+pub(crate) mod changes;
 mod escape;
+pub(crate) mod facts;
 pub(crate) mod fixes;
 mod markdown;
-pub(crate) mod model_feedback;
+pub(crate) mod outline;
+pub(crate) mod runs;
 
 pub use super::hint::{GivenHint, hints_received};
 pub use markdown::markdown;
@@ -120,25 +124,12 @@ pub fn build(session: &Session) -> InterviewReport {
         })
     });
     let to_improve = weakest.iter().filter(|one| one.score != Some(*MARKS.end()));
-    let end_ms = session.transcript.last_ms().unwrap_or(0);
-    let over_time =
-        session
-            .transcript
-            .phases_ms(end_ms)
-            .into_iter()
-            .filter_map(|(phase, spent_ms)| {
-                let over_ms = spent_ms.saturating_sub(session.length.minutes(phase) * 60_000);
-                (over_ms > 0).then_some(PhaseOverrun {
-                    phase: phase.title(),
-                    over_ms,
-                })
-            });
     InterviewReport {
         legacy: session.is_legacy(),
         ended_early: session.transcript.has(&Event::EndedEarly),
         deciding: &session.scenario.deciding,
         missed: missed.collect(),
-        over_time: over_time.collect(),
+        over_time: find_overruns(session),
         study: study_material(to_improve.map(|one| one.dimension))
             .into_iter()
             .map(study_pointer)
@@ -150,6 +141,18 @@ pub fn build(session: &Session) -> InterviewReport {
         reviews,
         card,
     }
+}
+
+fn find_overruns(session: &Session) -> Vec<PhaseOverrun> {
+    let end_ms = session.transcript.last_ms().unwrap_or(0);
+    let spent = session.transcript.phases_ms(end_ms).into_iter();
+    Vec::from_iter(spent.filter_map(|(phase, spent_ms)| {
+        let over_ms = spent_ms.saturating_sub(session.length.minutes(phase) * 60_000);
+        (over_ms > 0).then_some(PhaseOverrun {
+            phase: phase.title(),
+            over_ms,
+        })
+    }))
 }
 
 /// Returns the study material for the first few of the given dimensions.

@@ -126,6 +126,10 @@ pub fn review_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
             false,
             "You gave no answer in this phase, so there's nothing to tick.",
         ),
+        _ if session.rules().reports_facts => (
+            true,
+            "Tick only what you said. Your ticks give your own score, which the report keeps apart from anyone else's.",
+        ),
         Some(ScoreSource::Checked) => (
             false,
             "This score is checked. Your ticks only record what to work on.",

@@ -70,14 +70,18 @@ impl Rubric {
     /// `own_limit` is true if the candidate volunteered a real limitation of the design.
     #[must_use]
     pub fn verdict(&self, marks: &[(&str, u8)], own_limit: bool) -> &str {
-        let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
-        let average = sum / marks.len().max(1) as f64;
-        let lowest = marks.iter().map(|(_, mark)| *mark).min().unwrap_or(1);
+        let points = Vec::from_iter(marks.iter().map(|&(id, mark)| (id, f64::from(mark))));
+        self.verdict_for_points(&points, own_limit)
+    }
+
+    /// Like [`Self::verdict`], for scores that can have a fraction.
+    pub(crate) fn verdict_for_points(&self, points: &[(&str, f64)], own_limit: bool) -> &str {
+        let average = points.iter().map(|it| it.1).sum::<f64>() / points.len().max(1) as f64;
         let holds = |rule: &&Rule| {
             average >= rule.average
-                && lowest >= rule.lowest
+                && points.iter().all(|it| it.1 >= f64::from(rule.lowest))
                 && (own_limit || !rule.own_limit)
-                && rule.at_four.iter().all(|id| marks.contains(&(id, 4)))
+                && rule.at_four.iter().all(|id| points.contains(&(id, 4.0)))
         };
         let given = self.verdicts.iter().find(holds);
         given.or(self.verdicts.last()).map_or("", |rule| &rule.name)

@@ -1,41 +1,39 @@
-//! Scores an interview. Every score names its source, and this module never derives a score from keywords in an answer.
-//!
-//! A checked score, which comes from the simulator or the capacity estimates, takes precedence over a language model's
-//! score. A model's score takes precedence over self-assessment, which guides practice and gives no verdict.
-
-mod board;
-mod design;
-mod failures;
-mod standing;
+//! An interview's rubric scores and verdict. They come only from someone who read the answers, and `crate::reader` keeps
+//! each reader's apart. An interview that began under earlier rules keeps its checked scores.
 
 use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use super::cost::check_capacity;
-use super::estimates::{CheckedEstimate, NODES};
 use super::model_answer::AnswerPoint;
+use super::reader;
 use super::review;
-use super::rubric::{Dimension, MARKS, rubric};
+use super::rubric::{Dimension, MARKS};
 use super::session::Session;
 use super::transcript::Event;
-use crate::board_question::AskedQuestion;
+use crate::board_question::{AskedQuestion, asked_questions};
+use crate::compat::checked_scores;
+
+pub(crate) use checked_scores::model_feedback::model_comments;
+pub(crate) use checked_scores::outline::build_outline as build_earlier_outline;
+pub(crate) use checked_scores::verdict_depends_on_stated_limitation;
 
 pub use crate::compat::aliases::score::{card, of};
 
-/// The best verdict for a design that doesn't meet the scenario's requirements.
-const VERDICT_IF_UNSOUND: &str = "lean no hire";
+const NO_READER: &str =
+    "Kvorum doesn't grade answers. Scores and a verdict come from an assistant, a friend or you.";
 
 /// Where a score came from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ScoreSource {
-    /// The simulator's results, the candidate's predictions, or their numbers.
+    /// The simulator's results, the candidate's predictions, or their numbers. Only interviews that began under rules
+    /// up to version 7 have such scores.
     Checked,
-    /// The key points that the candidate ticked.
+    /// The key points that the candidate ticked, or a score that they or a friend chose. The label says which.
     #[serde(rename = "self")]
     SelfAssessed,
-    /// A language model's judgment, with a verified quote.
+    /// A language model's judgment.
     Model,
     /// A suggestion from the keyword matching of version 0.1.0, which the candidate confirmed or changed.
     Keywords,
@@ -51,13 +49,13 @@ pub struct ScoreEvidence {
 }
 
 impl ScoreEvidence {
-    fn new(text: String, good: bool) -> Self {
+    pub(crate) fn new(text: String, good: bool) -> Self {
         Self { text, good }
     }
 }
 
 impl AskedQuestion {
-    fn to_evidence(&self) -> ScoreEvidence {
+    pub(crate) fn to_evidence(&self) -> ScoreEvidence {
         ScoreEvidence::new(self.summary(), self.is_right())
     }
 }
@@ -77,14 +75,14 @@ pub struct DimensionScore {
     pub source_label: String,
     /// The reason for the score.
     pub summary: String,
-    /// The findings that the score rests on.
+    /// The key points of a self-assessment, and otherwise what Kvorum checked in this dimension.
     pub evidence: Vec<ScoreEvidence>,
     /// The candidate's words that a language model cited.
     pub quote: Option<String>,
 }
 
 impl DimensionScore {
-    fn unscored(dimension: &'static Dimension) -> Self {
+    pub(crate) fn unscored(dimension: &'static Dimension) -> Self {
         Self {
             dimension: &dimension.id,
             name: &dimension.name,
@@ -97,19 +95,7 @@ impl DimensionScore {
         }
     }
 
-    fn checked(
-        dimension: &'static Dimension,
-        score: u8,
-        summary: String,
-        evidence: Vec<ScoreEvidence>,
-    ) -> Self {
-        Self {
-            evidence,
-            ..Self::new(dimension, score, ScoreSource::Checked, summary)
-        }
-    }
-
-    fn new(
+    pub(crate) fn new(
         dimension: &'static Dimension,
         score: u8,
         source: ScoreSource,
@@ -133,7 +119,9 @@ impl DimensionScore {
     /// Returns whether reports show this as a checklist, without its number.
     #[must_use]
     pub fn is_checklist(&self, session: &Session) -> bool {
-        self.source == Some(ScoreSource::SelfAssessed) && session.uses_checklists()
+        self.source == Some(ScoreSource::SelfAssessed)
+            && session.uses_checklists()
+            && !session.rules().reports_facts
     }
 
     /// Returns the lowest and highest score that the candidate may give themselves.
@@ -146,7 +134,7 @@ impl DimensionScore {
     }
 }
 
-/// The scores of an interview, and the verdict that follows from them.
+/// One reader's scores for an interview, and the verdict that follows from them.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ScoreCard {
     /// The score for each dimension of the interview, in rubric order.
@@ -163,69 +151,29 @@ impl ScoreCard {
     /// Returns the id and score of each dimension that has a score.
     #[must_use]
     pub fn scores_by_dimension(&self) -> Vec<(&'static str, u8)> {
-        scores_by_dimension(&self.scores)
+        let scores = self.scores.iter();
+        Vec::from_iter(scores.filter_map(|one| Some((one.dimension, one.score?))))
     }
 }
 
-fn scores_by_dimension(scores: &[DimensionScore]) -> Vec<(&'static str, u8)> {
-    scores
-        .iter()
-        .filter_map(|one| Some((one.dimension, one.score?)))
-        .collect()
-}
-
-/// Scores the interview as far as it has come.
+/// Returns the scores of one reader: an assistant if there is one, then a friend, and then the candidate.
 #[must_use]
 pub fn score_card(session: &Session) -> ScoreCard {
-    let scores: Vec<DimensionScore> = session
-        .dimensions()
-        .map(|one| score_dimension(session, one))
-        .collect();
-    let marks = scores_by_dimension(&scores);
-    let has_checklist = scores.iter().any(|one| one.is_checklist(session));
-    let own_limit = match session.uses_checklists() {
-        // The top score for communication requires a volunteered limitation, and isn't the candidate's own opinion.
-        true => marks.contains(&("communication", *MARKS.end())),
-        false => session.volunteered_limitation() == Some(true),
-    };
-    let verdict = overall_verdict(session, &marks, own_limit).filter(|_| !has_checklist);
-    let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
+    if !session.rules().reports_facts {
+        return checked_scores::score_card(session);
+    }
+    let readings = reader::readings(session);
+    let first = readings.first();
+    let note = first.map_or_else(|| NO_READER.to_owned(), |it| it.describe_basis(session));
+    let mut notes = vec![note];
+    notes.extend(crate::report::runs::describe_unmet_checks(session));
+    let score = |dimension| with_facts(session, dimension, first.and_then(|it| it.find(dimension)));
     ScoreCard {
-        verdict,
-        verdict_note: verdict_note(session, &scores),
-        average: (marks.len() == scores.len() && !has_checklist).then(|| sum / marks.len() as f64),
-        scores,
+        scores: session.dimensions().map(score).collect(),
+        verdict: first.and_then(|it| it.verdict(session)),
+        verdict_note: notes.join(" "),
+        average: first.and_then(|it| it.average(session)),
     }
-}
-
-/// Returns the verdict for the given scores, or `None` unless every dimension of the rubric has one.
-pub(crate) fn overall_verdict(
-    session: &Session,
-    marks: &[(&str, u8)],
-    own_limit: bool,
-) -> Option<&'static str> {
-    let rubric = rubric();
-    let is_scored = |one: &Dimension| marks.iter().any(|(id, _)| *id == one.id);
-    if session.is_drill() || !rubric.dimensions.iter().all(is_scored) {
-        return None;
-    }
-    let verdict = rubric.verdict(marks, own_limit);
-    // A finished interview from an earlier release keeps the verdict that it was given.
-    let is_capped = !session.is_legacy()
-        && !failures::design_meets_requirements(session)
-        && rubric.verdict_rank(verdict) < rubric.verdict_rank(VERDICT_IF_UNSOUND);
-    Some(if is_capped {
-        VERDICT_IF_UNSOUND
-    } else {
-        verdict
-    })
-}
-
-/// Returns whether the verdict depends on whether the candidate volunteered a limitation.
-pub(crate) fn verdict_depends_on_stated_limitation(session: &Session) -> bool {
-    let marks = session.scores_by_dimension();
-    !session.uses_checklists()
-        && overall_verdict(session, &marks, true) != overall_verdict(session, &marks, false)
 }
 
 /// Returns the lowest and highest score that the candidate may give themselves. Silence gets the lowest.
@@ -240,140 +188,46 @@ pub(crate) fn allowed_self_score_range(
     }
 }
 
-fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
-    if session.is_legacy() {
-        return "An earlier version suggested these scores by matching keywords, which can't follow reasoning. Don't rely on them."
-            .to_owned();
-    }
-    if session.is_drill() {
-        return "A drill covers one phase, so it has no overall verdict.".to_owned();
-    }
-    let unscored: Vec<&str> = scores
-        .iter()
-        .filter(|one| one.score.is_none() || one.is_checklist(session))
-        .map(|one| one.name)
-        .collect();
-    if !unscored.is_empty() && session.uses_checklists() {
-        return format!(
-            "Self-assessment gives no hiring verdict. A verdict needs a checked score or a language model's score in \
-             every dimension, and these have neither: {}.",
-            unscored.join(", ")
-        );
-    }
-    if !unscored.is_empty() {
-        return format!(
-            "A verdict needs a score in every dimension. Not scored: {}.",
-            unscored.join(", ")
-        );
-    }
-    let sources = [
-        (ScoreSource::Checked, "checked"),
-        (ScoreSource::Model, "assessed by a language model"),
-        (ScoreSource::SelfAssessed, "self-assessed"),
-        (
-            ScoreSource::Keywords,
-            "from an earlier version's keyword matching",
-        ),
-    ];
-    let counts = sources.into_iter().filter_map(|(source, words)| {
-        let count = scores
-            .iter()
-            .filter(|one| one.source == Some(source))
-            .count();
-        (count > 0).then(|| format!("{count} {words}"))
-    });
-    let mut note = format!(
-        "The verdict rests on {} scores: {}.",
-        scores.len(),
-        counts.collect::<Vec<_>>().join(", ")
-    );
-    if scores.iter().any(|one| one.score == Some(*MARKS.start())) {
-        note += " A score of 1 in any dimension rules out \"hire\".";
-    }
-    if !failures::design_meets_requirements(session) {
-        note += &format!(
-            " It can't be better than \"{VERDICT_IF_UNSOUND}\", because the simulator didn't confirm every requirement."
-        );
-        if failures::is_inconclusive(session) {
-            note +=
-                " It can't run some parts of your design, which doesn't mean that they are wrong.";
-        }
-    }
-    note
-}
-
-/// Returns the score for one dimension, from the most reliable source that has one.
+/// Returns the score for one dimension from the first reader who gave one, in the order of [`score_card`].
 #[must_use]
 pub fn score_dimension(session: &Session, dimension: &'static Dimension) -> DimensionScore {
-    let checked = match dimension.id.as_str() {
-        _ if session.is_legacy() => None,
-        "estimation" => score_estimation(session, dimension),
-        _ if session.rules().scores_by_requirements => design::score_design(session, dimension),
-        "failures" => failures::score_failure_handling(session, dimension),
-        _ => board::score_board_answers(session, dimension),
-    };
-    checked
-        .map(|it| with_spoken_answers(session, dimension, it))
-        .or_else(|| model_score(session, dimension))
-        .or_else(|| self_assessed_score(session, dimension))
-        .unwrap_or_else(|| DimensionScore::unscored(dimension))
+    if !session.rules().reports_facts {
+        return checked_scores::score_dimension(session, dimension);
+    }
+    let readings = reader::readings(session);
+    let found = readings.iter().find_map(|it| it.find(dimension));
+    with_facts(session, dimension, found)
 }
 
-fn combines_scores(session: &Session, dimension: &Dimension) -> bool {
-    dimension.id == "deep-dives" && session.rules().scores_by_requirements
+/// Returns whether a language model's score counts in a dimension.
+pub(crate) fn takes_model_score(session: &Session, dimension: &'static Dimension) -> bool {
+    session.rules().reports_facts || checked_scores::takes_model_score(session, dimension)
 }
 
-/// Moves a checked score one point toward a language model's, but never past what the design allows.
-fn with_spoken_answers(
+/// Fills the released field `evidence` with what Kvorum checked, unless it lists the candidate's ticks.
+fn with_facts(
     session: &Session,
     dimension: &'static Dimension,
-    checked: DimensionScore,
+    given: Option<&DimensionScore>,
 ) -> DimensionScore {
-    let model = model_score(session, dimension).filter(|_| combines_scores(session, dimension));
-    let (
-        Some(own),
-        Some(
-            model @ DimensionScore {
-                score: Some(spoken),
-                ..
-            },
-        ),
-    ) = (checked.score, model)
-    else {
-        return checked;
-    };
-    DimensionScore {
-        score: Some(
-            spoken
-                .clamp(own - 1, own + 1)
-                .min(design::score_limit(session)),
-        ),
-        source_label: format!("checked, and {}", model.source_label),
-        summary: format!(
-            "{} Your design and those answers earn {own}. The model gave your spoken answers {spoken}, which can move the score by one point. {}",
-            checked.summary, model.summary
-        ),
-        quote: model.quote,
-        ..checked
+    let mut score = given.map_or_else(|| DimensionScore::unscored(dimension), Clone::clone);
+    if score.evidence.is_empty() {
+        let asked = asked_questions(&session.transcript).into_iter();
+        let asked = asked.filter(|it| it.question.dimension == dimension.id);
+        let estimates = session.given_estimates().iter();
+        let estimates = estimates.filter(|_| dimension.id == "estimation");
+        score.evidence = estimates
+            .map(|it| ScoreEvidence::new(it.sentence(), it.right))
+            .chain(asked.map(|it| it.to_evidence()))
+            .collect();
     }
+    score
 }
 
-/// Returns whether a language model's score counts. It does in the deep dives too, because most of them are spoken.
-pub(crate) fn takes_model_score(session: &Session, dimension: &'static Dimension) -> bool {
-    combines_scores(session, dimension)
-        || score_dimension(session, dimension).source != Some(ScoreSource::Checked)
-}
-
-fn model_score(session: &Session, of: &'static Dimension) -> Option<DimensionScore> {
-    let scored = crate::model::latest_model_score(session, &of.id)?;
-    Some(DimensionScore {
-        source_label: format!("assessed by {}", scored.model),
-        quote: Some(scored.quote.to_owned()),
-        ..DimensionScore::new(of, scored.score, ScoreSource::Model, scored.reason)
-    })
-}
-
-fn self_assessed_score(session: &Session, of: &'static Dimension) -> Option<DimensionScore> {
+pub(crate) fn self_assessed_score(
+    session: &Session,
+    of: &'static Dimension,
+) -> Option<DimensionScore> {
     session.transcript.find_last(|event| match event {
         Event::Assessed {
             dimension,
@@ -430,46 +284,4 @@ pub(crate) fn score_from_points(points: &[&AnswerPoint], covered: &[String]) -> 
     };
     let earned: f64 = levels.into_iter().map(fraction).sum();
     MARKS.start() + (earned + ROUNDING) as u8
-}
-
-/// Scores the capacity estimates against the scenario's load, and the node count against the candidate's own design.
-fn score_estimation(session: &Session, dimension: &'static Dimension) -> Option<DimensionScore> {
-    let all: &[CheckedEstimate] = session.transcript.find_last(|event| match event {
-        Event::Estimated { estimates } => Some(estimates),
-        _ => None,
-    })?;
-    let mut evidence: Vec<ScoreEvidence> = all
-        .iter()
-        .map(|one| ScoreEvidence::new(one.sentence(), one.right))
-        .collect();
-    let right = all.iter().filter(|one| one.right).count();
-    let nodes = all.iter().find(|one| one.id == NODES);
-    let design = session.design_before_twists();
-    let estimated = nodes.and_then(|one| one.value);
-    let checks = design
-        .as_ref()
-        .map_or_else(Vec::new, |design| check_capacity(design, estimated));
-    let is_used = session.is_drill() || (design.is_some() && checks.iter().all(|check| check.ok));
-    evidence.extend(
-        checks
-            .into_iter()
-            .map(|check| ScoreEvidence::new(check.explanation, check.ok)),
-    );
-    let (score, remark) = match (nodes.is_some_and(|one| one.right), all.len() - right) {
-        (true, 0) if is_used => (4, ""),
-        (true, 0) if design.is_none() => (
-            3,
-            " A score of 4 also needs a design that uses your node count.",
-        ),
-        (true, 0) => (3, " But your design's node count doesn't follow from them."),
-        (true, 1) => (3, ""),
-        (false, 1) => (2, " A score of 3 needs the node count."),
-        (_, 2) => (2, ""),
-        _ => (1, ""),
-    };
-    let summary = format!(
-        "Estimates that were close enough: {right} of {}.{remark}",
-        all.len()
-    );
-    Some(DimensionScore::checked(dimension, score, summary, evidence))
 }

@@ -264,7 +264,7 @@ impl Session {
     }
 
     /// Returns whether self-assessment is only a checklist: it comes after the last phase, needs an answer, and never
-    /// counts toward a verdict. Interviews that began under earlier rules keep those rules.
+    /// counts toward anyone else's verdict. Interviews that began under earlier rules keep those rules.
     #[must_use]
     pub fn uses_checklists(&self) -> bool {
         self.rules().uses_checklists

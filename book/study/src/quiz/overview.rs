@@ -1,6 +1,7 @@
 //! The calls that report the learner's plan and progress, and those that change the plan's inputs.
 
 use kvorum_quiz::internal::drills;
+use kvorum_quiz::internal::interviews::logged_interviews;
 use kvorum_quiz::internal::path_plan::{PathPlan, put_off_task, set_short_path};
 use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read};
 use kvorum_quiz::internal::{PlanLevel, plan_level, set_plan_level};
@@ -148,12 +149,14 @@ pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Decline
         .weak
         .iter()
         .map(|weak| with_section_link(weak, &weak.anchor));
-    let interviews = interview::scored_interviews(context.store)
-        .map_err(store_error)?
-        .into_iter();
-    let interviews = interviews.map(
-        |held| json!({ "begun_ms": held.begun_ms, "scenario": held.scenario, "marks": held.marks }),
-    );
+    let scored = interview::scored_interviews(context.store).map_err(store_error)?;
+    let interviews = logged_interviews(context.store).map_err(store_error)?;
+    let interviews = interviews.into_iter().map(|it| {
+        // The released field `marks` has each dimension's latest score, whoever gave it.
+        let held = scored.iter().find(|held| held.begun_ms == it.begun_ms);
+        let marks = held.map_or(&[][..], |held| &held.marks);
+        json!({ "begun_ms": it.begun_ms, "scenario": it.scenario, "marks": marks, "sources": it.sources })
+    });
     let attempts = context.store.counted_attempts().map_err(store_error)?;
     let details = json!({
         "has_store": attempts.iter().any(drills::has_store),

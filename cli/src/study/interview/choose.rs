@@ -5,7 +5,7 @@ use std::io::Write as _;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
 use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_quiz::interview::scored_interviews;
+use kvorum_quiz::internal::interviews::logged_interviews;
 use kvorum_quiz::{Line, Record, Terminal};
 
 use super::LEVEL_USUAL;
@@ -75,7 +75,7 @@ fn choose_scenario(
     columns: usize,
     terminal: &mut dyn Terminal,
 ) -> Result<Option<&'static Scenario>, Stop> {
-    let held = scored_interviews(record).map_err(database_error)?;
+    let held = logged_interviews(record).map_err(database_error)?;
     let times = |scenario: &Scenario| {
         held.iter()
             .filter(|one| one.scenario == scenario.id)

@@ -17,6 +17,7 @@ mod draft;
 mod editor;
 mod model;
 mod partner;
+mod reader;
 mod report;
 mod review;
 mod show_me;
@@ -113,7 +114,7 @@ pub fn interview(
                     .dimensions()
                     .any(|it| ModelTask::scoring(session, &it.id).is_some())
         });
-        let model = match client.filter(|_| needs_model) {
+        let model = match client.filter(|_| needs_model && args.score.is_none()) {
             Some(client) => model::AgreedModel::ask_consent(client, args, columns, terminal)?,
             None => None,
         };
@@ -167,6 +168,9 @@ pub fn interview(
                 Ok(())
             })?;
         }
+        if let Some(reader) = args.score {
+            return dialog.take_scores(reader);
+        }
         dialog.print_welcome(is_new)?;
         if let Some((_, text)) = &design
             && is_new
@@ -188,8 +192,7 @@ fn print_report_json(root: &Path, id: Option<&str>, terminal: &mut Terminal) -> 
             "this interview is unfinished, so it has no report yet; to continue it, run: kvorum interview --open {id}"
         )));
     }
-    let report = kvorum_lessons::interview::report::build(&session);
-    terminal.print_json(&serde_json::json!(report))?;
+    terminal.print_json(&kvorum_lessons::interview::internal::report_json(&session))?;
     Ok(Exit::Done)
 }
 
@@ -346,9 +349,14 @@ impl InterviewDialog<'_> {
 
     /// Offers the self-assessments that a finished interview still lacks.
     fn offer_skipped_assessments(&mut self) -> Result<Option<Ending>, Stop> {
+        // A report is complete without scores, so only --score asks for the candidate's own.
+        let takes_readers =
+            kvorum_lessons::interview::internal::report_outline(&self.session).takes_readers;
         // A model also adds to a checked score, for which no self-assessment is due.
         for dimension in self.session.dimensions() {
-            if score_dimension(&self.session, dimension).source == Some(ScoreSource::Checked) {
+            if takes_readers
+                || score_dimension(&self.session, dimension).source == Some(ScoreSource::Checked)
+            {
                 model::consult_model(self, ModelTask::scoring(&self.session, &dimension.id))?;
             }
         }
@@ -356,7 +364,7 @@ impl InterviewDialog<'_> {
         let skipped = report
             .reviews
             .iter()
-            .filter(|review| review.score.is_none() && !report.legacy);
+            .filter(|review| review.score.is_none() && !report.legacy && !takes_readers);
         for review in skipped {
             match self.assess_dimension(review.dimension)? {
                 None => {}

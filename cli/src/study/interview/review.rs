@@ -3,28 +3,31 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::interview::internal::check_journal_version;
+use kvorum_lessons::interview::internal::{
+    InterviewReader, check_journal_version, describe_outcome, report_outline,
+};
 use kvorum_lessons::interview::journal::Journal;
 use kvorum_lessons::interview::phase::Length;
 use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::scenario;
 use kvorum_lessons::interview::score::{self, ScoreSource};
 use kvorum_lessons::interview::session::Session;
-use kvorum_quiz::interview::{Held, scored_interviews};
+use kvorum_quiz::internal::interviews::{LoggedInterview, logged_interviews};
 use kvorum_quiz::plan::day_text;
 use serde_json::{Value, json};
 
 use super::report::NAME_COLUMNS;
 use crate::console::name::with_program_name;
-use crate::console::terminal::{ASIDE, COMMAND, Terminal, wrapped};
+use crate::console::terminal::{ASIDE, COMMAND, Terminal, printable, wrapped};
 use crate::exit::{Exit, Stop};
 use crate::study::record;
 
 /// The maximum number of recent interviews to show. Older ones can still be opened.
 const SHOWN_MAX: usize = 8;
 /// Explains the letter after each score.
-const LEGEND: &str = "c: checked. s: self-assessed. m: assessed by a language model. k: keyword match from an earlier \
-                      version. ?: imported without its transcript.";
+const LEGEND: &str = "m: from a language model. f: from a friend. s: your own. c: checked, in an earlier version. \
+                      k: keyword match from an earlier version. ?: imported without its transcript. A trend compares \
+                      only scores with the same letter, and a fraction is rounded down.";
 
 /// One interview in the list.
 struct ListedInterview {
@@ -33,6 +36,8 @@ struct ListedInterview {
     about: String,
     /// Each dimension's id, its score, and the score's source unless it was imported.
     scores: Vec<(String, u8, Option<ScoreSource>)>,
+    /// Who gave those scores, unless an earlier version did. Only the report has any other reader's.
+    reader: Option<InterviewReader>,
 }
 
 impl ListedInterview {
@@ -44,6 +49,7 @@ impl ListedInterview {
         };
         let outcome = match card.verdict {
             _ if !session.has_ended() => ": unfinished".to_owned(),
+            _ if let Some(outcome) = describe_outcome(session) => format!(": {outcome}"),
             Some(verdict) if session.is_legacy() => format!(": {verdict} (by keywords)"),
             Some(verdict) => format!(": {verdict}"),
             None if session.is_drill() => String::new(),
@@ -62,6 +68,10 @@ impl ListedInterview {
                 session.level.name()
             ),
             scores: scores.collect(),
+            reader: report_outline(session)
+                .sheets
+                .first()
+                .and_then(|it| it.reader),
         }
     }
 
@@ -69,21 +79,53 @@ impl ListedInterview {
         let scores = self.scores.iter().map(|(dimension, score, source)| {
             json!({ "dimension": dimension, "score": score, "source": source })
         });
-        json!({ "id": self.id, "begun_ms": self.begun_ms, "summary": self.about, "scores": Vec::from_iter(scores) })
+        json!({ "id": self.id, "begun_ms": self.begun_ms, "summary": self.about, "reader": self.reader, "scores": Vec::from_iter(scores) })
     }
 
     /// Lists an interview that only the progress database knows, for example after an import.
-    fn from_imported(held: Held) -> Self {
-        Self {
-            begun_ms: held.begun_ms,
-            id: None,
-            about: scenario::find(&held.scenario).map_or(held.scenario, |one| one.title.clone()),
-            scores: held
+    fn from_imported(logged: LoggedInterview) -> Self {
+        let mut about =
+            scenario::find(&logged.scenario).map_or(logged.scenario, |one| one.title.clone());
+        let labels = logged.sources.iter().map(|it| it.label.as_str());
+        let labels = Vec::from_iter(labels.filter(|it| !it.is_empty()));
+        about.extend((!labels.is_empty()).then(|| format!(": {}", labels.join("; "))));
+        // Two sources that scored one dimension are two readers, whose scores must not be mixed.
+        let mut scores: Vec<(String, u8, Option<ScoreSource>)> = Vec::new();
+        for source in logged.sources.into_iter().rev() {
+            if source
                 .marks
-                .into_iter()
-                .map(|(id, score)| (id, score, None))
-                .collect(),
+                .iter()
+                .all(|new| scores.iter().all(|it| it.0 != new.0))
+            {
+                scores.extend(
+                    source
+                        .marks
+                        .into_iter()
+                        .map(|(id, score)| (id, score, None)),
+                );
+            }
         }
+        Self {
+            begun_ms: logged.begun_ms,
+            id: None,
+            about,
+            scores,
+            reader: None,
+        }
+    }
+
+    /// Returns a dimension's score, and the letter for its source.
+    fn find_score(&self, dimension: &str) -> Option<(u8, char)> {
+        let (_, score, source) = self.scores.iter().find(|it| it.0 == dimension)?;
+        let letter = match source {
+            _ if self.reader == Some(InterviewReader::Friend) => 'f',
+            Some(ScoreSource::Checked) => 'c',
+            Some(ScoreSource::SelfAssessed) => 's',
+            Some(ScoreSource::Model) => 'm',
+            Some(ScoreSource::Keywords) => 'k',
+            None => '?',
+        };
+        Some((*score, letter))
     }
 }
 
@@ -99,7 +141,7 @@ pub(super) fn print_past_interviews(
         .iter()
         .map(|(journal, session)| ListedInterview::from_session(journal, session))
         .collect();
-    let mut imported = scored_interviews(&record).map_err(record::database_error)?;
+    let mut imported = logged_interviews(&record).map_err(record::database_error)?;
     imported.retain(|held| all.iter().all(|one| one.begun_ms != held.begun_ms));
     all.extend(imported.into_iter().map(ListedInterview::from_imported));
     all.sort_by_key(|one| one.begun_ms);
@@ -127,7 +169,7 @@ pub(super) fn print_past_interviews(
     for (number, one) in (1..).zip(shown) {
         let id = one.id.as_deref().unwrap_or("imported");
         writeln!(terminal, "{number:>3}  {id}, {}", day_text(one.begun_ms))?;
-        for line in wrapped(&one.about, terminal.columns() - 5) {
+        for line in wrapped(&printable(&one.about), terminal.columns() - 5) {
             writeln!(terminal, "     {line}")?;
         }
     }
@@ -135,6 +177,21 @@ pub(super) fn print_past_interviews(
     if !older.is_empty() {
         print_side_note(&format!("Earlier: {}.", older.join(", ")), terminal)?;
     }
+    if shown.iter().any(|it| !it.scores.is_empty()) {
+        print_score_table(shown, terminal)?;
+    }
+    if let Some((journal, _)) = sessions.last() {
+        let open = format!("kvorum interview --open {}", journal.id());
+        let open = with_program_name(&open);
+        writeln!(
+            terminal,
+            "\nTo see a report or continue an interview:\n  {COMMAND}{open}{COMMAND:#}"
+        )?;
+    }
+    Ok(Exit::Done)
+}
+
+fn print_score_table(shown: &[ListedInterview], terminal: &mut Terminal) -> Result<(), Stop> {
     writeln!(terminal)?;
     terminal.title("Your scores over time")?;
     let numbers: String = (1..=shown.len())
@@ -147,24 +204,24 @@ pub(super) fn print_past_interviews(
         numbers.trim_end()
     )?;
     for dimension in &rubric().dimensions {
-        let scores = shown
-            .iter()
-            .map(|one| one.scores.iter().find(|(id, ..)| *id == dimension.id));
-        let cell = |score: Option<&(String, u8, Option<ScoreSource>)>| {
-            score.map_or("   . ".to_owned(), |(_, score, source)| {
-                format!("{score:>4}{}", score_source_letter(*source))
+        let scores = shown.iter().map(|it| it.find_score(&dimension.id));
+        let cell = |score: Option<(u8, char)>| {
+            score.map_or("   . ".to_owned(), |(score, letter)| {
+                format!("{score:>4}{letter}")
             })
         };
         let row: String = scores.clone().map(cell).collect();
-        // Skip scores from the keyword matching of version 0.1.0, which aren't comparable with the other scores.
-        let known: Vec<u8> = scores
+        // Keyword matches say nothing about progress, and an imported score has an unknown source.
+        let last = scores
+            .clone()
             .flatten()
-            .filter(|(.., source)| *source != Some(ScoreSource::Keywords))
-            .map(|(_, score, _)| *score)
-            .collect();
-        let moved = match (known.first(), known.last()) {
-            (Some(first), Some(last)) if first < last => "  up",
-            (Some(first), Some(last)) if first > last => "  down",
+            .rfind(|it| !matches!(it.1, 'k' | '?'));
+        let first = scores
+            .flatten()
+            .find(|it| last.is_some_and(|last| last.1 == it.1));
+        let moved = match first.zip(last) {
+            Some((first, last)) if first < last => "  up",
+            Some((first, last)) if first > last => "  down",
             _ => "",
         };
         writeln!(
@@ -174,26 +231,7 @@ pub(super) fn print_past_interviews(
             (row + moved).trim_end()
         )?;
     }
-    print_side_note(LEGEND, terminal)?;
-    if let Some((journal, _)) = sessions.last() {
-        let open = format!("kvorum interview --open {}", journal.id());
-        let open = with_program_name(&open);
-        writeln!(
-            terminal,
-            "\nTo see a report or continue an interview:\n  {COMMAND}{open}{COMMAND:#}"
-        )?;
-    }
-    Ok(Exit::Done)
-}
-
-fn score_source_letter(source: Option<ScoreSource>) -> char {
-    match source {
-        Some(ScoreSource::Checked) => 'c',
-        Some(ScoreSource::SelfAssessed) => 's',
-        Some(ScoreSource::Model) => 'm',
-        Some(ScoreSource::Keywords) => 'k',
-        None => '?',
-    }
+    print_side_note(LEGEND, terminal)
 }
 
 fn print_side_note(text: &str, terminal: &mut Terminal) -> Result<(), Stop> {

@@ -55,6 +55,7 @@ pub(super) fn past_interviews_json(sessions: &[(String, Session)]) -> Value {
             "scored": card.scores_by_dimension().len(),
             "dimensions": card.scores.len(),
             "legacy": session.is_legacy(),
+            "outcome": report::outline::describe_outcome(session),
         })
     };
     sessions.iter().map(summary).collect()
@@ -227,11 +228,17 @@ fn final_step_json(session: &Session) -> Value {
         .iter()
         .map(|one| review_json(session, one))
         .collect();
-    whole["fixes"] = json!(report::fixes::next_fixes(session));
+    let outline = report::outline::report_outline(session);
+    whole["fixes"] = json!(outline.fixes);
+    whole["outline"] = json!(outline);
+    let dimensions = session.dimensions();
+    whole["rubric"] = Value::from_iter(
+        dimensions.map(|it| json!({ "id": it.id, "name": it.name, "levels": it.levels })),
+    );
     if session.can_reveal_answer(Phase::HighLevel) {
         whole["reference"] = crate::requirements::reference_design(session.scenario, 0).into();
     }
-    whole["comments"] = json!(report::model_feedback::model_comments(session));
+    whole["comments"] = json!(score::model_comments(session));
     whole["hints"] = json!(report::hints_received(session));
     whole["replay"] = phase_json(report.replay);
     whole["markdown"] = report::markdown(session).into();

@@ -97,7 +97,7 @@ pub fn own_limit(_session: &Session) -> Option<String> {
 #[deprecated(note = "use `score::score_card`")]
 #[must_use]
 pub fn verdict(session: &Session, marks: &[(&str, u8)], own_limit: bool) -> Option<&'static str> {
-    score::overall_verdict(session, marks, own_limit)
+    super::checked_scores::overall_verdict(session, marks, own_limit)
 }
 
 /// Recommends study material for the lowest-scoring dimensions. The scores in `marks` override the proposed ones.

@@ -34,7 +34,7 @@ use crate::actions::ModelScore;
 use crate::facts::{self, ClarificationKind};
 use crate::phase::Phase;
 use crate::rubric::Dimension;
-use crate::score;
+use crate::score::{self, ScoreSource};
 use crate::session::Session;
 use crate::transcript::Event;
 use chat::{ChatRequest, ModelFailure};
@@ -101,7 +101,8 @@ impl ModelTask {
     pub fn scoring(session: &Session, id: &str) -> Option<Self> {
         let dimension = session.assessable_dimension(id).ok()?;
         let is_open = score::takes_model_score(session, dimension)
-            && latest_model_score(session, id).is_none();
+            && latest_model_score(session, id).is_none()
+            && score::score_dimension(session, dimension).source != Some(ScoreSource::Model);
         let answers = session.transcript.answers();
         let has_spoken = answers
             .iter()

@@ -1,5 +1,5 @@
-//! Chooses the three things to fix next, each with its moment in the interview, a lesson step and a challenge. Mistakes
-//! with the same cause count as one thing.
+//! Chooses at most three things to practice, each with its moment in the interview and its unit of the path. Mistakes with
+//! the same cause count as one thing.
 
 use std::cmp::Reverse;
 use std::sync::LazyLock;
@@ -8,12 +8,14 @@ use kvorum_design::internal::SystemGuarantee;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_quiz::anchor_heading;
 use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::internal::path::find_unit;
 use serde::{Deserialize, Serialize};
 
 use crate::board_question::asked_questions;
 use crate::cause::NamedCause;
 use crate::measure::{self, RecordedRun};
 use crate::phase::Phase;
+use crate::reader::readings;
 use crate::requirements::Requirements;
 use crate::run_review::{ReviewedRun, reviewed_runs};
 use crate::session::Session;
@@ -21,13 +23,17 @@ use crate::transcript::{Claimed, Event};
 use crate::trial::ClaimStatus;
 
 const FIXES_MAX: usize = 3;
+/// A reader's score below this, which the rubric calls "hire", is something to practice.
+const PASSING_POINTS: f64 = 3.0;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FixTopic {
     id: String,
     title: String,
+    unit: String,
     read: String,
+    #[serde(default)]
     challenge: String,
     #[serde(default)]
     covers: Vec<String>,
@@ -56,7 +62,7 @@ pub struct NextFix {
     pub mistakes: Vec<String>,
     /// The index of the transcript's entry for that moment.
     pub entry: usize,
-    /// The interview's clock at that moment, such as `12:05`.
+    /// The interview's clock at that moment, such as `12:05`. It is empty if the journal has no such moment.
     pub time: String,
     /// The number of the lesson to read.
     pub lesson: u8,
@@ -64,16 +70,42 @@ pub struct NextFix {
     pub read: String,
     /// The step's heading.
     pub section: String,
-    /// The ID of the challenge to solve.
+    /// The unit of the path that teaches it. The report of an earlier release has none.
+    pub unit: Option<FixUnit>,
+    /// The ID of the challenge to solve, or nothing.
     pub challenge: &'static str,
     /// The challenge's title.
     pub challenge_title: &'static str,
+}
+
+impl NextFix {
+    /// Returns the command that prints the step in a terminal.
+    #[must_use]
+    pub fn read_command(&self) -> String {
+        let heading = self.read.split_once('#').map_or("", |it| it.1);
+        format!("kvorum read {}/{heading}", self.lesson)
+    }
+}
+
+/// A unit of the path.
+#[derive(Clone, Debug, Serialize)]
+pub struct FixUnit {
+    /// Its ID.
+    pub id: &'static str,
+    /// Its position on the path.
+    pub number: u8,
+    /// Its title.
+    pub title: &'static str,
+    /// Its URL, relative to the book's root.
+    pub href: String,
 }
 
 /// The kinds of mistake, most urgent first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum MistakeRank {
     UnmetRequirement,
+    /// A reader gave this score.
+    LowScore(u8),
     /// A wrong answer to a question of this difficulty. An easy one matters more.
     WrongAnswer(u8),
     FixedRequirement,
@@ -86,7 +118,7 @@ struct InterviewMistake {
     subject: String,
     cause: Option<NamedCause>,
     evidence: String,
-    entry: usize,
+    entry: Option<usize>,
 }
 
 /// Returns the most urgent mistakes, each on another topic. An interview under earlier rules keeps its report.
@@ -97,6 +129,7 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
     } else {
         Vec::new()
     };
+    mistakes.extend(find_low_scores(session));
     mistakes.sort_by_key(|it| it.rank);
     let mut groups: Vec<Vec<InterviewMistake>> = Vec::new();
     for mistake in mistakes {
@@ -115,20 +148,47 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
     groups.sort_by_key(|it| (it[0].rank, it[0].cause.is_none(), Reverse(it.len())));
     let mut fixes: Vec<NextFix> = Vec::new();
     for fix in groups.iter().filter_map(|it| describe_fix(session, it)) {
-        if fixes.len() < FIXES_MAX && fixes.iter().all(|it| it.challenge != fix.challenge) {
+        let is_repeat = |it: &NextFix| match session.rules().reports_facts {
+            true => it.title == fix.title,
+            false => it.challenge == fix.challenge,
+        };
+        if fixes.len() < FIXES_MAX && !fixes.iter().any(is_repeat) {
             fixes.push(fix);
         }
     }
     fixes
 }
 
-fn name_mistakes(group: &[InterviewMistake]) -> String {
+/// Returns the dimensions that the first reader scored low.
+fn find_low_scores(session: &Session) -> Vec<InterviewMistake> {
+    let Some(reading) = readings(session).into_iter().next() else {
+        return Vec::new();
+    };
+    Vec::from_iter(reading.scores.iter().filter_map(|it| {
+        let (points, details) = (it.points.filter(|&it| it < PASSING_POINTS)?, &it.details);
+        Some(InterviewMistake {
+            rank: MistakeRank::LowScore(points as u8),
+            subject: format!("rubric-{}", details.dimension),
+            cause: None,
+            evidence: format!(
+                "The score for \"{}\" from {} is {points} of 4.",
+                details.name,
+                reading.short_name()
+            ),
+            entry: None,
+        })
+    }))
+}
+
+fn name_mistakes(session: &Session, group: &[InterviewMistake]) -> String {
     // A choice in the design can be sound, and still have a result that the candidate didn't expect.
     let noun = match group
         .iter()
         .all(|it| matches!(it.rank, MistakeRank::WrongAnswer(_)))
     {
         true => "unexpected result",
+        // A design can fail a check after a twist without any mistake by its author.
+        false if session.rules().reports_facts => "result",
         false => "mistake",
     };
     let count = group.len();
@@ -146,7 +206,7 @@ fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix
     let (subject, evidence, mistakes) = match &mistake.cause {
         Some(cause) => (
             &cause.topic,
-            cause.explain(&name_mistakes(group)),
+            cause.explain(&name_mistakes(session, group)),
             Vec::from_iter(group.iter().map(|it| it.evidence.clone())),
         ),
         None => (&mistake.subject, mistake.evidence.clone(), Vec::new()),
@@ -157,18 +217,30 @@ fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix
     let topic = topic.or(TOPICS.last())?;
     let challenge = challenge_outlines()
         .iter()
-        .find(|it| it.id == topic.challenge)?;
+        .find(|it| it.id == topic.challenge);
+    let unit = find_unit(&topic.unit).filter(|_| session.rules().reports_facts);
+    // An interview without phases took place elsewhere, so Kvorum's clock says nothing about it.
+    let entry = mistake
+        .entry
+        .filter(|_| session.transcript.phase().is_some());
+    let moment = entry.and_then(|it| session.transcript.timed_entries().nth(it));
     Some(NextFix {
         title: &topic.title,
         evidence,
         mistakes,
-        entry: mistake.entry,
-        time: super::format_clock(session.transcript.timed_entries().nth(mistake.entry)?.1),
+        entry: entry.unwrap_or_default(),
+        time: moment.map_or_else(String::new, |it| super::format_clock(it.1)),
         lesson: topic.read.split('-').next()?.parse().ok()?,
         read: topic.read.replacen('#', ".html#", 1),
         section: anchor_heading(&topic.read).unwrap_or_default(),
-        challenge: &challenge.id,
-        challenge_title: &challenge.title,
+        unit: unit.map(|it| FixUnit {
+            id: &it.id,
+            number: it.number,
+            title: &it.title,
+            href: it.href(),
+        }),
+        challenge: challenge.map_or("", |it| &it.id),
+        challenge_title: challenge.map_or("", |it| &it.title),
     })
 }
 
@@ -202,7 +274,7 @@ fn failure_subject(session: &Session, run: &RecordedRun<'_>, claim: &Claimed) ->
         .unwrap_or_default()
 }
 
-/// Says when a check first failed, and whether the last run passed it, because the scores count those cases differently.
+/// Says when a check first failed, and whether the last run passed it.
 fn describe_failed_check(runs: &[ReviewedRun], name: &str) -> String {
     let has = |run: &ReviewedRun, status| {
         run.review
@@ -231,7 +303,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             subject: subject.to_owned(),
             cause,
             evidence,
-            entry,
+            entry: Some(entry),
         });
     };
     for asked in asked_questions(&session.transcript)
@@ -329,10 +401,13 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             Event::Phase {
                 phase: Phase::Requirements,
             } if let names @ [_, ..] = &session.unasked_essentials()[..] => {
+                let unheard = super::facts::describe_unasked(session);
+                let unheard = unheard.filter(|_| session.rules().reports_facts);
                 add(
                     Omission,
                     "requirements",
-                    format!("You didn't ask about {}.", names.join(" or ")),
+                    unheard
+                        .unwrap_or_else(|| format!("You didn't ask about {}.", names.join(" or "))),
                     entry,
                     None,
                 );

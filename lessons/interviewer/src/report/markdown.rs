@@ -3,13 +3,14 @@
 use kvorum_design_scenarios::internal::methods::*;
 
 use super::escape::{escape_inline, escape_paragraphs, fenced_code_block, indented_code_block};
+use super::fixes::NextFix;
+use super::outline::{ReportSection, ScoreSheet, SheetScore, report_outline};
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
-use crate::score::DimensionScore;
 use crate::session::Session;
 use crate::transcript::Event;
 
-/// Returns the report with the scores and their sources, the advice, the model answers and the full transcript.
+/// Returns the report, followed by the model answers and the full transcript.
 #[must_use]
 pub fn markdown(session: &Session) -> String {
     let report = super::build(session);
@@ -25,50 +26,22 @@ pub fn markdown(session: &Session) -> String {
     if report.ended_early {
         page += " Ended early.";
     }
-    if let Some(verdict) = report.card.verdict {
-        page += &format!(" Verdict: **{verdict}**.");
+    page += "\n";
+    let outline = report_outline(session);
+    page.extend(outline.store.iter().map(render_section));
+    if !outline.fixes.is_empty() || !outline.fixes_note.is_empty() {
+        page += &format!("\n## {}\n\n", outline.fixes_title);
     }
-    page += &render_fixes(session);
-    page += &format!("\n\n{}\n\n## Scores\n\n", report.card.verdict_note);
-    let scores = report.card.scores.iter();
-    let (checklists, scores): (Vec<_>, Vec<_>) = scores.partition(|one| one.is_checklist(session));
-    if scores.is_empty() {
-        page += "Nothing was checked or scored by a language model.\n";
-    }
-    page.extend(scores.into_iter().map(render_score));
-    if !checklists.is_empty() {
-        page += "\n## Your checklist\n\n";
-    }
-    for one in checklists {
-        page += &format!(
-            "- **{}** (self-assessed). {}\n",
-            one.name,
-            escape_inline(&one.summary)
-        );
-        page += &render_evidence(one);
-    }
-    page += &super::model_feedback::render(session);
+    page.extend((1..).zip(&outline.fixes).map(render_fix));
+    page += &render_paragraph(outline.fixes_note);
+    page.extend(outline.facts.iter().map(render_section));
+    page.extend(outline.sheets.iter().map(render_sheet));
+    page.extend(outline.remarks.iter().map(render_section));
     page += &render_requirements(session);
-    let hints = super::hints_received(session);
-    if !hints.is_empty() {
-        page += "\n## Hints that you used\n\n";
-    }
-    for hint in hints {
-        page += &format!("- {}. {}\n", hint.phase, escape_inline(&hint.text));
-    }
-    if !report.missed.is_empty() {
-        page += "\n## Key points that you didn't tick\n\n";
-        page.extend(
-            report
-                .missed
-                .iter()
-                .map(|point| format!("- {}\n", escape_inline(point.text))),
-        );
-    }
-    if !report.study.is_empty() {
+    if !outline.study.is_empty() {
         page += "\n## What to study next\n\n";
     }
-    for place in &report.study {
+    for place in &outline.study {
         page += &format!(
             "- {}: read \"{}\" (`kvorum read {}`), then do exercise {3} (`kvorum exercise start {3}`).\n",
             place.name, place.section, place.lesson, place.exercise
@@ -77,7 +50,9 @@ pub fn markdown(session: &Session) -> String {
     let phases = session.length.phases().into_iter();
     let reviews =
         phases.filter_map(|phase| report.reviews.iter().find(|review| review.phase == phase));
-    page += "\n## Model answers\n";
+    if !report.reviews.is_empty() {
+        page += "\n## Model answers\n";
+    }
     for review in reviews {
         page += &format!(
             "\n### {}\n\n{}\n",
@@ -88,19 +63,81 @@ pub fn markdown(session: &Session) -> String {
     page + "\n## Transcript\n" + &render_transcript(session)
 }
 
-fn render_fixes(session: &Session) -> String {
-    let fixes = (1..).zip(super::fixes::next_fixes(session));
-    let items = String::from_iter(fixes.map(|(number, it)| {
-        format!(
-            "\n{number}. **{}.** At {}: {} Read \"{}\" (`kvorum read {}`), and then solve \"{}\" (`kvorum challenge start {}`).",
-            it.title, it.time, escape_inline(&it.evidence), it.section, it.lesson, it.challenge_title, it.challenge
-        ) + &String::from_iter(it.mistakes.iter().map(|it| format!("\n   - {}", escape_inline(it))))
-    }));
-    if items.is_empty() {
-        items
-    } else {
-        format!("\n\n## Fix these next\n{items}")
+fn render_paragraph(text: &str) -> String {
+    match text {
+        "" => String::new(),
+        _ => format!("\n{}\n", escape_inline(text)),
     }
+}
+
+fn render_list<'a>(lead: &str, lines: impl IntoIterator<Item = &'a String>) -> String {
+    String::from_iter(
+        lines
+            .into_iter()
+            .map(|it| format!("{lead}- {}\n", escape_inline(it))),
+    )
+}
+
+fn render_section(section: &ReportSection) -> String {
+    let mut text = format!(
+        "\n## {}\n{}",
+        section.title,
+        render_paragraph(&section.summary)
+    );
+    text.extend((!section.items.is_empty()).then_some('\n'));
+    for item in &section.items {
+        text += &render_list("", [&item.text]);
+        text += &render_list("  ", &item.details);
+    }
+    text
+}
+
+fn render_fix((number, fix): (usize, &NextFix)) -> String {
+    let mut text = format!("{number}. **{}.** ", fix.title);
+    if !fix.time.is_empty() {
+        text += &format!("At {}: ", fix.time);
+    }
+    text += &format!(
+        "{}\n{}",
+        escape_inline(&fix.evidence),
+        render_list("   ", &fix.mistakes)
+    );
+    text += "\n   ";
+    if let Some(unit) = &fix.unit {
+        text += &format!(
+            "Play unit {0}, \"{1}\" (run `kvorum`, and type {0}). ",
+            unit.number, unit.title
+        );
+    }
+    text += &format!("Read \"{}\" (`{}`).", fix.section, fix.read_command());
+    if !fix.challenge.is_empty() {
+        text += &format!(
+            " Solve \"{}\" (`kvorum challenge start {}`).",
+            fix.challenge_title, fix.challenge
+        );
+    }
+    text + "\n"
+}
+
+fn render_sheet(sheet: &ScoreSheet) -> String {
+    let mut text = format!("\n## {}\n", escape_inline(&sheet.title));
+    text.extend(
+        sheet
+            .headline
+            .iter()
+            .map(|it| format!("\n**{}.**\n", escape_inline(it))),
+    );
+    text += &render_paragraph(&sheet.unmet.join(" "));
+    text += &render_paragraph(&sheet.note);
+    text += "\n";
+    text.extend(sheet.scores.iter().map(render_score));
+    if !sheet.advice.is_empty() {
+        text += &format!(
+            "\nThis reader's advice:\n\n{}",
+            render_list("", &sheet.advice)
+        );
+    }
+    text
 }
 
 /// Returns the table of requirements from the last run. Each failure links to its counterexample in the transcript.
@@ -109,7 +146,8 @@ fn render_requirements(session: &Session) -> String {
     let Some(run) = runs.last().filter(|_| session.rules().checks_requirements) else {
         return String::new();
     };
-    let mut table = "\n## Requirements\n\n| Requirement | Result |\n|---|---|\n".to_owned();
+    let mut table =
+        "\n## Requirements in the last run\n\n| Requirement | Result |\n|---|---|\n".to_owned();
     for claim in measure::requirement_outcomes(session, run) {
         let result = match run
             .claims
@@ -133,30 +171,23 @@ fn render_requirements(session: &Session) -> String {
     table
 }
 
-fn render_score(one: &DimensionScore) -> String {
-    let Some(score) = one.score else {
-        return format!("- **{}**: not scored.\n", one.name);
-    };
+fn render_score(SheetScore { details, points }: &SheetScore) -> String {
+    if details.score.is_none() {
+        return format!("- **{}**: not scored.\n", details.name);
+    }
     let mut text = format!(
-        "- **{}: {score}** ({}). {}\n",
-        one.name,
-        escape_inline(&one.source_label),
-        escape_inline(&one.summary)
+        "- **{}{}** ({}). {}\n",
+        details.name,
+        points.map_or_else(String::new, |it| format!(": {it}")),
+        escape_inline(&details.source_label),
+        escape_inline(&details.summary)
     );
-    if let Some(quote) = &one.quote {
+    if let Some(quote) = &details.quote {
         text += &format!("  - You said: \"{}\"\n", escape_inline(quote));
     }
-    text + &render_evidence(one)
-}
-
-fn render_evidence(one: &DimensionScore) -> String {
-    let mut text = String::new();
-    for found in &one.evidence {
-        text += &format!(
-            "  - {} {}\n",
-            if found.good { "✓" } else { "✗" },
-            escape_inline(&found.text)
-        );
+    for found in &details.evidence {
+        let mark = if found.good { "✓" } else { "✗" };
+        text += &format!("  - {mark} {}\n", escape_inline(&found.text));
     }
     text
 }

@@ -15,6 +15,8 @@ use super::{Event, Transcript};
 use crate::board_question::{BoardAnswer, BoardQuestion};
 use crate::measure::{OpenPrediction, PosedPrediction};
 use crate::phase::Phase;
+use crate::reader::StoredReading;
+use crate::report::changes::AttemptTally;
 use crate::run_review::RunReview;
 use crate::show_me::PuzzleAttempt;
 
@@ -37,6 +39,8 @@ const NO_QUESTION: &str = "null";
 const PUZZLE_KEY: &str = "show-me";
 const REVIEW_KEY: &str = "run-review";
 const ADVICE_KEY: &str = "advice";
+const READING_KEY: &str = "reading";
+const LAST_ATTEMPT_KEY: &str = "last-attempt";
 
 pub(crate) enum JournalRecord<'a> {
     /// The version of the interview's rules.
@@ -60,6 +64,10 @@ pub(crate) enum JournalRecord<'a> {
         model: &'a str,
         text: &'a str,
     },
+    /// The scores that a reader gave after the interview.
+    Reading(StoredJson<'a, StoredReading>),
+    /// The figures of the candidate's previous attempt at the same problem.
+    LastAttempt(StoredJson<'a, AttemptTally>),
     /// An event that means what its variant says.
     Plain(&'a Event),
 }
@@ -117,6 +125,12 @@ impl<'a> JournalRecord<'a> {
             }
             Event::Offered { topics } if topics.first()? == REVIEW_KEY => {
                 Self::RunReview(StoredJson::from_text(topics.get(1)?))
+            }
+            Event::Offered { topics } if topics.first()? == READING_KEY => {
+                Self::Reading(StoredJson::from_text(topics.get(1)?))
+            }
+            Event::Offered { topics } if topics.first()? == LAST_ATTEMPT_KEY => {
+                Self::LastAttempt(StoredJson::from_text(topics.get(1)?))
             }
             Event::ModelScored {
                 model,
@@ -179,6 +193,12 @@ impl<'a> JournalRecord<'a> {
                 quote: String::new(),
                 reason: text.to_owned(),
             },
+            Self::Reading(reading) => Event::Offered {
+                topics: vec![READING_KEY.to_owned(), reading.0.into_owned()],
+            },
+            Self::LastAttempt(tally) => Event::Offered {
+                topics: vec![LAST_ATTEMPT_KEY.to_owned(), tally.0.into_owned()],
+            },
             Self::Plain(event) => event.clone(),
         }
     }
@@ -223,6 +243,8 @@ mod tests {
 {"event":"predicted","given":{"board-skipped":0}}
 {"event":"offered","topics":["show-me","{}"]}
 {"event":"offered","topics":["run-review","{}"]}
+{"event":"offered","topics":["reading","{}"]}
+{"event":"offered","topics":["last-attempt","{}"]}
 {"event":"model-scored","model":"m","dimension":"advice","score":0,"quote":"","reason":"Practice."}"#;
         let plain = r#"{"event":"marked","dimension":"api","mark":3}
 {"event":"posed","predictions":[]}

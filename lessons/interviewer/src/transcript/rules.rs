@@ -49,6 +49,8 @@ pub(crate) struct InterviewRules {
     /// Each run records its causes, and the candidate can try a fix before seeing one.
     pub(crate) reviews_runs: bool,
     pub(crate) scores_by_requirements: bool,
+    /// The report states what Kvorum checked as facts, and only a reader of the answers gives scores.
+    pub(crate) reports_facts: bool,
 }
 
 impl InterviewRules {
@@ -75,6 +77,7 @@ impl InterviewRules {
             asks_deep_dives: version >= 7,
             reviews_runs: version >= 7,
             scores_by_requirements: version >= 7,
+            reports_facts: version >= 8,
         }
     }
 }

@@ -2,35 +2,27 @@
 
 use serde::Serialize;
 
-use super::escape::escape_inline;
+use super::score_dimension;
 use crate::model::latest_model_score;
-use crate::score::score_dimension;
 use crate::session::Session;
 use crate::transcript::record::JournalRecord;
 
-/// The heading above the comments.
-pub const MODEL_FEEDBACK_TITLE: &str = "Comments from your assistant (model-labeled)";
-
 /// A comment that changes no score.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct ModelComment {
+pub(crate) struct ModelComment {
     /// What the comment is about.
-    pub title: String,
+    pub(crate) title: String,
     /// The model's words.
-    pub text: String,
+    pub(crate) text: String,
     /// The candidate's words that it cited.
-    pub quote: Option<String>,
+    pub(crate) quote: Option<String>,
 }
 
 /// Returns the comments in rubric order, and then the advice.
-#[must_use]
-pub fn model_comments(session: &Session) -> Vec<ModelComment> {
+pub(crate) fn model_comments(session: &Session) -> Vec<ModelComment> {
     let opinions = session.dimensions().filter_map(|dimension| {
         let opinion = latest_model_score(session, &dimension.id)?;
-        score_dimension(session, dimension)
-            .quote
-            .is_none()
+        (!session.rules().reports_facts && score_dimension(session, dimension).quote.is_none())
             .then(|| ModelComment {
                 title: format!(
                     "{} ({} of 4, but the checked score counts)",
@@ -50,23 +42,4 @@ pub fn model_comments(session: &Session) -> Vec<ModelComment> {
         quote: None,
     });
     opinions.chain(advice).collect()
-}
-
-/// Returns the comments as a section of the Markdown report.
-pub(super) fn render(session: &Session) -> String {
-    let mut items = String::new();
-    for comment in model_comments(session) {
-        items += &format!(
-            "- **{}**: {}\n",
-            comment.title,
-            escape_inline(&comment.text)
-        );
-        if let Some(quote) = &comment.quote {
-            items += &format!("  - You said: \"{}\"\n", escape_inline(quote));
-        }
-    }
-    match items.is_empty() {
-        true => items,
-        false => format!("\n## {MODEL_FEEDBACK_TITLE}\n\n{items}"),
-    }
 }

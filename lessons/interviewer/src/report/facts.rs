@@ -1,0 +1,237 @@
+//! States what Kvorum observed in the conversation. Each statement comes from the journal, and none judges an explanation.
+
+use kvorum_design::internal::{DrawnBox, PARTS_SETTING};
+use kvorum_design_scenarios::internal::methods::*;
+
+use super::outline::{ReportItem, ReportSection};
+use super::{find_overruns, format_clock, hints_received, runs};
+use crate::board_question::asked_questions;
+use crate::cost::read_estimate;
+use crate::estimates::{CheckedEstimate, NODES};
+use crate::measure;
+use crate::phase::Phase;
+use crate::session::Session;
+use crate::transcript::Event;
+
+/// An estimate that is off by a smaller factor gets no figure for its error.
+const NOTABLE_FACTOR_MIN: f64 = 1.1;
+
+/// A multiple-choice question about the design, or a prediction.
+pub(super) struct CheckedChoice {
+    pub(super) is_answered: bool,
+    pub(super) is_right: bool,
+    sentence: String,
+}
+
+impl Session {
+    /// Returns the capacity estimates, which are empty if the candidate entered none.
+    pub(crate) fn given_estimates(&self) -> &[CheckedEstimate] {
+        let found = self.transcript.find_last(|event| match event {
+            Event::Estimated { estimates } => Some(estimates.as_slice()),
+            _ => None,
+        });
+        found.unwrap_or_default()
+    }
+}
+
+/// Describes a box by what the candidate wrote, because the defaults are Kvorum's choices.
+fn describe_box(drawn: &DrawnBox) -> ReportItem {
+    let written = drawn.settings.iter();
+    let settings =
+        written.filter(|it| ![PARTS_SETTING, "label", "x", "y"].contains(&it.0.as_str()));
+    let settings = Vec::from_iter(settings.map(|(name, value)| format!("{name} = {value}")));
+    let mut text = drawn.name().to_owned();
+    if !drawn.kind.is_empty() && drawn.kind != text {
+        text += &format!(" ({})", drawn.kind);
+    }
+    if !settings.is_empty() {
+        text += &format!(": {}", settings.join(", "));
+    }
+    let parts = drawn
+        .settings
+        .get(PARTS_SETTING)
+        .filter(|it| !it.is_empty());
+    let parts = parts.map(|it| Vec::from_iter(it.split(',').map(str::trim)).join(", "));
+    ReportItem {
+        text,
+        details: Vec::from_iter(parts.map(|it| format!("Parts: {it}"))),
+    }
+}
+
+pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
+    let design = session.design()?;
+    let (title, outcome) = match runs::recorded_runs(session).last() {
+        _ if session.has_given_design() => ("The design that you were given", String::new()),
+        Some(last) if !runs::has_untested_change(session, last) => {
+            let twist = if last.round > 0 {
+                ", after a twist"
+            } else {
+                ""
+            };
+            (
+                "",
+                format!("In its last run{twist}, {}.", last.describe_tally()),
+            )
+        }
+        _ => (
+            "",
+            "This version of your design wasn't run against the requirements.".to_owned(),
+        ),
+    };
+    let drawing = design.written_drawing();
+    let boxes = drawing.iter().flat_map(|it| &it.boxes).map(describe_box);
+    // A box without settings, such as the client, appears only among the arrows.
+    let mut items =
+        Vec::from_iter(boxes.filter(|it| it.text.contains(": ") || !it.details.is_empty()));
+    items.extend(drawing.filter(|it| !it.arrows.is_empty()).map(|drawing| {
+        let name = |id: &'_ str| {
+            let found = drawing.boxes.iter().find(|it| it.id == id);
+            found.map_or(id, DrawnBox::name).to_owned()
+        };
+        let arrows = drawing.arrows.iter();
+        let arrows = arrows.map(|it| format!("{} to {}", name(&it.from), name(&it.to)));
+        ReportItem::new(format!("Arrows: {}", Vec::from_iter(arrows).join(", ")))
+    }));
+    items.extend(design.unrun_notes().into_iter().map(ReportItem::new));
+    Some(ReportSection {
+        title: match title {
+            "" if session.scenario.designs_store() => "Your store",
+            "" => "Your design",
+            given => given,
+        },
+        summary: outcome,
+        items,
+    })
+}
+
+/// Returns the topics on which the interviewer answered, or `None` if there was no requirements phase.
+pub(super) fn answered_topics(session: &Session) -> Option<Vec<&'static str>> {
+    let phase = Phase::Requirements;
+    let sheet = crate::facts::sheet(session.scenario).iter();
+    let heard = sheet.filter(|it| session.has_heard_any(&[&it.id]));
+    let took_place = session.transcript.has(&Event::Phase { phase });
+    took_place.then(|| heard.map(|it| it.topic.as_str()).collect())
+}
+
+/// Says which essentials never came up. Kvorum can misread a question, so this doesn't claim that none was asked.
+pub(super) fn describe_unasked(session: &Session) -> Option<String> {
+    let names = session.unasked_essentials();
+    (!names.is_empty()).then(|| {
+        format!(
+            "The interviewer heard no question about {}.",
+            names.join(" or ")
+        )
+    })
+}
+
+pub(super) fn describe_questions(session: &Session) -> Option<ReportSection> {
+    let topics = answered_topics(session)?;
+    let mut sentences = vec![match topics.is_empty() {
+        true => "You got no answers about the requirements.".to_owned(),
+        false => format!("You got answers about: {}.", topics.join("; ")),
+    }];
+    sentences.extend(describe_unasked(session));
+    Some(ReportSection {
+        title: "What you asked about",
+        summary: sentences.join(" "),
+        items: Vec::new(),
+    })
+}
+
+fn describe_estimate(estimate: &CheckedEstimate) -> ReportItem {
+    let mut text = estimate.sentence();
+    let expected = read_estimate(&estimate.id, &estimate.expected).ok();
+    let ratio = estimate.value.zip(expected).map(|(given, it)| given / it);
+    if let Some(ratio) = ratio.filter(|it| it.is_normal()) {
+        let (factor, side) = if ratio < 1.0 {
+            (1.0 / ratio, "lower")
+        } else {
+            (ratio, "higher")
+        };
+        text += &match factor {
+            _ if factor < NOTABLE_FACTOR_MIN => " That is within 10%.".to_owned(),
+            ..10.0 => format!(" Yours is {side} by a factor of {factor:.1}."),
+            _ => format!(
+                " Yours is {side} by a factor of about {}.",
+                round_to_two_digits(factor)
+            ),
+        };
+    }
+    let mut details = Vec::from_iter((!estimate.right).then(|| estimate.working.clone()));
+    if estimate.id == NODES && estimate.value.is_some() && !estimate.right {
+        details.push("Other hardware can justify another node count.".to_owned());
+    }
+    ReportItem { text, details }
+}
+
+/// Rounds a number of at least 10, because the computed estimates have only three digits.
+fn round_to_two_digits(number: f64) -> f64 {
+    let unit = 10f64.powi(number.log10() as i32 - 1);
+    (number / unit).round() * unit
+}
+
+pub(super) fn describe_estimates(session: &Session) -> Option<ReportSection> {
+    let (all, phase) = (session.given_estimates(), Phase::Estimation);
+    let close = all.iter().filter(|it| it.right).count();
+    let summary = match all.len() {
+        0 if !session.transcript.has(&Event::Phase { phase }) => return None,
+        0 => "You entered no numbers for Kvorum to check.".to_owned(),
+        count => format!("Close enough: {close} of {count}."),
+    };
+    Some(ReportSection {
+        title: "Your estimates",
+        summary,
+        items: all.iter().map(describe_estimate).collect(),
+    })
+}
+
+pub(super) fn checked_choices(session: &Session) -> Vec<CheckedChoice> {
+    let asked = asked_questions(&session.transcript).into_iter();
+    let asked = asked.map(|it| CheckedChoice {
+        is_answered: it.is_answered(),
+        is_right: it.is_right(),
+        sentence: it.summary(),
+    });
+    let predictions = measure::runs(session)
+        .into_iter()
+        .flat_map(|it| it.predictions);
+    Vec::from_iter(asked.chain(predictions.map(|it| CheckedChoice {
+        is_answered: it.given.is_some(),
+        is_right: it.right,
+        sentence: it.sentence(),
+    })))
+}
+
+pub(super) fn describe_choices(session: &Session) -> Option<ReportSection> {
+    let (answered, skipped): (Vec<_>, Vec<_>) = checked_choices(session)
+        .into_iter()
+        .partition(|it| it.is_answered);
+    let right = answered.iter().filter(|it| it.is_right).count();
+    let mut sentences = Vec::from_iter((!answered.is_empty()).then(|| format!(
+        "Your choice matched Kvorum's answer in {right} of the {} that you answered. Kvorum didn't check your explanations.",
+        answered.len()
+    )));
+    sentences
+        .extend((!skipped.is_empty()).then(|| format!("You left {} unanswered.", skipped.len())));
+    let wrong = answered.into_iter().filter(|it| !it.is_right);
+    (!sentences.is_empty()).then(|| ReportSection {
+        title: "Multiple-choice questions about the design",
+        summary: sentences.join(" "),
+        items: wrong.map(|it| ReportItem::new(it.sentence)).collect(),
+    })
+}
+
+pub(crate) fn list_hints(session: &Session) -> Option<ReportSection> {
+    let hints = hints_received(session).into_iter();
+    let hints = hints.map(|it| match it.phase {
+        "" => ReportItem::new(it.text),
+        phase => ReportItem::new(format!("{phase}. {}", it.text)),
+    });
+    ReportSection::list("Hints that you used", hints)
+}
+
+pub(crate) fn list_overruns(session: &Session) -> Option<ReportSection> {
+    let overruns = find_overruns(session).into_iter();
+    let overruns = overruns.map(|it| format!("{} by {}", it.phase, format_clock(it.over_ms)));
+    ReportSection::list("Where you ran over time", overruns.map(ReportItem::new))
+}

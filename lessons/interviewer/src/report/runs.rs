@@ -1,0 +1,231 @@
+//! States what the runs of the design showed. It counts every check of a run, as the run's own results do.
+
+use super::outline::{ReportItem, ReportSection};
+use crate::measure;
+use crate::run_review::{FixHelp, reviewed_runs};
+use crate::session::Session;
+use crate::transcript::Event;
+use crate::trial::ClaimStatus;
+
+const EVIDENCE_NOT_PROOF: &str =
+    "A check that held survived the runs that Kvorum tried, which is evidence but not proof.";
+
+pub(crate) struct CheckOutcome {
+    pub(crate) name: String,
+    pub(crate) status: ClaimStatus,
+    /// False for a claim that only the candidate made.
+    is_required: bool,
+}
+
+pub(crate) struct RunOutcome {
+    /// The index of the entry with the results.
+    entry: usize,
+    /// The number of twists before the run.
+    pub(crate) round: usize,
+    pub(crate) checks: Vec<CheckOutcome>,
+    /// Whether the run found a fix for any check.
+    has_fix: bool,
+}
+
+impl RunOutcome {
+    pub(crate) fn held_count(&self) -> usize {
+        let held = self.checks.iter();
+        held.filter(|it| it.status == ClaimStatus::Held).count()
+    }
+
+    pub(crate) fn describe_tally(&self) -> String {
+        format!("{} of {} checks held", self.held_count(), self.checks.len())
+    }
+
+    fn status(&self, name: &str) -> Option<ClaimStatus> {
+        let found = self.checks.iter().find(|it| it.name == name);
+        found.map(|it| it.status)
+    }
+}
+
+/// Returns the runs, oldest first. A drill without a run has at most the check that follows its questions.
+pub(crate) fn recorded_runs(session: &Session) -> Vec<RunOutcome> {
+    let events = session.transcript.events().enumerate();
+    let entries = events.filter(|it| matches!(it.1, Event::Tried { .. }));
+    let runs = Vec::from_iter(
+        entries
+            .zip(measure::runs(session))
+            .map(|((entry, _), run)| {
+                let required = measure::requirement_outcomes(session, &run);
+                let checks = run.claims.iter().map(|it| CheckOutcome {
+                    name: it.claim.clone(),
+                    status: match (it.held, it.is_refuted()) {
+                        (true, _) => ClaimStatus::Held,
+                        (_, true) => ClaimStatus::Fell,
+                        _ => ClaimStatus::Untested,
+                    },
+                    is_required: required.contains(&it),
+                });
+                RunOutcome {
+                    entry,
+                    round: session.twist_entries().filter(|&it| it < entry).count(),
+                    checks: checks.collect(),
+                    has_fix: run.claims.iter().any(|it| it.instead.is_some()),
+                }
+            }),
+    );
+    if !runs.is_empty() {
+        return runs;
+    }
+    Vec::from_iter(reviewed_runs(session).into_iter().map(|run| RunOutcome {
+        entry: run.entry,
+        round: run.round,
+        checks: Vec::from_iter(run.review.checks.into_iter().map(|it| CheckOutcome {
+            name: it.name,
+            status: it.status,
+            is_required: true,
+        })),
+        has_fix: false,
+    }))
+}
+
+/// Returns whether the candidate submitted another design after the last run.
+pub(crate) fn has_untested_change(session: &Session, last: &RunOutcome) -> bool {
+    let mut later = session.transcript.events().skip(last.entry);
+    later.any(|it| matches!(it, Event::Designed { .. }))
+}
+
+/// Says what became of a check in the runs of one round, unless it held in all of them.
+fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<&'static str> {
+    use ClaimStatus::{Fell, Held};
+
+    let last = runs.last()?.status(name);
+    let Some(failed_at) = runs.iter().position(|it| it.status(name) == Some(Fell)) else {
+        return last
+            .filter(|&it| it != Held)
+            .map(|_| "Not tested, because Kvorum couldn't run what they depend on");
+    };
+    // One suggested change can fix several checks, and help with an earlier try still counts.
+    let failed = runs[failed_at..]
+        .iter()
+        .filter(|it| it.status(name) != Some(Held));
+    let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), it.has_fix)));
+    Some(match last {
+        Some(Held) if help.iter().any(|it| it.0 == FixHelp::Hint) => {
+            "Failed, and you fixed them after a hint"
+        }
+        Some(Held) if help.contains(&(FixHelp::Fixes, true)) => {
+            "Failed, and you fixed them after Kvorum suggested a fix"
+        }
+        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix",
+        Some(Fell) if runs[0].status(name) == Some(Held) => {
+            "Held at first, and failed after you changed the design"
+        }
+        Some(Fell) if runs.len() > 1 => "Failed, and still failed after you changed the design",
+        Some(Fell) => "Failed",
+        Some(_) => "Failed, and couldn't be tested after you changed the design",
+        None => "Failed, and you withdrew them",
+    })
+}
+
+/// Groups the checks of one round by what became of them.
+fn group_by_fate(session: &Session, runs: &[&RunOutcome]) -> Vec<ReportItem> {
+    let (mut groups, mut seen) = (Vec::<(&str, Vec<String>)>::new(), Vec::new());
+    for check in runs.iter().flat_map(|it| &it.checks) {
+        if seen.contains(&&check.name) {
+            continue;
+        }
+        seen.push(&check.name);
+        let Some(fate) = describe_fate(session, runs, &check.name) else {
+            continue;
+        };
+        let name = match check.is_required {
+            true => check.name.clone(),
+            false => format!("{} (your own claim)", check.name),
+        };
+        match groups.iter_mut().find(|it| it.0 == fate) {
+            Some(group) => group.1.push(name),
+            None => groups.push((fate, vec![name])),
+        }
+    }
+    Vec::from_iter(groups.into_iter().map(|(fate, details)| {
+        ReportItem {
+            text: match details.len() {
+                1 => {
+                    fate.replace(" them", " it")
+                        .replace("they depend", "it depends")
+                        + ":"
+                }
+                _ => format!("{fate}:"),
+            },
+            details,
+        }
+    }))
+}
+
+/// Returns one section for the original requirements, and one for each twist.
+pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
+    const TITLES: [&str; 4] = [
+        "The runs of your design",
+        "After the first twist",
+        "After the second twist",
+        "After the third twist",
+    ];
+    let all = recorded_runs(session);
+    if all.is_empty() {
+        return Vec::new();
+    }
+    let twists = session.twist_entries();
+    let twists = twists.map(|it| session.transcript.entries[it].event.question());
+    let rounds = [None].into_iter().chain(twists).zip(TITLES).enumerate();
+    Vec::from_iter(rounds.map(|(round, (twist, title))| {
+        let runs = Vec::from_iter(all.iter().filter(|it| it.round == round));
+        let mut sentences =
+            Vec::from_iter(twist.map(|it| format!("The interviewer said: \"{it}\"")));
+        sentences.push(match runs[..] {
+            [] => "The interview moved on before the design ran for this.".to_owned(),
+            [only] => format!("The design ran once, and {}.", only.describe_tally()),
+            [first, .., last] => format!(
+                "In the first of {} runs, {}. In the last, {}.",
+                runs.len(),
+                first.describe_tally(),
+                last.describe_tally()
+            ),
+        });
+        sentences.extend((round == 0).then(|| EVIDENCE_NOT_PROOF.to_owned()));
+        ReportSection {
+            title,
+            summary: sentences.join(" "),
+            items: group_by_fate(session, &runs),
+        }
+    }))
+}
+
+/// Returns the sentences that stand beside any reader's scores: what the last run didn't confirm.
+pub(crate) fn describe_unmet_checks(session: &Session) -> Vec<String> {
+    let Some(last) = recorded_runs(session).pop() else {
+        let is_expected = !session.is_drill();
+        let text = "No design was run, so Kvorum checked no requirement.";
+        return Vec::from_iter(is_expected.then(|| text.to_owned()));
+    };
+    let run = match last.round {
+        0 => "its last run",
+        _ => "its last run, after a twist",
+    };
+    let list = |status, verb: &str| {
+        let checks = last.checks.iter();
+        let checks = checks.filter(|it| it.is_required && it.status == status);
+        let names = Vec::from_iter(checks.map(|it| format!("\"{}\"", it.name)));
+        let count = match names.len() {
+            0 => return None,
+            1 => "1 required check".to_owned(),
+            count => format!("{count} required checks"),
+        };
+        Some(format!(
+            "In {run}, the design {verb} {count}: {}.",
+            names.join(", ")
+        ))
+    };
+    let is_outdated = last.round < session.twist_count();
+    let sentences = [
+        list(ClaimStatus::Fell, "failed"),
+        list(ClaimStatus::Untested, "couldn't be tested on"),
+        is_outdated.then(|| "The design didn't run after the last twist.".to_owned()),
+    ];
+    sentences.into_iter().flatten().collect()
+}
