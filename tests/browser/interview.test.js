@@ -222,34 +222,27 @@ onPage(
     await chooseFirstOptions(page);
     assert.equal(await press(page, "Next phase"), "over");
 
-    await control(page, "heading", "No verdict").waitFor();
+    await control(page, "heading", "What to practice").waitFor();
+    assert.match(
+      await page.locator(".iv-report").innerText(),
+      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last, 18 of 18 checks held.*fixed it after a hint/s,
+    );
+    assert.equal(await page.locator(":is(.iv-verdict, .iv-points)").count(), 0, "only a reader gives scores");
     const api = page.locator('[data-dimension="api"]');
-    assert.equal(await api.locator(".iv-source").innerText(), "Not scored");
-    await api.getByText("Assess it now").click();
+    await api.locator("> summary").click();
     assert.match(await api.locator(".iv-compare").innerText(), /with versions[\s\S]*Model answer/);
     await isAccessible(page);
     await api.getByRole("checkbox").first().check();
     await api.getByRole("button", { name: "Save assessment" }).click();
-    await api.getByText("You ticked 1 of").waitFor();
-    await control(page, "heading", "No verdict").waitFor();
-    assert.equal(await page.locator(".iv-points").count(), 5, "a checklist has no score");
+    await control(page, "heading", "Your own scores").waitFor();
+    await page.getByText("Add a friend's scores").click();
+    for (const level of await page.getByRole("radio", { name: /^3\. / }).all()) await level.check();
+    await press(page, "Save these scores");
+    await page.locator(".iv-verdict", { hasText: /Verdict from a friend: hire.*the design failed/ }).waitFor();
     const sources = await page.locator(".iv-source").allInnerTexts();
-    assert.deepEqual(sources, [...Array(5).fill("Checked"), "Not scored", "Self-assessed", "Not scored"]);
+    assert.deepEqual(sources, [...Array(8).fill("Assessed by a friend"), "Self-assessed"]);
     assert.equal(await page.locator(".iv-fixes > li").count(), 3);
-    assert.match(
-      await page
-        .getByRole("link", { name: /^lesson \d/ })
-        .first()
-        .getAttribute("href"),
-      /^\d\d-.*\.html/,
-    );
-    assert.match(
-      await page
-        .getByRole("link", { name: /^exercise \d/ })
-        .first()
-        .getAttribute("href"),
-      /^exercises\.html#/,
-    );
+    assert.match(await page.locator(".iv-unit").first().getAttribute("href"), /^\d\d-.*\.html#unit-/);
     const report = () => page.locator(":is(.iv-verdict, .iv-score)").allInnerTexts();
     const before = await report();
 
@@ -267,7 +260,8 @@ onPage(
     assert.match(readFileSync(await download.path(), "utf8"), /A follower can lag/);
     const items = await page.evaluate(async () => (await window.kvorum.ledger.read()).map(({ item }) => item));
     assert.ok(items.includes("interview/kv/api"), "the scores must reach the progress page");
-    assert.equal(items.filter((it) => it.startsWith("assigned/")).length, 3);
+    assert.ok(items.filter((it) => it.startsWith("assigned/")).length >= 3);
+    assert.ok(items.filter((it) => /^unit\/.*\/assigned$/.test(it)).length >= 3, "the units must reach Review");
   },
 );
 
@@ -341,8 +335,8 @@ onPage("an interview moves between the terminal and the page", SERVED, DESKTOP, 
   await isAccessible(page);
   await press(page, "Keep going");
   await end(page);
-  await control(page, "heading", "No verdict").waitFor();
-  assert.match(kvorum("interview", "--db", record, "--open", "locks-1"), /No verdict/i);
+  await control(page, "heading", "What to practice").waitFor();
+  assert.match(kvorum("interview", "--db", record, "--open", "locks-1"), /What to practice/);
 });
 
 onPage(
@@ -380,7 +374,9 @@ onPage(
     await skipTo(page, "mark");
     await isAccessible(page);
     await skipTo(page, "over");
-    assert.deepEqual(await page.locator(".iv-source").allInnerTexts(), ["Checked"]);
+    assert.match(await page.locator(".iv-report").innerText(), /The design ran once.*Failed:/s);
+    await page.getByText("Show every check of the last run").click();
+    await page.locator(".iv-results .whiteboard").waitFor();
     await isAccessible(page);
   },
 );
@@ -470,7 +466,7 @@ onPage("hints reach the report, and silence can't be ticked", `${SERVED}?phase=a
   assert.equal(await page.locator(".iv-review input:enabled").count(), 0);
   await isAccessible(page);
   assert.equal(await press(page, "Continue"), "over");
-  assert.match(await page.locator(".iv-report").innerText(), /Your checklist.*Hints that you used.*Hint 2 of 3/s);
+  assert.match(await page.locator(".iv-report").innerText(), /Hints that you used.*Hint 2 of 3/s);
   assert.equal(await page.locator(".iv-points").count(), 0);
   await isAccessible(page);
   if (!process.env.SCREENS) return;
@@ -512,7 +508,7 @@ onPage(
     // The browser logs the one rejected request.
     assert.match(wrong.shift(), /status of 422/);
     assert.match(await page.locator(".iv-source").innerText(), /model-labeled/);
-    assert.equal(await page.locator(".iv-comments").innerText(), `To practice: ${typed}`);
+    assert.equal(await page.locator(".iv-comments li").innerText(), typed);
     await isAccessible(page);
     assert.equal(await page.locator("main img").count(), 0);
 
@@ -589,7 +585,7 @@ onPage(
     }
     for (const id of ids.toReversed()) {
       await page.goto(new URL(`?id=${id}00`, page.url()).href);
-      await page.locator(".whiteboard, .iv-report:not(:has(.iv-results > *))").first().waitFor();
+      await page.locator(".whiteboard, .iv-report:not(:has(.iv-store))").first().waitFor();
       await isAccessible(page);
       assert.equal(await page.locator(".refused:not(:empty)").count(), 0);
     }

@@ -150,6 +150,10 @@ mod tests {
             call("begin", json!({ "phase": "api" }))["store"]["id"],
             "kv-1"
         );
+        call(
+            "say",
+            json!({ "text": "There are three calls: get, put and delete." }),
+        );
         call("next", json!({}));
         let ended = call("assess", json!({ "dimension": "api", "covered": [] }));
         assert_eq!(ended["store"]["attempts"][0]["item"], "interview/kv/api");

@@ -67,12 +67,12 @@ fn each_level_goes_from_the_first_question_to_the_report() {
             .says("held  no add is refused")
             .says("FAILED  no acknowledged add is lost");
         let ran = ran
-            .says("Estimation         4  ####  checked")
-            .says("API: your checklist")
+            .says("Close enough: 5 of 5.")
+            .says("API                4  ####  self-assessed")
             .says("[x] I ")
             .says("nothing to tick")
             .says("Estimation. Hint 1 of 3");
-        let ran = ran.says("Interview complete, with no verdict");
+        let ran = ran.says("In its last run, the design failed");
         let at = |text: &str| {
             ran.out
                 .find(text)
@@ -81,14 +81,20 @@ fn each_level_goes_from_the_first_question_to_the_report() {
         assert!(at("1  The read succeeds") < at("FAILED"));
         assert!(at("Two adds overwrite") < at("Possible fixes"));
         assert!(at("Hot keys are the limit") < at("A model answer"));
+        assert!(at("What to practice") < at("What you asked about"));
+        assert!(at("What you asked about") < at("Your own scores"));
+        assert_eq!(
+            ran.out.contains("Since your last attempt"),
+            level != "junior"
+        );
     }
     let ran = place.run(&["interview", "--review"]).ends_with(0);
-    ran.says("Shopping cart, staff, 45 min: no verdict")
-        .says("4c   4c   4c");
+    ran.says("Shopping cart, staff, 45 min: complete")
+        .says("4s   4s   4s");
     let page = place.read("interviews/cart-3/verdict.md");
     assert!(page.contains("A partition blocks adds."), "{page}");
     let kept = place.run(&["progress", "export"]).ends_with(0);
-    kept.says("interview/cart/failures");
+    kept.says("interview/cart/api");
 }
 
 #[test]
@@ -160,19 +166,34 @@ fn an_interview_ends_early_and_is_assessed_later() {
         )
         .ends_with(0);
     let ran = ran
-        .says("Ended early, with no verdict")
-        .says("--open cart-1");
-    assert!(!ran.out.contains("Verdict:"), "{ran:#?}");
+        .says("What to practice")
+        .says("--open cart-1 --score me");
+    assert!(
+        !ran.out.contains("erdict:") && !ran.out.contains("no verdict"),
+        "{ran:#?}"
+    );
+    let friend = ["interview", "--open", "cart-1", "--score", "friend"];
+    let ran = place.feed(&friend, "5\n3.5\n\n2\n").ends_with(0);
+    ran.says("Type a score from 1 to 4, or")
+        .says("Scores from a friend")
+        .says("Requirements       3.5  ###.");
+    place
+        .run(&["interview", "--review"])
+        .ends_with(0)
+        .says("3f");
     let ran = place
-        .feed(&["interview", "--open", "cart-1"], "99\n0\n")
+        .feed(
+            &["interview", "--open", "cart-1", "--score", "me"],
+            "99\n0\n",
+        )
         .ends_with(0);
     ran.says("Half an answer")
         .says("Type numbers from 1 to")
-        .says("Requirements: your checklist");
+        .says("Your own scores");
     assert!(
         place
             .read("interviews/cart-1/verdict.md")
-            .contains("**Requirements** (self-assessed). You ticked 0")
+            .contains("**Requirements: 1** (self-assessed). You ticked 0")
     );
     place
         .run(&["interview", "--open", "cart-9"])

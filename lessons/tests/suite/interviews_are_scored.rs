@@ -14,8 +14,10 @@ use kvorum_lessons::interview::talk::shared;
 use kvorum_lessons::interview::transcript::{Entry, Event};
 use kvorum_lessons::interview::{facts, follow_up, model_answer, scenario};
 use kvorum_lessons::{anchor_exists, exercise};
-use kvorum_quiz::MemoryStudyStore;
+use kvorum_quiz::internal::interviews::logged_interviews;
+use kvorum_quiz::internal::path::find_unit;
 use kvorum_quiz::interview::scored_interviews;
+use kvorum_quiz::{MemoryStudyStore, StudyStore};
 use serde_json::{Value, json};
 
 const CLAIMS: &str =
@@ -226,7 +228,7 @@ fn list(value: &Value) -> &[Value] {
         .unwrap_or_else(|| panic!("not a list: {value}"))
 }
 
-/// Returns a dimension's score and source in the report, such as `4 checked`.
+/// Returns a dimension's score and source in the report, such as `4 self`.
 fn score(page: &InterviewPageState, dimension: &str) -> String {
     let mut scores = list(&page.shown["step"]["report"]["scores"]).iter();
     let one = scores.find(|one| one["dimension"] == dimension).unwrap();
@@ -237,6 +239,13 @@ fn score(page: &InterviewPageState, dimension: &str) -> String {
     )
 }
 
+/// Returns one section of the report's facts, as JSON text.
+fn facts_about(page: &InterviewPageState, title: &str) -> String {
+    let sections = list(&page.shown["step"]["report"]["outline"]["facts"]);
+    let found = sections.iter().find(|it| it["title"] == title);
+    found.expect(title).to_string()
+}
+
 fn questions(page: &InterviewPageState) -> Vec<&str> {
     let lines = list(&page.shown["said"])
         .iter()
@@ -245,7 +254,7 @@ fn questions(page: &InterviewPageState) -> Vec<&str> {
 }
 
 #[test]
-fn a_required_claim_that_was_not_tested_gives_no_checked_score() {
+fn a_required_claim_that_was_not_tested_is_not_reported_as_failed() {
     const FREE_FORM_BOX: &str = "[board]
         boxes = [{ id = 'c', kind = 'client' }, { id = 'x', kind = 'box', label = 'Proxy' }, { id = 'p', kind = 'partition' }]
         arrows = [{ from = 'c', to = 'x' }, { from = 'x', to = 'p' }]\n";
@@ -254,20 +263,20 @@ fn a_required_claim_that_was_not_tested_gives_no_checked_score() {
             design: store + FREE_FORM_BOX,
             ..ScriptedCandidate::strong()
         };
-        score(&candidate.interview(), "failures")
+        candidate.interview().step()["report"]["outline"]["sheets"][0]["unmet"].to_string()
     };
-    assert_eq!(failures(sound()), "4 self");
+    let unmet = failures(sound());
+    assert!(
+        unmet.contains("couldn't be tested") && !unmet.contains("failed"),
+        "{unmet}"
+    );
     // A counterexample still counts, and the box keeps the other claims from holding.
-    assert_eq!(failures(lossy()), "1 checked");
+    assert!(failures(lossy()).contains("the design failed"));
 }
 
 #[test]
 fn each_level_has_its_twists_and_the_design_runs_after_each() {
-    for (level, twists, failures) in [
-        ("junior", 0, "4 checked"),
-        ("senior", 1, "3 checked"),
-        ("staff", 2, "3 checked"),
-    ] {
+    for (level, twists) in [("junior", 0), ("senior", 1), ("staff", 2)] {
         let mut page =
             InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45, "level": level }));
         page.play_until(
@@ -284,10 +293,7 @@ fn each_level_has_its_twists_and_the_design_runs_after_each() {
             .iter()
             .filter(|it| it["who"] == "run")
             .collect();
-        assert_eq!(
-            (asked.count(), runs.len(), &*score(&page, "failures")),
-            (twists, twists + 1, failures)
-        );
+        assert_eq!((asked.count(), runs.len()), (twists, twists + 1));
         let is_overloaded = |run: &&Value| {
             list(&run["claims"])
                 .iter()
@@ -310,7 +316,7 @@ fn each_level_has_its_twists_and_the_design_runs_after_each() {
 }
 
 #[test]
-fn ticking_every_point_gives_no_verdict() {
+fn ticking_every_point_gives_a_verdict_that_is_labeled_as_the_candidates_own() {
     let mut page = ScriptedCandidate {
         skips: vec!["api"],
         knows_design: true,
@@ -319,7 +325,7 @@ fn ticking_every_point_gives_no_verdict() {
     .interview();
     assert_eq!(
         ["estimation", "failures", "requirements", "api"].map(|id| score(&page, id)),
-        ["4 checked", "4 checked", "4 self", "null none"]
+        ["4 self", "4 self", "4 self", "null none"]
     );
     let report = page.step()["report"].clone();
     assert_eq!(report["verdict"], Value::Null);
@@ -327,7 +333,7 @@ fn ticking_every_point_gives_no_verdict() {
         report["verdict_note"]
             .as_str()
             .unwrap()
-            .contains("Self-assessment gives no hiring verdict."),
+            .contains("only from you. A verdict would also need scores for: API."),
         "{report}"
     );
     assert_eq!(report["study"][0]["exercise_url"], "exercises.html#1.2");
@@ -339,49 +345,52 @@ fn ticking_every_point_gives_no_verdict() {
         "assess",
         json!({ "id": "cart-1", "dimension": "api", "covered": covered }),
     );
-    assert_eq!(page.step()["report"]["verdict"], Value::Null);
-    assert_eq!(scored_interviews(&page.progress).unwrap()[0].marks.len(), 8);
     assert_eq!(
-        page.call("list", json!({}))["past"][0]["verdict"],
-        Value::Null
+        page.step()["report"]["outline"]["sheets"][0]["headline"],
+        "Your own verdict: strong hire, 4.0 of 4 on average"
     );
+    assert_eq!(scored_interviews(&page.progress).unwrap()[0].marks.len(), 8);
+    let listed = page.call("list", json!({}))["past"][0]["outcome"].to_string();
+    assert!(listed.contains("hire\\\" from you"), "{listed}");
 }
 
 #[test]
-fn other_scores_cannot_lift_an_unsound_design() {
+fn a_failed_requirement_stands_beside_a_verdict_and_comes_back_in_review() {
     // The second design doesn't claim the requirement that it breaks.
     let unclaimed = sound()
         .replace("\"no add is refused\", ", "")
         .replace("sloppy = true", "");
-    for design in [lossy(), unclaimed] {
+    for (design, broken) in [
+        (lossy(), "no acknowledged add is lost"),
+        (unclaimed, "no add is refused"),
+    ] {
         let mut page = ScriptedCandidate {
-            knows_design: true,
             design,
             ..ScriptedCandidate::strong()
         }
         .interview();
-        assert_eq!(score(&page, "failures"), "2 checked");
-        for dimension in &rubric().dimensions {
-            if score(&page, &dimension.id).ends_with("self") {
-                let scored = json!({ "id": "cart-1", "model": "tiny", "dimension": dimension.id, "score": 4, "quote": "Here is my answer.", "reason": "Good." });
-                page.call("model-score", scored);
-            }
-        }
+        let scores = rubric().dimensions.iter();
+        let scores = Value::from_iter(scores.map(|it| json!({ "dimension": it.id, "score": 3 })));
+        page.call(
+            "mark",
+            json!({ "id": "cart-1", "reader": "friend", "scores": scores }),
+        );
         let report = page.step()["report"].clone();
-        // This average, with no score below 2, would otherwise mean "hire".
-        assert!(
-            report["average"].as_f64().unwrap() >= 3.0,
-            "{}",
-            report["scores"]
-        );
-        assert_eq!(report["verdict"], "lean no hire");
+        assert_eq!(report["verdict"], "hire");
+        for sheet in list(&report["outline"]["sheets"]) {
+            assert!(sheet["unmet"].to_string().contains(broken), "{sheet}");
+        }
+        let sources = logged_interviews(&page.progress).unwrap().remove(0).sources;
         assert_eq!(
-            page.refused(
-                "mark",
-                json!({ "id": "cart-1", "dimension": "failures", "mark": 4 })
-            ),
-            422
+            Vec::from_iter(sources.iter().map(|it| &it.label)),
+            ["self-assessed", "assessed by a friend"]
         );
+        let saved = page.progress.counted_attempts().unwrap();
+        assert_eq!(list(&report["fixes"]).len(), 3);
+        for fix in list(&report["fixes"]) {
+            let item = format!("unit/{}/assigned", fix["unit"]["id"].as_str().unwrap());
+            assert!(saved.iter().any(|it| it.item == item), "{item}");
+        }
     }
 }
 
@@ -421,27 +430,26 @@ fn the_design_chooses_the_follow_ups_and_keywords_do_not() {
 }
 
 #[test]
-fn estimates_are_compared_with_the_load_and_the_design() {
-    let scored = |numbers: Value, nodes: &str| {
+fn estimates_are_compared_with_the_load() {
+    for (numbers, fact) in [
+        (right_numbers(), "Close enough: 5 of 5."),
+        (
+            json!({ "data": "200 PB", "nodes": "2" }),
+            "higher by a factor of about 1000000.",
+        ),
+        (json!({ "data": " " }), "You entered no numbers"),
+    ] {
         let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
-        page.play_until(
-            "run",
-            &ScriptedCandidate {
-                numbers,
-                design: sound().replace("nodes = 9", nodes),
-                ..ScriptedCandidate::strong()
-            },
-        );
+        let candidate = ScriptedCandidate {
+            numbers,
+            ..ScriptedCandidate::strong()
+        };
+        page.play_until("design", &candidate);
         page.call("end", json!({}));
-        score(&page, "estimation")
-    };
-    assert_eq!(scored(right_numbers(), "nodes = 9"), "4 checked");
-    assert_eq!(scored(right_numbers(), "nodes = 90"), "3 checked");
-    assert_eq!(
-        scored(json!({ "data": "200 PB", "nodes": "2" }), "nodes = 9"),
-        "1 checked"
-    );
-    assert_eq!(scored(json!({ "data": " " }), "nodes = 9"), "null none");
+        let facts = facts_about(&page, "Your estimates");
+        assert!(facts.contains(fact), "{facts}");
+        assert_eq!(score(&page, "estimation"), "null none");
+    }
 
     let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "phase": "estimation" }));
     assert_eq!(
@@ -539,8 +547,9 @@ fn answers_are_withheld_until_the_candidate_has_answered() {
     );
     assert_eq!(page.refused("design", json!({ "text": lossy() })), 409);
     page.play_until("over", &ScriptedCandidate::strong());
-    // The twist adds a point, and the predictions add none.
-    assert_eq!(score(&page, "failures"), "3 checked");
+    assert!(facts_about(&page, "The runs of your design").contains("after a hint"));
+    let choices = facts_about(&page, "Multiple-choice questions about the design");
+    assert!(choices.contains("answer in 0 of the"), "{choices}");
 }
 
 #[test]
@@ -638,7 +647,7 @@ fn the_clock_counts_the_time_with_the_page_open_and_not_the_time_with_it_closed(
 }
 
 #[test]
-fn a_model_must_quote_and_cannot_change_a_checked_score() {
+fn a_model_must_quote_and_can_score_only_a_phase_that_is_over() {
     let mut page = InterviewPageState::begin(json!({ "scenario": "cart", "minutes": 45 }));
     let line = |text: &str| json!({ "model": "tiny", "text": text, "asks": true });
     assert_eq!(page.refused("model-line", line("Why?")), 409);
@@ -678,10 +687,6 @@ fn a_model_must_quote_and_cannot_change_a_checked_score() {
         );
     }
     assert_eq!(
-        page.refused("model-score", scored("estimation", "must never fail")),
-        409
-    );
-    assert_eq!(
         page.refused("model-score", scored("failures", "must never fail")),
         409
     );
@@ -689,7 +694,7 @@ fn a_model_must_quote_and_cannot_change_a_checked_score() {
     let report = page.call("end", json!({}))["step"]["report"].clone();
     assert_eq!(
         [score(&page, "requirements"), score(&page, "estimation")],
-        ["2 model", "1 checked"]
+        ["2 model", "null none"]
     );
     assert!(
         report["markdown"]
@@ -789,11 +794,11 @@ fn the_released_calls_still_reach_a_report() {
             other => panic!("unexpected step {other}"),
         };
     }
-    // Skipped predictions count as not right.
-    assert_eq!(score(&page, "failures"), "2 checked");
+    // Silence allows only the lowest score.
+    assert_eq!(score(&page, "failures"), "1 self");
     assert_eq!(
         (&page.step()["verdict"], list(&page.step()["marks"]).len()),
-        (&Value::Null, 8)
+        (&json!("no hire"), 8)
     );
 }
 
@@ -859,8 +864,8 @@ fn no_sequence_of_calls_panics_or_gets_stuck() {
         let step = page.call("open", json!({ "id": id }))["step"].clone();
         assert_ne!(step["kind"], "wait");
         assert_eq!(
-            page.call("end", json!({ "id": id }))["step"]["report"]["verdict"],
-            Value::Null
+            page.call("end", json!({ "id": id }))["step"]["kind"],
+            "over"
         );
     }
 }
@@ -902,19 +907,32 @@ fn going_back_adds_to_an_earlier_phase_and_returns_to_the_same_step() {
         api["answers"][0]["text"],
         "Each add carries an idempotency key."
     );
-    assert_eq!(score(&page, "estimation"), "3 checked");
+    assert!(facts_about(&page, "Your estimates").contains("5 of 5"));
 }
 
 #[test]
-fn every_topic_to_fix_has_a_lesson_step_and_a_challenge() {
+fn every_topic_to_practice_has_a_unit_a_lesson_step_and_a_challenge() {
     let read = |text: &str| toml::from_str::<Value>(text).unwrap();
     let fixes = read(include_str!("../../10-mock-interview/interview/fixes.toml"));
     for topic in list(&fixes["topic"]) {
         assert!(anchor_exists(topic["read"].as_str().unwrap()), "{topic}");
-        let challenges = kvorum_quiz::design_challenges::challenge_outlines();
         assert!(
-            challenges.iter().any(|it| topic["challenge"] == it.id),
+            find_unit(topic["unit"].as_str().unwrap()).is_some(),
             "{topic}"
+        );
+        let challenges = kvorum_quiz::design_challenges::challenge_outlines();
+        // No challenge practices an explanation.
+        assert!(
+            topic["id"].as_str().unwrap().starts_with("rubric-")
+                || challenges.iter().any(|it| topic["challenge"] == it.id),
+            "{topic}"
+        );
+    }
+    for dimension in &rubric().dimensions {
+        let id = format!("rubric-{}", dimension.id);
+        assert!(
+            list(&fixes["topic"]).iter().any(|it| it["id"] == id),
+            "{id}"
         );
     }
     let choices = read(include_str!("../../design/check/choices.toml"));

@@ -1,6 +1,3 @@
-use std::collections::BTreeMap;
-
-use kvorum::base::hash::hash64_with;
 use kvorum_design_check::internal::{FAULT_TABLE, provisionally};
 use kvorum_design_scenarios::internal::methods::*;
 
@@ -8,11 +5,11 @@ use super::experiment::build_question;
 use super::saving::find_affordable_saving;
 use super::subject::QuestionSubject;
 use super::template::{Measurement, TEMPLATES};
-use super::{BoardQuestion, BoardTurn, EXPLAIN_CHOICE, PREPARING, asked_questions};
+use super::{BoardQuestion, BoardTurn, EXPLAIN_CHOICE, asked_questions};
 use crate::phase::{Length, Level, Phase};
 use crate::report::fixes::next_fixes;
 use crate::requirements::{reference_design, scenario_twists};
-use crate::session::{Session, Step};
+use crate::session::Session;
 use crate::transcript::record::JournalRecord;
 use crate::transcript::rules::CURRENT_VERSION;
 use crate::transcript::{Claimed, Entry, Event};
@@ -322,7 +319,7 @@ fn the_result_follows_the_explanation_and_decides_the_next_difficulty() {
         say(&mut start, aside);
         assert_eq!(open_question(&start), first, "{aside}");
     }
-    for (is_right, difficulty, score) in [(true, 3, 2), (false, 1, 1)] {
+    for (is_right, difficulty) in [(true, 3), (false, 1)] {
         let mut session = start.clone();
         say(&mut session, &answer(&first, is_right));
         assert_eq!(session.unanswered_question(), Some(EXPLAIN_CHOICE));
@@ -341,8 +338,6 @@ fn the_result_follows_the_explanation_and_decides_the_next_difficulty() {
         }
         let asked = asked_questions(&session.transcript);
         assert!((1..asked.len()).all(|it| !asked[it].question.repeats_answer_of(&asked[..it])));
-        // The design hasn't run yet, so right answers add only one point.
-        assert_eq!(session.scores_by_dimension(), [("high-level", score)]);
         let fixes = next_fixes(&session);
         assert_eq!(fixes.len(), if is_right { 0 } else { 3 });
         assert!(fixes.iter().all(|it| matches!(
@@ -380,8 +375,8 @@ fn a_drill_without_a_drawing_step_asks_about_the_reference_design() {
 
 /// With `FULL=1`, this covers every scenario and every phase that asks about the design.
 #[test]
-fn a_design_with_the_default_sizes_gets_checked_scores() {
-    let (is_full, mut unscored) = (std::env::var_os("FULL").is_some(), Vec::new());
+fn a_design_with_the_default_sizes_gets_questions() {
+    let (is_full, mut unasked) = (std::env::var_os("FULL").is_some(), Vec::new());
     for scenario::Scenario { id, .. } in scenario::all() {
         let zones = if id == "flags" { 5 } else { 3 };
         let design = format!(
@@ -398,15 +393,11 @@ fn a_design_with_the_default_sizes_gets_checked_scores() {
                     &format!("{} because of the replicas", answer(&it, true)),
                 );
             }
-            unscored.extend(
-                session
-                    .scores_by_dimension()
-                    .is_empty()
-                    .then_some((id, phase)),
-            );
+            let asked = asked_questions(&session.transcript);
+            unasked.extend(asked.is_empty().then_some((id, phase)));
         }
     }
-    assert_eq!(unscored, []);
+    assert_eq!(unasked, []);
 }
 
 #[test]
@@ -579,179 +570,16 @@ fn every_twist_takes_a_change_or_a_graded_trade_off() {
                         .why
                         .contains("to 57, the design fails \"keeps up while a zone is down\"")
             );
-            for (text, score) in [
-                (answer(&question, true), 4),
-                (answer(&question, false), 3),
-                (String::new(), 3),
+            for (text, is_right) in [
+                (answer(&question, true), true),
+                (answer(&question, false), false),
+                (String::new(), false),
             ] {
                 let mut session = overbuilt.clone();
-                // No further twist is due at this level, so none counts as skipped.
-                session.level = Level::Senior;
                 session.say(0, &text).unwrap();
-                assert_eq!(
-                    session.scores_by_dimension(),
-                    [("failures", score)],
-                    "{id} {twist}"
-                );
+                let asked = asked_questions(&session.transcript);
+                assert_eq!(asked.last().unwrap().is_right(), is_right, "{id} {twist}");
             }
         }
     }
-}
-
-/// Takes interviews with a scenario's reference design, and runs each experiment only once.
-struct CopyingCandidate {
-    scenario: &'static scenario::Scenario,
-    questions: BTreeMap<(String, usize), Option<BoardQuestion>>,
-    run: Option<(Vec<measure::PosedPrediction>, Vec<Event>)>,
-}
-
-impl CopyingCandidate {
-    /// Returns the checked scores of a candidate who knows this percentage of the answers, and guesses the rest.
-    fn interview(&mut self, seed: u64, known_percent: usize) -> Vec<u8> {
-        let mut session = begin(
-            &self.scenario.id,
-            &reference_design(self.scenario, 0),
-            Length::Minutes45,
-            seed as i64,
-        );
-        let mut count = known_percent << 16;
-        let mut below = |bound: usize| {
-            count += 1;
-            hash64_with(seed, &count.to_le_bytes()) as usize % bound
-        };
-        loop {
-            match (session.step(0), session.board_turn()) {
-                (Step::Mark(_), _) => {
-                    let asked = asked_questions(&session.transcript);
-                    for phase in [Phase::HighLevel, Phase::DeepDive, Phase::WrapUp] {
-                        assert!(
-                            asked.iter().any(|it| it.phase == phase),
-                            "{} SEED={seed}: {phase:?} had no question",
-                            self.scenario.id
-                        );
-                    }
-                    return session
-                        .scores_by_dimension()
-                        .iter()
-                        .map(|it| it.1)
-                        .collect();
-                }
-                (_, Some(BoardTurn::Choice(it))) => {
-                    // A shrewd guess at a rate is between one and eight times the peak.
-                    let guess = typed(
-                        &it,
-                        below(it.options.len()),
-                        Some(session.requirements().peak_rate() * f64::from(1 << below(4))),
-                    );
-                    session
-                        .say(
-                            0,
-                            &if below(100) < known_percent {
-                                answer(&it, true)
-                            } else {
-                                guess
-                            },
-                        )
-                        .unwrap();
-                }
-                (Step::Ask(say), _) if say == PREPARING => {
-                    session.ask_board_question(0, &mut |subject, template, index| {
-                        let known = self.questions.entry((
-                            template.id.clone(),
-                            if template.when.is_empty() { 0 } else { index },
-                        ));
-                        known
-                            .or_insert_with(|| build_question(subject, template, index))
-                            .clone()
-                    })
-                }
-                (Step::Run, _) => {
-                    let run = || {
-                        (
-                            super::build_predictions(&session),
-                            measure::test_latest_design(&session, &mut |_| {}).unwrap(),
-                        )
-                    };
-                    let (predictions, events) = self.run.get_or_insert_with(run).clone();
-                    let given = predictions
-                        .iter()
-                        .map(|it| {
-                            (
-                                it.open.id.clone(),
-                                if below(100) < known_percent {
-                                    it.actual
-                                } else {
-                                    below(it.open.options.len())
-                                },
-                            )
-                        })
-                        .collect();
-                    for event in [Event::Posed { predictions }, Event::Predicted { given }]
-                        .into_iter()
-                        .chain(events)
-                    {
-                        session.record_event(0, event);
-                    }
-                }
-                _ if session.is_confirming_paths() => session.say(0, "Yes").unwrap(),
-                _ if session.unanswered_question().is_some() => session.say(0, "").unwrap(),
-                // These phases open with spoken questions, and skipping one would skip its checked questions too.
-                (Step::Ask(say), _)
-                    if matches!(
-                        session.transcript.phase(),
-                        Some(Phase::HighLevel | Phase::DeepDive)
-                    ) =>
-                {
-                    session.record_event(0, Event::Asked { say });
-                }
-                _ => {
-                    session.skip(0).unwrap();
-                    session.advance(0);
-                }
-            }
-        }
-    }
-}
-
-/// With `FULL=1`, this takes 100 pairs of interviews over all scenarios. `--nocapture` shows every question and its answer.
-#[test]
-fn guessing_scores_clearly_below_understanding() {
-    /// The lead over the four areas that depend on the design, in points.
-    const LEAD_MIN: u8 = 3;
-    let (pairs, scenarios) =
-        std::env::var_os("FULL").map_or((4, 1), |_| (100, scenario::all().len()));
-    let first = std::env::var("SEED").map_or(0, |it| it.parse().unwrap());
-    let (mut clear, mut totals) = (0, [0.0; 2]);
-    for (index, scenario) in scenario::all().iter().take(scenarios).enumerate() {
-        let mut candidate = CopyingCandidate {
-            scenario,
-            questions: BTreeMap::new(),
-            run: None,
-        };
-        for seed in (first..first + pairs).skip(index).step_by(scenarios) {
-            let scores = [0, 90].map(|known_percent| candidate.interview(seed, known_percent));
-            assert!(
-                scores.iter().all(|it| it.len() == 4),
-                "{} SEED={seed}: {scores:?}",
-                scenario.id
-            );
-            let [guessed, understood] = scores.map(|it| it.iter().sum::<u8>());
-            clear += u64::from(understood >= guessed + LEAD_MIN);
-            totals = [
-                totals[0] + f64::from(guessed),
-                totals[1] + f64::from(understood),
-            ];
-        }
-        for ((id, _), question) in &candidate.questions {
-            let result = question
-                .as_ref()
-                .map(|it| format!("{} {}", it.describe_result(Default::default()), it.why));
-            println!("{} {id}: {}", scenario.id, result.unwrap_or_default());
-        }
-    }
-    println!(
-        "A clear lead in {clear} of {pairs} pairs. The average scores are {:.2?}.",
-        totals.map(|it| it / 4.0 / pairs as f64)
-    );
-    assert!(100 * clear >= 95 * pairs);
 }

@@ -345,11 +345,15 @@ fn only_a_drill_or_an_older_interview_shows_a_model_answer_after_its_phase() {
 }
 
 #[test]
-fn a_verdict_needs_a_model_unless_the_interview_is_older() {
+fn an_older_interview_mixes_its_sources_and_limits_the_verdict() {
     let old = vec![Event::Phase {
         phase: Phase::Requirements,
     }];
-    for (events, is_old) in [(old, true), (vec![], false)] {
+    let with_checklists = vec![Event::Marked {
+        dimension: "rules".to_owned(),
+        mark: 7,
+    }];
+    for (events, is_old) in [(old, true), (with_checklists, false)] {
         let mut session = restore("kv", Length::Minutes45, events);
         for phase in Phase::ALL {
             session.record_event(0, Event::Phase { phase });

@@ -10,7 +10,7 @@ mod estimates;
 mod follow_ups;
 mod language_model;
 mod model_answers;
-mod ranked_candidates;
+mod report_facts;
 mod scenario_data;
 mod scoring;
 mod scripted_candidate;

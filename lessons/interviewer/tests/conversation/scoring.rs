@@ -1,14 +1,17 @@
-//! Tests that the scores follow the design, and that mistakes are traced to their causes.
+//! Tests that scores come only from readers, and that mistakes are traced to their causes.
 
 use kvorum_design::internal::DesignDocument;
 use kvorum_design_check::internal::describe_edits;
 use kvorum_interviewer::actions::ModelScore;
-use kvorum_interviewer::internal::{next_fixes, offers_topics};
+use kvorum_interviewer::internal::{
+    InterviewReader, ReaderScore, describe_outcome, next_fixes, offers_topics,
+    record_reader_scores, report_outline,
+};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::requirements::reference_design;
-use kvorum_interviewer::session::Step;
-use kvorum_interviewer::transcript::Event;
-use kvorum_interviewer::{measure, report, scenario};
+use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::transcript::{Claimed, Entry, Event};
+use kvorum_interviewer::{measure, report, scenario, score};
 
 use crate::scripted_candidate::ScriptedCandidate;
 
@@ -18,11 +21,16 @@ fn store(scenario: &str, settings: &str) -> String {
     )
 }
 
-fn drill(scenario: &str, level: Level, phase: Phase, design: &str) -> ScriptedCandidate<'static> {
+pub(crate) fn drill(
+    scenario: &str,
+    level: Level,
+    phase: Phase,
+    design: &str,
+) -> ScriptedCandidate<'static> {
     ScriptedCandidate::begin(scenario, level, Length::Drill(phase), design, 0)
 }
 
-fn cart(nodes: usize, conflict: &str) -> String {
+pub(crate) fn cart(nodes: usize, conflict: &str) -> String {
     store(
         "cart",
         &format!(
@@ -32,25 +40,13 @@ fn cart(nodes: usize, conflict: &str) -> String {
 }
 
 #[test]
-fn neither_right_answers_nor_a_model_can_lift_one_machine() {
+fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     let design = store("kv", "kind = 'sql', nodes = 1, replication = 1, zones = 1");
     let mut candidate = drill("kv", Level::Senior, Phase::DeepDive, &design);
     candidate.play();
-    assert_eq!(candidate.score("deep-dives"), Some(2));
+    assert_eq!(candidate.session.scores_by_dimension(), []);
     // The drill's review is stored in the same form as an offer of topics.
     assert!(!candidate.session.transcript.events().any(offers_topics));
-    let quote = &candidate.session.transcript.answers()[0].text.to_owned();
-    for (score, combined) in [(4, 2), (1, 1)] {
-        let scored = ModelScore {
-            model: "tiny",
-            dimension: "deep-dives",
-            score,
-            quote,
-            reason: "",
-        };
-        candidate.session.record_model_score(0, scored).unwrap();
-        assert_eq!(candidate.score("deep-dives"), Some(combined));
-    }
     let fixes = next_fixes(&candidate.session);
     assert!(
         fixes
@@ -60,45 +56,173 @@ fn neither_right_answers_nor_a_model_can_lift_one_machine() {
     );
 }
 
-#[test]
-fn a_fix_counts_for_more_without_help() {
-    let mut start = drill("cart", Level::Junior, Phase::Failures, &cart(6, "lww"));
-    start.play_until(|it| *it == Step::Mend);
-    assert!(start.session.should_hide_fixes());
-    for (revision, asks_for_fixes, score) in
-        [("orset", false, 4), ("orset", true, 3), ("lww", false, 2)]
-    {
-        let mut candidate = drill("cart", Level::Junior, Phase::Failures, &cart(6, revision));
-        (candidate.session, candidate.asks_for_fixes) = (start.session.clone(), asks_for_fixes);
-        candidate.play();
-        assert_eq!(
-            candidate.score("failures"),
-            Some(score),
-            "{revision} {asks_for_fixes}"
-        );
+/// Returns a finished interview of these rules whose only run failed a requirement.
+fn failed_interview(version: u8) -> Session {
+    let claim = Claimed {
+        claim: "no acknowledged add is lost".to_owned(),
+        held: false,
+        why: String::new(),
+        script: "put k v".to_owned(),
+        instead: None,
+    };
+    let mut events = vec![
+        Event::Began {
+            scenario: "cart".to_owned(),
+            level: Level::Junior,
+            length: Length::Minutes45,
+        },
+        Event::Marked {
+            dimension: "rules".to_owned(),
+            mark: version,
+        },
+    ];
+    for phase in Phase::ALL {
+        let text = "Gossip commits the Merkle tree.".to_owned();
+        events.extend([Event::Phase { phase }, Event::Said { text }]);
     }
+    let (claims, changes) = (vec![claim], Vec::new());
+    events.extend([Event::Tried { claims, changes }, Event::Ended]);
+    Session::from_entries(Vec::from_iter(
+        events.into_iter().map(|event| Entry { at_ms: 0, event }),
+    ))
+    .unwrap()
+}
+
+fn give(session: &mut Session, reader: InterviewReader, points: &[f64]) -> Result<(), u16> {
+    let scores = Vec::from_iter(
+        session
+            .dimensions()
+            .zip(points)
+            .map(|(it, &score)| ReaderScore {
+                dimension: it.id.clone(),
+                score,
+                quote: String::new(),
+                comment: String::new(),
+            }),
+    );
+    record_reader_scores(session, 0, reader, &scores, &[]).map_err(|it| it.status)
 }
 
 #[test]
-fn one_lucky_prediction_adds_nothing() {
-    for (right, score) in [(1, 2), (2, 3), (3, 4)] {
-        let mut candidate = drill("cart", Level::Junior, Phase::Failures, &cart(6, "orset"));
-        let mut asked = 0;
-        candidate.choose = Box::new(move |it| {
-            asked += 1;
-            Some((
-                (it.right[0] + usize::from(asked > right)) % it.options.len(),
-                None,
-            ))
-        });
-        candidate.play();
-        assert_eq!(candidate.score("failures"), Some(score), "{right}");
+fn a_report_without_a_reader_has_no_scores_and_mentions_no_verdict() {
+    let session = failed_interview(8);
+    let page = report::markdown(&session);
+    let page = page
+        .split("## Model answers")
+        .next()
+        .unwrap()
+        .to_lowercase();
+    assert!(
+        !page.contains("verdict") && !page.contains("score"),
+        "{page}"
+    );
+    assert_eq!(session.scores_by_dimension(), []);
+}
+
+#[test]
+fn each_reader_keeps_their_own_scores_beside_the_failed_requirement() {
+    let mut session = failed_interview(8);
+    give(&mut session, InterviewReader::Candidate, &[4.0; 8]).unwrap();
+    give(&mut session, InterviewReader::Assistant, &[1.0; 5]).unwrap();
+    // Rounding each of these down would give "lean no hire".
+    give(&mut session, InterviewReader::Friend, &[2.5, 3.5].repeat(4)).unwrap();
+    let scored = ModelScore {
+        model: "tiny",
+        dimension: "failures",
+        score: 3,
+        quote: "Gossip commits the Merkle tree.",
+        reason: "",
+    };
+    session.record_model_score(0, scored).unwrap();
+    let sheets = report_outline(&session).sheets;
+    assert_eq!(
+        Vec::from_iter(
+            sheets
+                .iter()
+                .map(|it| (&*it.title, it.scores.len(), it.verdict))
+        ),
+        [
+            ("Scores from tiny (model-labeled)", 1, None),
+            ("Scores from your assistant (model-labeled)", 5, None),
+            ("Scores from a friend", 8, Some("hire")),
+            ("Your own scores", 8, Some("strong hire")),
+        ]
+    );
+    assert!(
+        sheets
+            .iter()
+            .all(|it| it.unmet[0].contains("no acknowledged add is lost"))
+    );
+    assert!(report::markdown(&session).contains("**API: 3.5** (assessed by a friend)"));
+    // The released card has one reader's scores, and nobody else fills its gaps.
+    let card = score::score_card(&session);
+    assert_eq!(
+        (card.scores_by_dimension(), card.verdict),
+        (vec![("failures", 3)], None)
+    );
+    assert!(card.verdict_note.contains("no acknowledged add is lost"));
+    let outcome = describe_outcome(&session).unwrap();
+    assert!(
+        outcome.contains("0 of 1 checks held") && outcome.contains("\"hire\" from a friend"),
+        "{outcome}"
+    );
+}
+
+#[test]
+fn a_readers_lowest_score_becomes_something_to_practice() {
+    let mut session = failed_interview(8);
+    give(
+        &mut session,
+        InterviewReader::Friend,
+        &[3.0, 2.0, 3.0, 3.0, 1.0],
+    )
+    .unwrap();
+    let fixes = next_fixes(&session);
+    assert_eq!(
+        Vec::from_iter(fixes[1..].iter().map(|it| &*it.evidence)),
+        [
+            "The score for \"Deep dives\" from a friend is 1 of 4.",
+            "The score for \"API\" from a friend is 2 of 4."
+        ]
+    );
+    assert!(fixes.iter().all(|it| it.unit.is_some()));
+}
+
+#[test]
+fn invalid_scores_change_nothing() {
+    let mut session = failed_interview(8);
+    let before = session.transcript.clone();
+    for points in [&[][..], &[3.0, 0.5], &[4.5], &[f64::NAN]] {
+        assert_eq!(
+            give(&mut session, InterviewReader::Friend, points),
+            Err(422)
+        );
     }
+    assert_eq!(session.transcript, before);
+    session.transcript.entries.pop();
+    assert_eq!(
+        give(&mut session, InterviewReader::Friend, &[3.0]),
+        Err(409)
+    );
+}
+
+#[test]
+fn an_earlier_interview_keeps_its_checked_scores_and_its_limited_verdict() {
+    let mut session = failed_interview(7);
+    assert_eq!(
+        give(&mut session, InterviewReader::Friend, &[4.0; 8]),
+        Err(409)
+    );
+    give(&mut session, InterviewReader::Assistant, &[4.0; 8]).unwrap();
+    let card = score::score_card(&session);
+    assert_eq!(card.verdict, Some("lean no hire"));
+    assert_eq!(card.scores[5].source, Some(score::ScoreSource::Checked));
+    assert!(report::markdown(&session).contains("(4 of 4, but the checked score counts)"));
 }
 
 #[test]
 fn cost_counts_only_if_the_design_is_wasteful() {
-    for (nodes, score) in [(21, 4), (60, 2)] {
+    for (nodes, is_wasteful) in [(21, false), (60, true)] {
         let mut candidate = drill(
             "cart",
             Level::Junior,
@@ -112,8 +236,7 @@ fn cost_counts_only_if_the_design_is_wasteful() {
             matches!(failed[..], [it] if it.claim.starts_with("costs at most")),
             "{failed:?}"
         );
-        assert_eq!(candidate.score("failures"), Some(score), "{failed:?}");
-        assert_eq!(next_fixes(&candidate.session).is_empty(), score == 4);
+        assert_eq!(next_fixes(&candidate.session).is_empty(), !is_wasteful);
     }
 }
 
@@ -122,42 +245,12 @@ fn cost_counts_if_it_is_the_twist() {
     let design = reference_design(scenario::find("session").unwrap(), 0);
     let mut candidate = drill("session", Level::Senior, Phase::Failures, &design);
     candidate.play();
-    assert_eq!(candidate.score("failures"), Some(3));
     assert!(
         next_fixes(&candidate.session)[0]
             .evidence
             .contains("costs at most")
     );
     assert!(report::markdown(&candidate.session).contains("\" after twist 1."));
-}
-
-#[test]
-fn skipped_parts_earn_nothing() {
-    let mut candidate = ScriptedCandidate::begin(
-        "cart",
-        Level::Senior,
-        Length::Minutes45,
-        &cart(6, "orset"),
-        0,
-    );
-    candidate
-        .session
-        .submit_design(0, Some(&cart(6, "orset")))
-        .unwrap();
-    while !candidate.session.has_ended() {
-        match candidate.session.step(0) {
-            Step::Run => candidate.play_until(|it| *it != Step::Run),
-            _ => candidate.session.skip(0).unwrap(),
-        }
-        candidate.session.advance(0);
-    }
-    let scores =
-        ["high-level", "deep-dives", "failures", "trade-offs"].map(|it| candidate.score(it));
-    assert_eq!(scores, [3, 1, 3, 1].map(Some));
-    assert!(
-        report::markdown(&candidate.session)
-            .contains("You left before your design ran for twist 1")
-    );
 }
 
 #[test]

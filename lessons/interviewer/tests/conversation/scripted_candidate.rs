@@ -198,9 +198,4 @@ impl ScriptedCandidate<'_> {
     pub(crate) fn play(&mut self) {
         self.play_until(|_| false);
     }
-
-    pub(crate) fn score(&self, dimension: &str) -> Option<u8> {
-        let mut scores = self.session.scores_by_dimension().into_iter();
-        scores.find(|it| it.0 == dimension).map(|it| it.1)
-    }
 }

@@ -1,0 +1,140 @@
+//! Tests that the report's facts are what happened in the interview.
+
+use kvorum_interviewer::calls::{self, StoredJournal};
+use kvorum_interviewer::internal::{ReportSection, report_sections};
+use kvorum_interviewer::measure;
+use kvorum_interviewer::phase::{Level, Phase};
+use kvorum_interviewer::session::{Session, Step};
+use serde_json::json;
+
+use crate::scoring::{cart, drill};
+
+fn section(session: &Session, title: &str) -> ReportSection {
+    let all = report_sections(session);
+    let found = all.iter().find(|it| it.title == title);
+    found.unwrap_or_else(|| panic!("{title}: {all:#?}")).clone()
+}
+
+#[test]
+fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
+    let mut start = drill("cart", Level::Junior, Phase::Failures, &cart(6, "lww"));
+    start.play_until(|it| *it == Step::Mend);
+    assert!(start.session.should_hide_fixes());
+    for (revision, asks_for_fixes, fate) in [
+        (cart(6, "orset"), false, "without a hint or a suggested fix"),
+        (cart(6, "orset"), true, "after a hint"),
+        (cart(9, "lww"), false, "still failed"),
+    ] {
+        let mut candidate = drill("cart", Level::Junior, Phase::Failures, &revision);
+        (candidate.session, candidate.asks_for_fixes) = (start.session.clone(), asks_for_fixes);
+        candidate.play();
+        let runs = section(&candidate.session, "The runs of your design");
+        let lost = "no acknowledged add is lost".to_owned();
+        let item = runs.items.iter().find(|it| it.details.contains(&lost));
+        assert!(item.unwrap().text.contains(fate), "{runs:#?}");
+        for run in measure::runs(&candidate.session) {
+            let held = run.claims.iter().filter(|it| it.held).count();
+            let tally = format!("{held} of {} checks held", run.claims.len());
+            assert!(runs.summary.contains(&tally), "{tally}: {runs:#?}");
+        }
+    }
+}
+
+#[test]
+fn a_twist_without_a_run_is_not_reported_as_met() {
+    let mut candidate = drill("cart", Level::Senior, Phase::Failures, &cart(6, "orset"));
+    candidate.play_while(|it| !it.has_untested_twist());
+    candidate.session.end(0).unwrap();
+    let twist = section(&candidate.session, "After the first twist");
+    assert!(
+        twist.summary.ends_with("before the design ran for this."),
+        "{twist:?}"
+    );
+}
+
+#[test]
+fn the_report_names_the_topics_that_got_an_answer() {
+    let mut candidate = drill("kv.never-stale", Level::Senior, Phase::Requirements, "");
+    for question in [
+        "What's the latency target?",
+        "Do we need range scans?",
+        "Do we need transactions?",
+    ] {
+        candidate.say(question);
+    }
+    for question in [
+        "How much traffic is there?",
+        "How much data is there?",
+        "How stale can a read be?",
+        "How available must it be?",
+        "Can we lose a write?",
+    ] {
+        candidate.say(question);
+    }
+    let asked = section(&candidate.session, "What you asked about").summary;
+    assert!(
+        asked.contains("latency") && asked.contains("transactions"),
+        "{asked}"
+    );
+    assert!(
+        !asked.contains("heard no question") && !asked.contains("security"),
+        "{asked}"
+    );
+}
+
+#[test]
+fn a_second_attempt_is_compared_with_the_last_one_of_its_kind() {
+    let mut journals = Vec::<StoredJournal>::new();
+    let mut attempt = |phase: &str, nodes: &str| {
+        let now_ms = journals.len() as i64;
+        let mut entries = Vec::new();
+        let mut id = String::new();
+        for (name, sent) in [
+            ("begin", json!({ "scenario": "cart", "phase": phase })),
+            ("say", json!({ "text": "I'd size it for the peak." })),
+            ("estimate", json!({ "values": { "nodes": nodes } })),
+            ("end", json!({})),
+        ] {
+            let own = StoredJournal {
+                id: id.clone(),
+                entries: entries.clone(),
+            };
+            let all = journals
+                .iter()
+                .cloned()
+                .chain((!id.is_empty()).then_some(own));
+            // Only a drill of the estimates asks for them.
+            let reply = calls::call(name, &sent, all.collect(), &|| now_ms);
+            if let Some(change) = reply.ok().and_then(|it| it.change) {
+                id = change.id;
+                entries.extend(change.entries);
+            }
+        }
+        journals.push(StoredJournal {
+            id,
+            entries: entries.clone(),
+        });
+        Session::from_entries(entries).unwrap()
+    };
+    let first = attempt("estimation", "900000");
+    let estimates = section(&first, "Your estimates");
+    assert_eq!(estimates.summary, "Close enough: 0 of 5.");
+    assert!(
+        estimates.items[4]
+            .text
+            .contains("higher by a factor of about"),
+        "{estimates:?}"
+    );
+    for session in [first, attempt("api", "")] {
+        assert!(
+            report_sections(&session)
+                .iter()
+                .all(|it| !it.title.starts_with("Since"))
+        );
+    }
+    let changes = section(&attempt("estimation", "9"), "Since your last attempt");
+    assert_eq!(
+        changes.items[0].text,
+        "Estimates that were close enough: 0 of 5 then, and 1 of 5 now."
+    );
+}
