@@ -13,7 +13,9 @@ mod snapshot_store;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder!("05-lsm-tree/exercises/bloom", bloom, part).with_directed_rules(bloom::directed::rules),
+    folder!("05-lsm-tree/exercises/bloom", bloom, part)
+        .with_directed_rules(bloom::directed::rules)
+        .with_portability_test(bloom::directed::portability_test),
     folder_with_starters!("05-lsm-tree/exercises/merge-runs", merge_runs)
         .with_directed_rules(merge_runs::directed::rules),
     folder!("05-lsm-tree/exercises/mini-lsm", mini_lsm)

@@ -15,6 +15,7 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
         .with_directed_rules(hint_store::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),
+        portability: Some(merkle::directed::portability_test),
         ..folder!("08-anti-entropy/exercises/merkle", merkle, part)
     },
     folder!("08-anti-entropy/exercises/repair-pair", repair_pair)

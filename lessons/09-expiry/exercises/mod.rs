@@ -5,6 +5,8 @@ use super::EmbeddedExercise;
 mod aside;
 #[path = "in-memory-db/check.rs"]
 mod in_memory_db;
+#[path = "lfu-cache/check.rs"]
+mod lfu_cache;
 #[path = "lru-cache/check.rs"]
 mod lru_cache;
 #[path = "lru-ttl/check.rs"]
@@ -29,4 +31,6 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder_with_starters!("09-expiry/exercises/lru-ttl", lru_ttl, growth)
         .with_directed_rules(lru_ttl::directed::rules),
     folder_with_starters!("09-expiry/exercises/in-memory-db", in_memory_db, levels),
+    folder_with_starters!("09-expiry/exercises/lfu-cache", lfu_cache, growth)
+        .with_directed_rules(lfu_cache::directed::rules),
 ];

@@ -52,6 +52,10 @@ pub(super) struct CardExtras {
     pub threads: bool,
     /// The exercise's sort key in the coding round track, if it belongs to that track.
     pub coding_round: Option<u32>,
+    /// Whether an exercise of the coding round also covers its lesson's material.
+    pub in_lesson: bool,
+    /// The exercise's sort key in the track "Write your store", if it belongs to that track.
+    pub store_track: Option<u32>,
     /// The follow-up questions after the first, each with its answer.
     pub more_follow_ups: Vec<String>,
     /// The hints of each level after the first.
@@ -59,8 +63,14 @@ pub(super) struct CardExtras {
 }
 
 impl CardExtras {
-    pub(super) const NAMES: [&str; 4] =
-        ["threads", "coding_round", "more_follow_ups", "later_hints"];
+    pub(super) const NAMES: [&str; 6] = [
+        "threads",
+        "coding_round",
+        "in_lesson",
+        "store_track",
+        "more_follow_ups",
+        "later_hints",
+    ];
 }
 
 /// A common mistake, expressed as an edit to the reference solution.

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use kvorum::base::hash::hash64;
 
 use super::card::{Card, CardExtras};
-use super::check::DirectedRule;
+use super::check::{DirectedRule, PortabilityTest};
 use super::cluster::{ClusterTest, Front, Part};
 use super::error::ExerciseError;
 use super::form::Checks;
@@ -30,6 +30,7 @@ struct EmbeddedExercise {
     growth: fn() -> Vec<GrowthTest>,
     directed: Option<&'static [DirectedTest]>,
     rules: Option<fn() -> Vec<DirectedRule>>,
+    portability: Option<fn() -> PortabilityTest>,
     races: Option<RaceChecks>,
     later_levels: &'static [Checks],
     texts: [&'static str; TEXTS.len()],
@@ -40,6 +41,12 @@ impl EmbeddedExercise {
     /// Adds the fixed cases for the rules of the task.
     const fn with_directed_rules(mut self, rules: fn() -> Vec<DirectedRule>) -> Self {
         self.rules = Some(rules);
+        self
+    }
+
+    /// Adds the calls whose results must be equal in every process.
+    const fn with_portability_test(mut self, test: fn() -> PortabilityTest) -> Self {
+        self.portability = Some(test);
         self
     }
 }
@@ -116,6 +123,7 @@ macro_rules! folder {
             races: None,
             later_levels: &[],
             rules: None,
+            portability: None,
             texts: [
                 include_str!(concat!("../../", $path, "/exercise.toml")),
                 include_str!(concat!("../../", $path, "/task.md")),
@@ -199,6 +207,8 @@ pub struct Exercise {
     /// Returns the fixed cases that run after the properties. The linter requires them to catch every mutant except
     /// those that the cluster test is meant to catch.
     pub(super) rules: Option<fn() -> Vec<DirectedRule>>,
+    /// Returns the calls whose results must be equal in every process.
+    pub(super) portability: Option<fn() -> PortabilityTest>,
     /// The thread-safety tests.
     pub(super) races: Option<RaceChecks>,
     /// The checks for level 2 and above. The checks for level 1 are in `checks`.
@@ -235,6 +245,7 @@ impl Exercise {
             races: folder.races,
             later_levels: folder.later_levels,
             rules: folder.rules,
+            portability: folder.portability,
             checks: folder.checks,
             part: folder.part,
             front: folder.front,
@@ -259,6 +270,22 @@ impl Exercise {
     #[must_use]
     pub fn is_coding_round(&self) -> bool {
         self.extras.coding_round.is_some()
+    }
+
+    /// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
+    pub(crate) fn is_in_lesson(&self) -> bool {
+        !self.is_coding_round() || self.extras.in_lesson
+    }
+
+    /// Returns whether the Python starter declares that `method` of the class under test returns nothing.
+    pub(crate) fn returns_nothing(&self, method: &str) -> bool {
+        let starter = text_for_language(&self.starters, Language::Python);
+        let class = self.card.class.as_ref();
+        let class = class.and_then(|class| starter.split_once(&format!("class {class}:")));
+        let body = class.and_then(|(_, rest)| rest.split("\nclass ").next());
+        let head = body.and_then(|body| body.split_once(&format!(" def {method}(")));
+        let result = head.and_then(|(_, rest)| rest.split_once(") -> "));
+        result.is_some_and(|(_, result)| result.starts_with("None:"))
     }
 
     /// Returns the notes shown after the learner passes, as pairs of title and text. They end with the follow-up
@@ -444,10 +471,10 @@ pub fn coding_round() -> Vec<&'static Exercise> {
 const HARD_ABOVE: u8 = 3;
 
 /// Returns the exercise that lets a learner test out of a lesson. It is the lesson's hardest exercise, provided that it
-/// is rated hard. Coding round exercises are excluded, because they don't cover a lesson's material.
+/// is rated hard and covers the lesson's material.
 #[must_use]
 pub fn placement_exercise(lesson: u8) -> Option<&'static Exercise> {
-    let all = exercises().iter().filter(|one| !one.is_coding_round());
+    let all = exercises().iter().filter(|one| one.is_in_lesson());
     let hard = all.filter(|one| one.card.lesson() == lesson && one.card.difficulty > HARD_ABOVE);
     hard.max_by_key(|one| one.card.difficulty)
 }

@@ -4,6 +4,7 @@
 mod directed;
 mod isolation;
 mod named_test;
+mod portability;
 mod replay;
 mod report;
 mod shrunk;
@@ -17,6 +18,7 @@ use kvorum::base::rng::Rng;
 use kvorum::base::shrink::shrink_list;
 
 pub(crate) use self::directed::{DirectedRule, directed_rule, steps};
+pub(crate) use self::portability::PortabilityTest;
 pub(crate) use self::replay::FailingCase;
 pub use self::replay::run_attached;
 use super::budget::TimeBudget;
@@ -220,6 +222,10 @@ impl<'a> CheckRunner<'a> {
         if failure.is_none() {
             failure = check_races(self, seed)?;
         }
+        // State that objects share also differs in a new process, but the other tests explain that mistake better.
+        if failure.is_none() && first <= Layer::Properties {
+            failure = self.run_portability_test()?;
+        }
         Ok(failure)
     }
 
@@ -301,7 +307,7 @@ impl<'a> CheckRunner<'a> {
                 PATIENT_DRAWING
             }
             // These cases are cheap, so a busy machine can run all of them and reach the same verdict.
-            (CheckAudience::Learner, _) if exercise.is_coding_round() => PATIENT_DRAWING,
+            (CheckAudience::Learner, _) if !exercise.is_in_lesson() => PATIENT_DRAWING,
             (CheckAudience::Learner, Some(profile)) => {
                 WHOLE_DRAWING / profile.stages.len().max(1) as u32
             }

@@ -109,7 +109,17 @@ impl KeyState {
                 format!("A `get` of {key} must return {}.", several.join(" or "))
             }
         };
+        let was_deleted = since
+            .first()
+            .is_some_and(|done| done.step.method == "delete");
         match self.may_be.as_slice() {
+            [None] if was_deleted && !opened.is_empty() => Wrong::answer(
+                Value::Nothing,
+                format!(
+                    "{explanation}{opened} Check that `delete` writes a tombstone to disk, and that the tombstone \
+                     still hides the old value when the store is opened."
+                ),
+            ),
             [only] => Wrong::answer(only.as_deref(), explanation + &opened),
             _ => Wrong::rule(explanation + &opened),
         }

@@ -50,7 +50,7 @@ pub enum Happened {
     NotLoaded(String),
     /// A call returned the wrong result.
     Wrong {
-        /// The actual result.
+        /// The actual result. It is empty if the method returns nothing, and the checks judged its effect.
         got: String,
         /// The expected result, if only one result is correct.
         expected: Option<String>,
@@ -127,6 +127,9 @@ impl Failure {
         let method = &self.method;
         let what = match &self.happened {
             Happened::NotLoaded(words) => return words.clone(),
+            Happened::Wrong { got, .. } if got.is_empty() => {
+                format!("the state after {method} is wrong")
+            }
             Happened::Wrong { .. } => format!("{method} returned the wrong result"),
             Happened::Raised { text, .. } if self.file.ends_with(".java") => {
                 format!("{method} threw {text}")

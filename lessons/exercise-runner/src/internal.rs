@@ -16,6 +16,27 @@ use crate::{Exercise, ExerciseError, Harness, Language, Workshop};
 /// The newest format of an exercise, hunt or project folder that this release opens.
 const FOLDER_FORMAT: i64 = 1;
 
+/// Returns the exercises of the track "Write your store", whose solutions run in the engine, in the path's order.
+#[must_use]
+pub fn store_track() -> Vec<&'static Exercise> {
+    let all = crate::exercises().iter();
+    let mut track = Vec::from_iter(all.filter(|one| one.extras.store_track.is_some()));
+    track.sort_by_key(|one| one.extras.store_track);
+    track
+}
+
+/// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
+#[must_use]
+pub fn is_in_lesson(exercise: &Exercise) -> bool {
+    exercise.is_in_lesson()
+}
+
+/// Returns whether the exercise belongs to the [`store_track`] or to the coding round.
+#[must_use]
+pub fn is_on_a_track(exercise: &Exercise) -> bool {
+    exercise.is_coding_round() || exercise.extras.store_track.is_some()
+}
+
 /// Creates the missing tasks and tests of the levels that the learner has reached.
 ///
 /// # Errors

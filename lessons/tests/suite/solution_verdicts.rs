@@ -8,6 +8,7 @@ use serde::Deserialize;
 
 const FIXTURES: &str = concat!(
     include_str!("../fixtures/coding-round.toml"),
+    include_str!("../fixtures/hashes.toml"),
     include_str!("../fixtures/two-phase-commit.toml"),
 );
 

@@ -14,6 +14,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
+        rule "A deleted key stays deleted after a restart": 1 of delete_and_restart => check_store_results;
         rule "Merges and restarts don't change any values": 100 of generate_without_crashes => check_store_results;
         rule "A power failure never loses an acknowledged write": 150 of generate_power_cuts => check_store_results;
         rule "A merge survives a power failure at any step": 250 of generate_interrupted_merge => check_store_results;
@@ -82,6 +83,17 @@ fn random_power_cut(rng: &mut Rng, changes_max: u64) -> Step {
 fn with_final_reads(mut steps: Vec<Step>) -> Vec<Step> {
     steps.extend(KEYS.map(|key| call!("get", key)));
     steps
+}
+
+/// This case runs first, because a longer one may find the returning key only by the space that it takes.
+fn delete_and_restart(_: &mut Rng) -> Vec<Step> {
+    vec![
+        open_store_step(),
+        call!("put", b"a", b"1"),
+        call!("delete", b"a"),
+        call!("restart"),
+        call!("get", b"a"),
+    ]
 }
 
 fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {

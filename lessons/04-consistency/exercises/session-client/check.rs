@@ -247,7 +247,7 @@ fn check_first_eligible_replica(done: &[Done]) -> Result<(), Wrong> {
             (None, _) if answer.text() == Some(UNAVAILABLE) => Ok(()),
             (None, _) => Err(Wrong::answer(UNAVAILABLE, "All replicas are down.")),
             (Some(due), _) => Err(Wrong::rule(format!(
-                "The write must go to replica {}, because it is the first replica that is up. The result is shown \
+                "The write must go to replica {}, because it is the first replica that is up. A write is shown \
                  as [replica, version].",
                 due + 1
             ))),

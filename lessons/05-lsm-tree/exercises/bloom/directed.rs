@@ -4,7 +4,7 @@ use super::{
     check_bit_budget, check_false_positive_rate, check_no_false_negatives,
     check_rate_against_engine,
 };
-use crate::check::{DirectedRule, directed_rule, steps};
+use crate::check::{DirectedRule, PortabilityTest, directed_rule, steps};
 use crate::{Done, Step, Wrong, call};
 
 /// Adds 24 keys of every length, some with bytes that aren't valid text, and then looks up each one.
@@ -44,4 +44,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
             [steps![new(520, 8), rate(1_040)]],
         ),
     ]
+}
+
+/// About one lookup in seven is a false positive, and which ones are depends on the hash.
+pub(crate) fn portability_test() -> PortabilityTest {
+    let key = |prefix: &str, number: u32| format!("{prefix}{number}").into_bytes();
+    let adds = (0..8).map(|number| call!("add", key("in", number).as_slice()));
+    let lookups = (0..200).map(|number| call!("may_contain", key("out", number).as_slice()));
+    PortabilityTest {
+        name: "A key sets the same bits in every process",
+        setup: [steps![new(8, 4)], adds.collect()].concat(),
+        queries: lookups.collect(),
+        consequence: "After a restart, a saved filter would test other bits and report false negatives.",
+    }
 }

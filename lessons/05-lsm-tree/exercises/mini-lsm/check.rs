@@ -20,6 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
     examples,
     fits: is_valid_case,
     properties: properties! {
+        rule "A deleted key stays deleted after a restart": 1 of delete_and_restart => check_store_results;
         rule "Flushes, compactions, and restarts preserve every value": 120 of generate_without_crashes => check_store_results;
         rule "A read rarely accesses a run that doesn't contain its key": 10 of generate_many_runs => check_store_results;
         rule "A power failure loses no acknowledged writes": 200 of generate_power_cuts => check_store_results;
@@ -97,6 +98,17 @@ fn random_power_cut(rng: &mut Rng, changes_max: u64) -> Step {
 fn with_final_reads(mut steps: Vec<Step>) -> Vec<Step> {
     steps.extend(KEYS.map(|key| call!("get", key)));
     steps
+}
+
+/// This case runs first, because a longer one may find the returning key only by the space that it takes.
+fn delete_and_restart(_: &mut Rng) -> Vec<Step> {
+    vec![
+        open_store_step(),
+        call!("put", b"a", b"1"),
+        call!("delete", b"a"),
+        call!("restart"),
+        call!("get", b"a"),
+    ]
 }
 
 fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {

@@ -7,7 +7,7 @@ use kvorum::base::rng::Rng;
 
 use crate::{Checks, Done, Example, Language, Step, Value, Wrong, call, properties};
 
-mod directed;
+pub(super) mod directed;
 pub(crate) mod part;
 
 use directed::{

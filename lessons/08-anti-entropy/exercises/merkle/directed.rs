@@ -3,6 +3,7 @@
 use kvorum::base::rng::Rng;
 
 use super::{A, B, C, DEPTH_MAX, Items, POSITIONS, VERSION_MAX, diff_step, new_tree_step};
+use crate::check::PortabilityTest;
 use crate::{Step, Value, call};
 
 fn diff_case(a: &[(u64, u64)], b: &[(u64, u64)], depth: u64) -> Vec<Step> {
@@ -104,4 +105,15 @@ pub(super) fn several_peers(_: &mut Rng) -> Vec<Step> {
         with(B, A),
         with(C, B),
     ]
+}
+
+/// One leaf has several items, which a set would put in another order, and two leaves are empty.
+pub(crate) fn portability_test() -> PortabilityTest {
+    let items = [1, 2, 3, 4, 5, 6, 40_000].map(|position| (position, 1));
+    PortabilityTest {
+        name: "The same items produce the same hashes in every process",
+        setup: vec![new_tree_step(&items, 2, A)],
+        queries: vec![call!("hash_of", 1).on(A)],
+        consequence: "Two replicas with the same items would seem to differ.",
+    }
 }

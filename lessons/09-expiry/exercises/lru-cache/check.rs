@@ -90,7 +90,7 @@ pub(super) fn growth_tests() -> Vec<GrowthTest> {
     ]
 }
 
-fn is_valid_case(steps: &[Step]) -> bool {
+pub(super) fn is_valid_case(steps: &[Step]) -> bool {
     are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
@@ -102,7 +102,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     })
 }
 
-fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
     let capacity = 1 + rng.index(5);
     let mut steps = vec![call!("new", capacity)];
     for _ in 0..40 {

@@ -54,7 +54,7 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
     ]
 }
 
-fn similar_keys() -> Vec<Step> {
+pub(crate) fn similar_keys() -> Vec<Step> {
     let mut steps = steps![new(SIMILAR_KEYS.len())];
     steps.extend(SIMILAR_KEYS.map(|key| call!("put", key, key)));
     steps.extend(SIMILAR_KEYS.map(|key| call!("get", key)));
@@ -62,7 +62,7 @@ fn similar_keys() -> Vec<Step> {
     steps
 }
 
-fn many_keys() -> Vec<Step> {
+pub(crate) fn many_keys() -> Vec<Step> {
     let mut steps = steps![new(MANY)];
     steps.extend((0..MANY).map(|at| call!("put", format!("k{at}"), "milk")));
     steps.extend(steps![get("k0"), put("a", "tea"), put("b", "tea"), size()]);

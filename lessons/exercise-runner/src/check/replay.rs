@@ -30,6 +30,8 @@ pub(crate) enum FailingCase {
     /// The adapter call that runs calls on several threads, under one schedule.
     Race(Step),
     Growth,
+    /// Results that differ between two processes, which a test in one process can't reproduce.
+    TwoProcesses,
     /// All checks with this seed, for a failure that no single case reproduces.
     Seed(u64),
 }
@@ -133,6 +135,7 @@ impl Sheet {
             .flat_map(|it| (it.examples)());
         let case = match (found, failure.layer) {
             (_, Layer::Growth) => return Ok(FailingCase::Growth),
+            (Some(FailingCase::TwoProcesses), _) => return Ok(FailingCase::TwoProcesses),
             (Some(FailingCase::Calls { rule, .. }), Layer::Examples) => {
                 let example = examples.find(|example| example.name == rule);
                 example.map(FailingCase::Example)
@@ -183,6 +186,7 @@ impl CheckRunner<'_> {
             },
             FailingCase::Race(race) => replay_race(self, race),
             FailingCase::Growth => check_growth(self, file),
+            FailingCase::TwoProcesses => self.run_portability_test(),
             FailingCase::Seed(seed) => self.run_tests_except_growth(Layer::Examples, *seed),
         }
     }

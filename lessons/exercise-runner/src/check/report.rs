@@ -114,6 +114,31 @@ impl CheckRunner<'_> {
             .flat_map(|call| wrap_line(&with_enums(call)));
         let (happened, line) = match miss.what {
             FailureCause::Raised(raised) => self.describe_error_with_line(raised),
+            // The value is what the adapter observed. A judge's explanation already has a mere count.
+            FailureCause::Wrong(
+                Wrong {
+                    expected: None,
+                    mut why,
+                },
+                observed,
+            ) if last
+                .as_ref()
+                .is_some_and(|step| self.exercise.returns_nothing(step.method)) =>
+            {
+                if observed.items().is_some() {
+                    let observed = observed.format_for_report(self.language);
+                    why += &format!(
+                        " The checks observed {}.",
+                        truncate(&observed, LONG_WHY_CHARS_MAX)
+                    );
+                }
+                let happened = Happened::Wrong {
+                    got: String::new(),
+                    expected: None,
+                    why: with_enums(self.language.convert_inline_code(&why)),
+                };
+                (happened, None)
+            }
             FailureCause::Wrong(Wrong { expected, why }, got) => {
                 let happened = Happened::Wrong {
                     got: with_enums(got.format_for_report(self.language)),

@@ -9,6 +9,7 @@
 mod embedded;
 mod jdk;
 mod maven;
+mod other_process;
 mod process;
 mod program;
 mod runtime;

@@ -45,6 +45,8 @@ pub(super) struct Runtime {
     arguments: Vec<OsString>,
     /// The folder to run the harness in, if it is not the current one.
     folder: Option<PathBuf>,
+    /// The salt of Python's string hashes.
+    pub(super) hash_seed: u32,
 }
 
 impl Runtime {
@@ -88,7 +90,7 @@ impl Runtime {
         // Python 2 rejects the equivalent option, `-X utf8`.
         command.env("PYTHONUTF8", "1");
         // Fix the hash seed so that sets iterate in the same order in every process, which makes failures reproducible.
-        command.env("PYTHONHASHSEED", "0");
+        command.env("PYTHONHASHSEED", self.hash_seed.to_string());
         command
     }
 
@@ -109,6 +111,7 @@ impl Runtime {
                     (u64::from(MEMORY_MIB_MAX) << 20).to_string().into(),
                 ],
                 folder: None,
+                hash_seed: 0,
             };
             let shown = runtime.program.display();
             match Process::start(&mut runtime.harness_command()) {
@@ -163,6 +166,7 @@ impl Runtime {
                 CALL_SECONDS_MAX.to_string().into(),
             ],
             folder,
+            hash_seed: 0,
         };
         let mut quick = plain.clone();
         quick.options.extend(JAVA_QUICK.map(str::to_owned));

@@ -70,6 +70,14 @@ impl Exercise {
                 );
                 body.push(call("assert_time_complexity", ""));
             }
+            FailingCase::TwoProcesses => {
+                code.add_full_check_test();
+                let summary = format!(
+                    "The latest failure of exercise {} needs two processes, so this test runs the whole check.",
+                    self.card.number
+                );
+                return code.render_file("FailureTest", &summary);
+            }
             FailingCase::Seed(seed) => {
                 let why = "This test runs all the checks, because the failure didn't happen when its case ran alone. \
                            Do your objects share state?";
@@ -106,7 +114,8 @@ fn format_failure_comment(failure: &Failure, language: Language) -> Vec<String> 
     match &failure.happened {
         Happened::Wrong { got, expected, why } => {
             parts.extend(expected.iter().map(|it| format!("Expected: {it}")));
-            parts.extend([format!("Got: {got}"), why.clone()]);
+            parts.extend((!got.is_empty()).then(|| format!("Got: {got}")));
+            parts.push(why.clone());
         }
         Happened::Broken(why) | Happened::TooSlow(why) | Happened::Race { why, .. } => {
             parts.push(why.clone())
