@@ -1,6 +1,6 @@
 //! Describes the course's exercises to the study plan.
 
-use kvorum_lessons::exercise::exercises;
+use kvorum_lessons::exercise::{coding_round, exercises};
 use kvorum_lessons::hunt::hunts;
 use kvorum_lessons::is_staff_practice;
 use kvorum_project::stages::STAGES;
@@ -16,12 +16,13 @@ pub(crate) fn practice_chapter(item: &str, lesson: u8) -> u8 {
     }
 }
 
-/// Returns an outline of every exercise, in course order, followed by the bug hunts of the staff-level chapter and
-/// the stages of the project.
+/// Returns an outline of every exercise, followed by the bug hunts of the staff-level chapter and the stages of the
+/// project. The exercises are in course order, except that the coding round comes last, in its own order.
 #[must_use]
 pub fn exercise_outlines() -> Vec<ExerciseOutline> {
-    let cards = exercises()
-        .iter()
+    let regular = exercises().iter().filter(|one| !one.is_coding_round());
+    let cards = regular
+        .chain(coding_round())
         .map(|one| (&one.card, one.is_coding_round()));
     let outlines = cards.map(|(card, is_coding_round)| ExerciseOutline {
         id: card.id.clone(),

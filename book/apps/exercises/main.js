@@ -4,7 +4,8 @@
 
 window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   const list = /** @type {HTMLElement} */ (document.querySelector('[data-app="exercises"]'));
-  const entries = [...list.querySelectorAll(".exercises li")];
+  // An exercise that is on both tracks has a second entry, without an id.
+  const entries = [...list.querySelectorAll(".exercises li[id]")];
   const problem = refused();
   const loading = element("p", { className: "note", role: "status" }, "Loading…");
   const listTitle = document.title;
@@ -21,9 +22,10 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   const tally = element("p", { className: "tally", hidden: true });
   list.querySelector("h2")?.before(tally);
   const showMarks = () => {
-    for (const entry of entries) {
-      entry.querySelector(".passed")?.remove();
-      if (passed.has(entry.id)) entry.querySelector("a")?.append(element("em", { className: "passed" }, "Passed"));
+    for (const link of list.querySelectorAll(".exercises li a")) {
+      link.querySelector(".passed")?.remove();
+      const isPassed = passed.has(link.getAttribute("href")?.slice(1) ?? "");
+      if (isPassed) link.append(element("em", { className: "passed" }, "Passed"));
     }
     const done = entries.filter(({ id }) => passed.has(id)).length;
     const meter = element("progress", { max: entries.length, value: done, ariaLabel: "Exercises and hunts passed" });
@@ -47,7 +49,7 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   // Returns the task that the address names. Other fragments belong to the list and its headings.
   const wanted = () => {
     const anchor = location.hash.slice(1);
-    const isHeading = anchor === "all" || document.getElementById(anchor)?.matches("h1, h2");
+    const isHeading = anchor === "all" || document.getElementById(anchor)?.matches("h1, h2, h3");
     return isHeading ? "" : anchor;
   };
 

@@ -1,7 +1,8 @@
-//! Expands `{{#exercises 2}}` into lists of the lesson's exercises and bug hunts, and `{{#exercises all}}` into the lists
-//! of every lesson and of the coding round. Each entry links to its workspace on the exercises page.
+//! Expands `{{#exercises 2}}` into lists of the lesson's exercises and bug hunts, and `{{#exercises all}}` into the two
+//! tracks, the other exercises and the project. Each entry links to its workspace on the exercises page.
 
 use kvorum_lessons::chapters;
+use kvorum_lessons::exercise::internal::{is_in_lesson, is_on_a_track, store_track};
 use kvorum_lessons::exercise::{Exercise, coding_round, exercises, placement_exercise};
 use kvorum_lessons::hunt::{Hunt, hunts};
 use kvorum_stage::html::escape;
@@ -9,10 +10,16 @@ use kvorum_stage::html::escape;
 use crate::outline::practice_chapter;
 
 const PAGE: &str = "exercises.html";
-const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions from coding interviews. You can solve \
-    them without reading the lessons. The checks also test the time complexity, and after you pass, you get the \
-    interviewer's usual follow-up questions. To add this track to your daily plan, change the plan on the \
+const STORE_INTRODUCTION: &str = "Write six parts of a Dynamo-style store, in the order in which the path introduces \
+    them. Each part runs in a simulated cluster as you wrote it.";
+const STORE_ENDING: &str =
+    "**[Run your whole store](#store)**, with all the parts that you have passed.";
+const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions from coding interviews, and you can solve \
+    them without the lessons. If you're short of time, do the first five: two caches, a database that grows over four \
+    levels against a 90-minute clock, and persistence. To add this track to your daily plan, change the plan on the \
     [home page](index.html), or run `kvorum plan --coding-round on`.";
+const PROJECT_INTRODUCTION: &str = "For a longer task, [the project](project.md) grows one program into a sharded Raft \
+    cluster, in any language.";
 
 pub(crate) fn render_lesson_exercises(words: &[String]) -> Result<String, String> {
     let lesson: u8 = match words {
@@ -40,7 +47,7 @@ pub(crate) fn render_lesson_exercises(words: &[String]) -> Result<String, String
         );
     }
     let mut track = coding_round();
-    track.retain(|exercise| exercise.card.lesson() == lesson);
+    track.retain(|exercise| exercise.card.lesson() == lesson && !is_in_lesson(exercise));
     if !track.is_empty() {
         text += &format!(
             "\n\nThis lesson's ideas also come up in the [coding round]({PAGE}#coding-round) of an interview:\n\n{}",
@@ -59,26 +66,40 @@ pub(crate) fn render_lesson_exercises(words: &[String]) -> Result<String, String
 }
 
 fn render_course_exercises() -> String {
-    let sections = chapters().map(|lesson| {
-        let (number, title) = (lesson.number, lesson.title);
-        let entries = render_exercise_entries(lesson_exercises(number), "")
-            + &render_hunt_entries(number, "");
-        format!("## {number}. {title}\n\n{}\n\n", render_list(&entries))
+    let store = store_track();
+    let coding = coding_round().into_iter().map(|one| {
+        let is_repeated = store.iter().any(|other| other.card.id == one.card.id);
+        let entry = render_exercise_entries(vec![one], "");
+        // An id must be unique, so only an exercise's first entry has it.
+        match is_repeated {
+            true => entry.replacen(&format!(" id=\"{}\"", one.card.number), "", 1),
+            false => entry,
+        }
     });
-    let track = format!(
-        "## Coding round\n\n{CODING_ROUND_INTRODUCTION}\n\n{}\n\n",
-        render_list(&render_exercise_entries(coding_round(), ""))
-    );
-    sections.chain([track]).collect()
+    let coding = render_list(&String::from_iter(coding));
+    let store = render_list(&render_exercise_entries(store, ""));
+    let lessons = chapters().map(|lesson| {
+        let (number, title) = (lesson.number, lesson.title);
+        let mut others = lesson_exercises(number);
+        others.retain(|one| !is_on_a_track(one));
+        let entries = render_exercise_entries(others, "") + &render_hunt_entries(number, "");
+        format!("### {number}. {title}\n\n{}\n\n", render_list(&entries))
+    });
+    format!(
+        "## Write your store\n\n{STORE_INTRODUCTION}\n\n{store}\n\n{STORE_ENDING}\n\n\
+         ## The coding round {{#coding-round}}\n\n{CODING_ROUND_INTRODUCTION}\n\n{coding}\n\n\
+         ## More exercises\n\n{}## The project\n\n{PROJECT_INTRODUCTION}\n",
+        String::from_iter(lessons)
+    )
 }
 
 fn render_list(entries: &str) -> String {
     format!("<ul class=\"exercises\">\n{entries}</ul>")
 }
 
-/// Returns a lesson's exercises, except for those in the coding round.
+/// Returns a lesson's exercises, except for those that are only in the coding round.
 fn lesson_exercises(lesson: u8) -> Vec<&'static Exercise> {
-    let regular = exercises().iter().filter(|one| !one.is_coding_round());
+    let regular = exercises().iter().filter(|one| is_in_lesson(one));
     regular
         .filter(|one| practice_chapter(&one.card.id, one.card.lesson()) == lesson)
         .collect()
@@ -120,4 +141,40 @@ fn render_entry(page: &str, anchor: &str, label: &str, title: &str, effort: &str
         "<li{id}><a href=\"{page}#{anchor}\"><b>{label}</b> <span>{}</span> <small>{effort}</small></a></li>\n",
         escape(title)
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum_quiz::internal::path::units;
+
+    use super::*;
+
+    #[test]
+    fn the_page_leads_with_the_tracks_and_gives_each_exercise_one_id() {
+        let page = render_course_exercises();
+        let headings = page.lines().filter_map(|line| line.strip_prefix("## "));
+        assert_eq!(
+            Vec::from_iter(headings),
+            [
+                "Write your store",
+                "The coding round {#coding-round}",
+                "More exercises",
+                "The project"
+            ]
+        );
+        for Exercise { card, .. } in exercises() {
+            let id = format!(" id=\"{}\"", card.number);
+            assert_eq!(page.matches(&id).count(), 1, "{id}");
+        }
+    }
+
+    #[test]
+    fn the_store_track_is_in_the_order_of_the_path() {
+        let track = Vec::from_iter(store_track().into_iter().map(|one| &one.card.number));
+        let path = units().iter().flat_map(|unit| &unit.exercises);
+        assert_eq!(
+            Vec::from_iter(path.filter(|number| track.contains(number))),
+            track
+        );
+    }
 }

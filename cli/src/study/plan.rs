@@ -3,10 +3,11 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_lessons::exercise::coding_round;
 use kvorum_quiz::internal::path::{PathProgress, mark_unit_read};
 use kvorum_quiz::internal::path_plan::{Activity, PathPlan, Task, set_short_path};
 use kvorum_quiz::internal::{PlanLevel, set_plan_level};
-use kvorum_quiz::plan::{MINUTES_USUAL, day_text, parse_interview_date};
+use kvorum_quiz::plan::{MINUTES_USUAL, Offer, day_text, parse_interview_date};
 use kvorum_quiz::record::InterviewPlan;
 use kvorum_quiz::{Bank, Clock as _, Record, SystemClock, set_coding_round, set_project_planned};
 
@@ -104,7 +105,12 @@ pub(crate) fn run_plan(
         print_json(&plan, &record, &bank, terminal)?;
     } else {
         let progress = PathProgress::load(&record, &bank, SystemClock.now_ms());
-        print_plan(&plan, &progress.map_err(record::database_error)?, terminal)?;
+        print_plan(
+            &plan,
+            &progress.map_err(record::database_error)?,
+            &offers,
+            terminal,
+        )?;
     }
     Ok(Exit::Done)
 }
@@ -144,6 +150,7 @@ fn print_json(
 fn print_plan(
     plan: &PathPlan,
     progress: &PathProgress,
+    offers: &[Offer],
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     terminal.print_prose(&progress.figure())?;
@@ -161,6 +168,9 @@ fn print_plan(
         terminal.print_prose(
             "The path and the mock interview leave no time for coding. To fit it in, raise --minutes.",
         )?;
+        writeln!(terminal)?;
+    } else if let Some(warning) = describe_unplanned_coding(plan, offers) {
+        terminal.print_prose(&warning)?;
         writeln!(terminal)?;
     }
     if plan.offers_placement {
@@ -186,6 +196,23 @@ fn print_plan(
         terminal.note("To fit the plan to your interview, run: kvorum plan --interview DATE");
     }
     Ok(())
+}
+
+/// Says where the coding round stops, if the learner wants it and the plan can't finish it before the interview.
+fn describe_unplanned_coding(plan: &PathPlan, offers: &[Offer]) -> Option<String> {
+    let track = coding_round();
+    let is_left_out = |offer: &&Offer| {
+        let mut tasks = plan.days().flatten();
+        track.iter().any(|one| one.card.id == offer.item)
+            && !tasks.any(|task| task.command == offer.command && !task.is_split)
+    };
+    let first = offers.iter().find(is_left_out)?;
+    (plan.settings.has_coding_round && plan.interview_ms.is_some()).then(|| {
+        format!(
+            "Your time runs out before the end of the coding round, at exercise {}. To fit in more, raise --minutes.",
+            first.name
+        )
+    })
 }
 
 fn write_calendar(plan: &PathPlan, path: &Path, terminal: &mut Terminal) -> Result<(), Stop> {

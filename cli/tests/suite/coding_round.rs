@@ -1,6 +1,6 @@
 //! Tests the coding round track: its place in the list and the plan, its complexity checks and its follow-up questions.
 
-use kvorum_lessons::exercise::{Language, coding_round, find};
+use kvorum_lessons::exercise::{Language, coding_round, exercises, find};
 
 use crate::command::Place;
 
@@ -37,7 +37,7 @@ class LruCache:
 ";
 
 #[test]
-fn the_list_shows_the_track_under_its_own_heading() {
+fn the_list_leads_with_the_two_tracks() {
     let place = Place::new();
     let numbers = |text: &str| -> Vec<String> {
         let rows = text.lines().filter(|line| line.contains("difficulty"));
@@ -47,9 +47,29 @@ fn the_list_shows_the_track_under_its_own_heading() {
     let track = Vec::from_iter(coding_round().iter().map(|one| one.card.number.clone()));
     assert_eq!(track[..2], ["9.4", "9.5"]);
     let all = place.run(&["exercise", "list"]).ends_with(0).out;
-    let (lessons, rest) = all.split_once("Coding round\n").unwrap();
-    assert_eq!(numbers(rest), track);
-    assert!(numbers(lessons).iter().all(|one| !track.contains(one)));
+    let (store, rest) = all.split_once("The coding round\n").unwrap();
+    let (round, others) = rest.split_once("More exercises\n").unwrap();
+    assert!(store.starts_with("Write your store\n") && store.contains("exercise replay store"));
+    let store = numbers(store);
+    assert_eq!(store, ["2.1", "5.1", "7.1", "8.1", "3.2", "8.2"]);
+    assert_eq!(numbers(round), track);
+    assert!(
+        ["1.1", "1.3", "2.1", "9.7"]
+            .iter()
+            .all(|one| round.contains(one))
+    );
+    assert!(
+        numbers(others)
+            .iter()
+            .all(|one| !track.contains(one) && !store.contains(one))
+    );
+    assert!(others.contains("The project") && others.contains("Next: 2.1"));
+    let json = place.run(&["exercise", "list", "--json"]).ends_with(0).out;
+    let json: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert_eq!(
+        json["exercises"].as_array().unwrap().len(),
+        exercises().len()
+    );
     let filtered = place.run(&["exercise", "list", "coding", "round"]);
     assert_eq!(numbers(&filtered.ends_with(0).out), track);
 }
@@ -65,8 +85,8 @@ fn the_plan_includes_the_track_only_on_request() {
     // With this much time, the plan finishes every exercise that it is offered.
     let without = exercises(&place, &["--interview", "in 9 weeks", "--minutes", "240"]);
     let track = coding_round();
-    let ready = track.iter().filter(|one| one.card.builds_on.is_empty());
-    let with = without + ready.count() as u64;
+    // Every plan has 1.1 and 2.1, because the lessons' other exercises build on them.
+    let with = without + track.len() as u64 - 2;
     let progress = |place: &Place| {
         let ran = place.run(&["progress", "--json"]).ends_with(0);
         serde_json::from_str::<serde_json::Value>(&ran.out).unwrap()["trend"].clone()

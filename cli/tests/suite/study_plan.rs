@@ -290,4 +290,8 @@ fn a_plan_says_when_the_coding_round_does_not_fit() {
     };
     assert!(plan("30").contains(WARNING));
     assert!(!plan("90").contains(WARNING));
+    assert!(plan("45").contains("Your time runs out"));
+    let calendar = place.run(&["plan", "--calendar", "-"]).ends_with(0).out;
+    assert!(calendar.replace("\r\n ", "").contains("exercise 9.6"));
+    assert!(!plan("120").contains("Your time runs out"));
 }

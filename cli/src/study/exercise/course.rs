@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum_book::exercise_outlines;
+use kvorum_lessons::exercise::internal::{is_in_lesson, store_track};
 use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, coding_round, exercises};
 use kvorum_quiz::choose::ExerciseCall;
 use kvorum_quiz::learner::ItemState;
@@ -139,12 +140,34 @@ impl Course {
         self.learner.describe_score_if_weak(lesson)
     }
 
-    /// Recommends the exercise to do after `this`. Started exercises come first, then exercises from weak lessons, then
-    /// the rest in course order, with the hard exercises last. The coding round comes after all of those, unless `this`
-    /// belongs to it.
+    /// Returns the track that the learner is following, with its name, starting after `this`. That is the track of
+    /// `this` if it has only one. Otherwise, it is the coding round if the plan has it, and else "Write your store".
+    fn current_track(&self, this: Option<&Exercise>) -> (&'static str, Vec<&'static Exercise>) {
+        let position = |track: &[&Exercise]| {
+            let this = this?;
+            track.iter().position(|one| one.card.id == this.card.id)
+        };
+        let mut tracks = [
+            ("\"Write your store\"", store_track()),
+            ("the coding round", coding_round()),
+        ];
+        if self.learner.plans_coding_round {
+            tracks.reverse();
+        }
+        tracks.sort_by_key(|(_, track)| position(track).is_none());
+        let [(name, mut track), _] = tracks;
+        let done = position(&track).unwrap_or(0);
+        track.rotate_left(done);
+        (name, track)
+    }
+
+    /// Recommends the exercise to do after `this`. Started exercises come first, then the rest of the track of `this`,
+    /// exercises from weak lessons, and the learner's current track. The others follow in course order, with the hard
+    /// exercises and the coding round last.
     pub(super) fn recommend_next(&self, this: Option<&Exercise>) -> Option<CourseNext> {
-        let track = coding_round();
-        let is_in_track = this.is_some_and(Exercise::is_coding_round);
+        let (track_name, track) = self.current_track(this);
+        let position = |one: &Exercise| track.iter().position(|it| it.card.id == one.card.id);
+        let is_on_track = this.and_then(position).is_some();
         let this = this.map(|this| this.card.id.as_str());
         let is_open = |exercise: &&Exercise| {
             let card = &exercise.card;
@@ -152,13 +175,17 @@ impl Course {
                 && self.exercise_status(card) != CourseState::Passed
                 && self.missing_prerequisite(card).is_none()
         };
+        let is_weak = |one: &Exercise| {
+            is_in_lesson(one) && self.describe_score_if_weak(one.card.lesson()).is_some()
+        };
         let exercise = exercises().iter().filter(is_open).min_by_key(|exercise| {
             let card = &exercise.card;
             (
                 self.exercise_status(card) != CourseState::Begun,
-                exercise.is_coding_round() != is_in_track,
-                track.iter().position(|one| one.card.id == card.id),
-                self.describe_score_if_weak(card.lesson()).is_none(),
+                is_on_track || !is_weak(exercise),
+                position(exercise).unwrap_or(usize::MAX),
+                !is_in_lesson(exercise),
+                !is_weak(exercise),
                 card.difficulty > HARD_ABOVE,
                 card.lesson(),
                 card.difficulty,
@@ -172,7 +199,9 @@ impl Course {
             &card.builds_on[..],
         ) {
             (CourseState::Begun, ..) => "which you already started".to_owned(),
-            _ if exercise.is_coding_round() => "the next one in the coding round".to_owned(),
+            _ if position(exercise).is_some() && (is_on_track || !is_weak(exercise)) => {
+                format!("the next one in {track_name}")
+            }
             (_, Some(weakness), _) => {
                 format!("because lesson {lesson} needs practice ({weakness})")
             }
@@ -192,8 +221,8 @@ pub(crate) fn priority_topics(record: &Record) -> Result<Vec<ExerciseCall>, Stop
         .map_err(record::database_error)
 }
 
-/// Returns the unfinished exercises whose prerequisites are met, for the study plan. Started exercises come first, and
-/// the rest are sorted by difficulty.
+/// Returns the unfinished exercises whose prerequisites are met, for the study plan. If the plan has the coding round,
+/// that whole track comes first.
 pub(crate) fn available_exercises(
     db: Option<&Path>,
     terminal: &mut Terminal,

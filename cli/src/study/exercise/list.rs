@@ -1,8 +1,10 @@
 //! `kvorum exercise list`: shows the exercises and the learner's status in each.
 
+use std::collections::BTreeSet;
 use std::io::Write as _;
 
-use kvorum_lessons::exercise::{Card, Exercise, coding_round, exercises};
+use kvorum_lessons::exercise::internal::{is_on_a_track, store_track};
+use kvorum_lessons::exercise::{Card, Exercise, coding_round, exercises, find};
 use kvorum_quiz::lesson_title;
 use serde_json::json;
 
@@ -16,44 +18,63 @@ const BEFORE_TITLE: usize = 19;
 /// Terminals with fewer columns than this don't show an exercise's difficulty and duration.
 const NARROW: usize = 64;
 
-/// The heading of the track that prepares for coding interviews.
-const CODING_ROUND: &str = "Coding round";
+/// What the exercises under a heading have in common.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ListGroup {
+    Store,
+    CodingRound,
+    /// The exercises of this lesson that are on neither track.
+    Lesson(u8),
+}
 
 /// The exercises under one heading.
 struct ListSection {
-    /// The lesson's number, or `None` for the coding round.
-    lesson: Option<u8>,
+    group: ListGroup,
     cards: Vec<&'static Card>,
 }
 
 impl ListSection {
-    /// Returns a section for each lesson, followed by the coding round.
+    /// Returns a section for each track, followed by one for each lesson.
     fn all() -> Vec<Self> {
-        let regular = exercises().iter().filter(|one| !one.is_coding_round());
-        let cards: Vec<&Card> = regular.map(|one| &one.card).collect();
+        let track = |group, track: Vec<&'static Exercise>| Self {
+            group,
+            cards: track.into_iter().map(|one| &one.card).collect(),
+        };
+        let others = exercises().iter().filter(|one| !is_on_a_track(one));
+        let cards: Vec<&Card> = others.map(|one| &one.card).collect();
         let lessons = cards.chunk_by(|a, b| a.lesson() == b.lesson());
         let lessons = lessons.map(|cards| Self {
-            lesson: Some(cards[0].lesson()),
+            group: ListGroup::Lesson(cards[0].lesson()),
             cards: cards.to_vec(),
         });
-        let track = Self {
-            lesson: None,
-            cards: coding_round().into_iter().map(|one| &one.card).collect(),
-        };
-        lessons.chain([track]).collect()
+        let tracks = [
+            track(ListGroup::Store, store_track()),
+            track(ListGroup::CodingRound, coding_round()),
+        ];
+        tracks.into_iter().chain(lessons).collect()
+    }
+
+    fn lesson(&self) -> Option<u8> {
+        match self.group {
+            ListGroup::Lesson(lesson) => Some(lesson),
+            ListGroup::Store | ListGroup::CodingRound => None,
+        }
     }
 
     fn title(&self) -> String {
-        match self.lesson {
-            Some(lesson) => format!("{lesson:>2} {}", lesson_title(lesson).unwrap_or_default()),
-            None => format!("   {CODING_ROUND}"),
+        match self.group {
+            ListGroup::Store => "Write your store".to_owned(),
+            ListGroup::CodingRound => "The coding round".to_owned(),
+            ListGroup::Lesson(lesson) => {
+                format!("{lesson:>2} {}", lesson_title(lesson).unwrap_or_default())
+            }
         }
     }
 
     fn show(&self, course: &Course, terminal: &mut Terminal) -> Result<(), Stop> {
         write!(terminal, "{TITLE}{}{TITLE:#}", self.title())?;
         match self
-            .lesson
+            .lesson()
             .and_then(|lesson| course.describe_score_if_weak(lesson))
         {
             Some(weakness) => writeln!(terminal, "  {ASIDE}weak: {weakness}{ASIDE:#}")?,
@@ -64,8 +85,8 @@ impl ListSection {
     }
 }
 
-/// Prints the exercises by lesson and then the coding round, with their status and a recommendation. Only exercises
-/// that match every word of `filter` are listed.
+/// Prints the two tracks and then the other exercises by lesson, with their status and a recommendation. Only
+/// exercises that match every word of `filter` are listed.
 pub(super) fn list_exercises(
     filter: &str,
     course: &Course,
@@ -74,13 +95,19 @@ pub(super) fn list_exercises(
     let wanted = filter.to_lowercase();
     let words: Vec<&str> = wanted.split_whitespace().collect();
     let mut found = ListSection::all();
-    for ListSection { lesson, cards } in &mut found {
-        let track = lesson.map_or(CODING_ROUND, |_| "");
-        let state = |card| course.exercise_status(card);
-        cards.retain(|card| {
-            words
+    // Only the full text shows an exercise on both of its tracks.
+    let is_whole = words.is_empty() && !terminal.wants_json();
+    let mut listed = BTreeSet::new();
+    for section in &mut found {
+        let track = section
+            .lesson()
+            .map_or_else(|| section.title(), |_| String::new());
+        section.cards.retain(|card| {
+            let state = course.exercise_status(card);
+            let is_wanted = words
                 .iter()
-                .all(|word| matches_filter(card, state(*card), track, word))
+                .all(|word| matches_filter(card, state, &track, word));
+            is_wanted && (listed.insert(card.id.clone()) || is_whole)
         });
     }
     found.retain(|section| !section.cards.is_empty());
@@ -92,13 +119,32 @@ pub(super) fn list_exercises(
     if terminal.wants_json() {
         return print_json(&found, course, terminal).map(|()| Exit::Done);
     }
-    for section in found {
-        if section.lesson.is_none() {
-            writeln!(terminal)?;
+    let (lessons, tracks): (Vec<_>, Vec<_>) = found.iter().partition(|it| it.lesson().is_some());
+    for track in tracks {
+        track.show(course, terminal)?;
+        if track.group == ListGroup::Store && is_whole {
+            terminal
+                .suggest_command("   Run your whole store: ", "kvorum exercise replay store")?;
         }
-        section.show(course, terminal)?;
+        writeln!(terminal)?;
     }
-    writeln!(terminal)?;
+    if !lessons.is_empty() {
+        if is_whole {
+            writeln!(terminal, "{TITLE}More exercises{TITLE:#}")?;
+        }
+        lessons
+            .iter()
+            .try_for_each(|it| it.show(course, terminal))?;
+        writeln!(terminal)?;
+    }
+    if is_whole {
+        writeln!(terminal, "{TITLE}The project{TITLE:#}")?;
+        terminal.suggest_command(
+            "   Grow one program into a Raft cluster: ",
+            "kvorum project list",
+        )?;
+        writeln!(terminal)?;
+    }
     writeln!(
         terminal,
         "{} of {} passed.",
@@ -125,7 +171,7 @@ fn print_json(
                 "id": card.id,
                 "title": card.title,
                 "lesson": card.lesson(),
-                "coding_round": section.lesson.is_none(),
+                "coding_round": find(&card.id).is_some_and(Exercise::is_coding_round),
                 "difficulty": card.difficulty,
                 "minutes": card.minutes,
                 "status": status_label(course.exercise_status(card)),
@@ -147,7 +193,7 @@ fn status_label(state: CourseState) -> &'static str {
     }
 }
 
-/// Prints the exercise list for watch mode. If the full list needs more than `rows` rows, every lesson except the one
+/// Prints the exercise list for watch mode. If the full list needs more than `rows` rows, every section except the first
 /// with the next exercise is collapsed to a single line.
 pub(super) fn print_summary(
     course: &Course,
@@ -158,9 +204,12 @@ pub(super) fn print_summary(
     let next = course.recommend_next(Some(this));
     let next_card = next.as_ref().map(|next| &next.exercise.card);
     let sections = ListSection::all();
-    let is_short = exercises().len() + sections.len() <= rows;
+    let is_short = sections.iter().map(|it| it.cards.len() + 1).sum::<usize>() <= rows;
+    let has_next =
+        |section: &&ListSection| next_card.is_some_and(|card| section.cards.contains(&card));
+    let open = sections.iter().find(has_next).map(|section| section.group);
     for section in sections {
-        if is_short || next_card.is_some_and(|card| section.cards.contains(&card)) {
+        if is_short || open == Some(section.group) {
             section.show(course, terminal)?;
             continue;
         }
