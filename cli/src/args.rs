@@ -34,6 +34,7 @@ pub(crate) use engine::{Folder, StoreOperation, StoreReportArgs, TortureOptions}
 pub(crate) use exercise::{ExerciseOperation, language_parser};
 pub use exercise::{ExerciseRunArgs, Which};
 pub use hunt::{HuntArgs, HuntCommand};
+pub(crate) use interview::AssistantStep;
 pub use interview::InterviewArgs;
 pub use learner::{
     BookAction, BookArgs, CheatsheetArgs, EstimateArgs, LearnArgs, LintArgs, PlanArgs,

@@ -31,7 +31,7 @@ RUN_TIME = {
     "book/text/project.md": ["kvorum-project.toml"],
     "book/text/store-parts.md": ["store.toml"],
     "book/text/tables.md": ["chat.toml"],
-    "cli/skills/kvorum-interview/SKILL.md": ["design.toml"],
+    "cli/skills/kvorum-interview/SKILL.md": ["design.toml", "guide.txt", "scores.json"],
     "lessons/challenges/README.md": ["kvorum-challenges/.started.json"],
     "lessons/project/README.md": ["kvorum-project.toml"],
     "engine/fuzz/README.md": ["artifacts/"],

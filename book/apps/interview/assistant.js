@@ -1,7 +1,101 @@
-// The report's way to any chat assistant and back: it copies a prompt, and takes the pasted reply.
+// The page's work with the candidate's own assistant. The start page says how to have it hold an interview, and that
+// interview gets a whiteboard and its runs. A report copies a prompt for it, and takes the pasted reply.
 "use strict";
 
-(({ interview: app, element, parts }) => {
+(({ interview: app, element, div, button, refused, parts, live }) => {
+  /** The terminal announces no changes, so the page asks this often. */
+  const POLL_MS = 2_000;
+  const DRAFT = "board";
+  const REQUEST = "Run `kvorum interview --skill`, and follow it to interview me.";
+
+  app.hooks.assistantStart = (parent) => {
+    const message = element("span", { role: "status" });
+    const copy = () =>
+      navigator.clipboard.writeText(REQUEST).then(
+        () => message.replaceChildren("Copied."),
+        () => message.replaceChildren("The clipboard isn't available, so select the text and copy it."),
+      );
+    const where = live
+      ? "Its interview then appears on this page, with a whiteboard that you share."
+      : "It needs the kvorum command on your computer, and saves its report to that command's progress.";
+    parent.append(
+      element("h2", {}, "Have your assistant interview you"),
+      element(
+        "p",
+        {},
+        "A coding agent listens to your explanations, probes them and scores them, while Kvorum runs your design. Tell it:",
+      ),
+      element("p", { className: "iv-request" }, REQUEST),
+      parts.row(parts.action("Copy the request", copy), message),
+      parts.aside(`${where} `, parts.link("How it works", "language-model.html#have-an-assistant-interview-you")),
+    );
+  };
+
+  app.hooks.assistantRoom = (first, signal) => {
+    const { id, scenario, builds_store: buildsStore } = first;
+    const drafts = app.drafts(id);
+    const [boardView, resultsView, problem] = [element("div"), div("iv-results"), element("div")];
+    const [boardTab, resultsTab] = [button("Whiteboard", () => show(false)), button("Results", () => show(true))];
+    const tabs = div("iv-views", boardTab, resultsTab);
+    const about = "Your assistant holds this interview. It reads your edits here, and each of its runs appears here.";
+    app.root.replaceChildren(
+      div("iv-held", element("h1", {}, first.title), parts.aside(about), problem, tabs, boardView, resultsView),
+    );
+    const results = app.results(resultsView, signal);
+    let interview = first;
+    const wanted = () => drafts.get(DRAFT) ?? interview.design ?? interview.blank ?? "";
+    /** The text that the board shows, and whether it is still loading that. */
+    let [text, isLoading] = [wanted(), false];
+    /** @param {BoardState} state */
+    const onChange = (state) => {
+      if (isLoading) return;
+      text = state.text;
+      drafts.set(DRAFT, text);
+    };
+    // Experiments would answer the interviewer's questions.
+    const options = { parent: boardView, scenario, buildsStore, store: { hasExperiments: false }, text, onChange };
+    const board = app.whiteboard(options, signal);
+
+    /** @param {boolean} showsResults */
+    const show = (showsResults) => {
+      [boardView.hidden, boardTab.ariaPressed] = [showsResults, `${!showsResults}`];
+      [resultsView.hidden, resultsTab.ariaPressed] = [!showsResults, `${showsResults}`];
+      tabs.hidden = app.runs(interview).length === 0;
+      if (showsResults) results.show(interview, app.runs(interview).length - 1);
+      else results.stop();
+    };
+    show(app.runs(first).length > 0);
+
+    const catchUp = async () => {
+      // A run turns the draft into the submitted design, so the draft has to be read first.
+      await drafts.refresh();
+      const latest = await app.call("open", { id }, signal);
+      if (signal.aborted) return;
+      if (latest.step.kind === "over") return app.show(latest);
+      const hasNewRun = app.runs(latest).length > app.runs(interview).length;
+      interview = latest;
+      const made = await board;
+      made.showRate(interview.peak_rate);
+      await made.state();
+      if (text !== wanted()) {
+        [text, isLoading] = [wanted(), true];
+        await made.setText(text).finally(() => (isLoading = false));
+        show(false);
+      }
+      if (hasNewRun) show(true);
+    };
+    const poll = async () => {
+      try {
+        if (!document.hidden) await catchUp();
+        problem.replaceChildren();
+      } catch (error) {
+        if (problem.textContent !== error.message) problem.replaceChildren(refused(error.message));
+      }
+      setTimeout(() => signal.aborted || poll(), POLL_MS);
+    };
+    poll();
+  };
+
   app.hooks.reportActions = (parent, context) => {
     const [message, refusal] = [element("p", { role: "status" }), element("div")];
     const field = element("textarea", {

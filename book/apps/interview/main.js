@@ -6,7 +6,14 @@ window.kvorum.appStarted = (async (kvorum) => {
   const FILES =
     "api voice clock talk review results board choices show-me composer tasks search room report start".split(" ");
   /** Files that add to `kvorum.interview.hooks`. @type {string[]} */
-  const EXTENSIONS = ["model.css", "model-transport.js", "model-settings.js", "model.js", "assistant.js"];
+  const EXTENSIONS = [
+    "model.css",
+    "model-transport.js",
+    "model-settings.js",
+    "model.js",
+    "assistant.css",
+    "assistant.js",
+  ];
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="interview"]'));
   const { refused } = kvorum;
   const app = /** @type {InterviewApp} */ ({ root, hooks: {} });
@@ -37,6 +44,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     if (new URLSearchParams(location.search).get("id") !== interview.id)
       history.pushState(null, "", `?id=${encodeURIComponent(interview.id)}`);
     if (interview.step.kind === "over") app.report(interview, enter("report"));
+    else if (interview.assistant) app.hooks.assistantRoom?.(interview, enter("room"));
     else app.room(interview, enter("room"));
   };
 

@@ -192,6 +192,8 @@ interface InterviewState {
   settled: string;
   level: string;
   length: string;
+  /** Whether the candidate's own assistant holds the interview. */
+  assistant: boolean;
   drill: boolean;
   practice?: boolean;
   /** Whether the candidate builds the store from parts. */
@@ -256,7 +258,10 @@ interface InterviewContext {
 /** The places where an optional language model takes part. */
 interface InterviewHooks {
   settings?(parent: HTMLElement): void;
+  /** Appends the panel that says how to have an assistant hold the interview. */
   assistantStart?(parent: HTMLElement): void;
+  /** Shows an unfinished interview that an assistant holds. */
+  assistantRoom?(interview: InterviewState, signal: AbortSignal): void;
   reportActions?(parent: HTMLElement, context: InterviewContext): void;
   /** Whether to call the two hooks below. */
   isActive?(): boolean;

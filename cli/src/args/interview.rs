@@ -62,6 +62,9 @@ pub struct InterviewArgs {
     /// Print a skill file with which a coding agent can interview you
     #[arg(long, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "practice", "review", "open", "partner", "export_prompt", "import_reply", "json", "copy_scenario", "LanguageModelArgs"])]
     pub(crate) skill: bool,
+    /// A step of the interview that a coding agent holds, by following --skill
+    #[arg(long, value_name = "STEP", value_enum, ignore_case = true, conflicts_with_all = ["phase", "design", "new", "practice", "review", "partner", "export_prompt", "import_reply", "skill", "json", "copy_scenario", "LanguageModelArgs"])]
+    pub(crate) assistant: Option<AssistantStep>,
     /// With --review or --open, print JSON
     #[arg(long)]
     pub(crate) json: bool,
@@ -72,6 +75,23 @@ pub struct InterviewArgs {
     pub(crate) own: ScenarioFolderArgs,
     #[command(flatten)]
     pub(crate) language_model: LanguageModelArgs,
+}
+
+/// What an assistant can do in the interview that it holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum AssistantStep {
+    /// Start an interview, and print its guide. With --open, print the guide again
+    Start,
+    /// Say how Kvorum understands the design, and what has changed in it
+    Read,
+    /// List the deep dives and follow-ups that fit the design
+    Questions,
+    /// Run the design, and print a short result
+    Run,
+    /// Print the fixes for the last run, and record that the candidate had help
+    Hint,
+    /// Change a requirement for all later runs
+    Twist,
 }
 
 /// The option of every command that can use the user's own scenarios.

@@ -223,15 +223,15 @@ fn run_design(
 }
 
 /// Calls `test` with each index from 0 until it returns `None`, on all cores, and returns the findings in order.
-pub(super) fn test_in_parallel(
-    test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
-) -> Vec<ClaimFinding> {
+pub(crate) fn test_in_parallel<Finding: Send>(
+    test: &(dyn Fn(usize) -> Option<Finding> + Sync),
+) -> Vec<Finding> {
     let next = AtomicUsize::new(0);
     let work = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         Vec::from_iter(indexes.map_while(|index| Some((index, test(index)?))))
     };
-    let findings: BTreeMap<usize, ClaimFinding> = thread::scope(|scope| {
+    let findings: BTreeMap<usize, Finding> = thread::scope(|scope| {
         let cores = thread::available_parallelism()
             .map_or(1, usize::from)
             .min(THREADS_MAX);

@@ -245,6 +245,9 @@ fn partner_mode_prints_an_interviewer_sheet() {
         .run(&["interview", "--partner", "--scenario", "cart"])
         .ends_with(0);
     let sheet = sheet.says("0 to 5  Requirements").says("41 to 45  Wrap-up");
+    let sheet = sheet
+        .says("Deep dives, most important first")
+        .says("What do you change?");
     assert!(
         sheet.out.lines().all(|line| line.chars().count() <= 80),
         "{sheet:#?}"

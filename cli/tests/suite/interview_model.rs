@@ -548,44 +548,65 @@ fn an_assistants_reply_joins_the_report_without_a_model() {
 }
 
 #[test]
-fn the_skill_files_design_gives_the_fields_that_it_names() {
+fn an_assistant_can_hold_an_interview_by_following_the_skill_file() {
     let place = Place::new();
     let skill = place.run(&["interview", "--skill"]).ends_with(0).out;
-    place.write(
-        "design.toml",
-        skill
-            .split("```")
-            .nth(1)
-            .unwrap()
-            .trim_start_matches("toml"),
-    );
-    let ran = place
-        .run(&["design", "design.toml", "--requirements", "--json"])
-        .ends_with(1);
-    let result: Value = serde_json::from_str(&ran.out).unwrap();
-    for field in [
-        "/design/operations",
-        "/design/notes",
-        "/summary",
-        "/load/cost/total_usd",
-        "/claims",
-        "/store",
+    let block = |language: &str| skill.split("```").find_map(|it| it.strip_prefix(language));
+    let step = |name: &str| {
+        assert!(skill.contains(&format!("    kvorum interview --assistant {name}")));
+        place.run(&["interview", "--assistant", name])
+    };
+    step("read")
+        .ends_with(2)
+        .complains("no assistant has started");
+    step("start")
+        .ends_with(0)
+        .says("Interview ID: kv-1")
+        .says("Traffic grows tenfold")
+        .says("(id: deep-dives)");
+    step("run")
+        .ends_with(2)
+        .complains("nothing from the candidate");
+    let (path, design) = ("interviews/kv-1/design.toml", block("toml").unwrap());
+    place.write(path, design);
+    step("read")
+        .ends_with(0)
+        .says("users reads from db (1 of 3 replicas)");
+    step("questions").ends_with(0).says("Deep dives");
+    step("hint").ends_with(2).complains("no run has failed");
+    let result = step("run")
+        .ends_with(0)
+        .says("FAILED: get shows every acknowledged put");
+    assert!(result.out.len() < 10_000 && !result.out.contains("if you add"));
+    step("hint").ends_with(0).says("if you add");
+    place.write(path, design.replace("read = 1", "read = 2"));
+    step("read")
+        .ends_with(0)
+        .says("Now: get")
+        .says("Before: get");
+    step("twist").ends_with(0).says("Traffic grows tenfold");
+    place
+        .run(&["interview", "--open", "kv-1"])
+        .ends_with(2)
+        .complains("your assistant is holding kv-1");
+    place.write("scores.json", block("json").unwrap());
+    place
+        .run(&[
+            "interview",
+            "--open",
+            "kv-1",
+            "--import-reply",
+            "scores.json",
+        ])
+        .ends_with(0)
+        .says("added to the report: 1 of 1");
+    let report = place.read("interviews/kv-1/verdict.md");
+    for part in [
+        "assistant",
+        "One specific thing",
+        "get shows every acknowledged put",
     ] {
-        assert!(result.pointer(field).is_some(), "{field}");
+        assert!(report.contains(part), "{part}: {report}");
     }
-    let fields = [
-        "/claim",
-        "/summary",
-        "/example/title",
-        "/example/why",
-        "/example/steps/0/caption",
-        "/cure/text",
-        "/cure/changes",
-    ];
-    let mut requirements = result["requirements"].as_array().unwrap().iter();
-    assert!(
-        requirements
-            .any(|it| it["status"] == "fell"
-                && fields.iter().all(|field| it.pointer(field).is_some()))
-    );
+    step("run").ends_with(2).complains("kv-1 has ended");
 }

@@ -113,6 +113,9 @@ impl Session {
     /// Lets the interviewer continue until the candidate has to act: replies to a clarifying question, begins a phase,
     /// asks the next question, or ends the interview.
     pub fn advance(&mut self, now_ms: i64) {
+        if self.is_held_by_assistant() {
+            return;
+        }
         if let Some(response) = self.pending_clarification_replies() {
             self.record_replies(now_ms, response);
         }

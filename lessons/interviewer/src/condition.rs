@@ -232,7 +232,7 @@ impl Conditions {
                 || context.components().is_some_and(|it| it.meet(self)))
     }
 
-    fn suit_scenario(&self, session: &Session) -> bool {
+    pub(crate) fn suit_scenario(&self, session: &Session) -> bool {
         let is_off_topic = match session.scenario.designs_store() {
             true => self.system,
             false => self.store && session.rules().varies_questions,

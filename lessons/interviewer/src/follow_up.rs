@@ -48,6 +48,10 @@ impl FollowUpQuestion {
         may_repeat || !session.was_asked_last_time(&self.say)
     }
 
+    pub(crate) fn is_about_finding(&self) -> bool {
+        self.when.is_about_finding()
+    }
+
     fn depends_on_session_state(&self) -> bool {
         self.when.is_about_finding() || self.when.unanswered
     }

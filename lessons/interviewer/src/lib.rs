@@ -34,12 +34,14 @@
 //!   them. [`review`] prepares self-assessment, and [`keep`] converts the results for the progress database.
 //! - `practice` gives the points of a strong answer after each spoken one.
 //! - [`model`] lets an optional language model clarify, follow up and score.
+//! - `assisted` runs the designs of an interview that an assistant holds.
 //! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
 //!
 //! `lessons/interviewer/README.md` explains how to add a scenario.
 
 pub mod actions;
 mod agenda;
+mod assisted;
 mod attempt;
 mod board_question;
 pub mod calls;

@@ -9,6 +9,7 @@
 mod agreement;
 mod assess;
 mod assistant;
+mod assisted;
 mod board;
 mod checked;
 mod choose;
@@ -26,7 +27,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum_lessons::interview::internal::{
-    AttemptRequest, check_design_file_version, check_journal_version, is_practice, turn_on_practice,
+    AttemptRequest, check_design_file_version, check_journal_version, is_held_by_assistant,
+    is_practice, turn_on_practice,
 };
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal};
 use kvorum_lessons::interview::model::ModelTask;
@@ -45,6 +47,7 @@ use crate::study::quiz::{exit_code_for, run_interactive};
 use crate::study::record;
 use board::{DESIGN_BYTES_MAX, parse_design};
 use dialog::{InterviewDialog, now_ms};
+use partner::GuideReader;
 
 /// The default seniority level.
 const LEVEL_USUAL: Level = Level::Senior;
@@ -78,13 +81,22 @@ pub fn interview(
         return assistant::import_reply_file(path, &root, args, db, terminal);
     }
     let named = args.scenario.as_deref().map(find_scenario).transpose()?;
+    if let Some(step) = args.assistant {
+        return assisted::take_step(step, args, named, &root, terminal);
+    }
     if args.partner {
         let Some(scenario) = named else {
             return choose::list_scenarios(terminal);
         };
         let length = args.minutes.unwrap_or(Length::Minutes45);
         let level = args.level.unwrap_or(LEVEL_USUAL);
-        return partner::print_interviewer_guide(scenario, length, level, terminal);
+        return partner::print_interviewer_guide(
+            scenario,
+            length,
+            level,
+            GuideReader::Friend,
+            terminal,
+        );
     }
     let client = model::configured_client(args)?;
     if let Some(client) = client.as_ref().filter(|_| args.language_model.test_model) {
@@ -104,6 +116,15 @@ pub fn interview(
         .as_deref()
         .map(|id| reopen_interview(&root, id))
         .transpose()?;
+    if let Some((journal, session)) = &reopened
+        && is_held_by_assistant(session)
+        && !session.has_ended()
+    {
+        return Err(Stop::Usage(format!(
+            "your assistant is holding {}; ask it to continue, or to save the report",
+            journal.id()
+        )));
+    }
     let record = record::open(db, terminal)?;
     let columns = terminal.columns();
     let ending = run_interactive(terminal, true, |terminal| {
@@ -122,7 +143,7 @@ pub fn interview(
             let is_it = named.is_none_or(|scenario| {
                 [session.scenario.name(), session.scenario.id.clone()].contains(&scenario.name())
             });
-            !args.new && is_it && matches_args(args, session)
+            !args.new && is_it && !is_held_by_assistant(session) && matches_args(args, session)
         });
         let (journal, session, is_new) = match reopened.or(unfinished) {
             Some((journal, session)) => (journal, session, false),

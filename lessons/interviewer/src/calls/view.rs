@@ -95,6 +95,7 @@ pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bo
         "settled": session.revealed_key_requirement().unwrap_or_default(),
         "level": session.level.name(),
         "length": session.length.describe(),
+        "assistant": session.is_held_by_assistant(),
         "drill": session.is_drill(),
         "practice": practice::is_practice(session),
         "checklists": session.uses_checklists(),

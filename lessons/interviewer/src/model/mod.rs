@@ -9,7 +9,8 @@
 //! - [`chat`] implements the chat completions protocol, including its errors and retries. `attempt` adapts a request
 //!   to the server, and `response` separates the final reply from reasoning.
 //! - `context` fits a request into the context window, and `exchange` splits a task that needs several requests.
-//! - `pasted` reads a chat assistant's reply to the export. `connection` has the presets and the connection test.
+//! - `pasted` reads a chat assistant's reply to the export, and `lenient` finds the JSON in it.
+//! - `connection` has the presets and the connection test.
 //! - [`agreement`] compares a model's scores with labelled transcripts.
 //! - `page` has the calls with which the interview page does all this.
 
@@ -19,6 +20,7 @@ pub mod chat;
 pub(crate) mod connection;
 pub(crate) mod context;
 pub(crate) mod exchange;
+mod lenient;
 pub(crate) mod page;
 pub(crate) mod pasted;
 mod prompt;

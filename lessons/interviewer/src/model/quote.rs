@@ -14,10 +14,16 @@ const FILLER: &str = "a about all also am an and any are as at be because been b
     not of ok okay on or our really said say should so some that that's the their them then there these they thing \
     things think this to uh um us very was we we'd we'll well were what when which will with would yeah yes you your";
 
-/// Ignores the differences that models introduce when they copy: case, typographic apostrophes and outer punctuation.
+/// Ignores the differences that models introduce when they copy: case, typography, Markdown and outer punctuation.
 pub(super) fn normalize_word(word: &str) -> String {
     let word = word.trim_matches(|c: char| !c.is_alphanumeric());
-    word.to_lowercase().replace('’', "'")
+    let plain = word.chars().filter_map(|c| match c {
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => Some('-'),
+        '‘' | '’' | '“' | '”' | '"' => Some('\''),
+        '\\' | '*' | '`' | '\u{ad}' => None,
+        _ => Some(c),
+    });
+    String::from_iter(plain).to_lowercase().replace('…', "...")
 }
 
 /// Replaces each accented Latin letter with one mark, because an accent can be stored in its letter or after it.

@@ -17,7 +17,7 @@ const OBJECT_STARTS_MAX: usize = 64;
 pub(super) const OUT_OF_TOKENS: &str = "the model ran out of tokens";
 const UNFINISHED: &str = "it ended before the model had finished";
 /// The markers that open and close reasoning, for servers that leave it in the reply.
-const REASONING_MARKERS: [(&str, &str); 7] = [
+pub(super) const REASONING_MARKERS: [(&str, &str); 7] = [
     ("<think>", "</think>"),
     ("<thinking>", "</thinking>"),
     ("<thought>", "</thought>"),

@@ -28,11 +28,14 @@ impl Session {
             Event::Said { text } => text.is_empty() || self.is_conversational_remark(text),
             _ => matches!(event, Event::Kept | Event::Passed) || event.ends_questions(),
         };
+        // A round's later runs show their fixes, unless an assistant holds the interview.
+        let has_shown_fixes = |it: &(&Event, Option<LineRole>)| match self.is_held_by_assistant() {
+            true => it.1 == Some(LineRole::Hint),
+            false => matches!(it.0, Event::Tried { .. }),
+        };
         if after.clone().any(|it| it.1 == Some(LineRole::Hint)) {
             FixHelp::Hint
-        } else if after.any(|it| gives_up(it.0))
-            || before.any(|it| matches!(it.0, Event::Tried { .. }))
-        {
+        } else if after.any(|it| gives_up(it.0)) || before.any(has_shown_fixes) {
             FixHelp::Fixes
         } else {
             FixHelp::None

@@ -16,6 +16,8 @@ pub(crate) enum LineRole {
     Hint,
     /// It belongs to no line, and puts the whole interview in practice mode.
     Practice,
+    /// It belongs to no line, and says that an assistant holds the whole interview.
+    HeldByAssistant,
     /// It says how the request paths of the latest design were read.
     ReadsPaths,
     /// It sends the candidate back to the board, because that reading was wrong.

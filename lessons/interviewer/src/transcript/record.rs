@@ -23,9 +23,10 @@ use crate::show_me::PuzzleAttempt;
 const VERSION_KEY: &str = "rules";
 const ATTEMPTS_PREFIX: &str = "earlier-attempts:";
 const OPENS_REVISIT_KEY: &str = "opens-revisit";
-const ROLE_KEYS: [(LineRole, &str); 7] = [
+const ROLE_KEYS: [(LineRole, &str); 8] = [
     (LineRole::BoardResult, "board-result"),
     (LineRole::ClosesRevisit, "closes-revisit"),
+    (LineRole::HeldByAssistant, "held-by-assistant"),
     (LineRole::Hint, "hint"),
     (LineRole::Practice, "practice"),
     (LineRole::ReadsPaths, "reads-paths"),

@@ -124,6 +124,7 @@ fn a_pasted_reply_is_read_as_people_copy_it() {
             .contains("no report yet")
     );
     let prompt = answered_drill("api").call("prompt", json!({}))["text"].take();
+    let draft = reply.replace(": 3", ": 1");
     for text in [
         format!("Sure! Use {{key}}.\n```json\n{reply}\n```\nGood luck {{:"),
         format!("{}\n{reply}", prompt.as_str().unwrap()),
@@ -135,6 +136,20 @@ fn a_pasted_reply_is_read_as_people_copy_it() {
         reply.replace('"', "”"),
         reply.replace(": 3", ": \"3/4\",").replace("api", "API"),
         reply.repeat(2),
+        reply.replace(": 3", ": \"3 out of 4\""),
+        reply.replace(": 3", ": 3 // Solid, but no \"errors\" {yet}.\n"),
+        reply.replace('"', "'"),
+        reply.replace("\"scores\"", "Scores"),
+        reply
+            .replace('[', "\\[")
+            .replace(']', "\\]")
+            .replace('*', "\\*"),
+        format!("> {}", reply.replace('\n', "\n> ")),
+        format!("<think>{{\"scores\": []}}, or {{\"scores\": [</think>{reply}"),
+        format!("<thinking>\n{draft}\n</thinking>\n{reply}"),
+        format!("{draft}\n</think>\n{reply}"),
+        format!("I'll fill in {{\"scores\": []}}.\n{reply}"),
+        format!("{{\"feedback\": {reply}}}"),
     ] {
         let mut page = answered_drill("api");
         page.end();
@@ -150,6 +165,32 @@ fn a_pasted_reply_is_read_as_people_copy_it() {
 }
 
 #[test]
+fn a_quote_survives_typography_and_unescaped_quotation_marks() {
+    let said = "The read-only calls are \"get\", \"scan\" (by prefix) and \"head\": each returns {value, version} or \"missing\"";
+    let escaped = said.replace('"', "\\\"");
+    for quote in [
+        said.to_owned(),
+        escaped.replace('-', "\u{2011}"),
+        escaped.replace('-', "\\-").replace("calls", "**calls**"),
+        said.replace(" \"", " “").replace('"', "”"),
+    ] {
+        let mut page = PageJournal::begin(json!({ "phase": "api" }));
+        page.say(said);
+        page.end();
+        let text = format!(
+            r#"{{"scores": [{{"dimension": "api", "quote": "{quote}", "comment": "Say "why", too.", "score": 3.5}}],
+                "practice": ["Define "timeout" first.", "Name errors.",]}}"#
+        );
+        let report = page.paste(&text).expect(&text)["step"]["report"].take();
+        assert_eq!(report["scores"][0]["quote"], said, "{text}");
+        let markdown = report["markdown"].as_str().unwrap();
+        for part in ["3.5", "Say \"why\", too.", "Define \"timeout\" first."] {
+            assert!(markdown.contains(part), "{part}: {markdown}");
+        }
+    }
+}
+
+#[test]
 fn a_malformed_reply_says_what_is_wrong() {
     let mut page = answered_drill("api");
     page.end();
@@ -161,10 +202,13 @@ fn a_malformed_reply_says_what_is_wrong() {
         (prompt.as_str().unwrap(), "this is the prompt"),
         (&reply[..60], "cut off"),
         (&format!("{reply} Correction: {}", &reply[..60]), "cut off"),
-        (&reply.replace("a TTL", "a \"TTL\""), "invalid at: TTL"),
+        (&format!("<think>{reply}"), "no JSON block"),
+        (&reply[..reply.len() - 2], "cut off"),
+        (&reply.replace(":3", ":3::"), "invalid at: :"),
         (&(reply.replace(":3", ":4") + &reply), "two different"),
-        (&reply.replace(":3", ":5"), "1, 2, 3 or 4"),
-        (&reply.replace(":3", ":2.5"), "1, 2, 3 or 4"),
+        (&reply.replace(":3", ":5"), "from 1 to 4"),
+        (&reply.replace(":3", ":0.5"), "from 1 to 4"),
+        (&reply.replace(":3", ":\"3/10\""), "from 1 to 4"),
         (
             &reply.replace("version", "timestamp"),
             "isn't in your answers",

@@ -3,6 +3,7 @@
 
 mod answer_keys;
 mod assistant;
+mod assisted;
 mod attempts;
 mod clarifying_questions;
 mod dialog;

@@ -1,0 +1,95 @@
+//! The questions about a design, for an interviewer who is an assistant or a friend.
+
+use kvorum_design_scenarios::internal::methods::*;
+
+use crate::actions::InterviewRefusal;
+use crate::attempt::AttemptRequest;
+use crate::condition::{ConditionalQuestion, QuestionContext};
+use crate::deep_dive::DEEP_DIVES;
+use crate::follow_up::possible_follow_ups;
+use crate::phase::{Length, Level, Phase};
+use crate::scenario::Scenario;
+use crate::session::Session;
+use crate::transcript::Event;
+
+/// A question in an interviewer's guide.
+#[derive(Clone, Debug)]
+pub struct GuideQuestion {
+    /// The question, after the condition for asking it if the reader has to check that.
+    pub say: String,
+    /// A strong answer.
+    pub strong: &'static str,
+}
+
+fn scenario_deep_dives(session: &Session) -> impl Iterator<Item = &'static ConditionalQuestion> {
+    let all = match session.scenario.designs_store() {
+        true => &DEEP_DIVES.part,
+        false => &DEEP_DIVES.boxes,
+    };
+    all.iter()
+        .filter(|it| it.from <= session.level && it.when.suit_scenario(session))
+}
+
+/// Returns the deep dives for any design of a scenario. Each starts with the parts that it is about.
+#[must_use]
+pub fn all_deep_dives(scenario: &'static Scenario, level: Level) -> Vec<GuideQuestion> {
+    let request = AttemptRequest {
+        scenario,
+        has_design: true,
+        level,
+        length: Length::Minutes45,
+    };
+    let session = Session::from_entries(request.opening_entries(&[], 0));
+    let describe = |it: &'static ConditionalQuestion| {
+        let (has, lacks) = (it.when.has.join(" and "), it.when.lacks.join(" or "));
+        let condition = match (has.is_empty(), lacks.is_empty()) {
+            (true, true) => String::new(),
+            (false, true) => format!("(With {has}) "),
+            (true, false) => format!("(Without {lacks}) "),
+            (false, false) => format!("(With {has}, but without {lacks}) "),
+        };
+        GuideQuestion {
+            say: condition + &it.say,
+            strong: &it.strong,
+        }
+    };
+    Vec::from_iter(session.iter().flat_map(scenario_deep_dives).map(describe))
+}
+
+/// Returns the questions that fit the design in `text` and the latest run, in groups with a title.
+///
+/// # Errors
+/// Fails if the design is invalid, or if the candidate hasn't begun it.
+pub fn fitting_questions(
+    session: &Session,
+    text: &str,
+) -> Result<Vec<(String, Vec<GuideQuestion>)>, InterviewRefusal> {
+    session.parse_drawn_design(text)?;
+    let mut preview = session.clone();
+    let text = text.to_owned();
+    preview.record_event(0, Event::Designed { text });
+    let context = QuestionContext::new(&preview);
+    let question = |say: &String, strong: &'static String| GuideQuestion {
+        say: say.clone(),
+        strong,
+    };
+    let deep_dives = scenario_deep_dives(&preview)
+        .filter(|it| it.when.hold(&context))
+        .map(|it| question(&it.say, &it.strong));
+    let mut groups = vec![(
+        "Deep dives, most important first".to_owned(),
+        Vec::from_iter(deep_dives),
+    )];
+    for phase in Phase::ALL.into_iter().filter(|&it| it >= Phase::HighLevel) {
+        let follow_ups =
+            possible_follow_ups(session.scenario, phase, session.level, &context, false);
+        // A question about a finding has a blank that only the scripted interviewer fills in.
+        let fixed = follow_ups.into_iter().filter(|it| !it.is_about_finding());
+        groups.push((
+            format!("Follow-ups: {}", phase.title()),
+            Vec::from_iter(fixed.map(|it| question(&it.say, &it.strong))),
+        ));
+    }
+    groups.retain(|(_, questions)| !questions.is_empty());
+    Ok(groups)
+}

@@ -1,0 +1,118 @@
+//! Tests the interview that an assistant holds.
+
+use kvorum_design_check::internal::provisionally;
+use kvorum_design_scenarios::internal::requirements::scenario_twists;
+use kvorum_interviewer::internal::{
+    all_deep_dives, announce_assisted_twist, describe_assisted_design, fitting_questions,
+    hand_to_assistant, run_assisted_design, submit_assisted_design, summarize_latest_run,
+};
+use kvorum_interviewer::measure;
+use kvorum_interviewer::phase::{Length, Level};
+use kvorum_interviewer::scenario;
+use kvorum_interviewer::session::Session;
+use kvorum_interviewer::transcript::{Entry, Event};
+
+const SUMMARY_BYTES_LIMIT: usize = 10_000;
+
+fn held_interview(scenario: &str) -> Session {
+    let event = Event::Began {
+        scenario: scenario.to_owned(),
+        level: Level::Staff,
+        length: Length::Minutes45,
+    };
+    let rules = Event::Marked {
+        dimension: "rules".to_owned(),
+        mark: 8,
+    };
+    let entries = [event, rules].map(|event| Entry { at_ms: 0, event });
+    let mut session = Session::from_entries(entries.to_vec()).unwrap();
+    hand_to_assistant(&mut session, 0);
+    session
+}
+
+fn store_design(scenario: &str, parts: &str) -> String {
+    format!(
+        "scenario = {scenario:?}\narrows = [\"users -> db\"]\n[boxes]\nusers = {{ kind = \"client\" }}\n\
+         db = {{ kind = \"store\", parts = [{parts}] }}\n"
+    )
+}
+
+fn run(session: &mut Session, design: &str) -> String {
+    assert!(submit_assisted_design(session, 0, design).unwrap());
+    provisionally(|| run_assisted_design(session, &|| 0, &mut |_| {}));
+    summarize_latest_run(session).unwrap()
+}
+
+#[test]
+fn every_scenarios_result_is_short_and_has_every_verdict() {
+    for scenario in scenario::all() {
+        let mut session = held_interview(&scenario.id);
+        // All the twists give the most checks, and one machine fails most of them.
+        for (words, _) in scenario_twists(scenario) {
+            let say = format!("Now a requirement changes. {words}");
+            session.record_event(0, Event::Asked { say });
+        }
+        let summary = run(&mut session, &store_design(&scenario.id, ""));
+        assert!(summary.len() < SUMMARY_BYTES_LIMIT, "{summary}");
+        let claims = measure::runs(&session)[0].claims;
+        assert!(claims.iter().any(|it| it.is_refuted()), "{summary}");
+        for claim in claims {
+            let (name, why) = (&claim.claim, &claim.why);
+            let expected = match claim.outcome() {
+                "held" => format!("\nHELD: {name}\n"),
+                "fell" => format!("\nFAILED: {name}\n  {why}\n"),
+                _ => format!("\nNOT TESTED: {name}\n  {why}\n"),
+            };
+            assert!(summary.contains(&expected), "{expected}{summary}");
+        }
+    }
+}
+
+#[test]
+fn a_part_that_does_not_run_makes_its_checks_not_tested() {
+    let mut session = held_interview("kv");
+    let design = store_design(
+        "kv",
+        r#""write-ahead log", "3 replicas", "quantum replication""#,
+    );
+    assert!(announce_assisted_twist(&mut session, 0).is_err());
+    let reading = describe_assisted_design(&session, &design, None).unwrap();
+    assert!(
+        reading.contains("leave out 'quantum replication'"),
+        "{reading}"
+    );
+    let summary = run(&mut session, &design);
+    assert!(
+        summary.contains("NOT TESTED: no acknowledged put is lost"),
+        "{summary}"
+    );
+    assert!(!submit_assisted_design(&mut session, 0, &design).unwrap());
+    announce_assisted_twist(&mut session, 0).unwrap();
+    assert!(announce_assisted_twist(&mut session, 0).is_err());
+    assert!(submit_assisted_design(&mut session, 0, &design).unwrap());
+}
+
+#[test]
+fn the_questions_are_about_the_parts_that_were_drawn() {
+    let session = held_interview("kv");
+    let asked = |parts| {
+        let groups = fitting_questions(&session, &store_design("kv", parts)).unwrap();
+        Vec::from_iter(groups.into_iter().flat_map(|it| it.1).map(|it| it.say))
+    };
+    let (with, without) = (asked(r#""3 replicas", "quorums""#), asked(r#""Raft""#));
+    let all = all_deep_dives(session.scenario, Level::Staff);
+    let mut about_quorums = all
+        .iter()
+        .filter_map(|it| it.say.strip_prefix("(With quorums) "));
+    let question = about_quorums.next().unwrap().to_owned();
+    assert!(with.contains(&question) && !without.contains(&question));
+    assert!(fitting_questions(&session, &session.starting_design()).is_err());
+}
+
+#[test]
+fn the_scripted_interviewer_stays_silent() {
+    let mut session = held_interview("kv");
+    let before = session.transcript.clone();
+    session.advance(0);
+    assert_eq!(session.transcript, before);
+}
