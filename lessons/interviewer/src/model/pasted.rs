@@ -5,10 +5,10 @@ use serde_json::Value;
 use super::lenient::{self, JsonProblem};
 use super::{is_evidence_for, quote, to_single_line, truncate};
 use crate::actions::{InterviewRefusal, check_length};
+use crate::reader::{InterviewReader, ReaderScore, record_reader_scores};
 use crate::rubric::{Dimension, MARKS};
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::transcript::record::JournalRecord;
 
 /// The maximum size of a pasted reply, in bytes.
 pub const PASTED_BYTES_MAX: usize = 100_000;
@@ -18,7 +18,6 @@ const COMMENT_CHARS_MAX: usize = 2000;
 const EXCERPT_CHARS_MAX: usize = 40;
 /// The most opening braces at which the JSON is looked for.
 const OBJECT_STARTS_MAX: usize = 500;
-const MODEL_NAME: &str = "your assistant, model-labeled";
 const SCORES: &str = "scores";
 /// The characters that copying from a page can add: byte order marks, zero-width spaces and soft hyphens.
 const INVISIBLE: [char; 4] = ['\u{feff}', '\u{200b}', '\u{2060}', '\u{ad}'];
@@ -87,17 +86,13 @@ pub fn import_reply(
             "the reply has no score that can be used.{left_out} Check that it's about this interview, or ask the assistant to correct it"
         )));
     }
-    if !session.has_ended() {
-        session.record_event(now_ms, Event::Ended);
+    let mut scored = session.clone();
+    if !scored.has_ended() {
+        scored.record_event(now_ms, Event::Ended);
     }
-    let (model, text) = (MODEL_NAME, &advice.join("\n"));
-    for event in scores
-        .iter()
-        .cloned()
-        .chain([JournalRecord::Advice { model, text }.encode()])
-    {
-        session.record_event(now_ms, event);
-    }
+    let reader = InterviewReader::Assistant;
+    record_reader_scores(&mut scored, now_ms, reader, &scores, &advice)?;
+    *session = scored;
     Ok(format!(
         "Model-labeled scores added to the report: {} of {}.{left_out}",
         scores.len(),
@@ -150,7 +145,11 @@ fn parse_score(text: &str) -> Option<f64> {
     }
 }
 
-fn read_score(session: &Session, dimension: &Dimension, item: &Value) -> Result<Event, String> {
+fn read_score(
+    session: &Session,
+    dimension: &Dimension,
+    item: &Value,
+) -> Result<ReaderScore, String> {
     let number = match field(item, "score") {
         Value::Null => return Err("it has no score".to_owned()),
         Value::String(text) => parse_score(text),
@@ -177,12 +176,11 @@ fn read_score(session: &Session, dimension: &Dimension, item: &Value) -> Result<
         let quoted = quoted.as_str().unwrap_or_default();
         quote::verify_quote(&answers, quoted, score.ceil() as u8)?
     };
-    Ok(Event::ModelScored {
-        model: MODEL_NAME.to_owned(),
+    Ok(ReaderScore {
         dimension: dimension.id.clone(),
-        score: score as u8,
+        score,
         quote,
-        reason: read_comment(field(item, "comment")).ok_or("it has no \"comment\"")?,
+        comment: read_comment(field(item, "comment")).ok_or("it has no \"comment\"")?,
     })
 }
 

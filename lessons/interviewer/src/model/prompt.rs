@@ -9,7 +9,6 @@ use super::pasted::{REPLY_EXAMPLE, REPLY_FORMAT};
 use super::{FACTS_MAX, QUESTION_CHARS_MAX, REASON_CHARS_MAX, is_evidence_for};
 use crate::phase::Phase;
 use crate::rubric::Dimension;
-use crate::score::{self, ScoreSource};
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::{facts, measure, review};
@@ -362,7 +361,7 @@ pub fn export(session: &Session) -> String {
     let mut text = format!(
         "Please give me feedback on {}\n\nI am the candidate. Score each dimension of the rubric below from 1 to 4. For \
          each score, quote my exact words and say what would raise it. If I said nothing about a dimension, leave it \
-         out. A checked score comes from a simulator, which can't read my explanations, so score those yourself. \
+         out. A simulator ran my design, but it can't read my explanations, so the scores are yours alone. \
          Name the three things that I should practice first.\n\n\
          {SCORING_RULE} {DATA_RULE}\n\n# Rubric\n\n",
         describe_interview(session)
@@ -378,10 +377,6 @@ pub fn export(session: &Session) -> String {
                 session.can_reveal_answer(Phase::for_dimension(&dimension.id))
             )
         );
-        let score = score::score_dimension(session, dimension);
-        if let (Some(ScoreSource::Checked), Some(mark)) = (score.source, score.score) {
-            text += &format!("Checked score: {mark}. {}\n", score.summary);
-        }
         text += "\n";
     }
     if session.has_ended() {

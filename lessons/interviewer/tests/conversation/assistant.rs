@@ -157,7 +157,8 @@ fn a_pasted_reply_is_read_as_people_copy_it() {
         let (score, markdown) = (&report["scores"][0], report["markdown"].as_str().unwrap());
         assert!(score["score"] == 3 && score["quote"] == ANSWER, "{text}");
         assert!(
-            markdown.contains(r"model-labeled). Add \<b\>errors\</b\>, \] too."),
+            markdown.contains("model-labeled")
+                && markdown.contains(r"Add \<b\>errors\</b\>, \] too."),
             "{markdown}"
         );
         assert!(markdown.contains(r"Name \*timeouts\*."));
@@ -231,7 +232,7 @@ fn a_malformed_reply_says_what_is_wrong() {
 }
 
 #[test]
-fn a_pasted_score_is_only_a_comment_beside_a_checked_one() {
+fn a_pasted_score_counts_as_given_and_changes_no_fact() {
     let mut page = answered_drill("estimation");
     page.call("estimate", json!({ "values": { "peak_reads": 1 } }));
     let before = page.end();
@@ -243,8 +244,10 @@ fn a_pasted_score_is_only_a_comment_beside_a_checked_one() {
             .unwrap()
             .contains("\"api\" was left out")
     );
-    assert_eq!(after["step"]["report"]["scores"], before["scores"]);
-    assert_eq!(after["step"]["report"]["comments"][0]["quote"], ANSWER);
+    let (report, score) = (&after["step"]["report"], "/scores/0/score");
+    assert!(before.pointer(score).unwrap().is_null() && report.pointer(score).unwrap() == 3);
+    assert!(before["outline"]["facts"][0].is_object());
+    assert_eq!(report["outline"]["facts"], before["outline"]["facts"]);
 }
 
 #[test]
@@ -282,7 +285,7 @@ fn a_small_model_reads_every_word_in_several_requests() {
 }
 
 #[test]
-fn a_model_adds_to_the_checked_score_of_the_deep_dives() {
+fn only_a_model_that_read_the_deep_dives_scores_them() {
     let mut page = PageJournal::begin(json!({ "scenario": "cart", "phase": "deep-dive" }));
     page.say(ANSWER);
     for text in [
@@ -291,7 +294,7 @@ fn a_model_adds_to_the_checked_score_of_the_deep_dives() {
     ] {
         page.say(text);
     }
-    assert_eq!(page.end()["scores"][0]["source"], "checked");
+    assert!(page.end()["scores"][0]["score"].is_null());
     let (_, score) = page.score("deep-dives", 4096);
     assert!(
         score["quote"] == ANSWER && score.to_string().contains("Note 1."),

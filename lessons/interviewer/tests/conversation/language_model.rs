@@ -152,7 +152,7 @@ fn the_candidates_text_cannot_leave_its_line() {
 }
 
 #[test]
-fn the_model_sees_the_run_but_cannot_score_it() {
+fn the_model_sees_the_run_but_not_its_fixes() {
     let mut session = drill(Phase::Failures);
     let claim = Claimed {
         claim: "no acknowledged put is lost".to_owned(),
@@ -184,13 +184,8 @@ fn the_model_sees_the_run_but_cannot_score_it() {
     assert!(request.user.contains(ANSWER) && request.system.contains("contradict"));
     assert!(!export(&session).contains("fact sheet"));
     session.end(0).unwrap();
-    assert!(ModelTask::scoring(&session, "failures").is_none());
-    let forced = ModelTask::Score(session.dimensions().next().unwrap());
-    let reply = quoting("Get returns the value and its version", 4);
-    let failure = forced.apply(&mut session, 0, "m", Ok(reply)).unwrap_err();
-    assert!(failure.to_string().contains("is checked"), "{failure}");
+    assert!(ModelTask::scoring(&session, "failures").is_some());
     for part in [
-        "Checked score: 1",
         "The primary crashed first.",
         "4: Also covers gray",
         ANSWER,
