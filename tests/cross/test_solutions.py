@@ -48,10 +48,12 @@ def folders(tmp_path_factory):
     solutions = {}
     for language, command in commands.items():
         for exercise in EXERCISES:
-            exercise_command = [*command, "--db", "progress.sqlite", "exercise"]
-            output(home, *exercise_command, "start", exercise[:3], "--lang", language)
-            shown = output(home, *exercise_command, "solution", exercise[:3], "--lang", language, "--show-me")
-            solutions[exercise, language] = shown
+            arguments = [exercise[:3], "--lang", language, "--db", "progress.sqlite"]
+            output(home, *command, "exercise", "start", *arguments)
+            # The wheel's command starts faster than the JAR's.
+            solutions[exercise, language] = output(
+                home, *commands["python"], "exercise", "solution", *arguments, "--show-me"
+            )
     starters, solved = home / "kvorum-exercises", home / "solved"
     shutil.copytree(starters, solved)
     for (exercise, language), text in solutions.items():

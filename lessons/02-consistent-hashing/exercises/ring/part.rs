@@ -104,9 +104,8 @@ impl LearnerRing {
             match list.len() == due && names.len() == due {
                 true => Ok(list),
                 false => Err(Wrong::rule(format!(
-                    "{} looked up a key in its ring. The list must contain exactly {due} of the ring's nodes, \
-                     with no duplicates.",
-                    self.node
+                    "The cluster looked up a key's replicas. The list must contain exactly {due} of the ring's nodes, \
+                     with no duplicates."
                 ))),
             }
         };

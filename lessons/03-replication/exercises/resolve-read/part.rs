@@ -108,7 +108,7 @@ impl ResolveRead for Reader {
         let asked = call!("resolve_read", answers.clone(), replies.len());
         let learner = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let (place, repairs) = learner.call_read_only(asked, |plan| {
-            let wrong = || Wrong::rule("`resolve_read` must return a valid `ReadPlan`.");
+            let wrong = || Wrong::rule("Enough replicas have replied, so `resolve_read` must return a `ReadPlan` with the value of one of them.");
             let Some([value, repair]) = plan.items() else {
                 return Err(wrong());
             };
