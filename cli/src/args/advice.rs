@@ -11,7 +11,7 @@ use crate::topic::is_topic;
 /// Words that people try as commands, each with the real command and any further words of the tip. The name of a
 /// nested command, such as `hint`, needs no entry.
 #[rustfmt::skip]
-const GUESSED_COMMANDS: [(&str, &str, &str); 10] = [
+const GUESSED_COMMANDS: [(&str, &str, &str); 11] = [
     ("next", "", " to continue on the path"),
     ("continue", "", " to continue on the path"),
     ("drill", "challenge draw", " to draw your store from memory"),
@@ -20,6 +20,7 @@ const GUESSED_COMMANDS: [(&str, &str, &str); 10] = [
     ("exam", "quiz --exam", ""),
     ("lesson", "read", ""),
     ("today", "plan", ""),
+    ("status", "progress", ""),
     ("whiteboard", "learn", ", and open the whiteboard in your browser"),
     ("whiteboard", "design", " to check a design in the terminal"),
 ];
@@ -80,7 +81,11 @@ fn topic_tip(words: &[&str], rejected_at: usize) -> Option<String> {
     let end = options_at.unwrap_or(words.len());
     (rejected_at.saturating_sub(1)..=rejected_at).find_map(|start| {
         let topic = Some(words[start..end].join("-")).filter(|it| is_topic(it))?;
-        let leads: [&[&str]; 3] = [&[], &["--lesson"], &["read"]];
+        let verb = match words[..start] {
+            [.., "exercise"] => "start",
+            _ => "read",
+        };
+        let leads: [&[&str]; 3] = [&[], &["--lesson"], &[verb]];
         let mut lines = leads.into_iter();
         lines.find_map(|lead| tip(&[&words[..start], lead, &[&topic], &words[end..]], ""))
     })

@@ -115,10 +115,17 @@ fn topic_text(lesson: &Lesson, topic: &Topic) -> Option<String> {
             text.push_str(section);
         }
     }
-    let Lesson { number, title, .. } = lesson;
-    (!text.is_empty()).then(|| {
-        format!("{text}\nThis is part of lesson {number}, {title}.\n\nTo read all of it, run `kvorum read {number}`.\n")
-    })
+    // The first section may only prepare the ground, as "Linearizability" does for the CAP theorem.
+    let first_heading = text.lines().next()?.to_lowercase();
+    if topic.sections.len() > 1 && !first_heading.contains(&topic.title.to_lowercase()) {
+        text.insert_str(0, &format!("# {}\n\n", topic.title));
+    }
+    // A challenge at the end of a section opens the next topic.
+    let lines = text.lines().filter(|it| !it.starts_with("{{#challenge "));
+    let (text, Lesson { number, title, .. }) = (Vec::from_iter(lines).join("\n"), lesson);
+    Some(format!(
+        "{text}\n\nThis is part of lesson {number}, {title}.\n\nTo read all of it, run `kvorum read {number}`.\n"
+    ))
 }
 
 #[cfg(test)]

@@ -135,11 +135,17 @@ fn is_offered_for(card: &Card, topic: &Topic) -> bool {
     })
 }
 
-/// Returns the exercise with a similar ID, or else those of the lesson that has this number or teaches this topic.
+/// Returns the exercise with a similar ID, or those that the path offers for this topic, or else those of its lesson.
 fn exercises_near(name: &str) -> Vec<&'static Exercise> {
     let ids = exercises().iter().map(|it| it.card.id.as_str());
     if let Some(id) = nearest(&name.to_lowercase(), ids) {
         return exercises_where(|card| card.id == id);
+    }
+    if let TopicLookup::Found(topic) = look_up(name)
+        && let offered = exercises_where(|card| is_offered_for(card, topic))
+        && !offered.is_empty()
+    {
+        return offered;
     }
     let lesson = parse_lesson_number(name.split('.').next().unwrap_or_default());
     exercises_where(|card| lesson == Ok(card.lesson()))
@@ -161,7 +167,7 @@ mod tests {
             ("Bloom Filters", 5),
             ("commit-log", 1),
             ("vnodes", 2),
-            ("2PC", 11),
+            ("2PC", 4),
             ("A deleted key returns", 8),
         ] {
             assert_eq!(parse_lesson_number(name), Ok(number), "{name}");

@@ -30,6 +30,7 @@ fn an_ordinary_mistake_names_the_command_that_was_meant() {
         ("hint", "exercise hint"),
         ("puzzle stale", "challenge puzzle stale"),
         ("raft", "read raft"),
+        ("exercise ring", "exercise start ring"),
         ("quiz read repair", "quiz --lesson read-repair"),
         ("read last write wins", "read last-write-wins"),
         (

@@ -7,7 +7,10 @@ fn reading_a_topic_shows_its_sections_and_names_the_lesson() {
     let ran = Place::new().run(&["read", "bloom"]).ends_with(0);
     assert!(ran.out.starts_with("Bloom filters\n"), "{}", ran.out);
     assert!(!ran.out.contains("In the interview"), "{}", ran.out);
+    assert!(!ran.out.contains("challenge start"), "{}", ran.out);
     ran.says("kvorum read 5");
+    let cap = Place::new().run(&["read", "cap"]).ends_with(0).out;
+    assert!(cap.starts_with("CAP theorem\n"), "{cap}");
 }
 
 #[test]
@@ -36,10 +39,11 @@ fn a_topic_starts_its_exercise() {
 fn an_ambiguous_or_unknown_topic_lists_the_choices_and_changes_nothing() {
     let place = Place::new();
     for (line, choices) in [
-        ("read clock", &["vector-clocks", "(lesson"][..]),
+        ("read read", &["read-repair (lesson 8)", "(lesson 4)"][..]),
         ("read tombstne", &["tombstone?"]),
-        ("progress reset --lesson clock", &["vector-clocks"]),
+        ("progress reset --lesson read", &["read-repair"]),
         ("exercise start replication", &["3.1", "3.5"]),
+        ("exercise start vector-clocks", &["7.1 (Version vectors)?"]),
         ("exercise start 2.9", &["2.1", "2.3"]),
         ("exercise start merkel", &["8.2"]),
         ("exercise start zebra", &["no exercise 'zebra'"]),
