@@ -150,7 +150,7 @@
       if (isAtWhiteboard()) return ["Your message", "Explain or ask as you go."];
       if (hasChoices) return ["Your answer", "Say why, or ask a question."];
       if (isEstimate()) return ["Your question", ""];
-      if (!showMe.hidden) return ["Your answer", "Or explain it in words, which I can't check."];
+      if (!showMe.hidden) return ["Your answer", "Or explain it in words (not judged)."];
       if (room.interview.phase?.id === "high-level" && room.interview.design === null)
         return ["Your answer", "Outline it in a sentence or two. You'll submit the drawing next."];
       return ["Your answer", "Answer the way you would say it, or ask a question."];

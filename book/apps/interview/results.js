@@ -44,7 +44,11 @@
     const scale = aside(
       "The simulator scales a large cluster down, so a run may show fewer nodes than your design has.",
     );
-    const unmet = element("div", { className: "iv-unmet", role: "group", ariaLabel: "Checks that didn't hold" });
+    const unmet = element("div", {
+      className: "iv-failed-checks",
+      role: "group",
+      ariaLabel: "Checks that didn't hold",
+    });
     parent.append(title, unmet, stage, scale, details);
     /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
     let mounted;
@@ -52,7 +56,12 @@
     signal.addEventListener("abort", () => mounted?.drawn.abort());
 
     /** @param {InterviewClaim} claim */
-    const play = async (claim) => (await mounted?.board)?.play({ ...claim, steps: claim.store_steps ?? claim.steps });
+    const play = async (claim) => {
+      const store = claim.store_steps?.[0].inside?.store;
+      // The open store names its nodes n1, n2 and so on.
+      const why = store ? claim.why.replaceAll(`${store} #`, "n") : claim.why;
+      return (await mounted?.board)?.play({ ...claim, why, steps: claim.store_steps ?? claim.steps });
+    };
 
     /** Returns the control that shows a claim's run. @param {InterviewClaim} claim @param {string} text @param {string} className */
     const player = (claim, text, className) => {

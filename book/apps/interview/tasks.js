@@ -149,7 +149,7 @@
         hasWarned = true;
         blank[0].box.scrollIntoView({ block: "center" });
         return room.notice(
-          `You left ${counted(blank.length, "prediction")} blank, and a blank one counts as wrong. To run anyway, press the button again.`,
+          `You left ${counted(blank.length, "prediction")} blank. To run anyway, press the button again.`,
         );
       }
       await room.search.start(

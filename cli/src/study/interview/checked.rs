@@ -83,7 +83,7 @@ impl InterviewDialog<'_> {
         self.print_interviewer_line("Before I run your design, tell me what you expect it to do.")?;
         self.print_styled(
             ASIDE,
-            "Type the number of your prediction. A skipped one counts as not right.",
+            "Type the number of your prediction, or press Enter to skip it.",
         )?;
         let mut given = BTreeMap::new();
         'questions: for prediction in open {

@@ -18,7 +18,7 @@ use crate::trial::{ClaimFinding, ClaimStatus, ExampleRun};
 
 /// A design is wasteful if it costs more than this multiple of the budget.
 const WASTEFUL_FACTOR: f64 = 2.0;
-const EXCUSED_COST: &str = " That is within twice the budget, so it doesn't affect your scores.";
+const EXCUSED_COST: &str = " That is within twice the budget.";
 
 /// Reviews the findings of a run, and adds a remark to one that doesn't count.
 pub(crate) fn review_run(
