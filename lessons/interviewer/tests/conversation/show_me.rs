@@ -77,7 +77,7 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
     for (scenario, parts, expected) in [
         (
             "kv",
-            "'LSM tree', 'sloppy quorums', '3 replicas', 'quorums'",
+            "'LSM tree', 'hash ring', '3 replicas', 'quorums', 'sloppy quorums', 'gossip', 'hinted handoff'",
             &["sloppy", "failed-write"][..],
         ),
         ("kv", "'LSM tree', '3 replicas'", &["stale", "one-copy"]),
