@@ -102,16 +102,16 @@
       refusal,
       parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
     );
-    app.hooks.settings?.(form);
     const assistant = div("iv-with-assistant");
     app.hooks.assistantStart?.(assistant);
+    form.append(assistant);
+    app.hooks.settings?.(form);
 
     /** @param {InterviewSummary[]} some */
     const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
     const older = lobby.past.slice(PAST_SHOWN_MAX);
     app.root.replaceChildren(
       form,
-      assistant,
       ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
       older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
     );
