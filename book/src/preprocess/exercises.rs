@@ -145,8 +145,6 @@ fn render_entry(page: &str, anchor: &str, label: &str, title: &str, effort: &str
 
 #[cfg(test)]
 mod tests {
-    use kvorum_quiz::internal::path::units;
-
     use super::*;
 
     #[test]
@@ -166,15 +164,5 @@ mod tests {
             let id = format!(" id=\"{}\"", card.number);
             assert_eq!(page.matches(&id).count(), 1, "{id}");
         }
-    }
-
-    #[test]
-    fn the_store_track_is_in_the_order_of_the_path() {
-        let track = Vec::from_iter(store_track().into_iter().map(|one| &one.card.number));
-        let path = units().iter().flat_map(|unit| &unit.exercises);
-        assert_eq!(
-            Vec::from_iter(path.filter(|number| track.contains(number))),
-            track
-        );
     }
 }

@@ -54,8 +54,6 @@ pub(super) struct CardExtras {
     pub coding_round: Option<u32>,
     /// Whether an exercise of the coding round also covers its lesson's material.
     pub in_lesson: bool,
-    /// The exercise's sort key in the track "Write your store", if it belongs to that track.
-    pub store_track: Option<u32>,
     /// The follow-up questions after the first, each with its answer.
     pub more_follow_ups: Vec<String>,
     /// The hints of each level after the first.
@@ -63,11 +61,10 @@ pub(super) struct CardExtras {
 }
 
 impl CardExtras {
-    pub(super) const NAMES: [&str; 6] = [
+    pub(super) const NAMES: [&str; 5] = [
         "threads",
         "coding_round",
         "in_lesson",
-        "store_track",
         "more_follow_ups",
         "later_hints",
     ];

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::sync::Mutex;
 
+use kvorum_quiz::internal::path::units;
+
 use crate::check::lock_harness;
 pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
 pub use crate::playground::{own_test_advice, run_own_test};
@@ -19,10 +21,15 @@ const FOLDER_FORMAT: i64 = 1;
 /// Returns the exercises of the track "Write your store", whose solutions run in the engine, in the path's order.
 #[must_use]
 pub fn store_track() -> Vec<&'static Exercise> {
-    let all = crate::exercises().iter();
-    let mut track = Vec::from_iter(all.filter(|one| one.extras.store_track.is_some()));
-    track.sort_by_key(|one| one.extras.store_track);
-    track
+    let numbers = units().iter().flat_map(|unit| &unit.exercises);
+    let on_path = numbers.filter_map(|number| crate::find(number));
+    on_path.filter(|one| is_pluggable(one)).collect()
+}
+
+fn is_pluggable(exercise: &Exercise) -> bool {
+    PLUGGABLE_EXERCISES
+        .iter()
+        .any(|it| it.id == exercise.card.id)
 }
 
 /// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
@@ -34,7 +41,7 @@ pub fn is_in_lesson(exercise: &Exercise) -> bool {
 /// Returns whether the exercise belongs to the [`store_track`] or to the coding round.
 #[must_use]
 pub fn is_on_a_track(exercise: &Exercise) -> bool {
-    exercise.is_coding_round() || exercise.extras.store_track.is_some()
+    exercise.is_coding_round() || is_pluggable(exercise)
 }
 
 /// Creates the missing tasks and tests of the levels that the learner has reached.

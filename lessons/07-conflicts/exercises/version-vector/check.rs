@@ -132,16 +132,26 @@ fn swapped_call_pair(done: &[Done]) -> Option<(&Done, &Value)> {
         .then_some((last, &first.answer))
 }
 
-/// Each result is compared with the true order. Otherwise, a wrong first result would be blamed on the second call.
 fn check_compare_is_antisymmetric(done: &[Done]) -> Result<(), Wrong> {
-    check_against_engine(done).map_err(|mut wrong| {
-        if let Some((_, other)) = swapped_call_pair(done) {
-            wrong.why += &format!(
-                " With the arguments swapped, `compare` correctly returned {}.",
-                format_result(other)
-            );
-        }
-        wrong
+    let Some((last, other)) = swapped_call_pair(done) else {
+        return Ok(());
+    };
+    let mirrored = match other.text() {
+        Some("before") => Some("after"),
+        Some("after") => Some("before"),
+        word => word.filter(|word| ["equal", "concurrent"].contains(word)),
+    };
+    if mirrored.is_some() && last.answer.text() == mirrored {
+        return Ok(());
+    }
+    // Either call may be the wrong one, so the engine decides.
+    check_against_engine(done)?;
+    check_against_engine(&done[..1]).map_err(|first| {
+        Wrong::rule(format!(
+            "The second call is right, but the first returned {}. For the first call: {}",
+            format_result(other),
+            first.why
+        ))
     })
 }
 
