@@ -190,7 +190,7 @@ for (const [mode, address] of [
 onPage("static: a coding round exercise fails when it is slow, and then shows its follow-ups", STATIC, async (page) => {
   const solution = lessonFile("04-consistency/exercises/time-store/python/solution.py");
   const scan = "count = sum(version.timestamp <= timestamp for version in history)";
-  await page.getByRole("link", { name: "The coding round" }).last().click();
+  await page.getByRole("link", { name: "coding round track" }).click();
   await page.locator("#coding-round ~ ul").getByRole("link", { name: "Time-based store" }).click();
   await write(page, solution.replace("count = count_until(history, timestamp)", scan));
   await press(page, "Check");

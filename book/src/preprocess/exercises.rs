@@ -18,6 +18,8 @@ const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions fr
     them without the lessons. If you're short of time, do the first five: two caches, a database that grows over four \
     levels against a 90-minute clock, and persistence. To add this track to your daily plan, change the plan on the \
     [home page](index.html), or run `kvorum plan --coding-round on`.";
+const OTHERS_INTRODUCTION: &str = "These practice the rest of each lesson. In a bug hunt, you write a script that \
+    reproduces a bug from an incident report.";
 const PROJECT_INTRODUCTION: &str = "For a longer task, [the project](project.md) grows one program into a sharded Raft \
     cluster, in any language.";
 
@@ -88,7 +90,7 @@ fn render_course_exercises() -> String {
     format!(
         "## Write your store\n\n{STORE_INTRODUCTION}\n\n{store}\n\n{STORE_ENDING}\n\n\
          ## The coding round {{#coding-round}}\n\n{CODING_ROUND_INTRODUCTION}\n\n{coding}\n\n\
-         ## More exercises\n\n{}## The project\n\n{PROJECT_INTRODUCTION}\n",
+         ## More exercises\n\n{OTHERS_INTRODUCTION}\n\n{}## The project\n\n{PROJECT_INTRODUCTION}\n",
         String::from_iter(lessons)
     )
 }
