@@ -115,7 +115,7 @@ fn topic_text(lesson: &Lesson, topic: &Topic) -> Option<String> {
             text.push_str(section);
         }
     }
-    // The first section may only prepare the ground, as "Linearizability" does for the CAP theorem.
+    // The first section may only prepare the ground, as "Linearizability" does in the unit about CAP.
     let first_heading = text.lines().next()?.to_lowercase();
     if topic.sections.len() > 1 && !first_heading.contains(&topic.title.to_lowercase()) {
         text.insert_str(0, &format!("# {}\n\n", topic.title));

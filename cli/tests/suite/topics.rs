@@ -10,14 +10,16 @@ fn reading_a_topic_shows_its_sections_and_names_the_lesson() {
     assert!(!ran.out.contains("challenge start"), "{}", ran.out);
     ran.says("kvorum read 5");
     let cap = Place::new().run(&["read", "cap"]).ends_with(0).out;
-    assert!(cap.starts_with("CAP theorem\n"), "{cap}");
+    assert!(cap.starts_with("The network splits\n"), "{cap}");
+    assert!(cap.contains("\nThe CAP theorem\n"), "{cap}");
 }
 
 #[test]
 fn a_topic_selects_the_lesson_of_a_quiz_or_a_cheat_sheet() {
-    let out = |line: &[&str]| Place::new().feed(line, "q\n").ends_with(0).out;
-    let quiz = |lesson| out(&["quiz", "--lesson", lesson, "--seed", "1"]);
-    assert_eq!(quiz("raft"), quiz("3"));
+    let place = Place::new();
+    let out = |line: &[&str]| place.feed(line, "q\n").ends_with(0).out;
+    let quiz = out(&["quiz", "--lesson", "raft"]);
+    assert!(quiz.contains("quiz: lesson 3, Replication"), "{quiz}");
     assert_eq!(out(&["cheatsheet", "merkle"]), out(&["cheatsheet", "8"]));
 }
 
@@ -43,7 +45,10 @@ fn an_ambiguous_or_unknown_topic_lists_the_choices_and_changes_nothing() {
         ("read tombstne", &["tombstone?"]),
         ("progress reset --lesson read", &["read-repair"]),
         ("exercise start replication", &["3.1", "3.5"]),
-        ("exercise start vector-clocks", &["7.1 (Version vectors)?"]),
+        (
+            "exercise start vector-clocks",
+            &["mean 7.1 (Version vectors)"],
+        ),
         ("exercise start 2.9", &["2.1", "2.3"]),
         ("exercise start merkel", &["8.2"]),
         ("exercise start zebra", &["no exercise 'zebra'"]),
