@@ -490,9 +490,19 @@ impl Experiment {
 
     /// Lets hints and grace periods expire, and then runs any anti-entropy. Returns the key's state before that repair.
     fn pass_day(&mut self) -> Result<Option<KeyState>, String> {
-        self.run_line(&format!("run {}s", SIMULATED_DAY.as_secs()))?;
-        let hints = self.cluster().hints().into_iter();
-        self.expired_hints = hints.map(|(holder, target, _)| (holder, target)).collect();
+        // A node may drop a hint during the day, so note the hints as soon as the latest write has timed out.
+        let early = self.cluster().config().timeout * 2;
+        self.run_line(&format!("run {}ms", early.as_millis()))?;
+        let mut hints = self.cluster().hints();
+        hints.retain(|(_, target, _)| !self.cluster().is_up(*target));
+        self.run_line(&format!(
+            "run {}ms",
+            SIMULATED_DAY.saturating_sub(early).as_millis()
+        ))?;
+        hints.extend(self.cluster().hints());
+        let expired =
+            BTreeSet::from_iter(hints.iter().map(|(holder, target, _)| (*holder, *target)));
+        self.expired_hints = expired.into_iter().collect();
         let unrepaired = (!self.cluster().config().repair.is_zero()).then(|| self.key_state());
         let repair = unrepaired
             .as_ref()
