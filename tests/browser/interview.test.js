@@ -811,3 +811,39 @@ onPage(
     assert.match(await page.locator(".iv-total").textContent(), /Total (1:5\d|[23]:\d\d) /);
   },
 );
+
+onPage(
+  "kvorum learn: the candidate shares a whiteboard with the assistant that interviews them",
+  SERVED,
+  DESKTOP,
+  async (page) => {
+    await page.getByText("kvorum interview --skill").waitFor();
+    const interview = (...words) => kvorum("interview", "--db", record, ...words);
+    const [, id, file] = interview("--assistant", "start").match(/ID: (\S+)\nDesign file: (.+)/) ?? [];
+    await page.goto(new URL(`?id=${id}`, page.url()).href);
+    await boardSettles(page);
+    const design = `scenario = "kv"\narrows = ["users -> db"]\n[boxes]\nusers = { kind = "client" }\ndb = { kind = "store", parts = ["3 replicas"] }\n`;
+    writeFileSync(file, design);
+    await page.locator('[data-box="db"]').waitFor();
+    interview("--assistant", "read");
+    await typeFile(page, design.replace("3 replicas", "5 replicas"));
+    await page.evaluate(() => window.kvorum.work.settled());
+    assert.match(interview("--assistant", "read"), /Before: db: .*3 replicas[^]*Now: db: .*5 replicas/);
+
+    interview("--assistant", "run");
+    await page
+      .getByRole("button", { name: /^Play the counterexample/ })
+      .first()
+      .click();
+    await page
+      .getByText(/^Counterexample: /)
+      .first()
+      .waitFor();
+    await isAccessible(page);
+
+    const scores = join(folder, "scores.json");
+    writeFileSync(scores, JSON.stringify({ scores: [{ dimension: "api", comment: "No errors.", score: 2 }] }));
+    interview("--open", id, "--import-reply", scores);
+    await page.getByRole("heading", { name: "Scores from your assistant" }).waitFor();
+  },
+);

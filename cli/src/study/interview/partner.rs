@@ -138,11 +138,10 @@ fn print_design_questions(
 
 fn print_estimates(scenario: &Scenario, terminal: &mut Terminal) -> Result<(), Stop> {
     let assumed = estimates::describe_assumed_load(scenario).join(". ");
-    let lead =
-        format!("An estimate within a factor of two of these is right. The load: {assumed}.");
+    let lead = format!("Compare the estimates with these, which assume this load: {assumed}.");
     print_with_hanging_indent("", &lead, terminal)?;
     for it in estimates::check(scenario, &BTreeMap::new()).map_err(Stop::Usage)? {
-        let text = format!("{}: {}. {}", it.label, it.expected, it.working);
+        let text = format!("{}. {}", it.label, it.working);
         print_with_hanging_indent("  - ", &text, terminal)?;
     }
     Ok(())

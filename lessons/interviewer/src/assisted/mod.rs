@@ -99,7 +99,9 @@ pub fn give_assisted_hint(session: &mut Session, now_ms: i64) -> Result<String, 
             "no run has failed under the current requirements, so there is no fix to show",
         ));
     }
-    session.tell_with_role(now_ms, LineRole::Hint, fixes.join("\n"));
+    // The assistant decides how much of the fixes the candidate hears.
+    let note = format!("Your assistant helped you after run {}.", runs.len());
+    session.tell_with_role(now_ms, LineRole::Hint, note);
     Ok(fixes.join("\n"))
 }
 

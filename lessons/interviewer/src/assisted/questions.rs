@@ -56,7 +56,8 @@ pub fn all_deep_dives(scenario: &'static Scenario, level: Level) -> Vec<GuideQue
     Vec::from_iter(session.iter().flat_map(scenario_deep_dives).map(describe))
 }
 
-/// Returns the questions that fit the design in `text` and the latest run, in groups with a title.
+/// Returns the questions that fit the design in `text` and the latest run, in groups with a title. The most important
+/// ones of a group come first.
 ///
 /// # Errors
 /// Fails if the design is invalid, or if the candidate hasn't begun it.
@@ -73,13 +74,16 @@ pub fn fitting_questions(
         say: say.clone(),
         strong,
     };
-    let deep_dives = scenario_deep_dives(&preview)
-        .filter(|it| it.when.hold(&context))
-        .map(|it| question(&it.say, &it.strong));
-    let mut groups = vec![(
-        "Deep dives, most important first".to_owned(),
-        Vec::from_iter(deep_dives),
-    )];
+    let titles = ["what they drew", "what they left out", "any design"];
+    let mut groups = Vec::from(titles.map(|it| (format!("Deep dives: {it}"), Vec::new())));
+    for it in scenario_deep_dives(&preview).filter(|it| it.when.hold(&context)) {
+        let group = match (it.when.has.is_empty(), it.when.lacks.is_empty()) {
+            (false, true) => 0,
+            (_, false) => 1,
+            (true, true) => 2,
+        };
+        groups[group].1.push(question(&it.say, &it.strong));
+    }
     for phase in Phase::ALL.into_iter().filter(|&it| it >= Phase::HighLevel) {
         let follow_ups =
             possible_follow_ups(session.scenario, phase, session.level, &context, false);
