@@ -828,7 +828,7 @@ onPage(
     interview("--assistant", "read");
     await typeFile(page, design.replace("3 replicas", "5 replicas"));
     await page.evaluate(() => window.kvorum.work.settled());
-    assert.match(interview("--assistant", "read"), /Before: db: .*3 replicas[^]*Now: db: .*5 replicas/);
+    assert.match(interview("--assistant", "read"), /Before: db: .*3 replicas.*\n(.*\n)*- Now: db: .*5 replicas/);
 
     interview("--assistant", "run");
     await page
