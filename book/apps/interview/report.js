@@ -54,7 +54,7 @@
     let interview = first;
     const drafts = app.drafts(first.id);
     drafts.clear("board");
-    const [overview, transcript] = [element("div"), fold("Show the transcript")];
+    const [overview, scores, transcript] = [element("div"), element("div"), fold("Show the transcript")];
     const assistant = div("iv-assistant");
     const checklists = element("div");
     const message = element("p", { role: "status" });
@@ -144,6 +144,8 @@
         fixes.length > 0 ? element("ul", { className: "iv-fixes" }, ...fixes.map(fixItem)) : "",
         fixes_note ? aside(fixes_note) : "",
         ...outline.facts.map(sectionOf),
+      );
+      scores.replaceChildren(
         ...outline.sheets.map(sheetOf),
         ...outline.remarks.map(sectionOf),
         ...listed("What to study next", outline.study.map(studyItem)),
@@ -211,6 +213,7 @@
           : "",
         overview,
         runCount > 0 ? runs : "",
+        scores,
         message,
         hasAnswers ? assistant : "",
         takesReaders ? fold("Add a friend's scores", app.friendForm(opened.rubric, context)) : "",
@@ -237,7 +240,15 @@
     hooks.reportActions?.(assistant, context);
     draw();
     parts.focus(root);
-    if (drawing) app.drawing(board, first.scenario, drawing, signal);
+    if (drawing)
+      app.drawing(board, first.scenario, drawing, signal).then(async (made) => {
+        await made?.state();
+        made?.showRate(first.peak_rate);
+        const built = made?.sketch()?.boxes.find(({ settings }) => settings.parts);
+        if (!built || !first.builds_store) return;
+        board.classList.add("is-open");
+        made?.openStore(built.id);
+      });
 
     /** @param {number} at */
     const showRun = (at) => openRun(at).title.focus();

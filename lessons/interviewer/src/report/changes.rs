@@ -42,10 +42,8 @@ impl AttemptTally {
                 fraction(close, estimates.len()),
             ),
             (
-                "Checks that held in the first run",
-                first
-                    .as_ref()
-                    .and_then(|it| fraction(it.held_count(), it.checks.len())),
+                "The first run",
+                first.as_ref().map(runs::RunOutcome::describe_tally),
             ),
             (
                 "Choices that matched Kvorum's answer",

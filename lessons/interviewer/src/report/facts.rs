@@ -11,6 +11,7 @@ use crate::estimates::{CheckedEstimate, NODES};
 use crate::measure;
 use crate::phase::Phase;
 use crate::session::Session;
+use crate::show_me::{PuzzleOutcome, ShownPuzzle, shown_puzzles};
 use crate::transcript::Event;
 
 /// An estimate that is off by a smaller factor gets no figure for its error.
@@ -219,6 +220,24 @@ pub(super) fn describe_choices(session: &Session) -> Option<ReportSection> {
         summary: sentences.join(" "),
         items: wrong.map(|it| ReportItem::new(it.sentence)).collect(),
     })
+}
+
+pub(super) fn describe_puzzle(puzzle: &ShownPuzzle) -> String {
+    let title = &puzzle.attempt.title;
+    match puzzle.attempt.outcome() {
+        PuzzleOutcome::SolvedAlone => format!("You solved the puzzle \"{title}\" without a hint."),
+        PuzzleOutcome::SolvedWithHints => {
+            format!("You solved the puzzle \"{title}\" after a hint.")
+        }
+        PuzzleOutcome::NotSolved => format!("You didn't solve the puzzle \"{title}\"."),
+        PuzzleOutcome::NotPlayed => format!("You made no move in the puzzle \"{title}\"."),
+    }
+}
+
+pub(super) fn list_puzzles(session: &Session) -> Option<ReportSection> {
+    let puzzles = shown_puzzles(&session.transcript);
+    let items = puzzles.iter().map(describe_puzzle).map(ReportItem::new);
+    ReportSection::list("\"Show me\" puzzles, on the interviewer's store", items)
 }
 
 pub(crate) fn list_hints(session: &Session) -> Option<ReportSection> {

@@ -8,7 +8,7 @@ use kvorum_design::internal::SystemGuarantee;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_quiz::anchor_heading;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::find_unit;
+use kvorum_quiz::internal::path::{UnitStep, find_puzzle, find_unit};
 use serde::{Deserialize, Serialize};
 
 use crate::board_question::asked_questions;
@@ -17,12 +17,14 @@ use crate::measure::{self, RecordedRun};
 use crate::phase::Phase;
 use crate::reader::readings;
 use crate::requirements::Requirements;
-use crate::run_review::{ReviewedRun, reviewed_runs};
+use crate::run_review::{FixHelp, ReviewedRun, reviewed_runs};
 use crate::session::Session;
+use crate::show_me::{PuzzleOutcome, shown_puzzles};
 use crate::transcript::{Claimed, Event};
 use crate::trial::ClaimStatus;
 
 const FIXES_MAX: usize = 3;
+const PUZZLE_PREFIX: &str = "puzzle/";
 /// A reader's score below this, which the rubric calls "hire", is something to practice.
 const PASSING_POINTS: f64 = 3.0;
 
@@ -106,6 +108,8 @@ enum MistakeRank {
     UnmetRequirement,
     /// A reader gave this score.
     LowScore(u8),
+    /// The design failed a requirement, and the candidate got help with it.
+    HelpedRequirement,
     /// A wrong answer to a question of this difficulty. An easy one matters more.
     WrongAnswer(u8),
     FixedRequirement,
@@ -114,7 +118,7 @@ enum MistakeRank {
 
 struct InterviewMistake {
     rank: MistakeRank,
-    /// An ID that leads to a [`FixTopic`].
+    /// An ID that leads to a [`FixTopic`], or a puzzle's ID after [`PUZZLE_PREFIX`].
     subject: String,
     cause: Option<NamedCause>,
     evidence: String,
@@ -211,28 +215,49 @@ fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix
         ),
         None => (&mistake.subject, mistake.evidence.clone(), Vec::new()),
     };
-    let topic = TOPICS
-        .iter()
-        .find(|it| it.id == *subject || it.covers.contains(subject));
-    let topic = topic.or(TOPICS.last())?;
-    let challenge = challenge_outlines()
-        .iter()
-        .find(|it| it.id == topic.challenge);
-    let unit = find_unit(&topic.unit).filter(|_| session.rules().reports_facts);
+    let (title, unit, read, challenge) = match subject.strip_prefix(PUZZLE_PREFIX) {
+        Some(id) => {
+            let (unit, _) = find_puzzle(id)?;
+            let heading = unit.steps.iter().find_map(|it| match it {
+                UnitStep::Section { id } => Some(id),
+                _ => None,
+            })?;
+            (
+                &unit.title,
+                &unit.id,
+                format!("{}#{heading}", unit.page),
+                "",
+            )
+        }
+        None => {
+            let topic = TOPICS
+                .iter()
+                .find(|it| it.id == *subject || it.covers.contains(subject));
+            let topic = topic.or(TOPICS.last())?;
+            (
+                &topic.title,
+                &topic.unit,
+                topic.read.clone(),
+                topic.challenge.as_str(),
+            )
+        }
+    };
+    let challenge = challenge_outlines().iter().find(|it| it.id == challenge);
+    let unit = find_unit(unit).filter(|_| session.rules().reports_facts);
     // An interview without phases took place elsewhere, so Kvorum's clock says nothing about it.
     let entry = mistake
         .entry
         .filter(|_| session.transcript.phase().is_some());
     let moment = entry.and_then(|it| session.transcript.timed_entries().nth(it));
     Some(NextFix {
-        title: &topic.title,
+        title,
         evidence,
         mistakes,
         entry: entry.unwrap_or_default(),
         time: moment.map_or_else(String::new, |it| super::format_clock(it.1)),
-        lesson: topic.read.split('-').next()?.parse().ok()?,
-        read: topic.read.replacen('#', ".html#", 1),
-        section: anchor_heading(&topic.read).unwrap_or_default(),
+        lesson: read.split('-').next()?.parse().ok()?,
+        read: read.replacen('#', ".html#", 1),
+        section: anchor_heading(&read).unwrap_or_default(),
         unit: unit.map(|it| FixUnit {
             id: &it.id,
             number: it.number,
@@ -323,6 +348,22 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             asked.mistake_cause(),
         );
     }
+    for puzzle in shown_puzzles(&session.transcript) {
+        let rank = match puzzle.attempt.outcome() {
+            PuzzleOutcome::SolvedAlone => continue,
+            PuzzleOutcome::NotSolved => WrongAnswer(1),
+            PuzzleOutcome::SolvedWithHints => FixedRequirement,
+            PuzzleOutcome::NotPlayed => Omission,
+        };
+        let subject = format!("{PUZZLE_PREFIX}{}", puzzle.attempt.id);
+        add(
+            rank,
+            &subject,
+            super::facts::describe_puzzle(&puzzle),
+            puzzle.entry,
+            None,
+        );
+    }
     let mut runs = measure::runs(session).into_iter();
     let reviews = reviewed_runs(session);
     let describe_failure = |name: &str| describe_failed_check(&reviews, name);
@@ -337,6 +378,10 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             Event::Tried { .. } if let Some(run) = runs.next() => {
                 let rank = if runs.len() == 0 {
                     UnmetRequirement
+                } else if session.rules().reports_facts
+                    && session.help_after_run(entry) != FixHelp::None
+                {
+                    MistakeRank::HelpedRequirement
                 } else {
                     FixedRequirement
                 };

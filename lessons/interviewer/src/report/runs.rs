@@ -28,13 +28,24 @@ pub(crate) struct RunOutcome {
 }
 
 impl RunOutcome {
-    pub(crate) fn held_count(&self) -> usize {
-        let held = self.checks.iter();
-        held.filter(|it| it.status == ClaimStatus::Held).count()
+    fn count(&self, status: ClaimStatus) -> usize {
+        self.checks.iter().filter(|it| it.status == status).count()
     }
 
+    /// Says how many checks weren't tested too, so that nobody takes those for failures.
     pub(crate) fn describe_tally(&self) -> String {
-        format!("{} of {} checks held", self.held_count(), self.checks.len())
+        let held = format!(
+            "{} of {} checks held",
+            self.count(ClaimStatus::Held),
+            self.checks.len()
+        );
+        match self.count(ClaimStatus::Untested) {
+            0 => held,
+            count => format!(
+                "{held} ({count} not tested, {} failed)",
+                self.count(ClaimStatus::Fell)
+            ),
+        }
     }
 
     fn status(&self, name: &str) -> Option<ClaimStatus> {
@@ -98,7 +109,7 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
     let Some(failed_at) = runs.iter().position(|it| it.status(name) == Some(Fell)) else {
         return last
             .filter(|&it| it != Held)
-            .map(|_| "Not tested, because Kvorum couldn't run what they depend on");
+            .map(|_| "Not tested, which is neither a pass nor a failure");
     };
     // One suggested change can fix several checks, and help with an earlier try still counts.
     let failed = runs[failed_at..]
@@ -112,7 +123,7 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
         Some(Held) if help.contains(&(FixHelp::Fixes, true)) => {
             "Failed, and you fixed them after Kvorum suggested a fix"
         }
-        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix",
+        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix from Kvorum",
         Some(Fell) if runs[0].status(name) == Some(Held) => {
             "Held at first, and failed after you changed the design"
         }
@@ -143,18 +154,12 @@ fn group_by_fate(session: &Session, runs: &[&RunOutcome]) -> Vec<ReportItem> {
             None => groups.push((fate, vec![name])),
         }
     }
-    Vec::from_iter(groups.into_iter().map(|(fate, details)| {
-        ReportItem {
-            text: match details.len() {
-                1 => {
-                    fate.replace(" them", " it")
-                        .replace("they depend", "it depends")
-                        + ":"
-                }
-                _ => format!("{fate}:"),
-            },
-            details,
-        }
+    Vec::from_iter(groups.into_iter().map(|(fate, details)| ReportItem {
+        text: match details.len() {
+            1 => fate.replace(" them", " it") + ":",
+            _ => format!("{fate}:"),
+        },
+        details,
     }))
 }
 
@@ -170,14 +175,26 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
     if all.is_empty() {
         return Vec::new();
     }
-    let twists = session.twist_entries();
-    let twists = twists.map(|it| session.transcript.entries[it].event.question());
+    let twists = session.twist_entries().map(Some);
     let rounds = [None].into_iter().chain(twists).zip(TITLES).enumerate();
-    Vec::from_iter(rounds.map(|(round, (twist, title))| {
+    Vec::from_iter(rounds.map(|(round, (start, title))| {
+        let twist = start.and_then(|it| session.transcript.entries[it].event.question());
         let runs = Vec::from_iter(all.iter().filter(|it| it.round == round));
         let mut sentences =
             Vec::from_iter(twist.map(|it| format!("The interviewer said: \"{it}\"")));
+        if let Some((start, first)) = start.zip(runs.first()) {
+            let between = &session.transcript.entries[start..first.entry];
+            let has_changed = between.iter().any(|it| matches!(it.event, Event::Designed { .. }));
+            sentences.push(match has_changed {
+                true => "You changed your design.".to_owned(),
+                false => "You kept your design.".to_owned(),
+            });
+        }
         sentences.push(match runs[..] {
+            [only] if session.transcript.claim_outcomes_by_run().is_empty() => format!(
+                "Kvorum checked the design after the drill's questions, and {}. That check leaves out a cost within twice the budget.",
+                only.describe_tally()
+            ),
             [] => "The interview moved on before the design ran for this.".to_owned(),
             [only] => format!("The design ran once, and {}.", only.describe_tally()),
             [first, .., last] => format!(
@@ -207,24 +224,22 @@ pub(crate) fn describe_unmet_checks(session: &Session) -> Vec<String> {
         0 => "its last run",
         _ => "its last run, after a twist",
     };
-    let list = |status, verb: &str| {
+    let required = |status| {
         let checks = last.checks.iter();
         let checks = checks.filter(|it| it.is_required && it.status == status);
         let names = Vec::from_iter(checks.map(|it| format!("\"{}\"", it.name)));
-        let count = match names.len() {
-            0 => return None,
-            1 => "1 required check".to_owned(),
-            count => format!("{count} required checks"),
-        };
-        Some(format!(
-            "In {run}, the design {verb} {count}: {}.",
-            names.join(", ")
-        ))
+        let plural = if names.len() == 1 { "" } else { "s" };
+        (!names.is_empty()).then(|| {
+            (
+                format!("{} required check{plural}", names.len()),
+                names.join(", "),
+            )
+        })
     };
     let is_outdated = last.round < session.twist_count();
     let sentences = [
-        list(ClaimStatus::Fell, "failed"),
-        list(ClaimStatus::Untested, "couldn't be tested on"),
+        required(ClaimStatus::Fell).map(|(count, names)| format!("In {run}, the design failed {count}: {names}.")),
+        required(ClaimStatus::Untested).map(|(count, _)| format!("In {run}, the design couldn't be tested on {count}, which doesn't mean that it is wrong.")),
         is_outdated.then(|| "The design didn't run after the last twist.".to_owned()),
     ];
     sentences.into_iter().flatten().collect()

@@ -1,10 +1,11 @@
 //! Tests that the report's facts are what happened in the interview.
 
 use kvorum_interviewer::calls::{self, StoredJournal};
-use kvorum_interviewer::internal::{ReportSection, report_sections};
-use kvorum_interviewer::measure;
+use kvorum_interviewer::internal::{ReportSection, next_fixes, report_sections};
 use kvorum_interviewer::phase::{Level, Phase};
+use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::{measure, scenario};
 use serde_json::json;
 
 use crate::scoring::{cart, drill};
@@ -136,5 +137,29 @@ fn a_second_attempt_is_compared_with_the_last_one_of_its_kind() {
     assert_eq!(
         changes.items[0].text,
         "Estimates that were close enough: 0 of 5 then, and 1 of 5 now."
+    );
+}
+
+#[test]
+fn an_unsolved_puzzle_is_a_fact_and_leads_to_its_unit() {
+    let design = reference_design(scenario::find("kv").unwrap(), 0);
+    let mut candidate = drill("kv", Level::Junior, Phase::DeepDive, &design);
+    candidate.play_until(
+        |it| matches!(it, Step::Ask(say) if say.starts_with("Let's put your design aside")),
+    );
+    candidate.say("Can I have a hint?");
+    candidate.session.end(0).unwrap();
+    let puzzles = section(
+        &candidate.session,
+        "\"Show me\" puzzles, on the interviewer's store",
+    );
+    let fact = &puzzles.items[0].text;
+    assert!(fact.starts_with("You didn't solve"), "{fact}");
+    let fixes = next_fixes(&candidate.session);
+    assert!(
+        fixes
+            .iter()
+            .any(|it| it.evidence == *fact && it.unit.is_some() && !it.section.is_empty()),
+        "{fixes:#?}"
     );
 }
