@@ -90,7 +90,7 @@
 
   const program = ({ printed, more, failure, advice, how_to_test }) => [
     ...(how_to_test
-      ? detailsOf(["Your file printed nothing.", ...how_to_test])
+      ? [element("p", {}, `Your file printed nothing. ${how_to_test.text}`), element("pre", {}, how_to_test.code)]
       : [element("pre", {}, printed || "The program printed nothing.")]),
     ...(more > 0 ? [element("p", {}, `... and ${more} more bytes`)] : []),
     ...(failure ? [verdict(failure, false)] : []),

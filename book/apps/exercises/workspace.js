@@ -55,7 +55,8 @@
       if (told.ends_well) outcome.append(" ", element("a", { href: "#store" }, "Run all of your parts together"));
       if (!told.passed) return;
       host.onPass();
-      if (task.story) outcome.firstElementChild?.after(button("See it run in the store", () => execute("replay")));
+      const watch = button("See it run in the store", () => execute("replay"));
+      if (task.story) outcome.firstElementChild?.after(element("p", {}, watch));
       if (host.isPlanned) outcome.firstElementChild?.after(element("p", {}, window.kvorum.parts.continueLink()));
       else if (host.next)
         outcome.append(element("p", {}, "Next: ", element("a", { href: host.next.href }, host.next.title)));

@@ -1,7 +1,7 @@
 // Finds the parts of the store that the learner has written, and marks them in a picture. The home page uses this too.
 import { drawn, kvorum } from "../kvorum.js";
 
-const TAG = { width: 38, height: 14 };
+const STAR_PATH = "M0-6 1.6-2.2 5.7-1.9 2.6.8 3.5 4.9 0 2.7-3.5 4.9-2.6.8-5.7-1.9-1.6-2.2z";
 
 /** Returns the parts that the learner can write. It runs none of their code. @returns {Promise<WritablePart[]>} */
 export async function loadWritableParts() {
@@ -11,24 +11,24 @@ export async function loadWritableParts() {
   return (await reply).parts;
 }
 
-/** Puts a tag on the upper right corner of a part's chip. @param {Element} chip */
-function addTag(chip) {
-  const x = Number(chip.querySelector("rect")?.getAttribute("width")) - TAG.width - 2;
-  const tag = drawn(
+/** Puts a star on the upper right corner of a part's chip. @param {Element} chip */
+function addStar(chip) {
+  const x = Number(chip.querySelector("rect")?.getAttribute("width")) - 1;
+  const star = drawn(
     "g",
-    { class: "os-own", transform: `translate(${x} ${5 - TAG.height})` },
-    drawn("rect", { ...TAG, rx: 4, style: "fill: var(--fg); stroke: none" }),
-    drawn("text", { x: TAG.width / 2, y: 10.5, style: "font-size: 11px; fill: var(--bg)" }, "yours"),
+    { class: "os-own", transform: `translate(${x} 2)`, role: "img", "aria-label": "your code" },
+    drawn("circle", { r: 8, style: "fill: var(--fg)" }),
+    drawn("path", { d: STAR_PATH, style: "fill: var(--bg)" }),
   );
-  chip.append(tag);
-  if (chip.ariaLabel) chip.ariaLabel = `${chip.ariaLabel} yours`;
+  chip.append(star);
+  if (chip.ariaLabel) chip.ariaLabel = `${chip.ariaLabel}, your code`;
 }
 
 /** Marks the named parts in any picture inside `box`, whenever it is drawn. @param {HTMLElement} box @param {() => string[]} names */
 export function keepOwnPartsMarked(box, names) {
   const mark = () => {
     for (const chip of box.querySelectorAll(".os-chip:not(:has(.os-own))"))
-      if (names().includes(chip.getAttribute("data-part") ?? "")) addTag(chip);
+      if (names().includes(chip.getAttribute("data-part") ?? "")) addStar(chip);
   };
   new MutationObserver(mark).observe(box, { childList: true, subtree: true });
   return mark;

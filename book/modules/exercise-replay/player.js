@@ -68,7 +68,16 @@ export async function play(told) {
     tabs[1].textContent = `Inside ${picture.nameOf(picture.chosen())}`;
     for (const [at, tab] of tabs.entries()) tab.ariaPressed = `${picture.showsNode() === (at === 1)}`;
   };
-  const picture = createStorePicture("Your store", { onUpdate: showTabs });
+  const partNote = element("p", { role: "status" });
+  /** Says what a part does. The chip that stands for several parts lists them. @param {string} name */
+  const onPart = (name) => {
+    const present = store.parts.filter((it) => it.is_present);
+    const part = present.find((it) => it.name === name);
+    partNote.textContent = part ? `${part.title}: ${part.purpose}` : present.map((it) => it.title).join(", ");
+    playback.pause();
+    calls.scrollTop = 0;
+  };
+  const picture = createStorePicture("Your store", { onPart, onUpdate: showTabs });
   picture.mark(Object.fromEntries(told.own_parts.map((it) => [it, "active"])));
   keepOwnPartsMarked(picture.box, () => told.own_parts);
   /** @param {boolean} showsNode */
@@ -86,7 +95,8 @@ export async function play(told) {
   const playback = createPlayback(labels, steps.length, close, (index) => {
     const step = steps[index];
     const cause = index === steps.length - 1 ? describeCause(told) : "";
-    calls.replaceChildren(cause, ...describeCalls(told.replay[index].calls));
+    partNote.textContent = "";
+    calls.replaceChildren(partNote, cause, ...describeCalls(told.replay[index].calls));
     calls.scrollTop = 0;
     const move = picture.show(recording, step, store);
     if (isInside) picture.lookInside(true);
@@ -97,7 +107,14 @@ export async function play(told) {
 
   const stage = element("section", { className: "open-store" }, tabBar, picture.box, div("os-bottom", playback.box));
   const title = element("h2", {}, told.title);
-  const header = element("header", { className: "whiteboard" }, title, iconButton("close", "Close the replay", close));
+  const legend = element("small", {}, "★ Your code");
+  const header = element(
+    "header",
+    { className: "whiteboard" },
+    title,
+    legend,
+    iconButton("close", "Close the replay", close),
+  );
   const dialog = element(
     "dialog",
     { className: "code-replay", ariaLabel: `Replay: ${told.title}` },

@@ -6,8 +6,8 @@ import { play } from "./player.js";
 const TITLE = "Run your whole store";
 
 /** @param {WritablePart} part */
-function describePart({ name, number, title, is_passed }) {
-  const whose = is_passed ? `Your code runs as the ${name}.` : `Kvorum supplies the ${name} until you pass this.`;
+function describePart({ number, title, is_passed }) {
+  const whose = is_passed ? "The store runs your code." : "Kvorum supplies this part until you pass.";
   const link = element(
     "a",
     { href: `#${number}` },

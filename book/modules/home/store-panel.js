@@ -11,6 +11,14 @@ const STORES = [
 
 /** A narrower picture has the inside of a node below the cluster, so that its labels stay readable. */
 const WIDE_PIXELS_MIN = 700;
+/** On a laptop, the picture has to fit the window's height. In a box that is flatter than this, the wide one is larger. */
+const NARROW_HEIGHT_RATIO_MIN = 0.8;
+
+/** @param {HTMLElement} box */
+function prefersNarrow({ clientWidth, clientHeight }) {
+  const isFlat = matchMedia("(width >= 900px)").matches && clientHeight < NARROW_HEIGHT_RATIO_MIN * clientWidth;
+  return clientWidth < WIDE_PIXELS_MIN && !isFlat;
+}
 
 /** Returns the parts that the learner can write. Before their first pass, the static site needn't load the study module. */
 async function loadParts() {
@@ -38,7 +46,7 @@ export function createStorePanel() {
     // The picture reports a module or a server that fails.
     const parts = await loadParts().catch(() => []);
     ownParts = parts.filter((it) => it.is_passed).map((it) => it.name);
-    runLink.textContent = `You wrote ${ownParts.length} of ${parts.length} parts. Run the store on your code`;
+    runLink.textContent = `★ You wrote ${ownParts.length} of ${parts.length} parts. Run the store on your code`;
     runLink.hidden = ownParts.length === 0;
     markOwnParts();
   };
@@ -52,7 +60,7 @@ export function createStorePanel() {
     picture.replaceChildren(box, status);
     try {
       await kvorum.load("apps/challenges/store-challenge.js");
-      await kvorum.mountLearnerStore(box, { store, challengeMarks, isNarrow: picture.clientWidth < WIDE_PIXELS_MIN });
+      await kvorum.mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
       status.remove();
     } catch (error) {
       status.replaceChildren(

@@ -12,7 +12,7 @@ use super::{CliCommand, CommandLine, ProgressOperation, ProgressOptions, command
 const NOT_REPORTS: &[&str] = &[
     // These hold a conversation, or coach the learner. The exit code says whether a check passed.
     "", "learn", "quiz", "speak", "tour", "cluster", "exercise check", "exercise watch", "exercise run",
-    "exercise torture", "exercise clock", "hunt check", "hunt trace", "challenge start", "challenge answer",
+    "exercise replay", "exercise torture", "exercise clock", "hunt check", "hunt trace", "challenge start", "challenge answer",
     "challenge draw", "challenge hint", "challenge puzzle", "challenge reset", "challenge solution", "challenge watch",
     // These print a document, or the user's own data.
     "read", "cheatsheet", "exercise hint", "exercise solution", "hunt hint", "hunt solution", "progress export",

@@ -41,6 +41,8 @@ pub(super) const EXAMPLES: &[(&str, &str, &str)] = &[
     ("exercise solution", "Compare your hash ring with the Python solution", "kvorum exercise solution ring --lang python"),
     ("exercise clock", "Start the clock", "kvorum exercise clock 9.6"),
     ("exercise reset", "Start exercise 2.1 again", "kvorum exercise reset 2.1"),
+    ("exercise replay", "Watch a store repair a replica with your Merkle tree", "kvorum exercise replay merkle"),
+    ("exercise replay", "Run all the parts that you have passed together", "kvorum exercise replay store"),
     ("exercise run", "Step through your last failed check in the browser", "kvorum exercise run 3.4 --play"),
     ("exercise torture", "Test your node with 1,000 seeds", "kvorum exercise torture 3.4 --seeds 1000"),
     ("exercise lint", "Check one exercise in a checkout", "kvorum exercise lint ring --lessons lessons"),

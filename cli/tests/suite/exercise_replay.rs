@@ -187,6 +187,9 @@ fn a_passed_challenge_offers_the_exercise_for_its_part() {
     place.run(&["challenge", "start", "node-joins"]);
     place
         .run(&["challenge", "answer", "Add a hash ring"])
+        .ends_with(0);
+    place
+        .run(&["challenge", "check"])
         .ends_with(0)
         .says("exercise start 2.1");
 }

@@ -25,20 +25,22 @@ pub fn playground_starter(language: Language, has_bindings: bool) -> &'static st
     }
 }
 
-/// Says how to add a test to an exercise's file. Its indented lines are code.
+/// Returns the sentences that say how to add a test to an exercise's file, and the code to add.
 #[must_use]
-pub fn own_test_advice(language: Language) -> &'static str {
-    match language {
-        Language::Python => {
-            "Run executes your file as a program, and shows what it prints. To try your code, add a test at the end of \
-             the file. The checks skip it.\n\n    if __name__ == \"__main__\":\n        print(\"Call your code here\")"
-        }
-        Language::Java => {
-            "Run executes your file as a program, and shows what it prints. To try your code, add a test to the file's \
-             first class. The checks skip it.\n\n    public static void main(String[] args) {\n        \
-             System.out.println(\"Call your code here\");\n    }"
-        }
-    }
+pub fn own_test_advice(language: Language) -> (String, &'static str) {
+    let (place, code) = match language {
+        Language::Python => (
+            "at the end of the file",
+            "if __name__ == \"__main__\":\n    print(\"Call your code here\")",
+        ),
+        Language::Java => (
+            "inside the file's first class",
+            "public static void main(String[] args) {\n    System.out.println(\"Call your code here\");\n}",
+        ),
+    };
+    let text =
+        format!("To try your code, add a test {place}, and press Run. The checks skip that test.");
+    (text, code)
 }
 
 /// Runs an exercise's file as a program. A Java file without a `main` method prints nothing, as a Python file would.

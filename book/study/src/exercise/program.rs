@@ -11,7 +11,8 @@ use super::PageTask;
 pub fn program_json(task: PageTask, language: Language, ran: &Ran, advice: Option<&str>) -> Value {
     let mut told = json!({ "printed": ran.printed, "more": ran.more, "failure": ran.failure, "advice": advice });
     if matches!(task, PageTask::Exercise(_)) && ran.printed.is_empty() && ran.failure.is_none() {
-        told["how_to_test"] = own_test_advice(language).lines().collect();
+        let (text, code) = own_test_advice(language);
+        told["how_to_test"] = json!({ "text": text, "code": code });
     }
     told
 }

@@ -50,6 +50,9 @@ pub struct StepCalls {
 #[derive(Clone, Debug)]
 struct LoggedCall {
     method: String,
+    is_constructor: bool,
+    /// The numbers of its receiver and of the objects among its arguments.
+    objects: Vec<u64>,
     shown: ShownCall,
 }
 
@@ -102,7 +105,16 @@ impl CallLog {
             None => self.counts.push((method.clone(), 1)),
         }
         if self.kept.len() < CALLS_KEPT_MAX {
-            self.kept.push(LoggedCall { method, shown });
+            let arguments = step.with.iter().filter_map(|argument| match argument {
+                Value::Object(number) => Some(*number),
+                _ => None,
+            });
+            self.kept.push(LoggedCall {
+                method,
+                is_constructor: step.method == "new",
+                objects: [step.on].into_iter().chain(arguments).collect(),
+                shown,
+            });
         }
         self.unprinted_lines += reply.more;
         for line in reply.printed.lines() {
@@ -157,16 +169,18 @@ impl CallLog {
         core::mem::replace(self, empty)
     }
 
-    /// Returns the rank of each call among those of its method, counting from 0, with the call's index. Calls about `key`
-    /// come first, and then those with a new result. A call that repeats an earlier one has no rank.
-    fn rank_calls(&self, key: &str) -> Vec<(usize, usize)> {
-        let quoted = format!("\"{key}\"");
+    /// Returns the rank of each call among those of its method, counting from 0, with the call's index. Calls that mention
+    /// one of the `subjects` come first, and then those with a new result. Constructors and repeated calls have no rank.
+    fn rank_calls(&self, subjects: &[&str]) -> Vec<(usize, usize)> {
+        let quoted = Vec::from_iter(subjects.iter().map(|it| format!("\"{it}\"")));
         let (mut calls, mut results) = (BTreeSet::new(), BTreeSet::new());
         let mut preferred = Vec::new();
-        for (index, LoggedCall { method, shown }) in self.kept.iter().enumerate() {
-            if calls.insert((&shown.code, &shown.result)) {
-                let is_new_result = results.insert((method, &shown.result));
-                preferred.push((!shown.code.contains(&quoted), !is_new_result, index));
+        for (index, call) in self.kept.iter().enumerate() {
+            let ShownCall { code, result, .. } = &call.shown;
+            if !call.is_constructor && calls.insert((code, result)) {
+                let is_mentioned = quoted.iter().any(|it| code.contains(it));
+                let is_new_result = results.insert((&call.method, result));
+                preferred.push((!is_mentioned, !is_new_result, index));
             }
         }
         preferred.sort_unstable();
@@ -178,25 +192,64 @@ impl CallLog {
         });
         ranked.collect()
     }
+
+    /// Returns the indices of the calls that created one of the `objects`.
+    fn constructors_of(&self, objects: &[u64]) -> impl Iterator<Item = usize> {
+        let calls = self.kept.iter().enumerate();
+        calls
+            .filter(|(_, it)| it.is_constructor && objects.contains(&it.objects[0]))
+            .map(|(index, _)| index)
+    }
+}
+
+/// Picks the calls to show, with the constructors of their objects, and returns the indices of their parts and of the calls.
+fn pick_calls(logs: &[&CallLog], subjects: &[&str]) -> BTreeSet<(usize, usize)> {
+    let mut ranked = Vec::new();
+    for (part, log) in logs.iter().enumerate() {
+        for (rank, index) in log.rank_calls(subjects) {
+            ranked.push((rank, log.kept[index].shown.result.is_empty(), part, index));
+        }
+    }
+    ranked.sort_unstable();
+    let mut picked = BTreeSet::new();
+    for (.., part, index) in ranked.into_iter().take(CALLS_SHOWN_MAX) {
+        let log = logs[part];
+        let needed = log.constructors_of(&log.kept[index].objects).chain([index]);
+        let mut more = picked.clone();
+        more.extend(needed.map(|index| (part, index)));
+        if more.len() <= CALLS_SHOWN_MAX {
+            picked = more;
+        }
+    }
+    if picked.is_empty() {
+        // The step has only created objects, and one of them is enough.
+        picked.extend(
+            logs.iter()
+                .position(|it| !it.kept.is_empty())
+                .map(|part| (part, 0)),
+        );
+    }
+    picked
 }
 
 impl StepCalls {
-    /// Sums up the logs of all parts. `failed` is the index of the part whose latest call stopped the run.
-    pub(super) fn from_logs(logs: &[CallLog], key: &str, failed: Option<usize>) -> Self {
-        let mut ranked = Vec::new();
-        for (part, log) in logs.iter().enumerate() {
-            for (rank, index) in log.rank_calls(key) {
-                // With several parts, there is no room for every method, and a result says more than a constructor.
-                let is_silent = log.kept[index].shown.result.is_empty();
-                ranked.push((rank, is_silent, part, index));
-            }
-        }
-        ranked.sort_unstable();
-        ranked.truncate(CALLS_SHOWN_MAX);
-        ranked.sort_unstable_by_key(|(.., part, index)| (*part, *index));
-        let shown = ranked.iter();
+    /// Sums up the logs of all parts. If the exercise called `about` has calls, only those are shown. `failed` is the index
+    /// of the part whose latest call stopped the run.
+    pub(super) fn from_logs(
+        logs: &[CallLog],
+        about: Option<&str>,
+        subjects: &[&str],
+        failed: Option<usize>,
+    ) -> Self {
+        let is_main =
+            |log: &&CallLog| about == Some(log.exercise.card.id.as_str()) && !log.kept.is_empty();
+        let sources = logs
+            .iter()
+            .find(is_main)
+            .map_or_else(|| logs.iter().collect(), |it| vec![it]);
+        let picked = pick_calls(&sources, subjects).into_iter();
         let mut shown =
-            Vec::from_iter(shown.map(|(.., part, index)| logs[*part].kept[*index].shown.clone()));
+            Vec::from_iter(picked.map(|(part, index)| sources[part].kept[index].shown.clone()));
         if let Some(latest) = failed.and_then(|part| logs[part].latest.clone()) {
             shown.retain(|it| *it != latest);
             shown.push(ShownCall {
@@ -218,8 +271,17 @@ impl StepCalls {
     }
 }
 
+/// Counts the calls of each method or, if there are several parts, of each file.
 fn summarize(logs: &[CallLog], shows_calls: bool) -> String {
-    let counts = Vec::from_iter(logs.iter().flat_map(|it| &it.counts));
+    let count_all = |log: &CallLog| {
+        let file = log.exercise.card.file(log.language).to_owned();
+        (file, log.counts.iter().map(|(_, count)| count).sum())
+    };
+    let mut counts: Vec<(String, usize)> = match logs {
+        [only] => only.counts.clone(),
+        _ => logs.iter().map(count_all).collect(),
+    };
+    counts.retain(|(_, count)| *count > 0);
     let total: usize = counts.iter().map(|(_, count)| count).sum();
     let list = Vec::from_iter(
         counts

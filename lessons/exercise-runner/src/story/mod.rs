@@ -17,7 +17,8 @@ use serde::Deserialize;
 pub(crate) use self::calls::CallLog;
 pub use self::calls::{ShownCall, StepCalls};
 pub use self::run::{LineObserver, Replay, ReplayStep, ReplayStepKind, StoryPart};
-use crate::catalogue::{Exercise, find};
+use crate::catalogue::Exercise;
+use crate::internal::store_track;
 
 /// The ID of the story that runs several parts together.
 pub const WHOLE_STORE: &str = "store";
@@ -53,6 +54,7 @@ struct StoryStep {
     node: Option<String>,
     badge: Option<String>,
     client: Option<String>,
+    about: Option<String>,
     measure: Option<Measure>,
 }
 
@@ -88,8 +90,10 @@ impl Story {
         found.expect("stories.toml must have the whole store")
     }
 
-    /// Returns each exercise that has a story, with that story, in the order of the course.
+    /// Returns each exercise that has a story, with that story, in the order of the track.
     pub fn with_exercises() -> impl Iterator<Item = (&'static Exercise, &'static Self)> {
-        STORIES.iter().filter_map(|it| Some((find(&it.id)?, it)))
+        store_track()
+            .into_iter()
+            .filter_map(|it| Some((it, Self::for_exercise(it)?)))
     }
 }

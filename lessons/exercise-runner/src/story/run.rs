@@ -218,8 +218,7 @@ impl Story {
             observer,
             facts: BTreeMap::new(),
         };
-        let (started, result) = run.execute(&format!("cluster {}", self.cluster))?;
-        run.observe(&started, result.as_ref());
+        run.execute(&format!("cluster {}", self.cluster))?;
         for step in &self.steps {
             run.play_step(step)?;
             if !run.replay.ends_well() {
@@ -273,19 +272,13 @@ impl StoryRun<'_, '_> {
         let baseline = step
             .measure
             .and_then(|it| self.begin_measuring(it, node.as_deref()));
-        let (mut missed, mut is_within_limit, mut searched) = (None, true, None);
+        let mut missed = None;
         for line in step.script.lines() {
-            if missed.is_some() || self.stop.is_stopped() {
-                break;
+            if missed.is_none() && !self.stop.is_stopped() {
+                missed = Some(self.execute(&self.fill(line))?).filter(|it| !it.ok);
             }
-            let (ran, result) = self.execute(&self.fill(line))?;
-            // The observer's own lookups would count as searches, so it comes last.
-            if let Some(baseline) = &baseline {
-                (is_within_limit, searched) = self.measure(baseline);
-            }
-            self.observe(&ran, result.as_ref());
-            missed = Some(ran).filter(|it| !it.ok);
         }
+        let (is_within_limit, searched) = baseline.map_or((true, None), |it| self.measure(&it));
         let failed = self.take_failure()?;
         // The captions of a measurement describe its figure, and can't explain a line that failed.
         let otherwise = step.otherwise.as_ref();
@@ -311,7 +304,17 @@ impl StoryRun<'_, '_> {
             .stages
             .iter()
             .filter_map(|it| it.with_log(CallLog::take));
-        let calls = StepCalls::from_logs(&Vec::from_iter(logs), &self.replay.story.key, failed);
+        let subjects = Vec::from_iter(
+            [self.replay.story.key.as_str()]
+                .into_iter()
+                .chain(node.as_deref()),
+        );
+        let calls = StepCalls::from_logs(
+            &Vec::from_iter(logs),
+            step.about.as_deref(),
+            &subjects,
+            failed,
+        );
         let badge = match searched {
             Some(_) => Some(self.fill("searches {searched} of {files}")),
             None => step.badge.clone(),
@@ -330,8 +333,8 @@ impl StoryRun<'_, '_> {
         Ok(())
     }
 
-    /// Runs one line. It has no result if the learner's code stopped it.
-    fn execute(&mut self, line: &str) -> Result<(Step, Option<StepResult>), ExerciseError> {
+    /// Runs one line, and shows it to the observer.
+    fn execute(&mut self, line: &str) -> Result<Step, ExerciseError> {
         self.replay.script.push(line.to_owned());
         let (story, number) = (self.replay.story, self.replay.script.len());
         let (step, result) = match self.session.execute_typed(&story.id, number, line) {
@@ -343,13 +346,12 @@ impl StoryRun<'_, '_> {
         // A checker's message may be followed by a diagram.
         let printed = step.printed.lines().next().unwrap_or_default();
         self.facts.insert("result", printed.to_owned());
-        Ok((step, result))
-    }
-
-    fn observe(&mut self, step: &Step, result: Option<&StepResult>) {
         if let Some(cluster) = self.session.cluster() {
-            while_muted(&self.stages, || (self.observer)(step, result, cluster));
+            while_muted(&self.stages, || {
+                (self.observer)(&step, result.as_ref(), cluster)
+            });
         }
+        Ok(step)
     }
 
     /// Looks at the cluster, if it is running, without logging the calls that this makes.
@@ -385,10 +387,8 @@ impl StoryRun<'_, '_> {
         self.inspect(|cluster| match measure {
             Measure::Searches => {
                 let node = node?.parse().ok()?;
-                let count = || Some(storage_usage(cluster, node).ok()?.sstables_searched);
-                // Each measurement makes a few searches of its own, after it has read the counter.
-                let (earlier, later) = (count()?, count()?);
-                Some(Baseline::Searches(node, later + (later - earlier)))
+                let usage = storage_usage(cluster, node).ok()?;
+                Some(Baseline::Searches(node, usage.sstables_searched))
             }
             Measure::Moves => Some(Baseline::Moves(cluster.nodes(), first_replicas(cluster))),
         })
@@ -400,7 +400,6 @@ impl StoryRun<'_, '_> {
             Baseline::Searches(node, before) => {
                 let usage = storage_usage(cluster, *node).ok()?;
                 let searched = usage.sstables_searched.saturating_sub(*before);
-                let searched = searched.min(usage.sstables);
                 let figures = vec![("searched", searched), ("files", usage.sstables)];
                 // A correct filter also has false positives.
                 Some((figures, 2 * searched < usage.sstables, Some(searched)))
