@@ -30,9 +30,9 @@ fn held_interview(scenario: &str) -> Session {
     session
 }
 
-fn store_design(scenario: &str, parts: &str) -> String {
+fn store_design(parts: &str) -> String {
     format!(
-        "scenario = {scenario:?}\narrows = [\"users -> db\"]\n[boxes]\nusers = {{ kind = \"client\" }}\n\
+        "scenario = \"kv\"\narrows = [\"users -> db\"]\n[boxes]\nusers = {{ kind = \"client\" }}\n\
          db = {{ kind = \"store\", parts = [{parts}] }}\n"
     )
 }
@@ -47,12 +47,13 @@ fn run(session: &mut Session, design: &str) -> String {
 fn every_scenarios_result_is_short_and_has_every_verdict() {
     for scenario in scenario::all() {
         let mut session = held_interview(&scenario.id);
-        // All the twists give the most checks, and one machine fails most of them.
+        // All the twists give the most checks, and one copy of the data fails most of them.
         for (words, _) in scenario_twists(scenario) {
             let say = format!("Now a requirement changes. {words}");
             session.record_event(0, Event::Asked { say });
         }
-        let summary = run(&mut session, &store_design(&scenario.id, ""));
+        let design = session.starting_design() + "# Nothing more is drawn.\n";
+        let summary = run(&mut session, &design);
         assert!(summary.len() < SUMMARY_BYTES_LIMIT, "{summary}");
         let claims = measure::runs(&session)[0].claims;
         assert!(claims.iter().any(|it| it.is_refuted()), "{summary}");
@@ -71,10 +72,7 @@ fn every_scenarios_result_is_short_and_has_every_verdict() {
 #[test]
 fn a_part_that_does_not_run_makes_its_checks_not_tested() {
     let mut session = held_interview("kv");
-    let design = store_design(
-        "kv",
-        r#""write-ahead log", "3 replicas", "quantum replication""#,
-    );
+    let design = store_design(r#""write-ahead log", "3 replicas", "quantum replication""#);
     assert!(announce_assisted_twist(&mut session, 0).is_err());
     let reading = describe_assisted_design(&session, &design, None).unwrap();
     assert!(
@@ -96,7 +94,7 @@ fn a_part_that_does_not_run_makes_its_checks_not_tested() {
 fn the_questions_are_about_the_parts_that_were_drawn() {
     let session = held_interview("kv");
     let asked = |parts| {
-        let groups = fitting_questions(&session, &store_design("kv", parts)).unwrap();
+        let groups = fitting_questions(&session, &store_design(parts)).unwrap();
         Vec::from_iter(groups.into_iter().flat_map(|it| it.1).map(|it| it.say))
     };
     let (with, without) = (asked(r#""3 replicas", "quorums""#), asked(r#""Raft""#));
