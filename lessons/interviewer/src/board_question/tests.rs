@@ -1,5 +1,4 @@
 use kvorum_design_check::internal::{FAULT_TABLE, provisionally};
-use kvorum_design_scenarios::internal::methods::*;
 
 use super::experiment::build_question;
 use super::saving::find_affordable_saving;
