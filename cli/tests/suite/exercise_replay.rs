@@ -77,6 +77,7 @@ fn all_parts_run_together_in_both_languages_and_each_is_called() {
     let python = [
         "preference_list",
         "may_contain",
+        "compare",
         "resolve_read",
         "replay",
         "diff",
@@ -88,7 +89,7 @@ fn all_parts_run_together_in_both_languages_and_each_is_called() {
         }
         let mut ran = replay(&place, &ids).ends_with(0).says(WENT_WELL);
         for method in python {
-            ran = ran.says(&format!("{} (", language.convert_identifier(method)));
+            ran = ran.says(&format!("{}(", language.convert_identifier(method)));
         }
     }
 }
