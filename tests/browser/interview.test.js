@@ -253,7 +253,7 @@ onPage(
     await page.locator(".iv-past").waitFor();
     await isAccessible(page);
     await page.getByRole("link", { name: /^Open report/ }).click();
-    await page.locator('.iv-report [data-box="store"]').waitFor();
+    await page.locator(".iv-store .open-store [data-seat]").first().waitFor();
     assert.deepEqual(await report(), before);
     await isAccessible(page);
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download")]);
