@@ -108,7 +108,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
           text: (await call("open", { id })).design.text,
           wants_model: true,
         });
-        await call("check", { id, round: 0, text, provisional: true, defers_search: true });
+        await call("check", { id, round: 0, text, defers_search: true });
       });
       await page.reload();
       await page.locator(".os-own").waitFor();
