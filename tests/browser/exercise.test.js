@@ -108,7 +108,10 @@ for (const [mode, address] of [
     ]);
     if (mode === "served") {
       assert.equal(readFileSync(join(folder, "kvorum-exercises/2.2-jump-hash/jump_hash.py"), "utf8"), SOLUTION);
-      assert.match(kvorum("progress", "--db", record), /2 Consistent Hashing.*\n +exercises: 1 passed, 1 attempted/);
+      assert.match(
+        kvorum("progress", "--db", record),
+        /2: Consistent Hashing\n( .*\n)* +exercises: 1 passed, 1 attempted/,
+      );
     }
 
     await page.reload();
