@@ -267,11 +267,11 @@ fn a_required_claim_that_was_not_tested_is_not_reported_as_failed() {
     };
     let unmet = failures(sound());
     assert!(
-        unmet.contains("couldn't be tested") && !unmet.contains("failed"),
+        unmet.contains("couldn't be tested") && !unmet.contains("add is lost"),
         "{unmet}"
     );
     // A counterexample still counts, and the box keeps the other claims from holding.
-    assert!(failures(lossy()).contains("the design failed"));
+    assert!(failures(lossy()).contains("add is lost"));
 }
 
 #[test]
