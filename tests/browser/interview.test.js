@@ -822,13 +822,19 @@ onPage(
     const [, id, file] = interview("--assistant", "start").match(/ID: (\S+)\nDesign file: (.+)/) ?? [];
     await page.goto(new URL(`?id=${id}`, page.url()).href);
     await boardSettles(page);
-    const design = `scenario = "kv"\narrows = ["users -> db"]\n[boxes]\nusers = { kind = "client" }\ndb = { kind = "store", parts = ["3 replicas"] }\n`;
+    // One small change fixes this design, which keeps the search for a fix short.
+    const design = `scenario = "kv"
+arrows = ["users -> db"]
+[boxes]
+users = { kind = "client" }
+db = { kind = "store", nodes = 57, read = "replica", parts = ["LSM tree", "write-ahead log", "Raft per partition", "zones"] }
+`;
     writeFileSync(file, design);
     await page.locator('[data-box="db"]').waitFor();
     interview("--assistant", "read");
-    await typeFile(page, design.replace("3 replicas", "5 replicas"));
+    await typeFile(page, design.replace("57", "60"));
     await page.evaluate(() => window.kvorum.work.settled());
-    assert.match(interview("--assistant", "read"), /Before: db: .*3 replicas.*\n(.*\n)*- Now: db: .*5 replicas/);
+    assert.match(interview("--assistant", "read"), /Before: db: .*57 nodes.*\n(.*\n)*- Now: db: .*60 nodes/);
 
     interview("--assistant", "run");
     await page
