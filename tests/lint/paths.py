@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RUN_TIME = {
     "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
     "CHANGELOG.md": ["work/"],
+    "bindings/README.md": ["in_cluster.py", "InCluster.java"],
     "bindings/java/README.md": ["target/kvorum-book.jar"],
     "book/README.md": ["target/*"],
     "book/text/architectures.md": ["compare.kv"],
@@ -56,6 +57,7 @@ NOT_OURS = {
 # These documents describe the files that every lesson, exercise or interview scenario has.
 DESCRIBED_FOLDERS = {
     "book/text/writing-scenarios.md": {"lessons/*/interview/*"},
+    "ARCHITECTURE.md": {"lessons/*/exercises/*"},
     "lessons/README.md": {"lessons/[0-9]*", "lessons/*/exercises/*"},
     "lessons/interviewer/README.md": {"lessons/*/interview/*"},
     "lessons/exercise-runner/README.md": {"lessons/[0-9]*"},
