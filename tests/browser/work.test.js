@@ -85,7 +85,7 @@ onPage(
     );
     assert.deepEqual(await readStorage(page), empty);
 
-    await upload(page, sent, /1 design.*1 challenge draft, 3 code files, 1 interview and 1 unfinished drill/);
+    await upload(page, sent, /1 design.*1 challenge draft, 3 code files, 1 interview and 1 unfinished drawing/);
     other("progress import -", await download(page));
     assert.deepEqual(contents(other("progress export")), contents(sent));
     for (const file of [...code, "interviews/kv-1/design.toml"])
@@ -136,7 +136,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await shows(
     page,
     ".work-reset [role=status]",
-    /removed 1 code file and 1 unfinished drill.*import kvorum-before-reset/,
+    /removed 1 code file and 1 unfinished drawing.*import kvorum-before-reset/,
   );
   await page.getByLabel("What to reset").selectOption("");
   await download(page, "Reset");

@@ -63,7 +63,7 @@ pub struct InterviewArgs {
     #[arg(long, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new", "practice", "review", "open", "partner", "export_prompt", "import_reply", "json", "copy_scenario", "LanguageModelArgs"])]
     pub(crate) skill: bool,
     /// A step of the interview that a coding agent holds, by following --skill
-    #[arg(long, value_name = "STEP", value_enum, ignore_case = true, conflicts_with_all = ["phase", "design", "new", "practice", "review", "partner", "export_prompt", "import_reply", "score", "skill", "json", "copy_scenario", "LanguageModelArgs"])]
+    #[arg(long, value_name = "STEP", value_parser = Lenient(clap::builder::EnumValueParser::<AssistantStep>::new()), conflicts_with_all = ["phase", "design", "new", "practice", "review", "partner", "export_prompt", "import_reply", "score", "skill", "json", "copy_scenario", "LanguageModelArgs"])]
     pub(crate) assistant: Option<AssistantStep>,
     /// With --review or --open, print JSON
     #[arg(long)]

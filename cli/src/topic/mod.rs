@@ -72,11 +72,14 @@ pub(crate) fn find_exercise(name: &str) -> Result<&'static Exercise, Stop> {
         [exercise] => return Ok(exercise),
         [] => match exercises_near(name).as_slice() {
             [] => format!("no exercise '{name}'."),
-            near => format!("no exercise '{name}'; did you mean {}?", list(near)),
+            near => format!(
+                "no exercise '{name}'; did you mean {}?",
+                list(near, |card| &card.id)
+            ),
         },
         several => format!(
             "several exercises cover '{name}'; choose one of: {}.",
-            list(several)
+            list(several, |card| &card.title)
         ),
     };
     Err(Stop::Usage(format!(
@@ -84,9 +87,9 @@ pub(crate) fn find_exercise(name: &str) -> Result<&'static Exercise, Stop> {
     )))
 }
 
-fn list(exercises: &[&Exercise]) -> String {
+fn list(exercises: &[&Exercise], name: fn(&Card) -> &String) -> String {
     let cards = exercises.iter().map(|it| &it.card);
-    Vec::from_iter(cards.map(|card| format!("{} ({})", card.number, card.title))).join(", ")
+    Vec::from_iter(cards.map(|card| format!("{} ({})", card.number, name(card)))).join(", ")
 }
 
 fn exercises_where(is_wanted: impl Fn(&Card) -> bool) -> Vec<&'static Exercise> {

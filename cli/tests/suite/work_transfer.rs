@@ -98,7 +98,7 @@ fn all_work_continues_on_another_computer_and_comes_back() {
     let (one, other) = (learner("marmalade"), Place::new());
     import(&other, &export(&one))
         .ends_with(0)
-        .says("1 challenge draft, 1 code file, 1 interview and 1 unfinished drill");
+        .says("1 challenge draft, 1 code file, 1 interview and 1 unfinished drawing");
     assert_eq!(work(&export(&other)), work(&export(&one)));
     assert_eq!(other.read(PYTHON), one.read(PYTHON));
     assert!(

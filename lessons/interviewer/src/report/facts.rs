@@ -61,7 +61,7 @@ fn describe_box(drawn: &DrawnBox) -> ReportItem {
 
 pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
     let design = session.design()?;
-    let (title, outcome) = match runs::recorded_runs(session).last() {
+    let (title, mut outcome) = match runs::recorded_runs(session).last() {
         _ if session.has_given_design() => ("The design that you were given", String::new()),
         Some(last) if !runs::has_untested_change(session, last) => {
             let twist = if last.round > 0 {
@@ -79,6 +79,9 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
             "This version of your design wasn't run against the requirements.".to_owned(),
         ),
     };
+    if session.is_held_by_assistant() {
+        outcome += " Your assistant wrote this design down, and may have replaced or left out parts that Kvorum can't run.";
+    }
     let drawing = design.written_drawing();
     let boxes = drawing.iter().flat_map(|it| &it.boxes).map(describe_box);
     // A box without settings, such as the client, appears only among the arrows.

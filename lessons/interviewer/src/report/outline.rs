@@ -11,6 +11,7 @@ use crate::session::Session;
 
 const IN_REVIEW: &str =
     "Review asks you about each of these units until you answer one of its questions correctly.";
+const NOTHING_TO_ADD: &str = "Kvorum's facts and the scores below point to no topic. Any advice from a reader follows their scores.";
 const NOTHING_TO_PRACTICE: &str =
     "Kvorum has no topic to suggest. It doesn't judge explanations, so have someone read yours.";
 
@@ -185,6 +186,7 @@ pub fn report_outline(session: &Session) -> ReportOutline {
         store: facts::describe_store(session),
         fixes_title: "What to practice",
         fixes_note: match fixes.is_empty() {
+            true if readings.len() > 0 => NOTHING_TO_ADD,
             true => NOTHING_TO_PRACTICE,
             false => IN_REVIEW,
         },

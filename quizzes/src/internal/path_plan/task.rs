@@ -229,7 +229,7 @@ impl Task {
     pub(super) fn drawing() -> Self {
         let texts = [
             "draw your store from memory",
-            "kvorum challenge drill",
+            "kvorum challenge draw",
             "drill.html",
         ];
         Self::new(DRAWING_ID, Activity::Drawing, drills::DRILL_MINUTES, texts)

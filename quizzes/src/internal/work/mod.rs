@@ -84,7 +84,7 @@ impl<'a> WorkKey<'a> {
     fn noun(self) -> Option<&'static str> {
         match self {
             Self::Challenge(_) => Some("challenge draft"),
-            Self::Drill(_) => Some("unfinished drill"),
+            Self::Drill(_) => Some("unfinished drawing"),
             Self::Code(_) => Some("code file"),
             Self::Journal(_) => Some("interview"),
             Self::Drawing => Some("whiteboard draft"),
