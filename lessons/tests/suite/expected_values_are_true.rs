@@ -1,5 +1,6 @@
 //! Tests that a failure's expected value is the right answer, even after the learner's code gave a wrong result that
 //! the judge let pass.
+#![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
 use kvorum::base::rng::Rng;
 use kvorum_lessons::exercise::{

@@ -101,7 +101,7 @@ pub(super) fn mention_cluster_program(
     if let Some(program) = cluster_program(workshop, exercise, language) {
         let path = display_path(&program);
         terminal.print_prose(&format!(
-            "{path} runs your code in a cluster, with the Kvorum package. Its first lines say how to start it."
+            "{path} runs your code in a cluster of the Kvorum package, where breakpoints work. Its first lines say how to start it."
         ))?;
     }
     Ok(())

@@ -11,6 +11,7 @@ use kvorum_lessons::exercise::internal::{
 use kvorum_lessons::exercise::{Exercise, Harness, Language, Workshop};
 
 use super::check::print_failure;
+use super::debug::mention_cluster_program;
 use super::{
     CourseLearner, current_exercise, environment_error, find_exercise, find_solution_file,
 };
@@ -63,6 +64,9 @@ pub(super) fn replay_story(
     let replay = replay.map_err(environment_error)?;
     print_replay(&replay, &files, terminal)?;
     if let (Some(_), [only]) = (story, &exercises[..]) {
+        if !replay.ends_well() {
+            mention_cluster_program(only, harnesses[0].0, workshop, terminal)?;
+        }
         let check = format!("kvorum exercise check {}", only.card.number);
         terminal.suggest_command("Check it:           ", &check)?;
         if replay.ends_well() {
@@ -124,8 +128,8 @@ fn passed_parts(
         Vec::from_iter(exercises.filter(|it| learner.has_passed(&it.card.id) && has_code(it)));
     match passed.is_empty() {
         true => Err(Stop::Usage(format!(
-            "this folder has no code for a part that you have passed; start one with `kvorum exercise start 2.1`. The \
-             parts are {}",
+            "this folder has no code for a part that you have passed. To pass one that you have begun, run `kvorum \
+             exercise check`; to begin one, run `kvorum exercise start 2.1`. The parts are {}",
             list_parts()
         ))),
         false => Ok(passed),

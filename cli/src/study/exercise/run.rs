@@ -3,8 +3,9 @@
 use std::io::Write as _;
 use std::sync::{Arc, Mutex};
 
+use kvorum::script::Step;
 use kvorum_lessons::exercise::{
-    ExerciseError, Happened, Harness, ScriptOutcome, Sheet, Workshop, exercises,
+    ExerciseError, Failure, Happened, Harness, ScriptOutcome, Sheet, Workshop, exercises,
 };
 
 use super::check::print_failure;
@@ -76,12 +77,14 @@ pub(super) fn run_script(
 
 fn print_outcome(name: &str, outcome: &ScriptOutcome, terminal: &mut Terminal) -> Result<(), Stop> {
     for (at, step) in outcome.steps.iter().enumerate() {
-        match step.printed.is_empty() {
+        // The failure's own report explains the line that ended the run.
+        let ended_run = outcome.failure.is_some() && at + 1 == outcome.steps.len();
+        let is_call_failure = |it: &Failure| !matches!(it.happened, Happened::Broken(_));
+        let was_cut_short = ended_run && outcome.failure.as_ref().is_some_and(is_call_failure);
+        match step.printed.is_empty() || was_cut_short {
             true => writeln!(terminal, "{}", printable(&step.source))?,
             false => show_step(terminal, step)?,
         }
-        // The failure's own report explains the line that ended the run.
-        let ended_run = outcome.failure.is_some() && at + 1 == outcome.steps.len();
         if !step.ok && !ended_run {
             show_failure(terminal, name, step)?;
             show_detail(terminal, step)?;
@@ -112,6 +115,10 @@ fn print_outcome(name: &str, outcome: &ScriptOutcome, terminal: &mut Terminal) -
             printable(name)
         )?,
         false => writeln!(terminal, "{BAD}FAILED{BAD:#}  {}", printable(name))?,
+    }
+    let is_checked = |step: &Step| step.expected.is_some() || step.source.starts_with("expect");
+    if outcome.passed() && !outcome.steps.iter().any(is_checked) {
+        terminal.print_prose("The script states no expected result. Add one after an arrow, as in `get cart -> milk`.")?;
     }
     Ok(())
 }

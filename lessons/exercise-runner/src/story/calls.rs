@@ -8,6 +8,7 @@ use crate::catalogue::Exercise;
 use crate::failure::truncate;
 use crate::form::Step;
 use crate::harness::{Raised, Reply};
+use crate::java_file::JavaFile;
 use crate::language::Language;
 use crate::value::Value;
 
@@ -61,6 +62,8 @@ struct LoggedCall {
 pub(crate) struct CallLog {
     exercise: &'static Exercise,
     language: Language,
+    /// The enums that a Java solution returns. It has none for Python.
+    enums: JavaFile,
     /// Whether the calls come from the replay's own measurements, which the cluster didn't need.
     pub(super) is_muted: bool,
     /// The number of calls of each method, in the order of their first calls.
@@ -77,6 +80,10 @@ impl CallLog {
         Self {
             exercise,
             language,
+            enums: match language {
+                Language::Python => JavaFile::default(),
+                Language::Java => exercise.parse_java_starter(),
+            },
             is_muted: false,
             counts: Vec::new(),
             kept: Vec::new(),
@@ -154,7 +161,8 @@ impl CallLog {
         match (answer, self.language) {
             (Ok(Value::Nothing), _) => String::new(),
             (Ok(value), language) => {
-                merge_ellipses(&shorten(value, RESULT_ITEMS_MAX).format_for_report(language))
+                let text = shorten(value, RESULT_ITEMS_MAX).format_for_report(language);
+                self.enums.substitute_enum_constants(&merge_ellipses(&text))
             }
             (Err(Raised::Exception { text, .. }), Language::Python) => format!("raised {text}"),
             (Err(Raised::Exception { text, .. }), Language::Java) => format!("threw {text}"),

@@ -69,7 +69,7 @@ impl Workshop {
                 },
             )
             .replace("{separator}", if cfg!(windows) { ";" } else { ":" })
-            .replace("{jar}", jar.as_deref().unwrap_or("kvorum.jar"))
+            .replace("{jar}", jar.as_deref().unwrap_or("PATH/TO/kvorum.jar"))
     }
 }
 
