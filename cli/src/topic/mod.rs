@@ -69,7 +69,11 @@ pub(crate) fn find_exercise(name: &str) -> Result<&'static Exercise, Stop> {
         return Ok(exercise);
     }
     let problem = match exercises_about(name).as_slice() {
-        [exercise] => return Ok(exercise),
+        [exercise] if !is_only_part_of_a_concept(&exercise.card, name) => return Ok(exercise),
+        near @ [_] => format!(
+            "no exercise '{name}'; did you mean {}?",
+            list(near, |card| &card.id)
+        ),
         [] => match exercises_near(name).as_slice() {
             [] => format!("no exercise '{name}'."),
             near => format!(
@@ -125,6 +129,17 @@ fn mentions(card: &Card, name: &str) -> bool {
     let wanted = stems(name);
     let mut texts = [&card.id, &card.title].into_iter().chain(&card.concepts);
     texts.any(|text| has_all(&stems(text), &wanted))
+}
+
+/// Returns whether `name` matches only some words of a concept, as "tokens" does in "token bucket". That may be a coincidence.
+fn is_only_part_of_a_concept(card: &Card, name: &str) -> bool {
+    let wanted = stems(name);
+    let is_named = [&card.id, &card.title]
+        .iter()
+        .any(|it| has_all(&stems(it), &wanted))
+        || card.concepts.iter().any(|it| stems(it) == wanted)
+        || matches!(look_up(name), TopicLookup::Found(topic) if is_offered_for(card, topic));
+    mentions(card, name) && !is_named
 }
 
 /// Returns whether a unit that teaches `topic` ends with a link to this exercise.

@@ -47,7 +47,7 @@ fn an_ambiguous_or_unknown_topic_lists_the_choices_and_changes_nothing() {
         ("exercise start replication", &["3.1", "3.5"]),
         (
             "exercise start vector-clocks",
-            &["mean 7.1 (Version vectors)"],
+            &["mean 7.1 (version-vector)"],
         ),
         ("exercise start 2.9", &["2.1", "2.3"]),
         ("exercise start merkel", &["8.2"]),
