@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::board_question::{PREPARING, build_predictions};
-use super::design::Design;
 use super::facts::{self, SheetFact};
 use super::measure::{self, OpenPrediction, PosedPrediction};
 use super::phase::Phase;
@@ -16,6 +15,7 @@ use super::requirements::reference_design;
 use super::rubric::{Dimension, MARKS};
 use super::score;
 use super::session::{Session, Step};
+use super::submission::read_submission;
 use super::transcript::Event;
 use super::transcript::line_role::LineRole;
 use super::transcript::record::JournalRecord;
@@ -424,10 +424,11 @@ impl Session {
     ) -> Result<(), InterviewRefusal> {
         self.require_in_progress()?;
         if let Some(text) = text {
-            let design = Design::read(check_length(text, TEXT_BYTES_MAX)?).map_err(|problems| {
-                let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-                InterviewRefusal::invalid(problems.join("\n"))
-            })?;
+            let design =
+                read_submission(check_length(text, TEXT_BYTES_MAX)?).map_err(|problems| {
+                    let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
+                    InterviewRefusal::invalid(problems.join("\n"))
+                })?;
             if design.scenario.id != self.scenario.id {
                 return Err(InterviewRefusal::invalid(format!(
                     "this design is for '{}'; the interview is about '{}'",

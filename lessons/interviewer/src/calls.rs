@@ -52,12 +52,12 @@ use serde_json::{Value, json};
 
 use super::actions::{InterviewRefusal, ModelScore, TEXT_BYTES_MAX, check_length};
 use super::attempt::AttemptRequest;
-use super::design::Design;
 use super::internal::check_journal_version;
 use super::keep::InterviewProgress;
 use super::model::{self, page::ModelTurn};
 use super::phase::{Length, Level, Phase};
 use super::session::Session;
+use super::submission::read_submission;
 use super::transcript::Entry;
 use super::{drawing, report, scenario};
 
@@ -203,7 +203,7 @@ pub fn call(
 }
 
 fn design_validation_json(text: &str) -> Result<Value, InterviewRefusal> {
-    Ok(match Design::read(check_length(text, TEXT_BYTES_MAX)?) {
+    Ok(match read_submission(check_length(text, TEXT_BYTES_MAX)?) {
         Ok(design) => json!({ "problems": [], "drawing": drawing::svg(&design) }),
         Err(problems) => {
             json!({ "problems": problems.iter().map(ToString::to_string).collect::<Vec<_>>() })

@@ -168,8 +168,11 @@ impl<'a> QuestionContext<'a> {
         self.components.get_or_init(list).as_ref()
     }
 
+    /// Returns `None` if the store replicates in a way that Kvorum doesn't run, because its settings are then only defaults.
     fn store(&self) -> Option<&DesignStore> {
-        self.design.as_ref()?.store()
+        let store = self.design.as_ref()?.store()?;
+        let is_known = self.components().is_none_or(|it| !it.is_partly_unknown);
+        is_known.then_some(store)
     }
 
     /// Returns the scenario's reads, or its writes.

@@ -38,7 +38,7 @@ const ESSENTIALS: [(&str, &[&str]); 7] = [
     ("the data size", &["total", "scale"]),
     ("consistency", &["consistency", "priority"]),
     ("availability", &["availability", "priority"]),
-    ("durability", &["durability"]),
+    ("durability", &["durability", "failures"]),
     ("latency", &["latency"]),
     ("the scope", &["scope", "scans", "transactions"]),
 ];

@@ -27,6 +27,7 @@ pub use crate::report::outline::{
     report_json, report_outline, report_sections,
 };
 pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
+pub use crate::submission::read_submission;
 use crate::transcript::rules::{CURRENT_VERSION, journal_version};
 use crate::transcript::{Entry, Event};
 

@@ -86,6 +86,7 @@ pub mod score;
 pub mod session;
 mod show_me;
 mod stepwise_run;
+mod submission;
 pub mod talk;
 pub mod transcript;
 pub mod trial;

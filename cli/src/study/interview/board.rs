@@ -10,6 +10,7 @@ use kvorum_design_check::internal::caption_with_wait;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::design::{Design, Problem};
 use kvorum_lessons::interview::drawing;
+use kvorum_lessons::interview::internal::read_submission;
 use kvorum_lessons::interview::journal::DESIGN;
 use kvorum_lessons::interview::measure::{self, RecordedRun};
 use kvorum_lessons::interview::scenario::Scenario;
@@ -39,7 +40,7 @@ const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to sub
 /// # Errors
 /// Returns every problem in the file, each with its line number.
 pub(super) fn parse_design(text: &str, meant: Option<&Scenario>) -> Result<Design, Vec<Problem>> {
-    let design = Design::read(text)?;
+    let design = read_submission(text)?;
     match meant.filter(|meant| meant.id != design.scenario.id) {
         None => Ok(design),
         Some(meant) => {
@@ -219,9 +220,13 @@ impl InterviewDialog<'_> {
     fn print_validation(&mut self, design: &Result<Design, Vec<Problem>>) -> Result<(), Stop> {
         match design {
             Ok(design) => {
-                let claims = design.claim_sentences().len();
-                let claims = crate::console::numbers::count_with_noun(claims, "claim");
-                let text = format!("The design is valid and has {claims}.");
+                let text = match design.claim_sentences().len() {
+                    0 => "The design is valid.".to_owned(),
+                    claims => format!(
+                        "The design is valid and has {}.",
+                        crate::console::numbers::count_with_noun(claims, "claim")
+                    ),
+                };
                 self.print_styled(GOOD, &text)?;
                 for note in design.unrun_notes() {
                     self.print_with_hanging_indent("  ", Style::new(), &note)?;
@@ -407,7 +412,7 @@ impl InterviewDialog<'_> {
             .map(|claim| match &claim.instead {
                 Some(instead) => format!("{}: {instead}", claim.claim),
                 None => format!(
-                    "{}: No single change to the store fixes this claim.",
+                    "{}: Kvorum found no small change that fixes this.",
                     claim.claim
                 ),
             })

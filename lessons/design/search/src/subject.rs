@@ -13,6 +13,7 @@ use crate::network::{BoxServer, DELIVERY_TIMEOUT};
 use crate::scale::StoreSize;
 use crate::search::FaultRules;
 use crate::shared_runs::simulation_hash;
+use crate::stores::REQUEST_TIMEOUT;
 
 /// The most combinations of choices between arrows that a search follows.
 const ROUTES_MAX: usize = 64;
@@ -465,7 +466,16 @@ impl SearchSubject {
     /// the load run judges latency.
     pub(crate) fn timeout(&self, arrow: ArrowIndex) -> Millis {
         let has_regions = self.graph.regions.count > 1;
-        let least = if has_regions { 400 } else { 100 };
+        // A leaderless store may wait out its own timeout before it tries another replica. A caller that gave up first would
+        // never see the acknowledgment, which would hide a lost write.
+        let mut stores = self.graph.boxes.iter().filter_map(|it| it.as_store());
+        let outlasts_store = self.graph.target(arrow).as_cache().is_none()
+            && stores
+                .any(|it| it.architecture == StoreArchitecture::Leaderless && it.replication > 1);
+        let least = match has_regions || outlasts_store {
+            true => REQUEST_TIMEOUT + 100,
+            false => 100,
+        };
         match self.graph.source(arrow).kind() {
             BehaviorKind::Queue | BehaviorKind::Store => DELIVERY_TIMEOUT,
             _ => millis(self.graph.arrows[arrow].call.timeout).max(least),

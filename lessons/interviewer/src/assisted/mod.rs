@@ -11,6 +11,7 @@ use crate::design::Design;
 use crate::measure;
 use crate::requirements::{reference_design, scenario_twists};
 use crate::session::Session;
+use crate::submission::check_hardware;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
 use crate::transcript::record::JournalRecord;
@@ -31,10 +32,13 @@ impl Session {
                 "the design file has nothing from the candidate yet; write their design into it first",
             ));
         }
-        Design::read_for(self.scenario, check_length(text, TEXT_BYTES_MAX)?).map_err(|problems| {
-            let problems = Vec::from_iter(problems.iter().map(ToString::to_string));
-            InterviewRefusal::invalid(problems.join("\n"))
-        })
+        let design = Design::read_for(self.scenario, check_length(text, TEXT_BYTES_MAX)?);
+        design
+            .and_then(|it| check_hardware(it, text))
+            .map_err(|problems| {
+                let problems = Vec::from_iter(problems.iter().map(ToString::to_string));
+                InterviewRefusal::invalid(problems.join("\n"))
+            })
     }
 }
 

@@ -16,7 +16,7 @@ pub(crate) struct DrawnComponents {
     /// The parts that the candidate didn't choose.
     stand_ins: Vec<&'static str>,
     /// Whether a part that doesn't run could do a missing part's job.
-    is_partly_unknown: bool,
+    pub(super) is_partly_unknown: bool,
 }
 
 impl DrawnComponents {
@@ -33,15 +33,18 @@ impl DrawnComponents {
             let reached = (0..graph.operations.len()).flat_map(|it| graph.reached_boxes(it));
             reached.map(|it| graph.boxes[it].kind().word()).collect()
         };
-        let stand_ins = parts.iter().filter(|it| it.stands_in_for.is_some());
         let mut unrun = graph.boxes[main].unrun.iter();
+        let is_partly_unknown = unrun
+            .any(|it| it.changes_the_store() && it.affects.contains(&CheckSubject::Replication));
+        // What a store does by default says nothing about a protocol that Kvorum doesn't run.
+        let stand_ins = parts
+            .iter()
+            .filter(|it| it.stands_in_for.is_some() || (is_partly_unknown && it.part.is_built_in));
         Some(Self {
             scenario: design.scenario,
             names,
             stand_ins: stand_ins.map(|it| it.part.name.as_str()).collect(),
-            is_partly_unknown: unrun.any(|it| {
-                it.changes_the_store() && it.affects.contains(&CheckSubject::Replication)
-            }),
+            is_partly_unknown,
         })
     }
 

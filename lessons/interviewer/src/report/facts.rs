@@ -1,12 +1,16 @@
 //! States what Kvorum observed in the conversation. Each statement comes from the journal, and none judges an explanation.
 
+use std::collections::BTreeSet;
+
 use kvorum_design::internal::{DrawnBox, PARTS_SETTING};
 use kvorum_design_scenarios::internal::methods::*;
+use kvorum_estimator::Catalog;
 
 use super::outline::{ReportItem, ReportSection};
 use super::{find_overruns, format_clock, hints_received, runs};
 use crate::board_question::asked_questions;
 use crate::cost::read_estimate;
+use crate::design::Design;
 use crate::estimates::{CheckedEstimate, NODES};
 use crate::measure;
 use crate::phase::Phase;
@@ -59,6 +63,38 @@ fn describe_box(drawn: &DrawnBox) -> ReportItem {
     }
 }
 
+/// Returns the entries of a design's stores that Kvorum can't run, and that would make one another store.
+fn unrun_entries(design: &Design) -> Vec<String> {
+    let graph = design.to_graph(Catalog::built_in()).ok();
+    let unrun = graph
+        .iter()
+        .flat_map(|it| &it.boxes)
+        .flat_map(|it| &it.unrun);
+    Vec::from_iter(
+        unrun
+            .filter(|it| it.changes_the_store())
+            .map(|it| format!("'{}'", it.entry)),
+    )
+}
+
+/// Names the parts that the candidate dropped because they don't run, so that nobody takes a stand-in's results for theirs.
+fn describe_withdrawn_parts(session: &Session, last: &Design) -> Option<String> {
+    let earlier = session.transcript.events().filter_map(|event| match event {
+        Event::Designed { text } => session.read_design(text),
+        _ => None,
+    });
+    let mut withdrawn = BTreeSet::from_iter(earlier.flat_map(|it| unrun_entries(&it)));
+    for kept in unrun_entries(last) {
+        withdrawn.remove(&kept);
+    }
+    (!withdrawn.is_empty()).then(|| {
+        format!(
+            "An earlier version had entries that Kvorum can't run, so no result is about them: {}.",
+            Vec::from_iter(withdrawn).join(", ")
+        )
+    })
+}
+
 pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
     let design = session.design()?;
     let (title, mut outcome) = match runs::recorded_runs(session).last() {
@@ -97,6 +133,7 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
         ReportItem::new(format!("Arrows: {}", Vec::from_iter(arrows).join(", ")))
     }));
     items.extend(design.unrun_notes().into_iter().map(ReportItem::new));
+    items.extend(describe_withdrawn_parts(session, &design).map(ReportItem::new));
     Some(ReportSection {
         title: match title {
             "" if session.scenario.designs_store() => "Your store",

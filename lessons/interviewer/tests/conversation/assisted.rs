@@ -114,3 +114,41 @@ fn the_scripted_interviewer_stays_silent() {
     session.advance(0);
     assert_eq!(session.transcript, before);
 }
+
+#[test]
+fn unknown_hardware_is_rejected_before_it_costs_a_run() {
+    let design = store_design("\"wal\"").replace("parts =", "hardware = \"4 TB\", parts =");
+    let refusal = submit_assisted_design(&mut held_interview("kv"), 0, &design).unwrap_err();
+    assert!(
+        refusal
+            .message
+            .starts_with("line 5: db: there is no hardware profile '4 TB'"),
+        "{refusal:?}"
+    );
+    assert!(kvorum_interviewer::internal::read_submission(&design).is_err());
+    assert!(kvorum_interviewer::internal::read_submission(&design.replace("4 TB", "NVMe")).is_ok());
+}
+
+#[test]
+fn a_protocol_that_does_not_run_is_neither_described_by_defaults_nor_forgotten() {
+    let mut session = held_interview("kv");
+    let chain = store_design("\"wal\", \"hash slots\", \"3 replicas\", \"chain replication\"");
+    let groups = fitting_questions(&session, &chain).unwrap();
+    for question in groups.iter().flat_map(|it| &it.1) {
+        let is_about_default = ["You use last-write-wins", "R + W"]
+            .iter()
+            .any(|it| question.say.contains(it));
+        assert!(!is_about_default, "{}", question.say);
+    }
+    for design in [chain.clone(), chain.replace("chain replication", "raft")] {
+        submit_assisted_design(&mut session, 0, &design).unwrap();
+    }
+    let store = kvorum_interviewer::internal::report_sections(&session).remove(0);
+    assert!(
+        store
+            .items
+            .iter()
+            .any(|it| it.text.ends_with("them: 'chain replication'.")),
+        "{store:?}"
+    );
+}

@@ -163,3 +163,22 @@ fn an_unsolved_puzzle_is_a_fact_and_leads_to_its_unit() {
         "{fixes:#?}"
     );
 }
+
+#[test]
+fn a_question_about_the_failures_to_survive_covers_durability() {
+    let mut candidate = drill("kv.never-stale", Level::Senior, Phase::Requirements, "");
+    for question in [
+        "How much traffic is there?",
+        "How much data is there?",
+        "How stale can a read be?",
+        "How available must it be?",
+        "Which failures must a write survive?",
+    ] {
+        candidate.say(question);
+    }
+    let asked = section(&candidate.session, "What you asked about");
+    assert!(
+        !asked.summary.contains("no question about durability"),
+        "{asked:?}"
+    );
+}
