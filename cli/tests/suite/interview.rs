@@ -124,7 +124,7 @@ fn a_puzzle_is_played_in_the_deep_dive_and_resumes_with_its_moves() {
     // A part that doesn't run rules out the questions that need runs of the design.
     place.write(
         "kv.toml",
-        "scenario = 'kv'\narrows = ['users -> db']\nboxes = { users = {}, db = { parts = ['chain replication'] } }",
+        "scenario = 'kv'\narrows = ['users -> db']\nboxes = { users = {}, db = { parts = ['3 replicas', 'background fsync'] } }",
     );
     let args = ["interview", "--phase", "deep-dive", "--design", "kv.toml"];
     let said = "The replicas handle that write.\n\nThe store handles that read.\n\nYes.\n\n/play\ncut A\n/stop\n";

@@ -6,7 +6,7 @@ use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::internal::{Story, StoryPart, WHOLE_STORE, take_printed_lines};
 use kvorum_lessons::exercise::lint::lint_embedded;
 use kvorum_lessons::exercise::{
-    DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text,
+    DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text, exercises,
 };
 use kvorum_quiz::AttemptKind;
 use kvorum_stage::{Declined, read};
@@ -145,7 +145,11 @@ fn check_solution(
 fn replay_store(texts: &Value) -> Result<Value, Declined> {
     let harness = Arc::new(Mutex::new(Harness::embedded(PYODIDE)));
     let mut parts = Vec::new();
-    for (exercise, _) in Story::with_exercises() {
+    // This worker doesn't load the path, so it can't ask for the order of the track.
+    for exercise in exercises()
+        .iter()
+        .filter(|it| Story::for_exercise(it).is_some())
+    {
         if let Some(text) = texts.get(&exercise.card.id) {
             parts.push(StoryPart::from_text(exercise, &harness, code_text(text)?));
         }
