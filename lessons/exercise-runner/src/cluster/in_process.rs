@@ -5,6 +5,7 @@
 //! objects. Its arguments and result are JSON, in the form that the harness uses.
 
 use std::collections::BTreeMap;
+use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kvorum::Error;
@@ -25,7 +26,8 @@ pub(super) struct InProcessSolution {
     /// The cluster setting that received the solution.
     setting: &'static str,
     language: Language,
-    host: Arc<dyn PartObject>,
+    /// A binding discards its cluster after a panic. The wrapper keeps `Stage` unwind safe, as it was released.
+    host: AssertUnwindSafe<Arc<dyn PartObject>>,
     stop: Stop,
     objects: Mutex<Objects>,
 }
@@ -64,7 +66,7 @@ impl InProcessSolution {
         Self {
             setting,
             language,
-            host,
+            host: AssertUnwindSafe(host),
             stop,
             objects: Mutex::default(),
         }
