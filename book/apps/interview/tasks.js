@@ -185,7 +185,7 @@
     return {
       title: `Self-assessment: ${review.name}`,
       body: [
-        review.score && !review.counts && review.score.source !== "self"
+        review.score && review.score.source !== "self" && (!review.counts || review.score.source === "model")
           ? app.score({ ...review.score, evidence: [] })
           : "",
         form.box,
