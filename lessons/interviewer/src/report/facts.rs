@@ -77,7 +77,7 @@ fn unrun_entries(design: &Design) -> Vec<String> {
     )
 }
 
-/// Names the parts that the candidate dropped because they don't run, so that nobody takes a stand-in's results for theirs.
+/// Names the parts that the candidate dropped because they don't run, so that nobody credits them with the results.
 fn describe_withdrawn_parts(session: &Session, last: &Design) -> Option<String> {
     let earlier = session.transcript.events().filter_map(|event| match event {
         Event::Designed { text } => session.read_design(text),
@@ -115,6 +115,9 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
             "This version of your design wasn't run against the requirements.".to_owned(),
         ),
     };
+    if let Some(withdrawn) = describe_withdrawn_parts(session, &design) {
+        outcome += &format!(" {withdrawn}");
+    }
     if session.is_held_by_assistant() {
         outcome += " Your assistant wrote this design down, and may have replaced or left out parts that Kvorum can't run.";
     }
@@ -133,7 +136,6 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
         ReportItem::new(format!("Arrows: {}", Vec::from_iter(arrows).join(", ")))
     }));
     items.extend(design.unrun_notes().into_iter().map(ReportItem::new));
-    items.extend(describe_withdrawn_parts(session, &design).map(ReportItem::new));
     Some(ReportSection {
         title: match title {
             "" if session.scenario.designs_store() => "Your store",

@@ -214,7 +214,7 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
     }))
 }
 
-/// Returns the sentences that stand beside any reader's scores: what the last run didn't confirm.
+/// Says what the last run didn't confirm. The report shows this next to any reader's scores.
 pub(crate) fn describe_unmet_checks(session: &Session) -> Vec<String> {
     let Some(last) = recorded_runs(session).pop() else {
         let is_expected = !session.is_drill();

@@ -124,15 +124,18 @@ fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
         _ => "bottleneck",
     };
     let name = graph.boxes[graph.find_box(&limit.id)?].name();
+    // Disks that are fuller than the scenario allows aren't a bottleneck yet.
+    let mut why = match is_full && limit.utilization <= 1.0 {
+        true => example.why.clone(),
+        false => limit.sentence.clone(),
+    };
+    // A lack of space doesn't explain slow reads.
+    if is_full && load.is_overloaded() {
+        why += " The design also gets more requests than its machines can serve.";
+    }
     (is_full || load.is_overloaded()).then(|| NamedCause {
         name: format!("Too little capacity in \"{name}\""),
-        // Disks that are fuller than the scenario allows aren't a bottleneck yet.
-        why: if is_full && limit.utilization <= 1.0 {
-            &example.why
-        } else {
-            &limit.sentence
-        }
-        .clone(),
+        why,
         topic: topic.to_owned(),
     })
 }
