@@ -668,7 +668,7 @@ fn a_finished_store_from_the_earlier_order_keeps_every_part() {
             let challenge = learner.open(id);
             let opening = progress.opening_design(&challenge);
             assert_eq!(opening.origin, DesignOrigin::Solved);
-            assert!(opening.changes[0].contains("caught up"), "{id}");
+            assert!(opening.changes[0].contains("haven't played"), "{id}");
             assert_eq!(missed(&challenge, &opening.text), [""; 0], "{id}");
         });
     }

@@ -147,8 +147,8 @@ pub(super) fn parse_units(lesson: &LessonSource) -> Result<Vec<Unit<'_>>, PathEr
         return Err(lesson.error(unit.line, missing_follow_up(&unit)));
     }
     match parser.finished.last_mut() {
-        Some(last) if parser.has_summary => last.deep_dives = deep_dive_anchors(&lesson.text),
-        _ => return Err(lesson.omission("no unit shows the summary; add {{#summary}} to one")),
+        Some(last) => last.deep_dives = deep_dive_anchors(&lesson.text),
+        None => return Err(lesson.omission("the essentials have no unit; add {{#unit ID}}")),
     }
     Ok(parser.finished)
 }

@@ -182,7 +182,7 @@ fn every_step_of_the_essentials_must_be_in_a_unit() {
 }
 
 #[test]
-fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_once() {
+fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_at_most_once() {
     let taken = "{{#unit ring";
     rejects(&[("{{#unit leader", taken)], taken, "has the ID 'ring'");
     let message = "unit 'leader' has no follow-up";
@@ -194,7 +194,6 @@ fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_once()
     let message = "unit 'regions' has no follow-up";
     rejects(&[("{{#follow-up 1384086f", "")], "{{#unit regions", message);
     let summary = "{{#summary}}";
-    rejects(&[(summary, "")], ESSENTIALS, "no unit shows the summary");
     let twice = format!("{summary}\n{summary}");
     rejects(&[(summary, &twice)], summary, "already on the path");
 }

@@ -4,7 +4,7 @@ use kvorum_design::internal::PARTS_SETTING;
 
 use super::StoreChallenge;
 use super::answer::answer_in;
-use super::course::{CourseStage, build_model};
+use super::course::{COURSE, CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::first_unmet;
 use super::hint::find_answer;
@@ -50,11 +50,15 @@ fn catch_up(
         let note = "Your earlier design had settings instead of parts, so its store now has the parts of the course so far. The challenge that you passed still has that design.";
         return Ok((model_with_name(path, earlier.id())?, vec![note.to_owned()]));
     }
-    let mut design = earlier.clone();
+    let (mut design, mut given_up) = (earlier.clone(), Vec::new());
     let passed = path.iter().take_while(|it| it.id != passed_id).count();
     let missed = path.iter().enumerate();
     for (index, stage) in missed.filter(|it| it.0 > passed || it.1.came_after(passed_id)) {
         let is_met = |it: &StoreDesign| first_unmet(&stage.new_goals(), it).is_none();
+        given_up.extend(stage.gives_up.iter().map(|it| {
+            let goal = &COURSE.goals[it].text;
+            format!("\"{}\" gave up the requirement \"{goal}\".", stage.title)
+        }));
         if !is_met(&design) {
             design.answer(&stage.answers[0].0, &stage.id);
         }
@@ -67,8 +71,10 @@ fn catch_up(
     if !changes.is_empty() {
         changes.insert(
             0,
-            "This store has caught up with the challenges in between.".to_owned(),
+            "Kvorum gave your store the parts from the challenges that you haven't played."
+                .to_owned(),
         );
+        changes.append(&mut given_up);
     }
     Ok((design, changes))
 }

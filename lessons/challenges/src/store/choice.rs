@@ -1,5 +1,6 @@
 //! The questions in `data/store-course.toml`, and the comparison of a reply with their choices.
 
+use kvorum_design::internal::phrase_key;
 use serde::{Deserialize, Serialize};
 
 use super::course::COURSE;
@@ -131,6 +132,10 @@ pub(super) fn standing_choices() -> &'static [Choice] {
 
 /// Returns the standing choice that a reply starts with, or is a part of.
 pub(super) fn match_standing_choice(reply: &str) -> Option<&'static Choice> {
+    // "Hints" is the usual short name of hinted handoff, although "hint" asks for help.
+    if reply.trim_end_matches(['.', '!', ' ']).ends_with('s') && phrase_key(reply).is_some() {
+        return None;
+    }
     let said = key_words(reply);
     let mut fitting = standing_choices().iter().filter(|it| {
         let own = key_words(&it.text);

@@ -141,7 +141,7 @@ impl CourseStage {
         } else {
             let quoted = Vec::from_iter(unknown.iter().map(|it| format!("\"{it}\"")));
             let ignored = join_with_and(&quoted);
-            format!("Kvorum didn't understand {ignored}, so it would only {change}.")
+            format!("Kvorum would {change}, and leave out {ignored}.")
         };
         let intent = PendingQuestion {
             answer: words.to_owned(),

@@ -284,7 +284,7 @@ impl StoreChallenge {
         lacking.retain(|it| !it.is_built_in && !design.has(&it.name));
         let titles = Vec::from_iter(lacking.iter().map(|it| it.title.clone()));
         (!titles.is_empty()).then(|| format!(
-            "Your store passes in another way. The sentence for the interview describes the course's choice: {}.",
+            "Your answer works too. At this step, the course's own store gets: {}.",
             join_with_and(&titles)
         ))
     }

@@ -340,7 +340,17 @@ pub(crate) fn companion_notes(added: &[&PartSpec], answer: &str) -> Vec<String> 
 }
 
 pub(super) fn split_clauses(answer: &str) -> Vec<Vec<String>> {
-    kvorum_design::internal::split_clauses(answer, &VOCABULARY.spellings)
+    // Unless it follows a number, a percent sign is the remainder operator.
+    let mut text = String::new();
+    for piece in answer.split_inclusive('%') {
+        match piece.strip_suffix('%') {
+            Some(before) if !before.trim_end().ends_with(|it: char| it.is_ascii_digit()) => {
+                text += &format!("{before} mod ");
+            }
+            _ => text += piece,
+        }
+    }
+    kvorum_design::internal::split_clauses(&text, &VOCABULARY.spellings)
 }
 
 impl Mentions {

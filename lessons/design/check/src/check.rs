@@ -1,6 +1,7 @@
 //! Decides which runs a claim needs, and combines their results.
 
 use core::fmt::Debug;
+use std::collections::BTreeSet;
 
 use kvorum_design::internal::SystemGuarantee::*;
 use kvorum_design::internal::{
@@ -442,8 +443,9 @@ pub(crate) fn search(
         }
     }
     let faults = found.faults.keys().filter(|it| **it != FaultClass::Quiet);
-    let mut groups = Vec::from_iter(faults.map(|it| it.row().group));
-    groups.dedup();
+    let mut seen = BTreeSet::new();
+    let groups = faults.map(|it| it.row().group);
+    let groups = Vec::from_iter(groups.filter(|it| seen.insert(*it)));
     let tried = if groups.is_empty() {
         "without failures".to_owned()
     } else {

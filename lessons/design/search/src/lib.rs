@@ -55,6 +55,6 @@ pub mod internal {
         FaultRules, RefutingPlan, SearchStage, SystemCounterexample, SystemFinding, search_system,
     };
     pub use crate::store_scripts::StorePosition;
-    pub use crate::story::names::server_name_prefix;
+    pub use crate::story::names::node_name_prefix;
     pub use crate::story::{StoryKind, StoryStep};
 }

@@ -480,19 +480,32 @@ pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
         parts.extend(phrase.map(|it| format!("{it} in {}", name(&before.id))));
         // A list of parts can also hold settings, such as "R=1", and a fix may depend on dropping them.
         let [listed, kept] = [before, after].map(|it| it.settings.text("parts"));
-        let dropped = listed
-            .split(',')
-            .map(str::trim)
-            .filter(|it| change.is_some() && it.contains('=') && !kept.contains(it));
+        // Editing a list writes out the settings that its entries stand for, and most of those don't change.
+        let open = |without: &str| {
+            let mut opened = old.clone();
+            let entries = Vec::from_iter(listed.split(',').filter(|it| it.trim() != without));
+            opened.boxes[index].settings.set("parts", entries.join(","));
+            opened.open_store(&before.id).ok()?;
+            Some(opened.boxes.swap_remove(index).settings)
+        };
+        let implied = (listed != kept).then(|| open("")).flatten();
+        let is_overridden = |entry: &str| {
+            implied.as_ref().zip(open(entry)).is_none_or(|(all, rest)| {
+                all.iter().any(|(name, value)| {
+                    name != "parts"
+                        && rest.get(name) != Some(value)
+                        && after.settings.get(name) != Some(value)
+                })
+            })
+        };
+        let dropped = listed.split(',').map(str::trim).filter(|it| {
+            change.is_some() && it.contains('=') && !kept.contains(it) && is_overridden(it)
+        });
         let dropped = Vec::from_iter(dropped.map(|it| format!("\"{it}\"")));
-        // Editing a list writes out the settings that a name such as "Cassandra" stands for, but those don't change.
-        let mut opened = old.clone();
-        let implied =
-            (listed != kept && dropped.is_empty() && opened.open_store(&before.id).is_ok())
-                .then(|| &opened.boxes[index].settings);
         let is_implied = |name: &String| {
             let value = after.settings.get(name);
-            !before.settings.contains_key(name) && implied.is_some_and(|it| it.get(name) == value)
+            !before.settings.contains_key(name)
+                && implied.as_ref().is_some_and(|it| it.get(name) == value)
         };
         parts.extend((!dropped.is_empty()).then(|| {
             format!(

@@ -32,7 +32,7 @@ fn an_outage_names_what_the_request_could_not_reach() {
         (
             "no put is refused",
             "architecture = 'primary'",
-            "needs the primary, db #2, which is on the other side",
+            "needs the primary, db node n2, which is on the other side",
             "1 of",
         ),
         (
@@ -68,7 +68,7 @@ fn a_lost_write_names_the_replicas_that_had_it() {
         (
             "durable",
             "write = 1",
-            "only db #1 had v2 when it was destroyed",
+            "only db node n1 had v2 when it was destroyed",
             "no leader",
         ),
         (
@@ -80,7 +80,7 @@ fn a_lost_write_names_the_replicas_that_had_it() {
         (
             "durable",
             "architecture = 'primary'",
-            "became the primary without v2, which only db #1 had",
+            "became the primary without v2, which only db node n1 had",
             "zone",
         ),
         (
@@ -129,7 +129,7 @@ fn a_stale_read_names_the_replicas_that_it_asked() {
         (
             fresh,
             "write = 1",
-            "asked db #1 and db #3, and only db #2 had v2. With R = 2, W = 1 and N = 3",
+            "asked db node n1 and db node n3, and only db node n2 had v2. With R = 2, W = 1 and N = 3",
             "no leader",
         ),
         (fresh, "sloppy = true", "Fallback nodes had counted", "R = "),

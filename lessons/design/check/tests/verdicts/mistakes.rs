@@ -49,7 +49,7 @@ fn a_crash_between_two_writes_leaves_the_stores_apart() {
         &graph,
         "stores agree",
         &[
-            "raft #2 acknowledges v2",
+            "raft node n2 acknowledges v2",
             "api #2 crashes",
             "raft has v2, but etcd has v1",
         ],

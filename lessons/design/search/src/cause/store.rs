@@ -241,6 +241,10 @@ impl<'a> StoreInquiry<'a> {
                         "{name} replicates asynchronously between regions, and no other region had {lost} yet"
                     )
                 }
+                _ if self.used_fallbacks(written) => format!(
+                    "{}, so every copy of {lost} could be on the side that was destroyed",
+                    rule?
+                ),
                 [] => format!(
                     "{}, and no replica had {lost} when they were destroyed",
                     rule?

@@ -9,9 +9,14 @@ use crate::executor::Millis;
 use crate::faults::LastingFault::{Crash, Destroy, Isolate, Lag, Skew};
 use crate::network::BoxServer;
 
-/// Returns the text before the number of one of a box's servers. It keeps that number apart from one in the box's name.
+/// Returns the text before the number of a store's node, whose name ends as it does in scripts and pictures.
 #[must_use]
-pub fn server_name_prefix(name: &str) -> String {
+pub fn node_name_prefix(store: &str) -> String {
+    format!("{store} node n")
+}
+
+/// Returns the text before the number of one of a box's servers. It keeps that number apart from one in the box's name.
+fn server_name_prefix(name: &str) -> String {
     match name.ends_with(|it: char| it.is_ascii_digit()) {
         true => format!("{name} instance #"),
         false => format!("{name} #"),
@@ -129,6 +134,7 @@ impl Storyteller<'_> {
             BehaviorKind::Client => format!("User {number}{region}"),
             _ if self.subject.servers[server.index].len() == 1 => name.to_owned(),
             _ if self.is_undrawn(server) => format!("Undrawn node n{number}"),
+            BehaviorKind::Store => format!("{}{number}{region}", node_name_prefix(name)),
             _ => format!("{}{number}{region}", server_name_prefix(name)),
         }
     }

@@ -40,7 +40,7 @@ use crate::finding::{ExampleRun, FaultFootprint};
 use crate::verdict::{
     CheckResult, CounterexampleStep, RefutingRun, SYSTEM_FAULT_PREFIX, StoreMoment,
 };
-use kvorum_design_search::internal::server_name_prefix;
+use kvorum_design_search::internal::node_name_prefix;
 
 pub const SCALE_NOTE: &str = "These runs use a few nodes in one region, and scale sizes and times down: kilobytes stand for gigabytes, and a day takes about a minute.";
 /// The number of seeds in a full check.
@@ -330,7 +330,7 @@ impl StoreRequirement {
 
 /// The picture of an open store names the nodes as a script does.
 fn name_nodes_as_in_script(text: &str, store: &str) -> String {
-    text.replace(&server_name_prefix(store), "n")
+    text.replace(&node_name_prefix(store), "n")
 }
 
 impl RequirementResult {

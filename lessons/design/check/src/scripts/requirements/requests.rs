@@ -358,7 +358,9 @@ impl StoreRun<'_> {
         };
         self.add_badge(badge);
         let remark = match lost(&result) {
-            Some((device, _)) => format!("The {device}'s edit is lost."),
+            Some((device, item)) => {
+                format!("The {device} had added {item}, and that edit is lost.")
+            }
             None if self.count_versions(&result) > 1 => {
                 "They come as two siblings, which the client merges.".to_owned()
             }
