@@ -111,6 +111,37 @@ onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#uni
   assert.deepEqual(await violations(page), []);
 });
 
+onPage(
+  "typed words are sent by the main button, and survive Teach me",
+  `${LESSON}#unit-replicas`,
+  PHONE,
+  async (page) => {
+    const field = page.getByRole("textbox", { name: "Your answer" });
+    await field.fill("keep three copies");
+    await page.getByRole("button", { name: "Teach me" }).click();
+    await page.getByRole("button", { name: "Back", exact: true }).click();
+    assert.equal(await field.inputValue(), "keep three copies");
+    assert.equal(await pressMain(page), "Try it");
+    await shows(page, ".challenge-lead h2", "That fixes it");
+  },
+);
+
+onPage("the two-hour path starts on the home page, and has an ending", "index.html", PHONE, async (page) => {
+  await page.getByRole("link", { name: "I only have two hours" }).click();
+  await shows(page, ".path-unit", "Skipped");
+  await page.evaluate(async () => {
+    const { study } = window.kvorum;
+    for (const { id: unit } of (await study("path")).units.filter(({ is_short }) => is_short)) {
+      const { id, seed } = (await study("next", { mode: "unit", unit })).question;
+      await study("answer", { id, seed, answer: null });
+    }
+  });
+  await page.goto(`${server.home}five-minutes.html?task=overview`);
+  await page.getByRole("button", { name: "Mark as read" }).first().click();
+  await shows(page, ".path-farewell", "You have finished the two-hour path");
+  assert.doesNotMatch(await page.locator(".path").innerText(), /Skipped|whole path/);
+});
+
 onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {
   await solveChallenge(page, "keep three copies");
   await pressMain(page);

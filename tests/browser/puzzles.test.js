@@ -82,7 +82,7 @@ inPuzzle(
     await shows(page, ".puzzle h2", /^Solved$/);
     assert.equal((await trail(page)).at(-1), "4. get via B → milk");
 
-    await press(page, "Replay with the fix");
+    await press(page, "Replay on another store");
     await shows(page, ".puzzle-trail [aria-current]", "2. put eggs via A → ok timeout");
     await shows(page, ".puzzle blockquote", "asynchronous primary");
     await assertAllInView(page);

@@ -70,7 +70,7 @@ for (const isStatic of deployments("static"))
       await page.reload();
       await shows(".challenge-lead h2", "Passed so far");
       await release();
-      await shows(".challenge-lead", "this pass is final");
+      await shows(".challenge-lead", "and found none");
       assert.doesNotMatch(await page.locator(".store-challenge").innerText(), /so far/);
       assert.ok((await isFinal("challenge/power-failure")) && (await isFinal("challenge/double-charge")));
     });
@@ -106,7 +106,7 @@ for (const isStatic of deployments("static"))
         await page.locator(".challenge-hint", { hasText: `Hint ${count}` }).waitFor();
       }
       await solveChallenge(page, (await page.locator(".challenge-hint").last().innerText()).split('"')[1]);
-      await shows(".challenge-lead", "this pass is final");
+      await shows(".challenge-lead", "and found none");
       assert.equal(await status("stale-read"), "passed");
     });
 
@@ -131,6 +131,6 @@ for (const isStatic of deployments("static"))
       await shows(".wb-verdict", "fails");
       await page.locator(".search-notice").waitFor({ state: "detached" });
       await finish("Raft");
-      await shows(".study-result", "this pass is final");
+      await shows(".study-result", "and found none");
     });
   });

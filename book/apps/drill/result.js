@@ -75,7 +75,9 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
       return;
     }
     headline.textContent = isRefuted ? "The search broke your store" : "Your store meets the brief";
-    searchNote.textContent = isRefuted ? "" : "The search found no counterexample, so this pass is final.";
+    searchNote.textContent = isRefuted
+      ? ""
+      : "Kvorum also searched for other ways to break these requirements, and found none.";
     const saved = { ...result, headline: headline.textContent, is_passed: !isRefuted, is_provisional: isRefuted };
     history.replaceState({ drill: { ...history.state.drill, result: saved } }, "");
   };
@@ -87,9 +89,10 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
     const own = (await searches.resume()).findLast((it) => it.item === `drill/${drill.id.brief}` && !it.unmet);
     awaitedMs = own?.at_ms ?? 0;
     if (own)
-      searchNote.textContent = "This result is provisional. You can go on while Kvorum searches for a counterexample.";
+      searchNote.textContent =
+        "This result is provisional. You can go on while Kvorum searches for other ways to break your store.";
   }
-  const tally = `It passes ${counted(met.length, "test")}${result.is_provisional ? " before the search" : ""}`;
+  const tally = `It passes ${counted(met.length, "test")}${result.is_provisional ? " so far" : ""}`;
   /** @param {PartNote} part */
   const forgottenItem = ({ title, href, purpose }) => marked(false, link(title, href), `: ${purpose}`);
   return [

@@ -153,12 +153,20 @@ window.kvorum.appStarted = (async (kvorum) => {
     return card;
   };
 
-  /** Covers the page with a puzzle, until the learner finishes or skips it. @param {string} id */
-  const playPuzzle = async (id) => {
+  /** Covers the page with a puzzle, until the learner finishes or skips it. @param {string} id @param {string} title */
+  const playPuzzle = async (id, title) => {
     await kvorum.load("apps/challenges/store-challenge.js");
-    const sheet = element("dialog", { className: "puzzle-sheet", ariaLabel: "Show me" });
-    const puzzle = await kvorum.mountPuzzle(sheet, { id, onContinue: () => sheet.close() });
+    const stage = element("div");
+    const header = element(
+      "header",
+      {},
+      element("b", {}, title),
+      button("Close", () => sheet.close()),
+    );
+    const sheet = element("dialog", { className: "puzzle-sheet", ariaLabel: "Show me" }, header, stage);
+    const puzzle = await kvorum.mountPuzzle(stage, { id, onContinue: () => sheet.close() });
     document.body.appendChild(sheet).showModal();
+    /** @type {HTMLElement | null} */ (stage.querySelector("[data-main]"))?.focus();
     await new Promise((resolve) => sheet.addEventListener("close", resolve));
     puzzle.destroy();
     sheet.remove();
@@ -169,7 +177,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     const [mode, named] = [address.get("mode") || "review", address.get("puzzle")];
     if (named !== null) {
       const again = link("Play it again", location.href);
-      playPuzzle(named).catch((error) => again.replaceWith(error.message));
+      playPuzzle(named, "Puzzle").catch((error) => again.replaceWith(error.message));
       return [element("h2", {}, "Show me"), element("p", {}, again), parts.nextStep(await study("path"))];
     }
     round ??= history.state?.round ?? newRound(mode);
@@ -186,7 +194,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       remember();
       // A puzzle that can't load mustn't hide the results.
       const puzzle = round.isOver && mode === "review" && (await study("path")).puzzle;
-      if (puzzle) await playPuzzle(puzzle).catch(() => {});
+      if (puzzle) await playPuzzle(puzzle, "Your review ends with a puzzle").catch(() => {});
     }
     return round.step?.question
       ? [questionCard(round.step, round.step.question)]

@@ -3,8 +3,11 @@ import { button, element } from "../kvorum.js";
 
 const isTouchScreen = () => matchMedia("(pointer: coarse)").matches;
 
-/** @param {(words: string) => void} onAnswer */
-export function createAnswerForm(onAnswer) {
+/** The words in each challenge's field, which wait there while the learner visits other steps. @type {Map<string, string>} */
+const keptWords = new Map();
+
+/** @param {string} id The challenge's ID. @param {(words: string) => void} onAnswer @param {() => void} onChange */
+export function createAnswerForm(id, onAnswer, onChange) {
   const question = element("h2", { id: "challenge-question" });
   const message = element("p", { className: "challenge-reply" });
   const choices = element("ol", { className: "challenge-choices", ariaLabel: "Choices" });
@@ -14,14 +17,14 @@ export function createAnswerForm(onAnswer) {
     autocomplete: "off",
     autocapitalize: "off",
     enterKeyHint: "send",
+    value: keptWords.get(id) ?? "",
   });
-  const submit = element("button", { type: "submit", className: "kv-button" }, "Try it");
   const box = element(
-    "form",
+    "div",
     { className: "challenge-ask" },
     element("div", { role: "status" }, message, question),
     choices,
-    element("div", { className: "challenge-field" }, field, submit),
+    element("div", { className: "challenge-field" }, field),
   );
   // The field gets the focus, so a screen reader starts with the question.
   field.setAttribute("aria-describedby", question.id);
@@ -32,9 +35,7 @@ export function createAnswerForm(onAnswer) {
     if (question.textContent !== (askedBack || asked)) question.textContent = askedBack || asked;
     choices.hidden = !askedBack;
     field.placeholder = askedBack ? "Type a number, or your own words" : "Answer in your own words";
-    // An empty field has no button, so one Tab leads from it to the main button.
-    submit.hidden = !field.value.trim();
-    box.classList.toggle("has-words", !submit.hidden);
+    keptWords.set(id, field.value);
     field.style.height = "";
     if (field.value) field.style.height = `${field.scrollHeight + field.offsetHeight - field.clientHeight}px`;
   };
@@ -47,21 +48,21 @@ export function createAnswerForm(onAnswer) {
     onAnswer(words);
   };
 
-  field.oninput = update;
+  const submit = () => (field.value.trim() ? send(field.value.trim()) : field.focus());
+
+  field.oninput = onChange;
   field.onkeydown = (event) => {
     if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
     event.preventDefault();
-    if (!event.repeat) box.requestSubmit();
-  };
-  box.onsubmit = (event) => {
-    event.preventDefault();
-    if (field.value.trim()) send(field.value.trim());
+    if (!event.repeat) submit();
   };
 
   return {
     box,
     focus,
+    submit,
     typed: () => field.value,
+    hasChoices: () => !!askedBack,
     /** Empties the field, unless the learner has gone on typing since it had `typed`. @param {string} typed */
     clear(typed) {
       if (field.value === typed) field.value = "";

@@ -15,16 +15,26 @@ import { createRequirements } from "./requirements.js";
 
 const RUNNING = "Checking every requirement…";
 const READING = "Looking at your store…";
-const SEARCHING = "This result is provisional. You can go on while Kvorum searches for a counterexample.";
-/** A longer verdict, such as that of a search, would leave no room for the picture on a phone. */
-const SHORT_VERDICT_CHARS_MAX = 180;
-const CONFIRMED = "The search found no counterexample, so this pass is final.";
+const SEARCHING = "This result is provisional. You can go on while Kvorum searches for other ways to break your store.";
+/** The dock can cover this much of the picture's margin without hiding anything. */
+const COVERED_PX_MIN = 8;
+const CONFIRMED = "Kvorum also searched for other ways to break these requirements, and found none.";
 
 /** A goal's run, and the design that it is from. @typedef {{ goal: ListedGoal, text: string }} ShownRun */
 /** A button's label and its action. @typedef {[string, () => unknown]} Command */
 
 /** @param {ChallengeVerdict} verdict */
 const firstUnmet = ({ goals }) => goals.find((it) => it.status === "missed" || it.status === "unknown");
+
+/**
+ * Returns a reply without the sentences that `changes` cover. After several answers, "Added: A and B." covers "Added: B."
+ * @param {string} reply @param {string[]} changes
+ */
+function withoutChanges(reply, changes) {
+  const opening = (/** @type {string} */ sentence) => sentence.split(/[:=]/)[0];
+  const sentences = reply.split(/(?<=\.) /);
+  return sentences.filter((it) => !changes.map(opening).includes(opening(it))).join(" ");
+}
 
 /**
  * Returns a function that plays the latest run again.
@@ -277,20 +287,23 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const title = !isSettled ? "That fixes it" : isSolved ? "You have passed this challenge" : "Passed already";
     const model = modelWords && `The model answer is “${modelWords}”. `;
     // A reply can say more than what changed, such as which part runs instead of one that the engine lacks.
-    const remarks = (latest.verdict.changes ?? []).reduce((rest, change) => rest.replace(change, ""), lastReply);
+    const remarks = withoutChanges(lastReply, latest.verdict.changes ?? []);
     return [
       ...(isSettled ? opening : []),
       headline(isProvisional ? `${isSettled ? "Passed" : title} so far` : title, "good"),
-      note(searchNote),
       element("p", { className: "challenge-change" }, `${model}${describeChange(latest.verdict)}`),
       note(remarks),
       ...sentenceToSay(latest.verdict.debrief),
+      note(searchNote),
     ];
   };
 
+  /** Returns whether the main button sends the field's words, because there are some or Kvorum has asked back. */
+  const isAnswering = () => !!form.typed().trim() || (form.hasChoices() && state !== "edited");
   /** Returns the main button, and whether it has to wait for the current task. @returns {[...Command, boolean]} */
   const mainCommand = () => {
     if (!isAsking()) return ["Continue", goOn, state !== "passed" && !isSolved];
+    if (isAnswering()) return ["Try it", form.submit, busy === READING || state === "running"];
     if (state === "edited") return ["Run my store", () => task(RUNNING, run), true];
     return isTaught ? ["Show the model answer", showModelAnswer, true] : ["Teach me", teach, !options.onTeachMe];
   };
@@ -299,10 +312,16 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const passing = state === "passed" && latest && { goal: latest.verdict.goals[0], text: latest.text };
     const other = passing && (playing === failure ? passing : failure);
     const canRestart = draft.text !== challenge.start && state !== "loading";
+    // Kvorum's choices end with a hint and Teach me.
+    const offersHelp = isAsking() && !form.hasChoices();
     return {
-      hint: isAsking() && draft.hints < challenge.hint_count && ["Hint", () => showHint()],
+      hint: offersHelp && draft.hints < challenge.hint_count && ["Hint", () => showHint()],
       parts: isAsking() && ["Parts", showParts],
-      teach: isAsking() && !isTaught && state === "edited" && ["Teach me", teach],
+      teach:
+        offersHelp &&
+        (isAnswering() || state === "edited") &&
+        (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
+      run: isAsking() && isAnswering() && state === "edited" && ["Run", () => task(RUNNING, run)],
       undo: isAsking() && canRestart && store.canUndo() && ["Undo", () => goBack(store.undo)],
       watch: !!other && [other === failure ? "Watch the failure" : "Watch it pass", () => showRun(other)],
       restart: canRestart &&
@@ -314,7 +333,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
 
   const story = storyOf(challenge);
   const warning = createWarning(session);
-  const form = createAnswerForm(answer);
+  const form = createAnswerForm(challenge.id, answer, () => render());
   const requirements = createRequirements(challenge, (goal) =>
     goal.status === "missed" && goal.run?.script && goal.id !== playing?.goal.id
       ? () => showRun({ goal, text: draft.text })
@@ -323,7 +342,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   const [outcome, debrief, advice] = [element("div"), element("div"), element("div", { role: "status" })];
   const more = element("details", { className: "challenge-fold" }, element("summary", {}, "Other answers"), debrief);
   const progress = element("p", { className: "challenge-prompt is-running", role: "status" });
-  const main = button("", () => main.ariaDisabled === "true" || mainCommand()[1](), { className: "kv-button" });
+  // The button's action changes after a click, so a double click must count as one.
+  const main = element("button", { type: "button", className: "kv-button" });
+  main.onclick = ({ detail }) => void (detail > 1 || main.ariaDisabled === "true" || mainCommand()[1]());
   // The buttons stay in the page, so that none loses the focus while a task runs.
   const others = Object.keys(otherCommands()).map((key) => {
     const made = button("", () => (otherCommands()[key] || [])[1]?.());
@@ -331,9 +352,20 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     return made;
   });
   const buttons = element("div", { className: "challenge-buttons" }, main, ...others);
+  const coveredPx = () => stage.getBoundingClientRect().bottom - dock.getBoundingClientRect().top;
+  const scrollDown = () => root.scrollBy({ top: Math.min(coveredPx(), root.clientHeight - dock.offsetHeight) });
+  const below = button("More ↓", scrollDown, { className: "challenge-below", tabIndex: -1, ariaHidden: "true" });
+  // On a phone the dock covers whatever doesn't fit, so a button shows that the run continues under it.
+  const showBelow = () => {
+    below.hidden = coveredPx() < COVERED_PX_MIN;
+  };
+  const sizes = new ResizeObserver(showBelow);
+  for (const part of [lead, stage, dock]) sizes.observe(part);
+  root.addEventListener("scroll", showBelow, { signal });
+  signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome);
   notes.replaceChildren(requirements.box, more);
-  dock.replaceChildren(advice, form.box, progress, buttons);
+  dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
   const fill = (box, parts) => {
@@ -346,10 +378,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const [hasJustPassed, focused] = [state === "passed" && root.dataset.state !== state, document.activeElement];
     const hadFocus = root.contains(focused);
     [root.dataset.state, root.ariaBusy] = [state, `${!!busy}`];
-    root.classList.toggle(
-      "has-long-verdict",
-      playing?.goal.status === "missed" && (playing.goal.detail ?? "").length > SHORT_VERDICT_CHARS_MAX,
-    );
     root.classList.toggle("wants-help", wantsHelp);
     dock.classList.toggle("teaches-by-hints", isTaught && !options.onTeachMe);
     store.setEditable(isAsking());

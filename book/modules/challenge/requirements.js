@@ -33,7 +33,8 @@ export function createRequirements({ requirements, given_up }, watcherOf) {
       const isFolded = (/** @type {ListedGoal} */ goal) => (goal.status ? isMet(goal) : !goal.is_new);
       const [done, left] = [rows.filter(isFolded), rows.filter((it) => !isFolded(it))];
       open.replaceChildren(left.length > 0 ? goalList(left, watcherOf) : "");
-      summary.textContent = describeFold(goals, done.length);
+      const dropped = given_up.length > 0 ? `, and ${given_up.length} given up` : "";
+      summary.textContent = describeFold(goals, done.length) + dropped;
       folded.replaceChildren(goalList(done, watcherOf), ...titledList("Given up", given_up));
       fold.hidden = done.length === 0;
     },

@@ -19,8 +19,9 @@ function showPageEnd(task) {
     box.ariaBusy = "true";
     try {
       await kvorum.study("read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
-      const { next } = await kvorum.study("path");
-      location.assign(next.href);
+      const { next, is_day_done } = await kvorum.study("path");
+      // The path's page says that the day's plan, or the two-hour path, has ended.
+      location.assign(is_day_done ? "index.html?path" : next.href);
     } catch (error) {
       status.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
       box.scrollIntoView({ block: "nearest" });

@@ -4,8 +4,11 @@ import { button, div, element, kvorum, prose } from "../kvorum.js";
 /** @type {Record<PathUnit["status"], string>} */
 const STATUSES = { new: "Not started", needs_review: "Done, needs review", ready: "Ready" };
 
+/** Returns whether the two-hour path has a unit left. After that, Continue opens the other units. @param {StudyPath} path */
+export const hasShortUnitsLeft = ({ units }) => units.some((unit) => unit.is_short && !unit.is_done);
+
 /** @param {StudyPath} path @param {PathUnit} unit */
-const isSkipped = (path, unit) => path.is_short && !unit.is_short && unit.status === "new";
+const isSkipped = (path, unit) => path.is_short && hasShortUnitsLeft(path) && !unit.is_short && unit.status === "new";
 
 /** @param {PathUnit["status"] | "next" | "skipped"} state */
 export function dot(state) {

@@ -30,10 +30,11 @@ const showTour = () => showWelcome(root, leaveTour);
 
 async function start() {
   if (query.has("tour")) return showTour();
-  if (query.has("path") || query.has("plan")) {
+  if (["path", "plan", "short"].some((name) => query.has(name))) {
     history.replaceState(null, "", location.pathname);
     await showPath();
     if (query.has("plan")) view?.editPlan();
+    if (query.has("short")) await view?.chooseShortPath();
     return;
   }
   if (readPreference(TOUR_SEEN_KEY)) return showPath();

@@ -1,27 +1,50 @@
 // The path beside the learner's store. It reads the path again after each change to the plan.
 import { button, div, element, kvorum } from "../kvorum.js";
-import { lessonList, nextCard } from "./lessons.js";
+import { hasShortUnitsLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { reviewStrip } from "./review-strip.js";
 import { createStorePanel } from "./store-panel.js";
 
-const SHORT_PATH_NOTE =
-  "The two-hour path builds the Dynamo answer. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.";
 const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so the two-hour path's units come first.";
 /** Below this width the path is above the store, as in main.css. */
 const narrow = matchMedia("(width < 900px)");
 
-/** @param {number} minutes */
-function describeTimeLeft(minutes) {
+/** @param {StudyPath} path */
+function describeTimeLeft({ minutes_left: minutes, interview }) {
   if (minutes === 0) return "No units left";
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
-  return `${hours > 0 ? `${hours} h ` : ""}${rest > 0 ? `${rest} min ` : ""}left`;
+  // Beside "Interview today", "left" would read as a countdown.
+  const ending = interview?.days === 0 ? "of study" : "left";
+  return `${hours > 0 ? `${hours} h ` : ""}${rest > 0 ? `${rest} min ` : ""}${ending}`;
+}
+
+/** @param {StudyPath} path */
+function describeShortPath({ units }) {
+  const count = units.filter(({ is_short }) => is_short).length;
+  return `The two-hour path builds the Dynamo answer in ${count} of these units. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.`;
 }
 
 /** @param {StudyPath["interview"]} interview */
 function describeInterview(interview) {
   if (!interview) return "Set your interview date";
   return `Interview ${["today", "tomorrow"][interview.days] ?? `in ${interview.days} days`}`;
+}
+
+function afterShortPath() {
+  const { link, row } = kvorum.parts;
+  return [
+    element(
+      "div",
+      {},
+      element("h2", {}, "You have finished the two-hour path"),
+      element("p", {}, "Rehearse your answer now, or continue with the units that you skipped."),
+    ),
+    row(
+      link("Cheat sheet", "cheatsheet.html", "kv-button plain"),
+      link("Draw it from memory", "drill.html", "kv-button plain"),
+      link("Mock interview", "interview.html?scenario=cart", "kv-button plain"),
+    ),
+  ];
 }
 
 function pageLinks() {
@@ -88,10 +111,13 @@ export function createPathView(path) {
   const draw = () => {
     title.textContent = `Ready on ${path.ready} of ${path.units.length} units`;
     dateButton.textContent = describeInterview(path.interview);
-    timeLeft.textContent = describeTimeLeft(path.minutes_left);
+    timeLeft.textContent = describeTimeLeft(path);
     shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
-    note.textContent = path.is_short ? SHORT_PATH_NOTE : path.is_short_first ? SHORT_FIRST_NOTE : "";
-    farewell.replaceChildren(...(path.past_interview ? afterInterview(path.past_interview) : []));
+    note.textContent = path.is_short ? describeShortPath(path) : path.is_short_first ? SHORT_FIRST_NOTE : "";
+    shortButton.hidden = note.hidden = !hasShortUnitsLeft(path);
+    const hasEndedShortPath = path.is_short_first && !hasShortUnitsLeft(path) && path.minutes_left > 0;
+    if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
+    else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
     review.replaceChildren(...reviewStrip(path));
     drawList();
     store.update(path);
@@ -109,6 +135,7 @@ export function createPathView(path) {
   );
   return {
     editPlan,
+    chooseShortPath: guarded(refusal, () => changePlan({ short: true })),
     refresh: guarded(refusal, reload),
     showStore: store.start,
     async render() {

@@ -18,6 +18,7 @@ function dateIn(days) {
 /** Returns buttons that fill in the date field. @param {HTMLInputElement} date */
 function dateShortcuts(date) {
   const presets = Object.entries({
+    Today: dateIn(0),
     Tomorrow: dateIn(1),
     "1 week": dateIn(7),
     "2 weeks": dateIn(14),

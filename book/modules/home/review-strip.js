@@ -1,4 +1,4 @@
-// Says what needs review, beside the one Review button.
+// Says what needs review. While a review is due, Continue opens it, so the strip has no button.
 import { element, kvorum } from "../kvorum.js";
 import { dot } from "./lessons.js";
 
@@ -14,12 +14,11 @@ function nameUnits(units) {
 
 /** @param {StudyPath} path @returns {Children} */
 export function reviewStrip({ review, units }) {
-  const { counted, link } = kvorum.parts;
+  const { link } = kvorum.parts;
   const waiting = units.filter(({ status }) => status === "needs_review");
   if (review) {
-    const text = waiting.length > 0 ? nameUnits(waiting) : [`Refresh ${counted(review.count, "question")} today.`];
-    const start = link(`Review · ${review.minutes} min`, review.href, "kv-button plain");
-    return [dot("needs_review"), element("p", {}, ...text), start];
+    const text = waiting.length > 0 ? nameUnits(waiting) : ["Today starts with a review."];
+    return [dot("needs_review"), element("p", {}, ...text)];
   }
   if (units.every(({ status }) => status === "new"))
     return [

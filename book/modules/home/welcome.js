@@ -91,5 +91,6 @@ export function showWelcome(root, onLeave) {
   const crash = action(label, begin, true);
   panel.querySelector(".tour-buttons")?.replaceChildren(crash);
   const shortcuts = root.querySelector(".home-shortcuts");
-  shortcuts?.replaceChildren("Or skip ahead: ", firstUnit(), " · ", wholePath());
+  const shortPath = element("a", { href: "index.html?short" }, "I only have two hours");
+  shortcuts?.replaceChildren(firstUnit(), " · ", wholePath(), " · ", shortPath);
 }

@@ -5,7 +5,7 @@ import { div, element, kvorum, listItems } from "../kvorum.js";
 const STANDINGS = { known: "✓ Yes", due: "↻ Due", missed: "✗ Missed", untested: "Not asked" };
 const TITLE = "Cheat sheet";
 
-const courseSheetLink = () => kvorum.parts.link("The whole course on one page", "cheatsheet.html", "kv-button plain");
+const courseSheetLink = () => kvorum.parts.link("The whole course on one page", "cheatsheet.html", "kv-button");
 
 function invitation() {
   const { aside, heading, row } = kvorum.parts;
@@ -18,7 +18,9 @@ function invitation() {
 
 /** @param {StoreSheet} sheet */
 function partTable({ parts }) {
-  const columns = [["Part"], ["Without it", "failure"], ["Its price", "price"], ["Recall"], ["Explain"]].map(
+  const isTested = parts.some((it) => it.recall !== "untested" || it.explain !== "untested");
+  const skills = isTested ? [["Recall"], ["Explain"]] : [];
+  const columns = [["Part"], ["Without it", "failure"], ["Its price", "price"], ...skills].map(
     ([title, className = ""]) => element("th", { scope: "col", className }, title),
   );
   const rows = parts.map(({ title, href, failure, price, recall, explain }) =>
@@ -28,7 +30,7 @@ function partTable({ parts }) {
       element("th", { scope: "row" }, kvorum.parts.link(title, href)),
       element("td", { className: "failure" }, failure),
       element("td", { className: "price" }, price),
-      ...[recall, explain].map((it) => element("td", { className: `is-${it}` }, STANDINGS[it])),
+      ...(isTested ? [recall, explain] : []).map((it) => element("td", { className: `is-${it}` }, STANDINGS[it])),
     ),
   );
   return element("table", {}, element("thead", {}, element("tr", {}, ...columns)), element("tbody", {}, ...rows));
@@ -84,9 +86,9 @@ async function renderSheet(box, sheets, sheet) {
     element("header", {}, heading(TITLE), sheets.length > 1 ? choice : sheet.title),
     aside(describeMemory(sheet)),
     row(
-      action("Print", () => print(), true),
-      link("Draw it from memory", "drill.html", "kv-button plain"),
       courseSheetLink(),
+      link("Draw it from memory", "drill.html", "kv-button plain"),
+      action("Print", () => print()),
     ),
     div("on-screen", picture),
     div("on-paper", printed),

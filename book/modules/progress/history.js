@@ -1,28 +1,34 @@
 // The learner's answers on each day, and their mock interviews.
 import { div, element, kvorum, listItems } from "../kvorum.js";
 
+/** @typedef {StudyDay & { interviews: number }} ChartDay */
+
 const SCALE_STEP_ANSWERS = 10;
 const format = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", timeZone: "UTC" });
-/** @param {StudyDay} day */
+/** @param {ChartDay} day */
 const dateOf = ({ date }) => format.format(new Date(date));
+/** Returns the date in the browser's time zone as YYYY-MM-DD. @param {Date} time */
+const localDate = (time) =>
+  new Date(Date.UTC(time.getFullYear(), time.getMonth(), time.getDate())).toISOString().slice(0, 10);
 
-/** @param {StudyDay} day */
-const builds = (day) => day.challenges + day.drawings;
-/** @param {StudyDay} day */
+/** @param {ChartDay} day */
+const builds = (day) => day.challenges + day.drawings + day.interviews;
+/** @param {ChartDay} day */
 const isActive = (day) => day.answers + builds(day) > 0;
 
-/** @param {StudyDay} day */
+/** @param {ChartDay} day */
 function describe(day) {
   const { counted } = kvorum.parts;
   const facts = [
     day.challenges > 0 && `${counted(day.challenges, "challenge")} passed`,
     day.drawings > 0 && `${counted(day.drawings, "drawing")} from memory`,
+    day.interviews > 0 && counted(day.interviews, "mock interview"),
     (day.answers > 0 || !isActive(day)) && `${day.right} of ${day.answers} correct`,
   ];
   return `${dateOf(day)}: ${facts.filter(Boolean).join(", ")}`;
 }
 
-/** @param {StudyDay[]} days */
+/** @param {ChartDay[]} days */
 function chartOf(days) {
   const top =
     SCALE_STEP_ANSWERS * Math.ceil(Math.max(1, ...days.map((day) => day.answers + builds(day))) / SCALE_STEP_ANSWERS);
@@ -63,7 +69,7 @@ function chartOf(days) {
       element("span", { className: "missed" }),
       "Wrong answers\u2003",
       element("span", { className: "built" }),
-      "Challenges and drawings",
+      "Challenges, drawings and interviews",
     ),
   );
   const list = element("ul", {}, ...listItems(active.reverse()));
@@ -82,7 +88,9 @@ export function historySection({ history, interviews, totals }) {
   const sums = aside(
     `So far: ${counted(totals.challenges, "challenge")} passed, ${counted(totals.drawings, "drawing")} from memory and ${counted(totals.interviews, "mock interview")}.`,
   );
-  const chart = history.some(isActive) ? chartOf(history) : aside("You haven't studied in the last four weeks.");
+  const dates = interviews.map(({ begun_ms }) => localDate(new Date(begun_ms)));
+  const days = history.map((day) => ({ ...day, interviews: dates.filter((it) => it === day.date).length }));
+  const chart = days.some(isActive) ? chartOf(days) : aside("There is nothing to chart for the last four weeks.");
   if (interviews.length === 0) return [sums, chart];
   const items = interviews.map(({ begun_ms, scenario, sources }) =>
     element(

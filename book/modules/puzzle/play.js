@@ -82,7 +82,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       return isPointing() && selected.length > 0
         ? ["Check", () => send(() => ({ picked: selected }))]
         : ["Skip", onContinue];
-    return view.fix && !hasSeenFix ? ["Replay with the fix", replayFix] : ["Continue", onContinue];
+    return view.fix && !hasSeenFix ? ["Replay on another store", replayFix] : ["Continue", onContinue];
   };
 
   const [lead, trail, dock, offers] = [

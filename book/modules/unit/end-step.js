@@ -20,7 +20,7 @@ function optionalLinks({ extras, optional, deep_dives }) {
 
 /** @param {PathUnit | undefined} unit */
 function describeStatus(unit) {
-  if (unit?.status === "ready") return "You got its last two questions right, so this unit is ready.";
+  if (unit?.status === "ready") return "Your last two answers in this unit were right, so it is ready.";
   return unit?.is_done ? "Review will ask you about this unit again." : "Answer the follow-up to finish this unit.";
 }
 

@@ -72,6 +72,10 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     );
   };
 
+  /** Returns the challenge whose Teach me leads to this step. Back undoes that. @param {UnitPlace} place */
+  const leftFor = ({ unit, step }) =>
+    unit.steps.find(({ anchor }) => taught.has(anchor) && unit.route.explanation(anchor)[0] === step);
+
   const close = () => {
     current?.step.leave?.();
     if (current && !sections.includes(current.step.section)) current.step.section.remove();
@@ -107,7 +111,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     announcement = undefined;
     step.section.before(...notices);
     updateBar(unit.outline, route, step);
-    back.hidden = route.indexOf(step) <= 0;
+    back.hidden = route.indexOf(step) <= 0 && !leftFor(place);
     step.enter?.();
     follow(step.section, step.kind === "optional" ? "Back to the unit" : "Next");
     kvorum.fit(step.section);
@@ -136,7 +140,9 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     const { unit, step } = current;
     if (step.kind === "optional") return goTo(lastOnRoute?.unit === unit ? lastOnRoute : resume(unit));
     const route = unit.route.list();
-    const other = route[route.indexOf(step) + direction];
+    const left = direction < 0 && leftFor(current);
+    if (left) taught.delete(left.anchor);
+    const other = left || route[route.indexOf(step) + direction];
     if (other) goTo({ unit, step: other });
   };
 
