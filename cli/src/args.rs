@@ -42,6 +42,7 @@ pub use learner::{
 };
 pub(crate) use learner::{
     DatabaseOperation, EstimateOptions, PlanOptions, ProgressOperation, ProgressOptions,
+    QuizOptions,
 };
 pub use live::{
     BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
@@ -106,7 +107,7 @@ pub(crate) enum CliCommand {
     #[command(subcommand, after_help = challenge::CHALLENGE_HELP)]
     Challenge(ChallengeOperation),
     /// Answer quiz questions, with spaced repetition
-    Quiz(QuizArgs),
+    Quiz(QuizOptions),
     /// Practice answering interview questions aloud
     Speak(SpeakArgs),
     /// Solve coding exercises in Python or Java

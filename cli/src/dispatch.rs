@@ -58,10 +58,10 @@ pub(crate) fn run_command(
         CliCommand::Node(args) => live::members::change_membership(args, terminal),
         CliCommand::Backup(args) => live::backup::backup(args, terminal),
         CliCommand::Restore(args) => live::backup::run_restore(args, terminal),
-        CliCommand::Quiz(quiz) => match &quiz.command {
+        CliCommand::Quiz(quiz) => match &quiz.session.command {
             Some(QuizCommand::Lint(lint)) => quiz::lint::lint(lint, terminal),
             Some(QuizCommand::Simulate(args)) => quiz::simulate::simulate(args, terminal),
-            None => quiz::quiz(quiz, db, terminal),
+            None => quiz::run_quiz(&quiz.session, quiz.topic, db, terminal),
         },
         CliCommand::Challenge(args) => challenge::run_challenge(args, db, terminal),
         CliCommand::Speak(args) => speak::speak(args, db, terminal),

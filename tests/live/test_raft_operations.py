@@ -56,7 +56,7 @@ def http(cluster: Served, number: int, path: str) -> str:
 
 def test_raft_is_the_default_unless_a_setting_needs_another_table(tmp_path: Path) -> None:
     with serve(tmp_path, "--nodes 1") as cluster:
-        assert "table type raft" in words(cluster.said())
+        assert "Raft mode" in words(cluster.said())
     assert "hints= doesn't apply to --mode raft" in fails(tmp_path, "serve hints=off")
     assert "with table=raft" in fails(tmp_path, "serve --table cas")
     assert "with shards=1" in fails(tmp_path, "serve --shards 2")

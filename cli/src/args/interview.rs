@@ -140,9 +140,9 @@ pub(crate) struct LanguageModelArgs {
 
 const INTERVIEW_HELP: &str = "\
 The interviewer asks questions and follows up on your design. Type each answer
-as you would say it, and finish it with an empty line. To answer aloud, press
-Enter first. You can ask clarifying questions to learn the requirements. You
-can also type these commands:
+as you would say it, and press Enter. To add another line first, end the line
+with a backslash. To answer aloud, press Enter without typing. You can ask
+clarifying questions to learn the requirements, or type these commands:
   /next    skip to the next phase
   /back    return to an earlier phase, as in /back requirements
   /hint    get a hint
@@ -151,7 +151,8 @@ can also type these commands:
   /edit    write the answer in your editor (VISUAL or EDITOR)
   /stop    save and quit (Ctrl-C does the same, with exit code 130)
   /end     end the interview now and see the report
-Any other line is part of your answer, even if it starts with / or #.
+With piped input, an empty line ends each answer, and any line that isn't a
+command is part of it, even if it starts with / or #.
 
 In the high-level design phase, you describe your design in a file, and /say
 lets you talk meanwhile. In the failure phase, you predict what it will do, and

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::{Subcommand, ValueHint};
+use clap::{ArgMatches, Command, FromArgMatches, Subcommand, ValueHint};
 use kvorum::base::internal::units::parse_integer;
 use kvorum_quiz::record::PLAN_MINUTES_MAX;
 use kvorum_quiz::simulate::{DAYS_MAX, LEARNERS_MAX};
@@ -13,7 +13,7 @@ use kvorum_quiz::typed;
 use super::lenient::{Lenient, choice};
 use super::{parse_count, to_bounded_count};
 use crate::exit::EXIT_CODES_HELP;
-use crate::topic::parse_lesson_number;
+use crate::topic::{Topic, find_lesson, parse_lesson_number};
 
 /// The maximum number of questions in one quiz session.
 pub const QUESTIONS_MAX: usize = 500;
@@ -25,7 +25,7 @@ pub struct QuizArgs {
     /// The subcommand to run instead of a quiz session.
     #[command(subcommand)]
     pub command: Option<QuizCommand>,
-    /// Ask only questions from one lesson. Give its number, its name, or a topic that it teaches
+    /// Ask only questions from one lesson. Give its number, its name, or a topic to start with
     #[arg(long, value_parser = parse_lesson_number)]
     pub lesson: Option<u8>,
     /// The number of questions [default: 10, or all of them with --exam]
@@ -49,6 +49,40 @@ pub struct QuizArgs {
     /// Use plain sentences that work well with a screen reader
     #[arg(long)]
     pub plain: bool,
+}
+
+/// The arguments of `kvorum quiz`, with the topic that `--lesson` names. [`QuizArgs`] keeps only its lesson.
+#[derive(Clone, Debug)]
+pub(crate) struct QuizOptions {
+    pub(crate) session: QuizArgs,
+    pub(crate) topic: Option<&'static Topic>,
+}
+
+impl FromArgMatches for QuizOptions {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let name = matches
+            .get_raw("lesson")
+            .and_then(|mut it| it.next()?.to_str());
+        Ok(Self {
+            session: QuizArgs::from_arg_matches(matches)?,
+            topic: name.and_then(|name| find_lesson(name).ok()?.1),
+        })
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+impl clap::Args for QuizOptions {
+    fn augment_args(command: Command) -> Command {
+        QuizArgs::augment_args(command)
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        QuizArgs::augment_args_for_update(command)
+    }
 }
 
 const QUIZ_HELP: &str = "\
@@ -137,7 +171,8 @@ pub struct SpeakArgs {
 
 const SPEAK_HELP: &str = "\
 Answer each question aloud, as you would in an interview. When the time is up or
-you press Enter, you see the key points of a strong answer. Then score yourself:
+you press Enter, you see the key points of a strong answer. To score yourself,
+type a letter and press Enter:
   g       good: you covered the key points
   h       hard: you covered them, but you struggled
   a       again: you missed important points

@@ -3,7 +3,7 @@
 use super::args::{Command, ExerciseCommand, ProgressAction, RecordAction, StoreAction};
 use crate::args::{
     CliCommand, DatabaseOperation, EstimateOptions, ExerciseOperation, PlanOptions,
-    ProgressOperation, ProgressOptions, RestoreOptions, ServeOptions, StoreOperation,
+    ProgressOperation, ProgressOptions, QuizOptions, RestoreOptions, ServeOptions, StoreOperation,
     StoreReportArgs, TortureOptions,
 };
 
@@ -23,7 +23,10 @@ impl From<&Command> for CliCommand {
                 done: false,
                 calendar: None,
             }),
-            Command::Quiz(args) => Self::Quiz(args.clone()),
+            Command::Quiz(args) => Self::Quiz(QuizOptions {
+                session: args.clone(),
+                topic: None,
+            }),
             Command::Speak(args) => Self::Speak(args.clone()),
             Command::Exercise(args) => Self::Exercise(exercise_operation(args.command.clone())),
             Command::Hunt(args) => Self::Hunt {

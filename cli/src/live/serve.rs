@@ -13,6 +13,7 @@ use kvorum::base::time::Pretty;
 use kvorum::blocking::owners_needed;
 use kvorum_keyspace::commands::COMMAND_GROUPS;
 use kvorum_keyspace::session::SESSION_COMMANDS;
+use kvorum_lessons::exercise::on_path;
 use kvorum_server::cluster::{
     ClusterFolder, ClusterPassword, LivePlan, PASSWORD_VARIABLE, SyncWhen,
 };
@@ -110,7 +111,17 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
              --password-file or {PASSWORD_VARIABLE}."
         )
     });
-    for why in fallback.into_iter().chain(warning) {
+    let members = plan.nodes().count();
+    let resized = args
+        .nodes
+        .filter(|asked| *asked as usize != members)
+        .map(|asked| {
+            format!(
+                "Ignoring --nodes {asked}, because `kvorum node` has changed this cluster to {}.",
+                count_with_noun(members, "node")
+            )
+        });
+    for why in fallback.into_iter().chain(warning).chain(resized) {
         match args.json {
             true => terminal.print_to_stderr(why),
             false => drop(terminal.print_prose(&why)),
@@ -298,16 +309,19 @@ fn print_cluster_summary(
         1 => String::new(),
         shards => format!(", {shards} shards"),
     };
+    let mode = match plan.is_raft() {
+        true => "Raft mode".to_owned(),
+        false => format!("leaderless mode, table type {}", plan.table()),
+    };
     let password = match plan.requires_password() {
         true => " Clients must send the password, which redis-cli reads from REDISCLI_AUTH.",
         false => "",
     };
     terminal.print_prose(&format!(
-        "Started a cluster of {} in {} (table type {}{shards}). A write is acknowledged once it is {kept} on {needed} \
+        "Started a cluster of {} in {} ({mode}{shards}). A write is acknowledged once it is {kept} on {needed} \
          of its {}.{password}",
         count_with_noun(nodes, "node"),
         folder.0.display(),
-        plan.table(),
         count_with_noun(replicas, "replica"),
     ))?;
     writeln!(terminal)?;
@@ -369,6 +383,13 @@ fn suggest_commands(
         ],
         terminal,
     )?;
+    if on_path("redis-cli").is_none() {
+        writeln!(terminal)?;
+        terminal.print_prose(
+            "redis-cli isn't installed here. It comes with Redis, as in `apt install redis-tools` or `brew install redis`. \
+             You can also connect to a node with nc or telnet, and type `set cart milk`.",
+        )?;
+    }
     writeln!(terminal, "\nReady. Press Ctrl-C to stop all nodes.")?;
     Ok(())
 }

@@ -126,6 +126,7 @@ fn list(progress: &ChallengeProgress, terminal: &mut Terminal) -> Result<Exit, S
         terminal.suggest_command("Next: ", &format!("kvorum challenge start {}", next.id))?;
     }
     terminal.suggest_command("To review: ", "kvorum challenge draw")?;
+    terminal.suggest_command("To list the puzzles: ", "kvorum challenge puzzle")?;
     Ok(Exit::Done)
 }
 

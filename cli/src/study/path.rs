@@ -128,9 +128,7 @@ impl<'a> Sitting<'a> {
             let goes_on = match (self.read_choice(terminal)?, self.next()) {
                 (Reply::Quit, _) => false,
                 (Reply::Enter, Next::Unit(unit)) => self.play_unit(unit, terminal)?,
-                (Reply::Enter, Next::Task(task)) => {
-                    self.run_task(&task, terminal).map(|()| true)?
-                }
+                (Reply::Enter, Next::Task(task)) => self.run_task(&task, terminal)?,
                 (Reply::Skip, Next::Task(task)) => self.leave(&task, terminal).map(|()| true)?,
                 (Reply::Other(word), _) if matches!(&*word.to_lowercase(), "l" | "list") => {
                     writeln!(terminal)?;
@@ -199,8 +197,11 @@ impl<'a> Sitting<'a> {
             plan, bookmarks, ..
         } = &self.standing;
         if plan.is_day_done() && plan.past_interview_ms.is_none() {
-            terminal
-                .print_prose("That completes today's plan. If you have more time, keep going.")?;
+            let done = match plan.interview_ms {
+                Some(_) => "That completes today's plan.",
+                None => "This is a good place to stop for today.",
+            };
+            terminal.print_prose(&format!("{done} If you have more time, keep going."))?;
         }
         let what = match self.next() {
             Next::Task(task) => format!("{} ({} min)", task.title, task.minutes),
@@ -239,40 +240,51 @@ impl<'a> Sitting<'a> {
         self.standing = Standing::load(self.bank, self.db, terminal)?;
         let progress = &self.standing.progress;
         match end {
-            UnitEnd::Finished => ending::print_end(unit, progress, terminal)?,
+            UnitEnd::Finished => ending::print_end(unit, progress, self.db, terminal)?,
             UnitEnd::Left => {
                 writeln!(terminal)?;
                 self.print_overview(terminal)?;
             }
             // The path won't open this unit again, so the learner would never see its sentence.
             UnitEnd::QuitInFollowUp if progress.is_done(unit) => {
-                ending::print_end(unit, progress, terminal)?;
+                ending::print_end(unit, progress, self.db, terminal)?;
             }
             UnitEnd::Quit | UnitEnd::QuitInFollowUp => ending::print_farewell(terminal)?,
         }
         Ok(matches!(end, UnitEnd::Finished | UnitEnd::Left))
     }
 
-    /// Runs a task's command in this process.
-    fn run_task(&self, task: &NextTask, terminal: &mut Terminal) -> Result<(), Stop> {
+    /// Runs a task's command in this process. Returns false if the learner quits.
+    fn run_task(&self, task: &NextTask, terminal: &mut Terminal) -> Result<bool, Stop> {
         let line = CommandLine::try_parse_from(task.command.split_whitespace());
         let line = line.map_err(|refusal| Stop::Usage(refusal.to_string()))?;
         writeln!(terminal)?;
         match run_command(line.command.as_ref(), self.db, terminal) {
             Ok(Exit::Interrupted) => Err(Stop::Interrupted),
             // A text or an exercise may leave nothing that checks it off. The others stay until they are done or skipped.
-            Ok(_) if matches!(task.kind, TaskKind::Other) => self.leave(task, terminal),
+            Ok(_) if matches!(task.kind, TaskKind::Other) => {
+                self.leave(task, terminal).map(|()| true)
+            }
             Ok(_) => match self.standing.progress.due_puzzle() {
                 Some(id) if matches!(task.kind, TaskKind::Review) => {
                     print_rule("Review · Show me", terminal)?;
-                    play_puzzle(id, self.db, terminal).map(drop)
+                    terminal.print_prose("The review ends with a puzzle.")?;
+                    Ok(
+                        match read_reply(&["Enter play it", "s skip", "q quit"], terminal)? {
+                            Reply::Quit => false,
+                            Reply::Enter => {
+                                play_puzzle(id, self.db, terminal)? != ChallengeEnd::Quit
+                            }
+                            _ => true,
+                        },
+                    )
                 }
-                _ => Ok(()),
+                _ => Ok(true),
             },
             Err(stop @ (Stop::ReaderGone | Stop::Interrupted)) => Err(stop),
             Err(stop) => {
                 terminal.print_error(&stop);
-                Ok(())
+                Ok(true)
             }
         }
     }

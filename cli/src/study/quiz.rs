@@ -6,9 +6,8 @@ pub mod simulate;
 use std::io;
 use std::path::Path;
 
-use kvorum_quiz::{
-    Clock as _, Ending, Line, Lines, Mode, QuizError, SessionOptions, SystemClock, run_session,
-};
+use kvorum_quiz::internal::path::run_topic_session;
+use kvorum_quiz::{Clock as _, Ending, Line, Lines, Mode, QuizError, SessionOptions, SystemClock};
 
 use crate::args::{QUESTIONS_MAX, QuizArgs};
 use crate::console::keyboard::Keyboard;
@@ -17,6 +16,7 @@ use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 use crate::study::exercise::priority_topics;
 use crate::study::record;
+use crate::topic::Topic;
 
 /// The default number of questions in a quiz session.
 const QUESTIONS_USUAL: usize = 10;
@@ -27,6 +27,17 @@ const QUESTIONS_USUAL: usize = 10;
 /// Returns [`Stop::Environment`] if the progress database can't be used, and [`Stop::Usage`] if the lesson has no
 /// questions or no poll.
 pub fn quiz(args: &QuizArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    run_quiz(args, None, db, terminal)
+}
+
+/// Like [`quiz`], but starts with the questions about `topic`.
+pub(crate) fn run_quiz(
+    args: &QuizArgs,
+    topic: Option<&Topic>,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let headings = topic.map_or(&[][..], |it| &it.sections);
     let record = record::open(db, terminal)?;
     let bank = record::bank()?;
     let usual = if args.exam {
@@ -50,7 +61,7 @@ pub fn quiz(args: &QuizArgs, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     };
     let is_by_key = !args.plain;
     let summary = run_quiz_session(terminal, is_by_key, |terminal| {
-        run_session(terminal, &SystemClock, &bank, &record, &options)
+        run_topic_session(terminal, &SystemClock, &bank, &record, &options, headings)
     })?;
     Ok(exit_code_for(summary.ending))
 }

@@ -58,7 +58,14 @@ pub(crate) fn step_pages(
 ) -> Result<Vec<String>, Stop> {
     let text = kvorum_lessons::lesson(lesson).and_then(|lesson| match step {
         UnitStep::Section { id } => step_text(lesson, id),
-        UnitStep::Summary => summary_text(lesson).map(str::to_owned),
+        UnitStep::Summary => summary_text(lesson).map(|text| {
+            // With only the lesson's title, the step would look like the start of the lesson.
+            text.replacen(
+                "# ",
+                &format!("# Overview of lesson {}: ", lesson.number),
+                1,
+            )
+        }),
         _ => None,
     });
     let text = text.ok_or_else(|| {

@@ -4,6 +4,7 @@ use std::fs::OpenOptions;
 use std::io::{self, BufRead, BufReader, Write as _};
 use std::path::Path;
 
+use kvorum_lessons::exercise::Workshop;
 use kvorum_quiz::internal::designs;
 use kvorum_quiz::internal::work::{parse_export, take_documents};
 use kvorum_quiz::record::Imported;
@@ -11,9 +12,10 @@ use kvorum_quiz::{Clock as _, Record, RecordError, StudyStore as _, SystemClock}
 
 use crate::console::numbers::count_with_noun;
 use crate::console::shell::ShellSyntax;
-use crate::console::terminal::{Terminal, printable};
+use crate::console::terminal::{Terminal, printable, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::files::{Existing, STANDARD, unwritable_file_error, write_atomically};
+use crate::study::exercise::working_directory;
 use crate::study::record::{self, with_work};
 
 pub(super) fn export_progress(
@@ -122,6 +124,17 @@ pub(super) fn import_progress(
     }
     for note in with_work(&record, db, |work| work.import(&documents))? {
         terminal.print_prose(&note)?;
+    }
+    let here = working_directory()?;
+    if !documents.is_empty()
+        && let Ok(workshop) = Workshop::discover(&here, 0)
+        && workshop.root().parent() != Some(&here)
+        && workshop.root().exists()
+    {
+        terminal.print_prose(&format!(
+            "Your code is in {}, the nearest folder of exercises.",
+            printable_path(workshop.root())
+        ))?;
     }
     Ok(Exit::Done)
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use kvorum_quiz::internal::path_plan::PathPlan;
 
 use crate::args::RELEASE;
-use crate::console::name::print_command_summaries;
+use crate::console::name::{print_command_summaries, with_program_name};
 use crate::console::terminal::{ASIDE, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::study::path::{Sitting, Standing};
@@ -46,7 +46,11 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
     terminal.title(standing.progress.figure().trim_end_matches('.'))?;
     match past_interview_ms {
         Some(interview_ms) => ask_about_next_interview(interview_ms, terminal)?,
-        None => terminal.print_item("", 0, ASIDE, &describe_time(&standing.plan))?,
+        None => {
+            for line in describe_time(&standing.plan, terminal.columns()) {
+                terminal.print_item("", 0, ASIDE, &line)?;
+            }
+        }
     }
     writeln!(terminal)?;
     let sitting = Sitting::new(standing, &bank, db);
@@ -64,8 +68,9 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
     }
 }
 
-/// Returns a line such as "Interview in 11 days · 3 h 25 min left · All commands: kvorum --help".
-fn describe_time(plan: &PathPlan) -> String {
+/// Returns a line such as "Interview in 11 days · 3 h 25 min left · All commands: kvorum --help", or two lines if
+/// that doesn't fit.
+fn describe_time(plan: &PathPlan, columns: usize) -> Vec<String> {
     let interview = plan.settings.days.map(|days| match days {
         0 => "Interview today".to_owned(),
         1 => "Interview tomorrow".to_owned(),
@@ -78,8 +83,13 @@ fn describe_time(plan: &PathPlan) -> String {
         (hours, 0) => format!("{hours} h left"),
         (hours, minutes) => format!("{hours} h {minutes} min left"),
     };
-    let help = "All commands: kvorum --help".to_owned();
-    Vec::from_iter(interview.into_iter().chain([left, help])).join(" · ")
+    let time = Vec::from_iter(interview.into_iter().chain([left])).join(" · ");
+    let help = with_program_name("All commands: kvorum --help").into_owned();
+    // The command must not wrap.
+    match format!("{time} · {help}") {
+        line if line.chars().count() <= columns => vec![line],
+        _ => vec![time, help],
+    }
 }
 
 fn print_first_steps(stop: &Stop, terminal: &mut Terminal) -> Result<Exit, Stop> {

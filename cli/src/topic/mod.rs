@@ -116,10 +116,13 @@ fn exercises_about(name: &str) -> Vec<&'static Exercise> {
         _ => name,
     };
     let is_mentioned = |card: &Card| mentions(card, name_or_title);
+    let shares_word = |card: &Card| stems(name).iter().any(|it| stems(&card.title).contains(it));
     let lesson = named_lesson(name).map(|it| it.number);
     let searches = [
         exercises_where(|card| is_mentioned(card) && is_offered(card)),
         exercises_where(|card| is_mentioned(card) || Some(card.lesson()) == lesson),
+        exercises_where(|card| is_offered(card) && shares_word(card)),
+        exercises_where(is_offered),
     ];
     let mut searches = searches.into_iter();
     searches.find(|it| !it.is_empty()).unwrap_or_default()
@@ -153,17 +156,11 @@ fn is_offered_for(card: &Card, topic: &Topic) -> bool {
     })
 }
 
-/// Returns the exercise with a similar ID, or those that the path offers for this topic, or else those of its lesson.
+/// Returns the exercise with a similar ID, or else those of its lesson.
 fn exercises_near(name: &str) -> Vec<&'static Exercise> {
     let ids = exercises().iter().map(|it| it.card.id.as_str());
     if let Some(id) = nearest(&name.to_lowercase(), ids) {
         return exercises_where(|card| card.id == id);
-    }
-    if let TopicLookup::Found(topic) = look_up(name)
-        && let offered = exercises_where(|card| is_offered_for(card, topic))
-        && !offered.is_empty()
-    {
-        return offered;
     }
     let lesson = parse_lesson_number(name.split('.').next().unwrap_or_default());
     exercises_where(|card| lesson == Ok(card.lesson()))

@@ -378,14 +378,70 @@ fn a_design_file_that_is_saved_during_a_question_replaces_the_design() {
     let args = ["interview", "--phase", "high-level", "--scenario", "cart"];
     let mut typist = command::pty::Typist::start(place.command(&args), 80);
     typist.sees(" > ");
-    typist.types("Each node knows the ring.\r\r");
+    typist.types("Each node knows the ring.\r");
     typist.sees("The design is valid");
+    // An earlier Enter would count as the second half of a double Enter.
+    std::thread::sleep(std::time::Duration::from_secs(2));
     typist.types("\r");
+    typist.sees("You haven't changed the file");
+    typist.types("/next\r");
+    typist.sees("Interviewer:");
     typist.sees(" > ");
     place.write("interviews/cart-1/design.toml", DESIGN);
     typist.types("/stop\r");
     typist.sees("use the new design");
     assert_eq!(typist.ends().0, Some(0));
+    assert!(
+        place
+            .read("interviews/cart-1/answers.jsonl")
+            .contains("nodes = 9")
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn enter_sends_every_reply_and_never_reaches_the_next_prompt() {
+    let place = Place::new();
+    let args = ["interview", "--scenario", "cart"];
+    let mut typist = command::pty::Typist::start(place.command(&args), 80);
+    typist.sees("press Enter for 1.");
+    typist.types("1\r");
+    typist.sees("1 of 7");
+    typist.sees(" > ");
+    typist.types("/hnit\r");
+    typist.sees("isn't a command here");
+    // The second Enter is a habit, and must not start the timer for a spoken answer.
+    typist.types("How many users are there?\r\r");
+    let mut shown = typist.sees("daily");
+    typist.types("Adds come first. \\\rI leave out payment.\r");
+    shown += &typist.sees("Interviewer:");
+    typist.types("/stop\r");
+    shown += &typist.sees("Everything is saved.");
+    assert!(!shown.contains("Speaking for"), "{shown}");
+    let journal = place.read("interviews/cart-1/answers.jsonl");
+    assert!(
+        journal.contains(r"Adds come first.\nI leave out payment.") && !journal.contains("hnit"),
+        "{journal}"
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn the_design_prompt_checks_each_save_and_submits_the_latest() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "failures", "--scenario", "cart"];
+    let mut typist = command::pty::Typist::start(place.command(&args), 80);
+    typist.sees("The design is valid");
+    typist.sees(" > ");
+    place.write(
+        "interviews/cart-1/design.toml",
+        "scenario = 'cart'\nnodes = 'many'\n",
+    );
+    typist.sees("line 2");
+    typist.sees(" > ");
+    place.write("interviews/cart-1/design.toml", DESIGN);
+    typist.types("\r");
+    typist.sees("Interviewer:");
     assert!(
         place
             .read("interviews/cart-1/answers.jsonl")

@@ -363,7 +363,7 @@ fn a_person_is_asked_first_and_can_stop_waiting() {
         person.sees("Type y or n");
         person.types(consent);
         person.sees("Interviewer:");
-        person.types(&format!("{ANSWER}\r\r"));
+        person.types(&format!("{ANSWER}\r"));
         if requests > 0 {
             person.sees("Press Enter to skip.");
             person.types("\r");
@@ -469,7 +469,7 @@ fn a_question_appears_while_it_is_streamed_and_counts_only_when_complete() {
         let (mock, place) = (MockModel::start(&[&response]), Place::new());
         let mut person = crate::command::pty::Typist::start(mock.command(&place, &DRILL), 80);
         person.sees("Interviewer:");
-        person.types(&format!("{ANSWER}\r\r"));
+        person.types(&format!("{ANSWER}\r"));
         if is_complete {
             person.sees("Walk me through a timeout. (mock)");
         } else {

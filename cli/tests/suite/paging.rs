@@ -15,7 +15,8 @@ fn piped_output_is_plain_text_and_includes_lab_results() {
         .says("n1   ")
         .says("kvorum challenge start node-joins");
     let (question, result) = ran.out.split_once("\nResult:\n").unwrap();
-    assert!(question.contains("moved: plan join n6") && !question.contains("83.2%"));
+    let asked = question.lines().find(|it| it.starts_with("plan join n6"));
+    assert!(asked.unwrap().ends_with("-> ?") && !question.contains("83.2%"));
     assert!(result.lines().next().unwrap().ends_with("moved 83.2%"));
     for line in ran.out.lines() {
         // Code blocks aren't wrapped, so they may exceed 80 columns.
@@ -92,5 +93,20 @@ mod on_a_terminal {
             assert_eq!(typist.is_over().0, Some(0), "{args:?}");
             assert!(typist.is_a_shell_s());
         }
+    }
+}
+
+#[test]
+fn no_lesson_tells_the_reader_to_use_a_control_that_only_a_browser_has() {
+    for lesson in kvorum_lessons::chapters() {
+        let words = Vec::from_iter(lesson.text().unwrap().split_whitespace());
+        // A control's name is capitalized, and a terminal has only keys.
+        let control = words.windows(2).find(|pair| {
+            let name = pair[1].trim_start_matches('*');
+            ["press", "click", "tap"].contains(&&*pair[0].to_lowercase())
+                && name.starts_with(char::is_uppercase)
+                && !name.starts_with("Ctrl-")
+        });
+        assert_eq!(control, None, "lesson {}", lesson.number);
     }
 }

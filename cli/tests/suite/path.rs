@@ -401,8 +401,11 @@ mod on_a_terminal {
                 == 0
             {
                 typist.types("\r");
+                // The line editor draws the prompt a second time.
+                typist.sees("\n");
             }
-            typist.types("i");
+            typist.types("i\r");
+            typist.sees("now counts as correct");
             typist.sees("Press Enter to continue");
             typist.types("\r");
         }

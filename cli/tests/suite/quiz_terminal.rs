@@ -67,6 +67,8 @@ mod on_a_terminal {
     fn goes_on(typist: &mut Typist) {
         while typist.sees_one_of(&["for more. ", "to continue"]).0 == 0 {
             typist.types("\r");
+            // The line editor draws the prompt a second time.
+            typist.sees("\n");
         }
         typist.types("\r");
     }
@@ -103,7 +105,7 @@ mod on_a_terminal {
                     .any(|row| row.starts_with("Right.") || row.starts_with("Not quite"))
             );
             if pause.contains("s for the diagram") {
-                typist.types("s");
+                typist.types("s\r");
                 typist.sees("The run (time flows downward):");
                 typist.sees("Press Enter ");
             }
@@ -127,7 +129,7 @@ mod on_a_terminal {
             }
             typist.types("\r");
         }
-        typist.types("s");
+        typist.types("s\r");
         typist.sees("The run (time flows downward):");
         typist.sees("Press Enter ");
         let (rows, overflowed) = typist.rows();
@@ -138,7 +140,7 @@ mod on_a_terminal {
                 .any(|row| row.contains('▶') || row.contains('◀')),
             "{rows:#?}"
         );
-        typist.types("q");
+        typist.types("q\r");
         assert_eq!(typist.ends().0, Some(0));
     }
 

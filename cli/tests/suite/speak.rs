@@ -40,12 +40,12 @@ fn a_score_is_saved_and_the_terminal_is_restored() {
     let (rows, overflowed) = typist.rows();
     assert!(!overflowed, "{rows:#?}");
     assert!(!rows.iter().any(|row| row.contains("s left")), "{rows:#?}");
-    typist.types("g");
+    typist.types("g\r");
     typist.sees("Saved. This question is due again in 2 days.");
     typist.sees("Question 2 of 5");
     typist.sees("Time is up.");
     typist.sees("a for again.");
-    typist.types("q");
+    typist.types("q\r");
     typist.sees("1 answered aloud: 1 good, 0 hard, 0 again.");
     assert_eq!(typist.is_over().0, Some(0));
     assert!(typist.is_a_shell_s());

@@ -24,6 +24,25 @@ fn a_topic_selects_the_lesson_of_a_quiz_or_a_cheat_sheet() {
 }
 
 #[test]
+fn a_quiz_starts_with_the_topic_that_names_its_lesson() {
+    for (topic, sections) in [
+        ("quorums", ["quorum", "write path"]),
+        ("bloom", ["Bloom", "false positive"]),
+    ] {
+        let args = ["quiz", "--lesson", topic, "--count", "3", "--seed", "7"];
+        let out = Place::new().feed(&args, "n\nn\nn\n").ends_with(0).out;
+        let sources = Vec::from_iter(out.lines().filter(|it| it.starts_with("Read more: ")));
+        assert_eq!(sources.len(), 3, "{out}");
+        assert!(
+            sources
+                .iter()
+                .all(|it| sections.iter().any(|name| it.contains(name))),
+            "{sources:#?}"
+        );
+    }
+}
+
+#[test]
 fn a_topic_starts_its_exercise() {
     let place = Place::new();
     for (topic, number) in [
@@ -31,6 +50,7 @@ fn a_topic_starts_its_exercise() {
         ("Bloom filters", "5.1 "),
         ("commit-log", "1.1 "),
         ("2pc", "10.5 "),
+        ("vector-clocks", "7.1 "),
     ] {
         let ran = place.run(&["exercise", "start", topic]).ends_with(0);
         assert!(ran.out.starts_with(number), "{topic}: {}", ran.out);
@@ -45,10 +65,6 @@ fn an_ambiguous_or_unknown_topic_lists_the_choices_and_changes_nothing() {
         ("read tombstne", &["tombstone?"]),
         ("progress reset --lesson read", &["read-repair"]),
         ("exercise start replication", &["3.1", "3.5"]),
-        (
-            "exercise start vector-clocks",
-            &["mean 7.1 (version-vector)"],
-        ),
         ("exercise start 2.9", &["2.1", "2.3"]),
         ("exercise start merkel", &["8.2"]),
         ("exercise start zebra", &["no exercise 'zebra'"]),

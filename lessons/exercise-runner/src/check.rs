@@ -428,7 +428,7 @@ fn check_example_result(example: &Example, done: &[Done]) -> Result<(), Wrong> {
         {
             Err(Wrong::answer(
                 example.expected.clone(),
-                format!("This example is from the task: {}.", example.name),
+                format!("This is one of the task's basic cases: {}.", example.name),
             ))
         }
         _ => Ok(()),

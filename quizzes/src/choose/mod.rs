@@ -8,6 +8,7 @@
 //! - A longer session includes a prediction, although those take more time.
 //! - Lessons are introduced in course order.
 //! - A new question about a part that the learner hasn't read waits until no other new question is left.
+//! - If the learner names a topic, its questions come first, and then those of the unit that teaches it.
 //! - A review rotates the questions of each unit that is done, and starts with the units that aren't ready.
 //! - Questions reserved for the final exam are never asked elsewhere.
 //!
@@ -29,7 +30,7 @@ pub use value::{question_value, recall_gain};
 use crate::bank::{Bank, Body, Question};
 use crate::error::QuizError;
 use crate::internal::concepts::importance;
-use crate::internal::path::{DueQuestion, PathProgress, ReviewCause};
+use crate::internal::path::{DueQuestion, PathProgress, ReviewCause, TopicMatch};
 use crate::internal::syllabus::{LessonPart, Syllabus, TaughtSections};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
@@ -107,6 +108,8 @@ pub struct Chooser<'a> {
     called_for: BTreeMap<Uuid, String>,
     /// The unseen questions about parts of lessons that the learner hasn't read.
     untaught: BTreeSet<Uuid>,
+    /// How closely each candidate matches the topic that the learner named.
+    topic_matches: Vec<TopicMatch>,
     /// The learner's progress on the path. Without it, every question is reviewed on its own schedule.
     path: Option<PathProgress>,
 }
@@ -114,6 +117,7 @@ pub struct Chooser<'a> {
 /// A question's priority. The fields are compared in order, and the highest score wins.
 #[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
 struct Score {
+    topic_match: TopicMatch,
     /// False if the question's lesson has already had `IN_A_ROW_MAX` consecutive questions.
     has_room: bool,
     /// Whether it reviews a unit that isn't ready, or that an interview assigned.
@@ -175,6 +179,7 @@ impl<'a> Chooser<'a> {
             purpose,
             importances: candidates.iter().map(|it| importance(&it.anchor)).collect(),
             review_values: vec![None; candidates.len()],
+            topic_matches: vec![TopicMatch::None; candidates.len()],
             candidates,
             learner,
             interview_ms,
@@ -200,6 +205,21 @@ impl<'a> Chooser<'a> {
             called_for: called_for.collect(),
             ..self
         }
+    }
+
+    /// Starts with the questions about a topic, which the sections with these `headings` teach.
+    #[cfg_attr(
+        not(feature = "record"),
+        expect(dead_code, reason = "only a terminal takes a topic")
+    )]
+    pub(crate) fn with_topic_first(mut self, headings: &[String]) -> Self {
+        for (question, found) in self.candidates.iter().zip(&mut self.topic_matches) {
+            *found = TopicMatch::of(question, headings);
+            if *found == TopicMatch::Section {
+                self.untaught.remove(&question.id);
+            }
+        }
+        self
     }
 
     /// Continues a session whose answers are already in the learner model. `asked` lists its questions in order, each
@@ -367,6 +387,7 @@ impl<'a> Chooser<'a> {
                 importance *= CALLED_FOR;
             }
             let score = Score {
+                topic_match: self.topic_matches[at],
                 has_room: crowded != Some(question.lesson),
                 is_urgent: due.get(&question.id).is_some_and(|it| {
                     matches!(

@@ -148,6 +148,21 @@ pub fn run_session(
     record: &Record,
     options: &SessionOptions<'_>,
 ) -> Result<Summary, QuizError> {
+    run_topic_session(terminal, clock, bank, record, options, &[])
+}
+
+/// Like [`run_session`], but practice and review start with the topic that the sections with these `headings` teach.
+///
+/// # Errors
+/// Returns [`QuizError`] if the session can't continue.
+pub fn run_topic_session(
+    terminal: &mut dyn Terminal,
+    clock: &dyn Clock,
+    bank: &Bank,
+    record: &Record,
+    options: &SessionOptions<'_>,
+    headings: &[String],
+) -> Result<Summary, QuizError> {
     let lessons = bank.lessons();
     if let Some(lesson) = options.lesson
         && !matches!(options.mode, Mode::Poll(_))
@@ -158,8 +173,8 @@ pub fn run_session(
     }
     let session = QuizSession::new(terminal, clock, record, options);
     match options.mode {
-        Mode::Practice => practice::run_practice(session, bank, QuestionPool::Practice),
-        Mode::Review => practice::run_practice(session, bank, QuestionPool::Review),
+        Mode::Practice => practice::run_practice(session, bank, QuestionPool::Practice, headings),
+        Mode::Review => practice::run_practice(session, bank, QuestionPool::Review, headings),
         Mode::Exam => exam::run_exam(session, bank),
         Mode::Poll(lesson) => poll::run_poll(session, bank, lesson),
         Mode::Placement => placement::run_placement_test(session, bank),

@@ -13,6 +13,8 @@ use crate::screen_text::{ScreenText, Tone, count_with_noun};
 const ROWS_BESIDE: usize = 4;
 /// The minimum number of text rows per page, even on a very short screen.
 const ROWS_MIN: usize = 8;
+/// The indentation of feedback beside its mark, such as "missed".
+const NOTE_INDENT: &str = "          ";
 
 /// The heading above a question.
 pub(super) enum Heading<'h> {
@@ -38,21 +40,16 @@ pub(super) fn describe_scope(lesson: Option<u8>) -> String {
     }
 }
 
-/// Renders the input prompt, with the expected answer format. `is_pressed` means that the answer is a single key press.
-pub(super) fn render_prompt<T>(
-    text: &mut ScreenText,
-    request: &AnswerRequest<'_, T>,
-    is_pressed: bool,
-) {
+/// Renders the input prompt, with the expected answer format.
+pub(super) fn render_prompt<T>(text: &mut ScreenText, request: &AnswerRequest<'_, T>) {
     let accepts = &request.accepts;
     let others = match request.hint {
         Some(_) => "? for a hint, or q to stop",
         None => "q to stop",
     };
-    let asks = match (is_pressed, text.is_for_screen_reader()) {
-        (true, _) => format!("\nPress {accepts}."),
-        (false, false) => format!("\nType {accepts}."),
-        (false, true) => format!("\nType {accepts}, then press Enter. Or type {others}."),
+    let asks = match text.is_for_screen_reader() {
+        false => format!("\nType {accepts}."),
+        true => format!("\nType {accepts}, then press Enter. Or type {others}."),
     };
     text.push_paragraphs(&asks);
     text.push_raw(match text.is_for_screen_reader() {
@@ -62,15 +59,7 @@ pub(super) fn render_prompt<T>(
 }
 
 /// Returns the error message for input that isn't a valid answer.
-pub(super) fn invalid_input_message<T>(
-    request: &AnswerRequest<'_, T>,
-    is_pressed: bool,
-    trouble: &str,
-) -> String {
-    let trouble = match is_pressed {
-        true => format!("press {}", request.accepts),
-        false => trouble.to_owned(),
-    };
+pub(super) fn invalid_input_message<T>(request: &AnswerRequest<'_, T>, trouble: &str) -> String {
     let hint = request.hint.map_or("", |_| ", ? for a hint");
     format!("That isn't a valid answer: {trouble}{hint}, or q to stop.")
 }
@@ -264,12 +253,15 @@ fn render_notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bo
         return;
     }
     for note in &verdict.notes {
+        // A right option that wasn't chosen is a true statement, so it must not be marked as wrong.
+        let is_missed = only_missing || verdict.key.split(SEVERAL).any(|it| it == note.about);
         let (lead, rest) = match (text.is_for_screen_reader(), note.right) {
             (_, true) if only_missing => continue,
             (true, true) => ("Right about ", ""),
             (true, false) => ("Wrong about ", ""),
-            (false, true) => ("  + ", "    "),
-            (false, false) => ("  - ", "    "),
+            (false, true) => ("  right   ", NOTE_INDENT),
+            (false, false) if is_missed => ("  missed  ", NOTE_INDENT),
+            (false, false) => ("  wrong   ", NOTE_INDENT),
         };
         let about = note.about.trim_end_matches('.');
         text.push_indented(lead, rest, &format!("{about}: {}", note.text));

@@ -100,7 +100,6 @@ fn ask_for_vote(
     session.write(text)?;
     let shown_ms = session.clock.now_ms();
     let request = AnswerRequest {
-        by_key: false,
         accepts: "1 or 2".to_owned(),
         parse: &|line: &str| match line {
             "1" | "a" | "A" => Ok(0),

@@ -14,6 +14,7 @@ pub(super) fn run_practice(
     mut session: QuizSession<'_>,
     bank: &Bank,
     pool: QuestionPool,
+    headings: &[String],
 ) -> Result<Summary, QuizError> {
     let options = session.options;
     let now_ms = session.clock.now_ms();
@@ -25,7 +26,8 @@ pub(super) fn run_practice(
         options.seed,
         now_ms,
     )?
-    .with_exercise_priorities(options.calls);
+    .with_exercise_priorities(options.calls)
+    .with_topic_first(headings);
     let all = match pool {
         QuestionPool::Review => chooser.due_count(session.clock.now_ms()),
         QuestionPool::Practice | QuestionPool::Exam => chooser.candidate_count(),

@@ -61,8 +61,6 @@ pub(super) type HintRenderer<'h> = dyn Fn(&mut ScreenText, u32) + 'h;
 
 /// Describes how to prompt for and parse one answer.
 pub(super) struct AnswerRequest<'r, T> {
-    /// Whether a single key press is a complete answer.
-    pub by_key: bool,
     /// A description of the expected answer format, as a phrase that can follow the word "type".
     pub accepts: String,
     pub parse: &'r dyn Fn(&str) -> Result<T, String>,
@@ -169,8 +167,6 @@ impl<'s> QuizSession<'s> {
         let hint = |text: &mut ScreenText, taken| page::render_hint(text, &asked, paragraph, taken);
         let is_typed = self.terminal.is_typed_into();
         let request = AnswerRequest {
-            // The first key may be the start of an outcome such as `14%`, so every answer waits for Enter.
-            by_key: false,
             accepts: asked.expected_format(),
             parse: &|line: &str| match is_dont_know(line)
                 || line.eq_ignore_ascii_case(DONT_KNOW_KEY)
@@ -225,13 +221,12 @@ impl<'s> QuizSession<'s> {
         &mut self,
         request: &AnswerRequest<'_, T>,
     ) -> Result<Option<(T, u32)>, Interruption> {
-        let is_pressed = request.by_key && self.terminal.has_keys();
         let (mut hints, mut tries) = (0, 0);
         loop {
             let mut text = self.new_screen_text();
-            page::render_prompt(&mut text, request, is_pressed);
+            page::render_prompt(&mut text, request);
             self.write(text)?;
-            let line = self.read_input(request.by_key)?.unwrap_or_default();
+            let line = self.read_input()?.unwrap_or_default();
             let mut trouble = None;
             match (line.trim(), request.hint) {
                 // If an interactive user just presses Enter, repeat the prompt without an error message.
@@ -245,9 +240,7 @@ impl<'s> QuizSession<'s> {
                 ("s" | "S", _) if self.predicted.is_some() => self.print_run_diagram()?,
                 (line, _) => match (request.parse)(line) {
                     Ok(input) => return Ok(Some((input, hints))),
-                    Err(what) => {
-                        trouble = Some(page::invalid_input_message(request, is_pressed, &what))
-                    }
+                    Err(what) => trouble = Some(page::invalid_input_message(request, &what)),
                 },
             }
             tries += 1;
@@ -271,7 +264,7 @@ impl<'s> QuizSession<'s> {
             self.write_str(part)?;
             self.discard_type_ahead()?;
             self.write_str("Press Enter for more. ")?;
-            self.read_input(true)?;
+            self.read_input()?;
             rest = later;
         }
         Ok(self.write_str(rest)?)
@@ -293,7 +286,7 @@ impl<'s> QuizSession<'s> {
         loop {
             let can_correct = !answered.verdict.right && !is_short;
             self.prompt_to_continue(is_last, can_correct)?;
-            let Some(line) = self.read_input(true)? else {
+            let Some(line) = self.read_input()? else {
                 continue;
             };
             match line.trim() {
@@ -313,26 +306,25 @@ impl<'s> QuizSession<'s> {
 
     /// Prints the keys that are available after an answer.
     fn prompt_to_continue(&mut self, is_last: bool, can_correct: bool) -> Result<(), QuizError> {
-        let with_enter = match self.terminal.has_keys() {
-            true => "",
-            false => " and Enter",
-        };
+        let mut others = Vec::new();
+        if can_correct {
+            others.push("i if you had that");
+        }
+        if self.predicted.is_some() {
+            others.push(match self.options.plain {
+                true => "s for the run in words",
+                false => "s for the diagram",
+            });
+        }
+        if !is_last {
+            others.push("q to stop");
+        }
         let mut asks = match is_last {
             true => "\nPress Enter to finish".to_owned(),
             false => "\nPress Enter to continue".to_owned(),
         };
-        if can_correct {
-            asks.push_str(&format!(", i{with_enter} if you had that"));
-        }
-        if self.predicted.is_some() {
-            let run = match self.options.plain {
-                true => "the run in words",
-                false => "the diagram",
-            };
-            asks.push_str(&format!(", s{with_enter} for {run}"));
-        }
-        if !is_last {
-            asks.push_str(&format!(", q{with_enter} to stop"));
+        if !others.is_empty() {
+            asks.push_str(&format!(", or type {}", others.join(", ")));
         }
         let mut text = self.new_screen_text();
         text.push_prompt(&format!("{asks}."));
@@ -359,14 +351,11 @@ impl<'s> QuizSession<'s> {
         self.discard_type_ahead()?;
         loop {
             let mut text = self.new_screen_text();
-            text.push_prompt(match self.terminal.has_keys() {
-                true => "Press a point's number to toggle it, or Enter to confirm.",
-                false => {
-                    "Type the numbers of the points to toggle, or just press Enter to confirm."
-                }
-            });
+            text.push_prompt(
+                "Type the numbers of the points to toggle, or just press Enter to confirm.",
+            );
             self.write(text)?;
-            let Some(line) = self.read_input(true)? else {
+            let Some(line) = self.read_input()? else {
                 continue;
             };
             let words = line.split(|c: char| !c.is_alphanumeric());
@@ -403,13 +392,11 @@ impl<'s> QuizSession<'s> {
         Ok(self.terminal.forget_typed()?)
     }
 
-    /// Reads a line or a key. Returns `None` if the line is too long. `q` and the end of the input stop the session.
-    fn read_input(&mut self, by_key: bool) -> Result<Option<String>, Interruption> {
-        let input = match by_key {
-            true => self.terminal.read_key(),
-            false => self.terminal.read_line(),
-        };
-        Self::input_to_text(input.map_err(QuizError::from)?)
+    /// Reads a line. Returns `None` if it is too long. `q` and the end of the input stop the session.
+    ///
+    /// Even a one-letter reply waits for Enter. Otherwise, an Enter typed out of habit would answer the next prompt.
+    fn read_input(&mut self) -> Result<Option<String>, Interruption> {
+        Self::input_to_text(self.terminal.read_line().map_err(QuizError::from)?)
     }
 
     /// Converts terminal input to text, or to `None` if the line was too long. `q`, Ctrl-C and the end of the input

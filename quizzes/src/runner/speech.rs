@@ -111,7 +111,6 @@ fn run_speaking_prompt(
     // Discard the keys pressed while speaking, so that they aren't read as the score.
     session.discard_type_ahead()?;
     let request = AnswerRequest {
-        by_key: true,
         accepts: MARKS.to_owned(),
         parse: &|line: &str| SpokenMark::from_name(line).ok_or_else(|| format!("type {MARKS}")),
         hint: None,

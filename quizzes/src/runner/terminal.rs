@@ -64,7 +64,7 @@ pub trait Terminal {
         Ok(())
     }
 
-    /// Returns whether the terminal delivers single keys without Enter. If so, prompts say "press" instead of "type".
+    /// Returns whether the terminal delivers single keys without Enter. A running timer needs that.
     fn has_keys(&self) -> bool {
         false
     }

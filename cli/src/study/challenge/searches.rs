@@ -35,7 +35,7 @@ fn search_all(path: &Path) -> Result<(), RecordError> {
         search.finish(&Record::open(path)?, unmet.as_ref())?;
         let title = search.title;
         lock(&NOTES).extend(unmet.is_none().then(|| {
-            format!("The search found no counterexample, so your pass of \"{title}\" is final.")
+            format!("The search found no counterexample to your store for \"{title}\", so your pass counts.")
         }));
         HAS_NEWS.store(true, Ordering::Release);
     }

@@ -22,12 +22,18 @@ pub(super) fn print_next_hint(
     for (number, hint) in (1..).zip(hints) {
         terminal.print_prose(&format!("{number}. {}", language.adapt_text(hint)))?;
     }
+    writeln!(terminal)?;
+    if !is_last {
+        terminal.print_prose(
+            "The hints go through the whole exercise in order, whichever check fails.",
+        )?;
+    }
     let next = match (is_last, asking) {
         (true, _) => format!("kvorum exercise solution {} --show-me", card.number),
         (false, InputMode::ByCommand) => format!("kvorum exercise hint {}", card.number),
         (false, InputMode::ByKey) => "h".to_owned(),
     };
-    terminal.suggest_command("\nMore: ", &next)?;
+    terminal.suggest_command("More: ", &next)?;
     Ok(Exit::Done)
 }
 

@@ -81,6 +81,7 @@ pub(super) fn save_and_print_result(
     match &checked.failure {
         Some(failure) => {
             print_failure(failure, terminal)?;
+            print_failed_check(checked, failure, terminal)?;
             levels::print_current_level(sheet.exercise, sheet.language, &workshop, terminal)?;
             debug::print_debug_commands(sheet, failure, &workshop, terminal)?;
             // A compile or load error is shown without the rerun and hint suggestions.
@@ -148,6 +149,26 @@ pub(super) fn print_failure(failure: &Failure, terminal: &mut Terminal) -> Resul
         }
     }
     Ok(())
+}
+
+/// Names the check that failed, and says how far the solution got.
+pub(super) fn print_failed_check(
+    checked: &Checked,
+    failure: &Failure,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    if matches!(failure.happened, Happened::NotLoaded(_)) {
+        return Ok(());
+    }
+    let lead = match checked.tests.len().saturating_sub(1) {
+        0 => "The first check failed".to_owned(),
+        passed => format!(
+            "{} passed, and then this one failed",
+            count_with_noun(passed, "check")
+        ),
+    };
+    writeln!(terminal)?;
+    terminal.print_prose(&format!("{lead}: {}", failure.test))
 }
 
 /// Prints the tests that passed, followed by notes on what a strong answer adds. Interactive watch mode prints only the

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use kvorum_lessons::exercise::internal::cluster_program;
 use kvorum_lessons::exercise::{
-    Exercise, ExerciseError, Failure, Happened, Harness, Language, Sheet, Workshop, run_attached,
+    Exercise, ExerciseError, Failure, Happened, Harness, Language, Sheet, Workshop, on_path,
+    run_attached,
 };
 use serde_json::json;
 
@@ -49,8 +50,16 @@ pub(super) fn print_debug_commands(
                 )
             }
         };
+        let (runner, installing) = match sheet.language {
+            Language::Python => (
+                "pytest",
+                " First install pytest, with `pip install pytest`.",
+            ),
+            Language::Java => ("mvn", " Outside an IDE, first install Maven."),
+        };
+        let installing = on_path(runner).map_or(installing, |_| "");
         terminal.print_prose(&format!(
-            "This failure is saved as a test. {how} and run it."
+            "This failure is saved as a test. {how} and run it.{installing}"
         ))?;
         terminal.suggest_command("Debug: ", &command)?;
     }

@@ -14,7 +14,7 @@ use std::path::Path;
 use kvorum_lessons::exercise::{Checked, Exercise, Happened, Language, Sheet, Workshop, exercises};
 
 use self::bench::{CheckUpdate, CheckWorker};
-use super::check::{print_failure, print_success, progress_line, save_result};
+use super::check::{print_failed_check, print_failure, print_success, progress_line, save_result};
 use super::course::{Course, CourseState, print_next_exercise};
 use super::{
     InputMode, aid, current_exercise, environment_error, find_solution_file, levels, list,
@@ -146,6 +146,7 @@ impl Watch<'_> {
         match &checked.failure {
             Some(failure) => {
                 print_failure(failure, terminal)?;
+                print_failed_check(checked, failure, terminal)?;
                 levels::print_current_level(
                     exercise,
                     self.sheet.language,
@@ -229,8 +230,8 @@ impl Watch<'_> {
     fn footer_lines(&self, screen: &Screen<'_>) -> [String; 3] {
         let (passed, all) = (self.course.passed_count(), exercises().len());
         let columns = screen.columns() - 1;
-        let count = format!(" {passed} of {all} passed");
-        let bar = columns - count.len() - 2;
+        let count = format!(" {passed} of {all} exercises passed");
+        let bar = columns.saturating_sub(count.len() + 2);
         let done = bar * passed / all.max(1);
         let doing = match levels::clock_status(self.sheet.exercise, &self.workshop) {
             Some(clock) => format!("{} {clock}", self.doing),

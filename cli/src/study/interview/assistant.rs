@@ -69,6 +69,7 @@ pub(super) fn import_reply_file(
             record: &record,
             model: None,
             compared: None,
+            was_last_line_text: false,
             is_plain: args.plain,
             columns,
         };

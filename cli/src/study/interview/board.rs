@@ -30,10 +30,18 @@ pub(super) const DESIGN_BYTES_MAX: usize = 64 * 1024;
 const LOOK: Duration = Duration::from_millis(300);
 /// The indentation of the explanation below a claim.
 const INDENT: &str = "        ";
+/// An example of the lines that add a box to a design file.
+const ADDED_BOX: [&str; 3] = [
+    r#"arrows = ["users -> lb", "lb -> store"]"#,
+    "[boxes]",
+    r#"lb = { kind = "balancer" }"#,
+];
 /// The reply to input that the design prompt doesn't recognize.
 const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to submit it, or type e to edit it, d to draw \
                            it, h for a hint, /say TEXT to talk, /pause to pause the timer, \
                            /stop to save and quit, or /end to end the interview.";
+
+type ParsedDesign = Result<Design, Vec<Problem>>;
 
 /// Parses a design. If `meant` is given, the design must be for that scenario.
 ///
@@ -79,7 +87,7 @@ impl InterviewDialog<'_> {
     /// Asks the candidate to fill in the design file, and waits until they submit a valid design.
     pub(super) fn ask_for_design(&mut self) -> Result<Option<Ending>, Stop> {
         self.print_interviewer_line(
-            "Write your design in this file. I'll test it against every requirement.",
+            "Write your design in this file. In the failures phase, I'll test it against every requirement.",
         )?;
         self.print_styled(TITLE, "What I'll check")?;
         for title in self.session.requirement_titles() {
@@ -107,39 +115,39 @@ impl InterviewDialog<'_> {
             )?;
         }
         self.print_styled(COMMAND, &path.display().to_string())?;
+        if self
+            .read_design_file()
+            .is_some_and(|it| it.contains("\n[boxes]"))
+        {
+            self.print_styled(
+                ASIDE,
+                "To add a balancer, a service or a cache, extend the arrows and the boxes:",
+            )?;
+            for line in ADDED_BOX {
+                self.print_with_hanging_indent("  ", ASIDE, line)?;
+            }
+        }
         if self.terminal.has_keys() {
-            let keys = "The file is checked each time you save it. The page \"Design files\" in `kvorum learn` shows how to add caches and other boxes. You can type a question at any time, or e to open your editor, d to draw the design, or h for a hint, followed by Enter. Enter alone submits the design.";
+            let keys = "The file is checked each time you save it. Press Enter to submit the design. Or type a question, e to open your editor, d to draw the design, or h for a hint.";
             self.print_styled(ASIDE, keys)?;
         }
-        let mut seen = None;
+        let (mut seen, mut checked) = self.check_design_file()?;
         loop {
-            let (text, design) = match read_typed_file(&path, DESIGN_BYTES_MAX) {
-                Ok(text) => (
-                    text.clone(),
-                    parse_design(&text, Some(self.session.scenario)),
-                ),
-                // Some editors remove the file for a moment while they save it.
-                Err(error) => {
-                    let message = format!("cannot read the file: {error}");
-                    (message.clone(), Err(vec![Problem { line: 1, message }]))
-                }
-            };
-            if seen.as_ref() != Some(&text) {
-                self.print_validation(&design)?;
-                seen = Some(text.clone());
-            }
             let line = match self.terminal.is_typed_into() {
-                true => self.poll_key_or_command()?,
+                true => self.wait_for_line_or_save(seen.as_deref())?,
                 // With piped input, nobody is editing the file, so submit it as it is.
                 false => Some(Line::Text(String::new())),
             };
+            if self.read_design_file() != seen {
+                (seen, checked) = self.check_design_file()?;
+            }
             match line {
                 None | Some(Line::TooLong) => {}
                 Some(Line::End) => return Ok(Some(Ending::Stopped)),
                 Some(Line::Interrupted) => return Ok(Some(Ending::Interrupted)),
-                Some(Line::Text(key)) => match (key.trim(), design) {
+                Some(Line::Text(key)) => match (key.trim(), &checked) {
                     ("e" | "/edit", _) => self.open_in_editor(&path)?,
-                    ("d", Ok(design)) => self.draw_design(&design)?,
+                    ("d", Ok(design)) => self.draw_design(design)?,
                     ("h" | "/hint", _) => self.submit_clarification("Can I have a hint?")?,
                     (line, _) if line.starts_with("/say ") => {
                         self.talk_while_drawing(line.trim_start_matches("/say "))?
@@ -159,9 +167,15 @@ impl InterviewDialog<'_> {
                     (other, _) if !["", "/next", "d"].contains(&other) => {
                         self.print_styled(ASIDE, DESIGN_HELP)?;
                     }
+                    ("", _)
+                        if self.terminal.is_typed_into()
+                            && seen == Some(self.session.starting_design()) =>
+                    {
+                        self.print_wrapped("You haven't changed the file yet. Edit it, or type /next to submit it as it is.")?;
+                    }
                     (_, Ok(_)) => {
                         self.apply_action(|session, now_ms| {
-                            session.submit_design(now_ms, Some(&text))
+                            session.submit_design(now_ms, seen.as_deref())
                         })?;
                         return Ok(None);
                     }
@@ -202,22 +216,60 @@ impl InterviewDialog<'_> {
         self.print_styled(ASIDE, &note)
     }
 
-    /// Waits briefly for a key. Any key but Enter starts a line, so that the letters of a sentence aren't shortcuts.
-    fn poll_key_or_command(&mut self) -> Result<Option<Line>, Stop> {
-        match self
-            .terminal
-            .read_key_within(LOOK)
-            .map_err(terminal_error)?
-        {
-            Some(Line::Text(key)) if !key.is_empty() && self.terminal.has_keys() => {
-                self.read_rest_of_line(key).map(Some)
+    /// Reads and validates the design file, and prints the result. The text is `None` if the file can't be read.
+    fn check_design_file(&mut self) -> Result<(Option<String>, ParsedDesign), Stop> {
+        let text = read_typed_file(&self.design_file_path(), DESIGN_BYTES_MAX);
+        let design = match &text {
+            Ok(text) => parse_design(text, Some(self.session.scenario)),
+            // Some editors remove the file for a moment while they save it.
+            Err(error) => {
+                let message = format!("cannot read the file: {error}");
+                Err(vec![Problem { line: 1, message }])
             }
-            line => Ok(line),
+        };
+        self.print_validation(&design)?;
+        if text
+            .as_ref()
+            .is_ok_and(|it| *it == self.session.starting_design())
+        {
+            self.print_wrapped(
+                "It's only a starting point, though. I test the file and not what you said, so edit it first.",
+            )?;
         }
+        Ok((text.ok(), design))
+    }
+
+    /// Shows the prompt and reads a line. Returns `None` if the design file stops having the text `seen` before the
+    /// candidate types anything.
+    fn wait_for_line_or_save(&mut self, seen: Option<&str>) -> Result<Option<Line>, Stop> {
+        let (prompt, shown_ms) = (self.format_prompt("Your design"), now_ms());
+        if !self.is_plain {
+            self.terminal
+                .write_footer(&prompt)
+                .map_err(terminal_error)?;
+        }
+        let key = loop {
+            let key = self
+                .terminal
+                .read_key_within(LOOK)
+                .map_err(terminal_error)?;
+            if key.is_some() || self.read_design_file().as_deref() != seen {
+                break key;
+            }
+        };
+        self.terminal.write_footer("").map_err(terminal_error)?;
+        let line = match key {
+            Some(Line::Text(key)) if !key.is_empty() && self.terminal.has_keys() => {
+                self.write(&prompt)?;
+                Some(self.read_rest_of_line(key)?)
+            }
+            line => line,
+        };
+        Ok(line.filter(|line| !self.is_double_enter(line, shown_ms)))
     }
 
     /// Prints all validation errors in the design, or confirms that it is valid.
-    fn print_validation(&mut self, design: &Result<Design, Vec<Problem>>) -> Result<(), Stop> {
+    fn print_validation(&mut self, design: &ParsedDesign) -> Result<(), Stop> {
         match design {
             Ok(design) => {
                 let text = match design.claim_sentences().len() {

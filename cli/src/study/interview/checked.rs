@@ -7,12 +7,9 @@ use kvorum_lessons::interview::cost::estimate_questions;
 use kvorum_lessons::interview::estimates::{self, CheckedEstimate};
 use kvorum_quiz::Ending;
 
-use super::dialog::{CandidateInput, InterviewDialog, now_ms};
+use super::dialog::{CandidateInput, InterviewDialog};
 use crate::console::terminal::{ASIDE, TITLE};
 use crate::exit::Stop;
-
-/// An empty line that comes this soon after an estimate only ends that estimate, as it would end any other answer.
-const SECOND_ENTER_MS_MAX: i64 = 1000;
 
 impl InterviewDialog<'_> {
     /// Asks for the numbers of the capacity estimate, one line each.
@@ -24,7 +21,7 @@ impl InterviewDialog<'_> {
             ASIDE,
             "Type each number on one line, or press Enter to skip it. A range is fine.",
         )?;
-        let (mut typed, mut answered_ms) = (BTreeMap::new(), None::<i64>);
+        let mut typed = BTreeMap::new();
         'questions: for question in estimate_questions(self.session.scenario) {
             self.write("\n")?;
             self.print_styled(TITLE, &question.label)?;
@@ -35,15 +32,8 @@ impl InterviewDialog<'_> {
                     CandidateInput::Exhausted => return Ok(Some(Ending::Stopped)),
                     CandidateInput::Quit => return self.end_interview(),
                     CandidateInput::Next => break 'questions,
-                    CandidateInput::Text(line)
-                        if line.is_empty()
-                            && answered_ms
-                                .take()
-                                .is_some_and(|at| now_ms() - at < SECOND_ENTER_MS_MAX) => {}
                     CandidateInput::Text(line) => match estimates::read(&question, &line) {
                         Ok(_) => {
-                            answered_ms =
-                                (self.terminal.has_keys() && !line.is_empty()).then(now_ms);
                             typed.insert(question.id.clone(), line);
                             break;
                         }

@@ -124,15 +124,12 @@ fn pick_from_menu(
     }
     terminal.write(&text).map_err(terminal_error)?;
     loop {
-        let prompt = format!("1 to {} (Enter: 1): ", options.len());
+        let prompt = format!(
+            "Type a number from 1 to {}, or press Enter for 1.\n> ",
+            options.len()
+        );
         terminal.write(&prompt).map_err(terminal_error)?;
-        // A single key can't choose among ten or more options.
-        let line = if options.len() < 10 {
-            terminal.read_key()
-        } else {
-            terminal.read_line()
-        };
-        match line.map_err(terminal_error)? {
+        match terminal.read_line().map_err(terminal_error)? {
             Line::Interrupted => return Err(Stop::Interrupted),
             Line::End => return Ok(None),
             Line::TooLong => {}

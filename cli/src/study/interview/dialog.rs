@@ -22,6 +22,7 @@ use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 use super::draft::{AnswerDraft, unsent_answer};
 use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
+use crate::console::name::{name, quoted, with_program_name};
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, printable, wrapped};
 use crate::exit::Stop;
 use crate::files::{unwritable_file_error, write_file};
@@ -33,8 +34,12 @@ const TICK: Duration = Duration::from_secs(1);
 /// The minimum duration that counts as a spoken answer, in milliseconds.
 const SPEECH_MS_MIN: i64 = 2000;
 
+/// An empty line that comes this soon after a prompt is the second half of a double Enter, in milliseconds.
+const DOUBLE_ENTER_MS_MAX: i64 = 700;
+
 /// The help text that lists the commands available while answering.
-const HELP: &str = "Finish an answer with an empty line. Type /hint for a hint, /next to skip to the next phase, \
+const HELP: &str = "Enter sends your answer, unless the line ends with a backslash. \
+                    Type /hint for a hint, /next to skip to the next phase, \
                     /back PHASE to add to an earlier one, /topics to list what you can ask about, \
                     /pause to pause the timer, /edit to open your editor, \
                     /stop to save and quit, or /end to end the interview and see the report.";
@@ -48,6 +53,8 @@ pub(super) struct InterviewDialog<'r> {
     pub(super) model: Option<AgreedModel>,
     /// The phase whose model answer was shown last.
     pub(super) compared: Option<Phase>,
+    /// Whether the line that was read last had any text.
+    pub(super) was_last_line_text: bool,
     /// Whether to use plain output for a screen reader.
     pub(super) is_plain: bool,
     pub(super) columns: usize,
@@ -81,6 +88,12 @@ pub(super) fn format_clock(ms: i64) -> String {
     let sign = if ms < 0 { "-" } else { "" };
     let seconds = ms.unsigned_abs() / 1000;
     format!("{sign}{}:{:02}", seconds / 60, seconds % 60)
+}
+
+/// Returns whether a line may be a mistyped command. A route such as /carts looks just the same.
+fn looks_like_command(line: &str) -> bool {
+    line.strip_prefix('/')
+        .is_some_and(|word| word.chars().all(char::is_alphabetic))
 }
 
 impl InterviewDialog<'_> {
@@ -137,10 +150,9 @@ impl InterviewDialog<'_> {
         if steps.is_empty() {
             let path = self.journal.path(&format!("question-{index}.toml"));
             write_file(&path, &design)?;
-            return self.print_styled(
-                ASIDE,
-                &format!("To see the charts, run: kvorum design {}", path.display()),
-            );
+            self.print_styled(ASIDE, "To see the charts, run:")?;
+            let command = format!("kvorum design {}", quoted(&path.to_string_lossy()));
+            return self.print_command("  ", &command);
         }
         (1..=steps.len()).try_for_each(|number| {
             let caption = caption_with_wait(&steps, number - 1);
@@ -158,7 +170,12 @@ impl InterviewDialog<'_> {
             .append(entries)
             .map_err(|error| unwritable_file_error(&self.journal.path(""), &error))?;
         if self.session.has_ended() && !entries.is_empty() {
-            write_file(&self.journal.path(REPORT), &report::markdown(&self.session))?;
+            let mut text = report::markdown(&self.session);
+            // The report's commands are code, and may have no arguments.
+            for end in [' ', '`'] {
+                text = text.replace(&format!("`kvorum{end}"), &format!("`{}{end}", name()));
+            }
+            write_file(&self.journal.path(REPORT), &text)?;
         }
         Ok(())
     }
@@ -249,9 +266,12 @@ impl InterviewDialog<'_> {
             false => (lead, lead.chars().count()),
         };
         let mut out = String::new();
-        for (at, line) in wrapped(&printable(text), self.columns - lead.chars().count())
-            .iter()
-            .enumerate()
+        for (at, line) in wrapped(
+            &printable(&with_program_name(text)),
+            self.columns - lead.chars().count(),
+        )
+        .iter()
+        .enumerate()
         {
             let line = self.apply_style(style, line);
             out.push_str(&match at {
@@ -333,6 +353,7 @@ impl InterviewDialog<'_> {
             self.print_with_hanging_indent("  n  ", Style::new(), "No, let's move on")?;
             self.print_with_hanging_indent("  y  ", Style::new(), "Yes, I have more to say")?;
         }
+        let is_typed = self.terminal.is_typed_into();
         let after = loop {
             let label = if lines.is_empty() { "Your answer" } else { "" };
             let line = match self.read_indented_input(label, ahead.take()) {
@@ -356,16 +377,11 @@ impl InterviewDialog<'_> {
                     ahead = self.time_spoken_answer()?;
                     // Pressing Enter twice in quick succession doesn't count as a spoken answer.
                     if ahead.is_none() && now_ms() - begin_ms >= SPEECH_MS_MIN {
-                        self.print_styled(ASIDE, "Now type your main points, one per line, to compare with the model answer.")?;
+                        self.print_styled(ASIDE, "Now type your main points, to compare with the model answer, and press Enter.")?;
                         lines.push("(said aloud)".to_owned());
                     }
                 }
                 "" => break Ok(CandidateInput::Text(line)),
-                // Piped input ends every answer with an empty line.
-                "y" | "n" if is_closing && lines.is_empty() && self.terminal.has_keys() => {
-                    lines.push(line);
-                    break Ok(CandidateInput::Text(String::new()));
-                }
                 "/play" if let Some(start) = puzzle.as_ref().filter(|_| lines.is_empty()) => {
                     return self.play_puzzle(start);
                 }
@@ -385,18 +401,28 @@ impl InterviewDialog<'_> {
                         self.print_styled(BAD, &format!("{why}. Type /edit to try again."))?
                     }
                 },
+                text if is_typed && lines.is_empty() && looks_like_command(text) => {
+                    self.print_styled(
+                        ASIDE,
+                        &format!("{text} isn't a command here. Type /help for commands."),
+                    )?;
+                }
                 text => {
-                    // A route such as /carts looks just like a mistyped command.
-                    if text
-                        .strip_prefix('/')
-                        .is_some_and(|word| word.chars().all(char::is_alphabetic))
-                    {
+                    if looks_like_command(text) {
                         let note = format!(
                             "{text} isn't a command, so it's part of your answer. Type /help for commands."
                         );
                         self.print_styled(ASIDE, &note)?;
                     }
-                    lines.push(line);
+                    // Enter sends a typed answer, as at every other prompt. Piped input ends it with an empty line.
+                    match line.strip_suffix('\\') {
+                        _ if !is_typed => lines.push(line),
+                        Some(start) => lines.push(start.trim_end().to_owned()),
+                        None => {
+                            lines.push(line);
+                            break Ok(CandidateInput::Text(String::new()));
+                        }
+                    }
                 }
             }
         };
@@ -476,22 +502,17 @@ impl InterviewDialog<'_> {
         mut ahead: Option<Line>,
     ) -> Result<CandidateInput, Stop> {
         loop {
-            let left = format_clock(self.session.left_ms(now_ms()));
-            let prompt = match self.is_plain {
-                true if label.is_empty() => String::new(),
-                true if self.session.transcript.is_clock_running() => {
-                    format!("{label}, {left} left: ")
-                }
-                true => format!("{label}: "),
-                false => format!("{left:>6} > "),
-            };
+            let shown_ms = now_ms();
             let line = match ahead.take() {
                 Some(line) => line,
                 None => {
-                    self.write(&prompt)?;
+                    self.write(&self.format_prompt(label))?;
                     self.terminal.read_line().map_err(terminal_error)?
                 }
             };
+            if self.is_double_enter(&line, shown_ms) && !label.is_empty() {
+                continue;
+            }
             let line = match line {
                 Line::Text(line) => line,
                 Line::TooLong => {
@@ -528,6 +549,27 @@ impl InterviewDialog<'_> {
                 _ => return Ok(CandidateInput::Text(line.trim_end().to_owned())),
             }
         }
+    }
+
+    pub(super) fn format_prompt(&self, label: &str) -> String {
+        let left = format_clock(self.session.left_ms(now_ms()));
+        match self.is_plain {
+            true if label.is_empty() => String::new(),
+            true if self.session.transcript.is_clock_running() => format!("{label}, {left} left: "),
+            true => format!("{label}: "),
+            false => format!("{left:>6} > "),
+        }
+    }
+
+    /// Returns whether `line` only repeats the Enter that sent the previous line. It must not skip a question or submit
+    /// a design. The prompt appeared at `shown_ms`.
+    pub(super) fn is_double_enter(&mut self, line: &Line, shown_ms: i64) -> bool {
+        let is_empty = matches!(line, Line::Text(text) if text.is_empty());
+        let follows_text = std::mem::replace(&mut self.was_last_line_text, !is_empty);
+        is_empty
+            && follows_text
+            && self.terminal.is_typed_into()
+            && now_ms() - shown_ms < DOUBLE_ENTER_MS_MAX
     }
 
     /// Shows a running timer while the candidate speaks, until they press Enter. If they type something else instead,

@@ -180,6 +180,7 @@ pub fn interview(
             record: &record,
             model,
             compared: None,
+            was_last_line_text: false,
             is_plain: args.plain,
             columns,
         };
@@ -280,8 +281,10 @@ impl InterviewDialog<'_> {
             return Ok(());
         }
         if !is_new {
-            let text = "Resuming the interview and its timer where you left off. To start over, run: kvorum interview --new";
+            let text =
+                "Resuming the interview and its timer where you left off. To start over, run:";
             self.print_styled(ASIDE, text)?;
+            self.print_command("  ", "kvorum interview --new")?;
             // The time since the last event is about to be taken off the clock.
             let last = self.session.transcript.entries.last();
             self.print_phase(last.map_or(0, |it| it.at_ms))?;
@@ -293,13 +296,16 @@ impl InterviewDialog<'_> {
                 Ok(())
             });
         }
-        let how = match self.terminal.has_keys() {
+        let how = match self.terminal.is_typed_into() {
             true => {
-                "Type your answer and finish it with an empty line. To answer aloud, press Enter first. Type /help for commands."
+                "Type your answer and press Enter. To add another line first, end the line with a backslash. Type /help for commands."
             }
             false => "Type your answer and finish it with an empty line.",
         };
         self.print_styled(ASIDE, how)?;
+        if self.terminal.has_keys() {
+            self.print_styled(ASIDE, "To answer aloud, press Enter without typing.")?;
+        }
         if !is_practice(&self.session) {
             self.print_styled(
                 ASIDE,
@@ -338,9 +344,8 @@ impl InterviewDialog<'_> {
             format!(" --open {}", self.journal.id())
         };
         self.write("\n")?;
-        self.print_wrapped(&format!(
-            "Everything is saved. To continue, run: kvorum interview{option}"
-        ))?;
+        self.print_wrapped("Everything is saved. To continue, run:")?;
+        self.print_command("  ", &format!("kvorum interview{option}"))?;
         Ok(ending)
     }
 

@@ -9,6 +9,7 @@ use kvorum_lessons::interview::report;
 use kvorum_lessons::interview::score::ScoreSource;
 
 use super::dialog::InterviewDialog;
+use crate::console::name::name;
 use crate::console::terminal::{ASIDE, BAD, COMMAND, TITLE};
 use crate::exit::Stop;
 
@@ -90,8 +91,10 @@ impl InterviewDialog<'_> {
         self.print_list("     - ", &fix.mistakes)?;
         if let Some(unit) = &fix.unit {
             let text = format!(
-                "To play the unit \"{}\", run kvorum and type {}.",
-                unit.title, unit.number
+                "To play the unit \"{}\", run `{}` and type {}.",
+                unit.title,
+                name(),
+                unit.number
             );
             self.print_indented(MARGIN, Style::new(), &text)?;
         }
@@ -205,7 +208,7 @@ impl InterviewDialog<'_> {
         Ok(())
     }
 
-    fn print_command(&mut self, margin: &str, command: &str) -> Result<(), Stop> {
+    pub(super) fn print_command(&mut self, margin: &str, command: &str) -> Result<(), Stop> {
         let shown = self.apply_style(COMMAND, command);
         self.write(&format!("{margin}{shown}\n"))
     }

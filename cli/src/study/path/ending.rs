@@ -1,6 +1,7 @@
 //! The end of a unit: the commands for optional work, the sentence to say, and the learner's readiness.
 
 use std::io::Write as _;
+use std::path::Path;
 
 use anstyle::Style;
 use kvorum_book::exercise_outlines;
@@ -11,6 +12,7 @@ use super::picture::print_rule;
 use crate::console::name::name;
 use crate::console::terminal::{ASIDE, GOOD, Terminal};
 use crate::exit::Stop;
+use crate::study::exercise::CourseLearner;
 
 /// The width of the kind of optional work, with its margins, in columns.
 const KIND_COLUMNS: usize = 14;
@@ -18,11 +20,12 @@ const KIND_COLUMNS: usize = 14;
 pub(super) fn print_end(
     unit: &Unit,
     progress: &PathProgress,
+    db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     print_rule(&format!("Unit {} · End", unit.number), terminal)?;
     // A lesson's deep dives can fill the screen, so they come first, and the sentence stays in view.
-    print_optional_work(unit, terminal)?;
+    print_optional_work(unit, &CourseLearner::load(db, terminal)?, terminal)?;
     terminal.title("In the interview, say")?;
     terminal.print_item("  ", 2, Style::new(), &format!("\"{}\"", unit.say))?;
     writeln!(terminal)?;
@@ -39,9 +42,14 @@ pub(super) fn print_farewell(terminal: &mut Terminal) -> Result<(), Stop> {
     terminal.suggest_command("Your work is saved. To continue: ", name())
 }
 
-fn print_optional_work(unit: &Unit, terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_optional_work(
+    unit: &Unit,
+    learner: &CourseLearner,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     let exercises = exercise_outlines().into_iter();
-    let exercises = exercises.filter(|it| unit.exercises.contains(&it.number));
+    let exercises =
+        exercises.filter(|it| unit.exercises.contains(&it.number) && !learner.has_passed(&it.id));
     let exercises = exercises.map(|it| ("Exercise", it.command(), Some(it.title)));
     let offers = challenge_outlines().iter();
     let offers = offers.filter(|it| unit.offers.contains(&it.id)).map(|it| {

@@ -10,7 +10,8 @@ use kvorum_lessons::{expand_measured_directives, files};
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Bank, PollRound, STAFF_CHAPTER};
 
-use crate::console::markdown::render;
+use crate::console::markdown;
+use crate::console::name::with_program_name;
 use crate::console::terminal::{ASIDE, COMMAND, GOOD, TITLE, wrapped};
 use crate::experiment::session::ARROW_COLUMN;
 
@@ -82,6 +83,19 @@ pub fn split_into_parts(text: &str) -> Vec<Part> {
     parts.push(Part::Prose(prose));
     parts.retain(|part| !matches!(part, Part::Prose(text) if text.trim().is_empty()));
     parts
+}
+
+/// Renders Markdown. Commands get the program's name first, because a command that wraps is no longer recognized.
+fn render(text: &str, columns: usize) -> String {
+    markdown::render(&with_program_name(text), columns)
+}
+
+/// Returns the label of a lab's line, if another line refers to it. The other labels only serve the pages.
+fn referenced_label<'s>(step: &'s Step, report: &Report) -> Option<&'s str> {
+    let label = step.label.as_deref()?;
+    let later = report.steps.iter().filter(|it| it.line > step.line);
+    let mut words = later.flat_map(|it| it.source.split([' ', '(', ')', ',', '=', '|']));
+    words.any(|it| it == label).then_some(label)
 }
 
 /// Returns the contents of the embedded lesson file that an `include` directive refers to.
@@ -254,7 +268,14 @@ impl Reader<'_> {
             if let Some(step) = report.steps.iter().find(|step| step.line == number) {
                 // An `expect` line would give the result away.
                 if !step.source.starts_with("expect ") {
-                    out.push_str(&format!("{}\n", self.render_command(step).0));
+                    let is_asked = step
+                        .label
+                        .as_deref()
+                        .is_some_and(|it| arguments.setting("ask") == Some(it));
+                    out.push_str(&match is_asked {
+                        true => self.render_step(step, "?", &report),
+                        false => format!("{}\n", self.render_command(step, &report).0),
+                    });
                 }
             } else if let Some(comment) = line.trim_start().strip_prefix('#') {
                 for line in wrapped(comment, self.columns - 2) {
@@ -263,11 +284,22 @@ impl Reader<'_> {
             }
         }
         let mut result = String::from("Result:\n");
-        for step in &report.steps {
-            let is_routine = step.label.is_none() && matches!(step.printed.trim(), "" | "ok");
-            if !is_routine || step.source.starts_with("expect ") {
-                result.push_str(&self.render_step(step));
-            }
+        let has_result = |step: &Step| {
+            step.label.is_some()
+                || !matches!(step.printed.trim(), "" | "ok")
+                || step.source.starts_with("expect ")
+        };
+        // The routine lines between two results explain why those differ.
+        let end = report
+            .steps
+            .iter()
+            .rposition(has_result)
+            .map_or(0, |last| last + 1);
+        for step in report.steps[..end].iter().skip_while(|it| !has_result(it)) {
+            result.push_str(&match has_result(step) {
+                true => self.render_step(step, &step.printed, &report),
+                false => format!("{}\n", self.render_command(step, &report).0),
+            });
         }
         if arguments.setting("picture") == Some("trace") {
             result.push_str(&self.render_spacetime_diagram(&report));
@@ -276,8 +308,8 @@ impl Reader<'_> {
     }
 
     /// A step's command, wrapped and styled, and its width in columns before wrapping.
-    fn render_command(&self, step: &Step) -> (String, usize) {
-        let label = step.label.as_deref().map(|label| format!("{label}: "));
+    fn render_command(&self, step: &Step, report: &Report) -> (String, usize) {
+        let label = referenced_label(step, report).map(|label| format!("{label}: "));
         let source = format!("{}{}", label.unwrap_or_default(), step.source);
         let width = source.chars().count();
         let source = match width > self.columns {
@@ -287,9 +319,9 @@ impl Reader<'_> {
         (format!("{COMMAND}{source}{COMMAND:#}"), width)
     }
 
-    fn render_step(&self, step: &Step) -> String {
-        let (source, taken) = self.render_command(step);
-        let (columns, printed) = (self.columns, step.printed.trim_end());
+    fn render_step(&self, step: &Step, printed: &str, report: &Report) -> String {
+        let (source, taken) = self.render_command(step, report);
+        let (columns, printed) = (self.columns, printed.trim_end());
         if printed.contains('\n') {
             return format!("{source}\n{printed}\n");
         }

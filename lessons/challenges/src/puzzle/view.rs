@@ -1,5 +1,6 @@
 //! The one call that plays a puzzle. It keeps no state, so a request has all the moves so far.
 
+use kvorum::node::ReplicationMode;
 use kvorum_design_check::internal::{ExperimentRun, MoveKind, join_with_and};
 use kvorum_quiz::internal::path::record_puzzle;
 use kvorum_quiz::{RecordError, StudyStore};
@@ -101,10 +102,14 @@ impl PuzzleRun {
     }
 }
 
-/// Describes the nodes of each zone, as in "A (leader, cut off): eggs   X".
+/// Describes the nodes of each zone, as in "A has eggs (leader, cut off)   node X".
 fn describe_zones(game: &Game) -> Vec<String> {
     let (experiment, state) = (&game.experiment, game.experiment.key_state());
     let nodes = experiment.cluster().nodes();
+    let title = match experiment.cluster().mode() {
+        ReplicationMode::Primary => "primary",
+        _ => "leader",
+    };
     let describe = |name: &str| {
         let node = game.node(name)?;
         let is_up = |it: &&_| experiment.cluster().is_up(**it);
@@ -116,7 +121,7 @@ fn describe_zones(game: &Game) -> Vec<String> {
         let hints = state.hints.iter().filter(|it| it.0 == node);
         let mut notes =
             Vec::from_iter(hints.map(|it| format!("hint for {}", experiment.names.of(it.1))));
-        notes.extend((state.leader == Some(node)).then(|| "leader".to_owned()));
+        notes.extend((state.leader == Some(node)).then(|| title.to_owned()));
         notes.extend((!is_up(&&node)).then(|| "down".to_owned()));
         notes.extend((2 * unreachable > nodes.len()).then(|| "cut off".to_owned()));
         let held = state
@@ -134,7 +139,11 @@ fn describe_zones(game: &Game) -> Vec<String> {
     let zones = replicas.iter().zip(others);
     zones
         .filter_map(|(replica, other)| {
-            Some(format!("{:<40} {}", describe(replica)?, describe(other)?))
+            Some(format!(
+                "{:<40} node {}",
+                describe(replica)?,
+                describe(other)?
+            ))
         })
         .collect()
 }

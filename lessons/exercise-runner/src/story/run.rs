@@ -153,7 +153,9 @@ impl Replay {
                 "This run of a Dynamo-style store on your code went well. One run misses most bugs, so only the checks \
                  decide whether a part is right."
             }
-            (false, false) => "This run went wrong. To look for the cause, check your code.",
+            (false, false) => {
+                "This run went wrong, and the cause may be in an earlier step. To look for it, check your code."
+            }
             (false, true) => "This run went wrong. To look for the cause, check each part again.",
         }
     }

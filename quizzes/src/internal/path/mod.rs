@@ -18,8 +18,9 @@ pub use marks::{
 pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitStatus};
 pub use puzzles::{find_puzzle, record_puzzle};
 pub(crate) use review::{DueQuestion, ReviewCause};
+pub(crate) use unit::TopicMatch;
 pub use unit::{Unit, UnitPuzzle, UnitStep, find_question, find_unit, unit_of_challenge, units};
 
 pub use crate::progress::{ProgressReport, StudyDay, StudyHistory, StudyTotals, WeakTopic};
 #[cfg(feature = "record")]
-pub use crate::runner::{ask_follow_ups, ask_step_question};
+pub use crate::runner::{ask_follow_ups, ask_step_question, run_topic_session};

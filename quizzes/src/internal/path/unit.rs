@@ -139,6 +139,38 @@ impl Unit {
     }
 }
 
+/// How closely a question matches a topic. A closer match is greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum TopicMatch {
+    None,
+    /// It counts for a unit that teaches the topic.
+    Unit,
+    /// It is about one of the topic's sections.
+    Section,
+}
+
+impl TopicMatch {
+    /// `headings` are the anchors of the topic's sections in the question's lesson.
+    pub(crate) fn of(question: &Question, headings: &[String]) -> Self {
+        let Some((page, own)) = question.anchor.split_once('#') else {
+            return Self::None;
+        };
+        if headings.iter().any(|it| it == own) {
+            return Self::Section;
+        }
+        let id = question.id.to_string();
+        let is_match = |unit: &Unit| {
+            let mut anchors = headings.iter().map(|it| format!("{page}#{it}"));
+            anchors.any(|it| unit.plays(&it) || unit.omits(&it))
+                && unit.questions.iter().any(|it| it == short_id(&id))
+        };
+        match units().iter().any(is_match) {
+            true => Self::Unit,
+            false => Self::None,
+        }
+    }
+}
+
 #[derive(Deserialize)]
 struct PathFile {
     units: Vec<Unit>,

@@ -155,7 +155,7 @@ fn a_spoken_answer_ends_on_enter_or_timeout_and_its_score_is_saved() {
         "A strong answer:",
         "A weak answer: \"",
         "Read more: lesson 3, Replication: \"",
-        "Press g for good, h for hard, a for again.",
+        "Type g for good, h for hard, a for again.",
         "Saved. This question is due again in 2 days.",
         "Time is up.",
         "2 answered aloud: 1 good, 1 hard, 0 again.",
