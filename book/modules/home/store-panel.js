@@ -35,7 +35,7 @@ export function createStorePanel() {
   let challengeMarks = {};
   /** @type {PathUnit[]} */
   let pathUnits = [];
-  const nextPart = element("a", { className: "path-next-part" }, "Next part: ?");
+  const nextPart = element("a", { className: "path-next-part" }, "Next challenge");
   /** The names of the parts whose exercises the learner has passed. @type {string[]} */
   let ownParts = [];
   // The learner's code runs only in the cart store.
@@ -93,7 +93,8 @@ export function createStorePanel() {
     tabs[index].focus();
   };
   const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList);
-  const box = element("section", { className: "path-store" }, header, picture, runLink);
+  const legend = element("small", { className: "path-legend" }, "Green parts are ready, and amber ones need review.");
+  const box = element("section", { className: "path-store" }, header, picture, legend, runLink);
 
   return {
     box,
@@ -110,6 +111,7 @@ export function createStorePanel() {
       [pathUnits, challengeMarks] = [units, {}];
       for (const { challenges, status } of units)
         for (const it of challenges) if (it.is_passed) challengeMarks[it.id] = status === "ready" ? "good" : "warning";
+      legend.hidden = Object.keys(challengeMarks).length === 0;
       if (chosen && JSON.stringify(challengeMarks) === before) return;
       const upcoming = units.find(({ id }) => id === next.unit)?.store;
       choose(STORES.findIndex(([store]) => store === (chosen ?? upcoming ?? "carts")));

@@ -12,6 +12,7 @@ use kvorum_challenges::internal::{
 use kvorum_design::internal::{DesignDrawing, part_table};
 use kvorum_design_check::internal::provisionally;
 use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
+use kvorum_quiz::internal::path::{mark_unit_read, units};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{LESSON_COUNT, MemoryStudyStore, mark_lesson_read};
 
@@ -310,6 +311,8 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
         reply.ends_with("Nothing was added for \"xyzzy\"."),
         "{reply}"
     );
+    let reply = answer_from_memory(&empty_store(), "wal, LSM tree", 5).message;
+    assert!(!reply.contains("Nothing was added"), "{reply}");
     let reply = answer_from_memory(&empty_store(), "zones, raft", 4).message;
     assert!(!reply.contains("nothing to do"), "{reply}");
     let removed = answer_from_memory(&draw("wal, ring, ttl"), "remove the wal and the ring", 1);
@@ -506,6 +509,23 @@ fn a_forgotten_part_returns_like_a_missed_question() {
     assert!(!history.is_due(2 * DAY_MS) && history.is_due(30 * DAY_MS));
     mark_lesson_read(&store, 3, DAY_MS).unwrap();
     assert!(DrillHistory::load(&store).unwrap().is_due(2 * DAY_MS));
+}
+
+#[test]
+fn the_two_hour_path_gets_a_brief_with_only_the_parts_that_it_taught() {
+    let store = MemoryStudyStore::default();
+    for unit in units().iter().filter(|it| it.is_short) {
+        mark_unit_read(&store, unit, 0).unwrap();
+    }
+    let history = DrillHistory::load(&store).unwrap();
+    let drill = Drill::choose(&history, None, None, 0).unwrap();
+    let drawn = parts(&drill.model());
+    for part in ["sloppy quorums", "hinted handoff", "merkle trees"] {
+        assert!(drawn.contains(&part), "{part}: {drawn:?}");
+    }
+    for part in ["bloom filters", "compaction", "tombstones"] {
+        assert!(!drawn.contains(&part), "{part}: {drawn:?}");
+    }
 }
 
 #[test]

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::challenges::{StoreBranch, branch_of, branch_path, challenge_id};
+use super::path::{DoneUnits, units};
 use super::provisional::passed_stories;
 use crate::finished::finishes_lesson;
 use crate::learner::ItemState;
@@ -172,6 +173,8 @@ pub struct DrillHistory {
     pub drills: Vec<FinishedDrill>,
     /// The sides of the fork that the learner has met, in a challenge or by reading the fork's lesson.
     pub branches: BTreeSet<StoreBranch>,
+    /// Whether every unit of the two-hour path is done. Only [`Self::load`] sets this.
+    pub has_done_short_path: bool,
     parts: BTreeMap<(String, PartSkill), ItemState>,
 }
 
@@ -181,7 +184,12 @@ impl DrillHistory {
     /// # Errors
     /// Returns [`RecordError`] if the store can't be read.
     pub fn load(store: &dyn StudyStore) -> Result<Self, RecordError> {
-        Ok(Self::from_attempts(&store.counted_attempts()?))
+        let attempts = store.counted_attempts()?;
+        let done = DoneUnits::from_attempts(&attempts);
+        Ok(Self {
+            has_done_short_path: units().iter().all(|it| !it.is_short || done.contains(it)),
+            ..Self::from_attempts(&attempts)
+        })
     }
 
     /// Replays the attempts that count, oldest first.

@@ -34,10 +34,11 @@ impl PathPlan {
             text.push_paragraphs(&notice);
         }
         text.push_raw("\n").push_heading("Today");
-        if self.today.is_empty() {
+        let today = Vec::from_iter(self.today.iter().cloned().chain(self.units_done_ahead()));
+        if today.is_empty() {
             text.push_indented("  ", "  ", "Nothing is planned for today.");
         }
-        for task in &self.today {
+        for task in &today {
             push_task(&mut text, task);
         }
 
@@ -66,6 +67,17 @@ impl PathPlan {
             );
         }
         text.into_text()
+    }
+
+    /// Returns the units that were done today, although they weren't among today's tasks.
+    fn units_done_ahead(&self) -> impl Iterator<Item = Task> {
+        let done_today = self.units_done.iter().filter(|(_, is_today)| *is_today);
+        let tasks = done_today.map(|(unit, _)| {
+            let mut task = Task::for_unit(unit);
+            task.status = TaskStatus::Done;
+            task
+        });
+        tasks.filter(|task| self.today.iter().all(|it| it.id != task.id))
     }
 
     /// Describes a later day, with a line for each unit. The tasks before and after the units share a line.

@@ -9,6 +9,7 @@ use crate::internal::challenges::{ASSIGNMENT_PREFIX, challenge_id, states_in};
 use crate::internal::drills::{is_drill, is_part_answer};
 use crate::internal::path::is_unit_mark;
 use crate::internal::syllabus::marked_deep_dive;
+use crate::interview::ITEMS as SCORE_ITEMS;
 use crate::mock::{DRILL_ITEMS, INTERVIEW_ITEMS};
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
@@ -71,23 +72,34 @@ fn is_reading(attempt: &Attempt) -> bool {
         || marked_deep_dive(attempt).is_some()
 }
 
+fn ends_interview(attempt: &Attempt) -> bool {
+    attempt.item.starts_with(INTERVIEW_ITEMS) || attempt.item.starts_with(DRILL_ITEMS)
+}
+
+/// Returns whether `attempt` answers a question, a poll, a puzzle or a speaking prompt.
+fn is_answer(attempt: &Attempt) -> bool {
+    match attempt.kind {
+        AttemptKind::Quiz => true,
+        AttemptKind::Exercise => false,
+        AttemptKind::Poll => !is_reading(attempt),
+        AttemptKind::Mock => !ends_interview(attempt) && !attempt.item.starts_with(SCORE_ITEMS),
+    }
+}
+
 impl StudyTotals {
     fn from_attempts(attempts: &[Attempt], now_ms: i64) -> Self {
         let states = states_in(attempts, now_ms);
-        let ends_interview = |it: &&Attempt| {
-            it.item.starts_with(INTERVIEW_ITEMS) || it.item.starts_with(DRILL_ITEMS)
-        };
         Self {
             challenges: states.values().filter(|it| it.is_passed).count(),
             drawings: attempts.iter().filter(|it| is_drill(it)).count(),
-            interviews: attempts.iter().filter(ends_interview).count(),
+            interviews: attempts.iter().filter(|it| ends_interview(it)).count(),
         }
     }
 }
 
 impl StudyHistory {
-    /// Counts the attempts by the date where the learner was at the time. Checking an exercise, failing a challenge or
-    /// reading a text extends the streak, but adds to no count.
+    /// Counts the attempts by the date where the learner was at the time. Checking an exercise, failing a challenge,
+    /// reading a text or doing a mock interview extends the streak, but adds to no count.
     pub(super) fn from_attempts(
         store: &dyn StudyStore,
         attempts: &[Attempt],
@@ -102,7 +114,7 @@ impl StudyHistory {
                 count.challenges += u32::from(attempt.right && passes.insert((day, id)));
             } else if is_drill(attempt) {
                 count.drawings += 1;
-            } else if attempt.kind != AttemptKind::Exercise && !is_reading(attempt) {
+            } else if is_answer(attempt) {
                 count.answers += 1;
                 count.right += u32::from(attempt.right);
             }
@@ -160,5 +172,17 @@ mod tests {
         let last: Vec<u32> = days[24..].iter().map(|day| day.answers).collect();
         assert_eq!(last, [2, 0, 2, 2]);
         assert_eq!(history(&[], 103).streak_days, 0);
+    }
+
+    #[test]
+    fn an_interview_and_its_scores_extend_the_streak_but_are_not_answers() {
+        let (store, now_ms) = (MemoryStudyStore::from_log(""), 100 * DAY_MS);
+        let attempts = [
+            crate::mock_completed("kv", false, now_ms, now_ms),
+            Attempt::new(AttemptKind::Mock, "interview/kv/failures", 10, now_ms),
+        ];
+        let history = StudyHistory::from_attempts(&store, &attempts, now_ms).unwrap();
+        assert!(history.days.iter().all(|day| day.answers == 0));
+        assert_eq!((history.streak_days, history.totals.interviews), (1, 1));
     }
 }

@@ -2,7 +2,7 @@
 
 use kvorum_quiz::choose::{Chooser, QuestionPool};
 use kvorum_quiz::internal::interviews::logged_interviews;
-use kvorum_quiz::internal::path::{find_unit, review_assignment};
+use kvorum_quiz::internal::path::{find_unit, mark_unit_read, review_assignment};
 use kvorum_quiz::interview::{Held, Mark, save_score, scored_interviews};
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::{
@@ -66,6 +66,16 @@ fn a_good_interview_raises_readiness_and_a_bad_one_lowers_it() {
 }
 
 #[test]
+fn an_interview_adds_no_answers_to_the_trend() {
+    let folder = tempfile::tempdir().unwrap();
+    let record = Record::open(&folder.path().join("record.sqlite")).unwrap();
+    interview(&record, NOW_MS, &[("api", 4), ("failures", 1)]);
+    let progress = Progress::gather(&record, &Bank::embedded().unwrap(), NOW_MS + 9000).unwrap();
+    assert!(progress.trend.days.iter().all(|day| day.answers == 0));
+    assert_eq!(progress.trend.streak_days, 1);
+}
+
+#[test]
 fn the_log_keeps_readers_apart_and_lists_an_interview_without_one() {
     let store = MemoryStudyStore::default();
     for (mark, quote) in [
@@ -111,6 +121,8 @@ fn an_assigned_unit_comes_back_in_review_until_it_is_answered_correctly() {
     };
     assert!(!review(0, true));
     store.append(&review_assignment(unit, NOW_MS)).unwrap();
+    assert!(!review(0, false), "the learner hasn't played the unit");
+    mark_unit_read(&store, unit, NOW_MS - DAY_MS).unwrap();
     assert!(review(0, false));
     assert!(!review(0, false), "a miss waits for the next day");
     assert!(review(1, true));

@@ -47,6 +47,14 @@ fn drop_bundles(phrase: &mut String) -> Vec<&'static PartBundle> {
                     .iter_mut()
                     .filter(|it| find_part(&it.to_lowercase()).is_none());
                 others.for_each(|it| *it = "");
+                // "LSM" matches before "LSM tree" does, which would leave "tree" behind.
+                let ending = bundle.title.rsplit(' ').next().unwrap_or_default();
+                if let Some(next) = kept.get_mut(start + length)
+                    && next.eq_ignore_ascii_case(ending)
+                    && find_part(&next.to_lowercase()).is_none()
+                {
+                    *next = "";
+                }
             }
         }
     }
@@ -208,7 +216,9 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
     if let Some(bundle) = bundles.first() {
         let (title, done) = (&bundle.title, edit.message);
         edit.message = match edit.is_changed {
-            true => format!("{title} stands for several parts, so name any others too. {done}"),
+            true => {
+                format!("{done} {title} stands for several parts, so name any that are missing.")
+            }
             false => format!("{title} stands for several parts. Name each one."),
         };
         edit.suggestions.clear();

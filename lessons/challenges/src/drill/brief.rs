@@ -47,6 +47,9 @@ impl Need {
 pub(super) struct Brief {
     pub(super) id: String,
     pub(super) lesson: u8,
+    /// Whether it has only what the two-hour path teaches. Other learners get it only by name.
+    #[serde(default)]
+    pub(super) is_short: bool,
     pub(super) title: String,
     pub(super) story: String,
     pub(super) needs: Vec<(String, String)>,

@@ -24,7 +24,7 @@ use crate::store::answer::apply_answer;
 use crate::store::design::StoreDesign;
 use crate::trace::{RequestTrace, TraceStep, shuffle};
 use board::empty_store;
-use brief::{DRILLS, Need, PartNote};
+use brief::{Brief, DRILLS, Need, PartNote};
 use sheet::PartStanding;
 
 /// The number of parts to explain, if the store has that many.
@@ -163,6 +163,14 @@ impl Drill {
         lesson: Option<u8>,
         now_ms: i64,
     ) -> Result<Self, String> {
+        // The two-hour path skips units of each lesson, so it has its own brief until the learner finishes its last lesson.
+        let short = DRILLS.briefs.iter().find(|it| it.is_short);
+        let suits = |it: &&Brief| {
+            history.has_done_short_path
+                && history.lesson < it.lesson
+                && lesson.is_none_or(|lesson| lesson == it.lesson)
+        };
+        let brief = brief.or(short.filter(suits).map(|it| it.id.as_str()));
         let wanted = DRILLS
             .briefs
             .iter()
@@ -176,7 +184,9 @@ impl Drill {
                 round,
             })
         };
-        let ids = brief.map_or_else(|| Self::briefs(lesson.max(1)), |it| vec![it]);
+        let mut ids = Self::briefs(lesson.max(1));
+        ids.retain(|id| short.is_none_or(|it| it.id != *id));
+        let ids = brief.map_or(ids, |it| vec![it]);
         let mut drills = ids.into_iter().map(open).collect::<Result<Vec<_>, _>>()?;
         drills.sort_by_cached_key(|drill| {
             let parts = drill.model.notes();

@@ -2,7 +2,7 @@
 //!
 //! A unit that is done is reviewed as a whole, with one of its questions at a time. Any other question, such as one
 //! about a deep dive, comes back on its own schedule once the learner has answered it. An interview's report can
-//! assign any unit, which then comes back until one of its questions is answered correctly without a hint.
+//! assign any unit. Once that unit is done, it comes back until one of its questions is answered correctly without a hint.
 
 use std::collections::BTreeSet;
 
@@ -92,7 +92,7 @@ impl PathProgress {
                 // The learner hasn't met this unit, so the miss left nothing to review.
                 unscheduled.extend(parse_short_id(&unit.follow_up));
             }
-            if !is_done && !answers.is_assigned {
+            if !is_done {
                 continue;
             }
             let planned = answers.planned_review(now_ms);
@@ -104,7 +104,7 @@ impl PathProgress {
                     true => ReviewCause::Fading(unit),
                     false => ReviewCause::NotReady(unit),
                 },
-                then: planned.get(1).filter(|_| is_done).and_then(find),
+                then: planned.get(1).and_then(find),
             }));
         }
         let others = candidates.iter().copied();

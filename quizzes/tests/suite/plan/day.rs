@@ -212,6 +212,16 @@ fn the_calendar_has_one_event_per_day_and_ends_with_the_interview() {
 }
 
 #[test]
+fn the_printed_plan_lists_a_unit_that_was_done_ahead_of_its_day() {
+    let mut follower = Follower::new(14, 30);
+    let unit = &units()[20];
+    follower.play(unit);
+    let text = follower.look().render(80, false);
+    let line = format!("done  Do unit {}, {}", unit.number, unit.title);
+    assert_eq!(text.matches(&line).count(), 1, "{text}");
+}
+
+#[test]
 fn the_printed_plan_names_every_unit_within_its_width() {
     for (days, minutes) in [(14, 30), (60, 10), (3, 120)] {
         let text = Follower::new(days, minutes).look().render(80, false);
