@@ -12,6 +12,7 @@ import {
   solveChallenge,
   source,
 } from "./boards.js";
+import { unreadableStoreLabels } from "./labels.js";
 import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 import { deployments } from "./sweeps.js";
@@ -214,6 +215,13 @@ for (const isStatic of deployments("served"))
       await assert.rejects(draw("cart"), /no store 'cart'/);
     });
 
+    test("a phone's picture has no covered or tiny text, even beside a long story and many badges", async () => {
+      for (const id of ["stale-read", "dead-node", "extra-hop"]) {
+        await openStep(`${id}&review=1`);
+        assert.deepEqual(await page.evaluate(unreadableStoreLabels), [], id);
+      }
+    });
+
     test("a system challenge offers only its own settings, and a review has other numbers", async () => {
       await go("challenges.html?challenge=retry-storm");
       await press(page, "Run the design");
@@ -303,6 +311,9 @@ for (const isStatic of deployments("served"))
       await shows(".os-chip", "W=3, R=2");
       await solveChallenge(page, "W = 2");
       await shows(".challenge-change", "W = 2 and R = 2");
+      // This run has two network partitions, and the caption recalls the one that the picture shows.
+      const [, isolated] = (await page.locator(".wb-caption").innerText()).match(/^Now n(\d) is cut off.* … /) ?? [];
+      assert.equal(await page.locator(".os-seat.is-behind").getAttribute("data-seat"), isolated);
     });
 
     test("a counterexample from the search shows the design's own quorum sizes", async () => {

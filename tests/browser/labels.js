@@ -38,24 +38,35 @@ export const unreadableLabels = () => {
 
 // The open store's picture has moved groups, so its labels are measured on the screen.
 export const unreadableStoreLabels = () => {
-  const FONT_PIXELS_MIN = 10;
+  const [FONT_PIXELS_MIN, SLACK_PIXELS] = [10, 1];
   const svg = /** @type {SVGSVGElement} */ (document.querySelector(".os-picture > svg"));
   const labels = [...svg.querySelectorAll("text")].filter((text) => text.textContent?.trim());
   const inks = labels.map((text) => {
     const { left, right, top, height } = text.getBoundingClientRect();
     return { left, right, top: top + height * 0.2, bottom: top + height * 0.85 };
   });
+  const pills = [...svg.querySelectorAll(".wb-badge, .wb-token, .os-chip")].map((pill) => ({
+    pill,
+    area: pill.getBoundingClientRect(),
+  }));
+  const touches = (a, b) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > SLACK_PIXELS &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > SLACK_PIXELS;
   return labels.flatMap((text, index) => {
     const { left, right, top, bottom } = inks[index];
-    const frame = (text.closest("[data-seat]") ?? svg).getBoundingClientRect();
-    const other = inks.findIndex(
-      (it, at) => at > index && it.left < right && left < it.right && it.top < bottom && top < it.bottom,
-    );
+    const frame = (
+      pills.find(({ pill }) => pill.contains(text))?.pill.querySelector("rect") ??
+      text.closest("[data-seat]") ??
+      svg
+    ).getBoundingClientRect();
+    const other = inks.findIndex((it, at) => at > index && touches(it, inks[index]));
+    const cover = pills.find(({ pill, area }) => !pill.contains(text) && touches(area, inks[index]));
     const pixels = Number.parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM()?.a ?? 0);
     return [
       (left < frame.left || right > frame.right || top < frame.top || bottom > frame.bottom) && "leaves its box",
       text.closest("[data-seat], .os-partitions") && text.textContent?.includes("…") && "is cut off",
       pixels < FONT_PIXELS_MIN && "is too small",
+      cover && `is under "${cover.pill.querySelector("text")?.textContent}"`,
       other >= 0 && `overlaps "${labels[other].textContent}"`,
     ].flatMap((problem) => (problem ? `"${text.textContent}" ${problem}` : []));
   });

@@ -193,6 +193,25 @@ inStore("every part links to a page and to its source code", linkTo(storeOf("wal
   }
 });
 
+inStore("a replay draws no zones for a store that ignores them", linkTo(storeOf()), LAPTOP, async (page) => {
+  await page.evaluate(
+    async (text) => {
+      const parent = Object.assign(document.createElement("dialog"), {
+        style: "width: 864px; height: 450px; padding: 0",
+      });
+      document.body.append(parent);
+      parent.showModal();
+      const board = await /** @type {any} */ (window.kvorum).whiteboard({ parent, text, readOnly: true });
+      const script = "cluster nodes=3 zones=3\nput key v1\nkill n1\nkill n2\nkill n3\nget key -> v1";
+      await board.play({ claim: "no acknowledged put is lost", why: "Those replicas share a zone.", script });
+    },
+    storeOf("wal", "hash ring", "replication", "quorums"),
+  );
+  await press(page, "Skip to the result");
+  assert.equal(await page.locator("dialog [data-seat]").count(), 3);
+  assert.doesNotMatch(await page.locator("dialog .os-picture").textContent(), /Zone \d/);
+});
+
 const PICTURES = [
   { parts: ["quorums"], shape: /96 ranges cart goes to n\d, n\d, n\d/, other: /Raft group|Hash slots/ },
   { parts: ["raft", "partition map"], shape: /Router.*Partition map cart in p\d.*Raft groups/, other: /ranges|slots/ },

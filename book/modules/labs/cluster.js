@@ -97,7 +97,8 @@ export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer,
     );
 
   const verb = matchMedia("(pointer: coarse)").matches ? "Tap" : "Click";
-  const targets = film.scene.nodes.length > 1 ? "a node to crash it, or a message to drop it" : "the node to crash it";
+  const targets =
+    film.scene.nodes.length > 1 ? "a node to crash it, or a message to drop it" : "the node to crash or restart it";
   return {
     length: film.length,
     start,

@@ -9,6 +9,9 @@ const TRIPS_MAX = 5;
 const LABELS_IN_REQUESTS = { "get heartbeat": "still leader?", "delete put": "delete" };
 const KEY_VERBS = ["put", "get", "delete", "add"];
 
+/** A write that times out may still take effect. @param {{ code: string }} rejection */
+const failureOf = ({ code }) => (code === "ambiguous" ? "timeout" : "failed");
+
 /** Returns one arrow for all messages between two nodes, including the replies. @param {Frame[]} sends @param {StoreTrip[]} trips */
 function withMessages(sends, trips = []) {
   const isRequest = trips.length > 0;
@@ -109,7 +112,7 @@ export function chaptersOf(recording, steps, requirement) {
       const skew = fault?.kind === "ClockSkewed" && `clock ${fault.is_ahead ? "+" : "−"}${kvorum.words.time(fault.by)}`;
       const remark =
         request?.result?.kind === "Rejected"
-          ? "failed"
+          ? failureOf(request.result)
           : writes.some((it) => it.value === value)
             ? "retry"
             : skew || client?.toLowerCase();
@@ -117,7 +120,10 @@ export function chaptersOf(recording, steps, requirement) {
         replies.push({ from: via, to: CLIENT, label: `ok, ${client}`, tone: "reply", isBulk: true });
       writes.push({ value, text: remark && remark !== value.toLowerCase() ? `${value} (${remark})` : value });
     } else if (event?.kind === "Update" && request?.verb === "put" && client)
-      writes.push({ value: client, text: `by ${client}${request.result?.kind === "Rejected" ? " (failed)" : ""}` });
+      writes.push({
+        value: client,
+        text: `by ${client}${request.result?.kind === "Rejected" ? ` (${failureOf(request.result)})` : ""}`,
+      });
     const { sights, past } = recording.film.momentAt(recording.placeAfter(last_line));
     for (const [holder, { hints }] of sights) if (hints?.length) holders.add(holder);
     /** @param {Frame} frame */

@@ -1,12 +1,16 @@
 // Draws the client: the request of this step with its result, and the writes so far.
 import { drawn } from "../kvorum.js";
 import { center } from "../whiteboard/geometry.js";
+import { BOLD_FONT, widthOf } from "../whiteboard/text.js";
 import { drawGauge } from "./draw-gauge.js";
-import { badgeAt, drawBadgeFrom, label } from "./marks.js";
+import { fitted } from "./fitted.js";
+import { badgeAt, drawBadge, label } from "./marks.js";
 import { CLIENT } from "./recording.js";
 
 const [LINE_PIXELS, WRITES_MAX, NARROW_WRITES_MAX] = [16, 5, 3];
 const ROUTER = { width: 104, height: 21 };
+/** @type {Record<string, string>} */
+const ERROR_NAMES = { ambiguous: "timeout", conflict: "conflict" };
 const CACHE_ASIDE_STEPS = ["1. Read cache", "2. Read DB", "3. Fill cache"];
 
 /** A store that evicts keys is a cache, so its resting picture has the database behind it. @param {StoreDrawing} drawing */
@@ -30,6 +34,12 @@ function drawWrites({ plan: { client, isNarrow, width }, step: { writes = [], ga
   );
 }
 
+/** Lists the values that a read returns, or counts them if there is no room. @param {string[]} values @param {number} width */
+function describeValues(values, width) {
+  const list = values.join(", ") || "nothing";
+  return values.length > 1 && widthOf(list, BOLD_FONT) > width ? `${values.length} siblings` : list;
+}
+
 /** @param {StoreDrawing} drawing */
 export function drawClient(drawing) {
   const { plan, sight, step, recording } = drawing;
@@ -45,16 +55,14 @@ export function drawClient(drawing) {
   const isRejected = response?.kind === "Rejected";
   const level = recording.settings[line?.verb === "get" ? "read" : "write"];
   const usesQuorum = !recording.film.scene.leaders && !["1", "one"].includes(level);
-  const lacksQuorum = call && usesQuorum && isRejected && ["unavailable", "ambiguous"].includes(response.code);
+  const lacksQuorum = call && usesQuorum && isRejected && response.code === "unavailable";
   const result =
     response?.kind === "Found"
-      ? response.values.join(", ") || "nothing"
+      ? describeValues(response.values, client.width - 6)
       : isRejected
         ? lacksQuorum
           ? "no quorum"
-          : response.code === "conflict"
-            ? "conflict"
-            : "error"
+          : (ERROR_NAMES[response.code] ?? "error")
         : step.isReplyLost
           ? "reply lost"
           : "ok";
@@ -72,7 +80,7 @@ export function drawClient(drawing) {
     { class: "os-client" },
     drawn("rect", { class: "os-body", ...area, rx: 11 }),
     label(step.client ?? "Client", x, steps.length > 0 ? y - 16 : line ? y - 12 : y + 5, "os-title"),
-    ...steps.map((it, row) => label(it, x - 39, y - 2 + 13.5 * row, "os-note is-start")),
+    ...steps.map((it, row) => fitted(it, x - 41, y - 2 + 13.5 * row, "os-note is-start", 84)),
     line ? label(`${line.verb} ${asked}`, x, y + 6, "", client.width - 4) : "",
     response ? label(result, x, y + 23, `os-bold ${tone}`, client.width - 6) : "",
     ...drawWrites(drawing),
@@ -80,13 +88,10 @@ export function drawClient(drawing) {
   );
 }
 
-/** A narrow picture has no room above the client, and a single node's inside is right below it. @param {StoreDrawing} drawing */
+/** A narrow picture lists the writes above the client. @param {StoreDrawing} drawing */
 export function drawClientBadge(drawing) {
-  const [badge, { client, isNarrow, isAlone }] = [badgeAt(drawing, "client"), drawing.plan];
-  const { x, y, width, height } = client;
-  if (!badge) return "";
-  if (isNarrow && isAlone) return drawBadgeFrom(badge, { x: x + width - 8, y: y + height - 3 });
-  return drawBadgeFrom(badge, { x, y: isNarrow ? y + height + 9 : y - 9 });
+  const [badge, { client, isNarrow }] = [badgeAt(drawing, "client"), drawing.plan];
+  return badge ? drawBadge(badge, client, isNarrow ? ["below", "above", "right"] : ["above", "right"], true) : "";
 }
 
 /** Draws the client's way into the store, with the box that chooses its node if the step asks for that. @param {StoreDrawing} drawing */
@@ -102,7 +107,7 @@ export function drawRoute(drawing) {
   /** @param {string} text @param {number} x @param {number} y */
   const box = (text, x, y) => [
     drawn("rect", { class: "os-body", x, y, width, height, rx: 6 }),
-    label(text, x + width / 2, y + 15, "os-note"),
+    fitted(text, x + width / 2, y + 15, "os-note", width - 8),
   ];
   const [x, top] = [center(client).x, client.y - height - 7];
   const link = drawn("path", { class: "os-arrow", d: `M${x} ${client.y}v-7` });

@@ -2,14 +2,15 @@
 import { drawn, kvorum } from "../kvorum.js";
 import { POSITIONS } from "../ring.js";
 import { percent } from "../whiteboard/format.js";
-import { around, center, clamp, overlap, pathData, pointOn } from "../whiteboard/geometry.js";
+import { around, center, pathData, pointOn } from "../whiteboard/geometry.js";
 import { pill, widthOf, wrap } from "../whiteboard/text.js";
 import { drawClient, drawClientBadge, drawRoute } from "./draw-client.js";
 import { drawPartitions, slotsOf } from "./draw-partitions.js";
 import { drawRing, rangesOf } from "./draw-ring.js";
 import { fitted } from "./fitted.js";
 import { curveOf } from "./floor-plan.js";
-import { ALL_PARTS, badgeAt, CHIP_PITCH_PIXELS, drawBadgeFrom, drawChips, label, tintOf } from "./marks.js";
+import { ALL_PARTS, badgeAt, CHIP_PITCH_PIXELS, drawBadge, drawChips, label, tintOf } from "./marks.js";
+import { movable } from "./placement.js";
 
 /** A node with this many times the average share of the ring is marked. */
 const OVERLOAD_FACTOR = 2;
@@ -17,14 +18,19 @@ const OVERLOAD_FACTOR = 2;
 const STORED_REQUIREMENTS = ["disk", "room", "expiry"];
 /** A lower box has no third line. */
 const FOOTED_SEAT_PIXELS_MIN = 50;
+/** The room for a badge below a zone, and for a zone's title. */
+const [BADGE_PIXELS, TITLE_PIXELS] = [16, 13];
+/** The width of a narrow picture's corner, which fits the longest part or badge. */
+const CORNER_PIXELS = 160;
 const PLACE_TITLES = { ring: "Placing the keys", request: "On each request", replicas: "Between the nodes" };
 
 /** Says what a node has of the key that the picture follows. @param {StoreDrawing} drawing @param {NodeLook} look */
-export function holdingOf({ recording: { keyName, settings }, sight }, { value, state, isReplica, storage, awaited }) {
+export function holdingOf({ recording: { keyName, settings }, sight }, look) {
+  const { value, hasLostMemory, isReplica, storage, awaited } = look;
   if (storage?.status === "wiped" && settings.wal !== "off") return "disk lost";
   if (awaited && !value) return `write ${awaited}`;
   if (value) return `${keyName} = ${value}`;
-  if (state === "down" && settings.wal === "off") return "memory lost";
+  if (hasLostMemory) return "memory lost";
   return isReplica && sight.home ? `no ${keyName}` : "";
 }
 
@@ -65,7 +71,8 @@ function describeSeat(drawing, look) {
     !isMeasured &&
     !STORED_REQUIREMENTS.includes(step.requirement ?? "") &&
     slotsOf(drawing, node);
-  const usual = [plan.siteOf?.(node), slots || amount].filter(Boolean).join(" · ");
+  const other = step.marksOthers && !look.isReplica && "not a replica";
+  const usual = [plan.siteOf?.(node), slots || amount || other].filter(Boolean).join(" · ");
   return {
     role: look.role.replace("stale ", "ex-").replace("pre-", ""),
     holding: isMeasured ? percent(share) : holdingOf(drawing, look),
@@ -151,16 +158,11 @@ function drawSeat(drawing, look) {
 /** Shows what a store without partitioning can't do, which no message or value would. @param {StoreDrawing} drawing */
 function drawLimit({ step, isPartitioned, plan, sight }) {
   if (!step.isWrong || isPartitioned || (step.requirement !== "scale" && step.requirement !== "join")) return [];
-  const badges = sight.nodes.map(({ node, isFull }) => {
-    const [seat, text] = [plan.seats.get(node) ?? plan.client, isFull ? "full" : "gets every key"];
-    if (plan.kind !== "ring") return drawBadge(plan, text, [seat], "bad");
-    const { x, y, width, height } = seat;
-    return pill(text, {
-      class: "wb-badge",
-      "data-tone": "bad",
-      transform: `translate(${x + width / 2} ${y + height + 6})`,
-    });
-  });
+  const badges = sight.nodes.map(({ node, isFull }) =>
+    drawNodeBadge(plan, { text: isFull ? "full" : "gets every key", tone: "bad" }, [
+      plan.seats.get(node) ?? plan.client,
+    ]),
+  );
   const { x, y } =
     plan.kind !== "ring"
       ? { x: center(plan.table).x, y: plan.table.y + 37 }
@@ -174,44 +176,41 @@ function drawLimit({ step, isPartitioned, plan, sight }) {
     label(step.requirement === "join" ? "New machine" : "Other machines", 0, -10, "os-bold"),
     label("no keys", 0, 8, "is-bad"),
   );
-  return [...badges, spare];
+  return [spare, ...badges];
 }
 
-/** Returns the place of a remark on the edge of some nodes. Around a ring, that is the side where no messages are.
- * @param {StorePlan} plan @param {string} text @param {StoreSeat[]} seats */
-function badgeArea(plan, text, seats) {
-  const { x, y, width, height } = around(seats);
-  const own = widthOf(text) + 14;
-  const left = plan.kind === "groups" ? x + (width - own) / 2 : x + width - own - 1;
-  const isBelow = plan.kind === "ring" && y > plan.middle.y;
-  return { x: clamp(left, 1, plan.width - own - 1), y: isBelow ? y + height - 1 : y - 19, width: own, height: 20 };
+/** Draws a remark on the edge of some nodes, if possible on the side where no messages are.
+ * @param {StorePlan} plan @param {Pick<StepBadge, "text" | "tone">} badge @param {StoreSeat[]} seats */
+function drawNodeBadge(plan, badge, seats) {
+  const box = around(seats);
+  const isBelow = plan.kind === "groups" || (plan.kind === "ring" && center(box).y >= plan.middle.y);
+  // Below a row of slots, a badge would look like that of the next row.
+  if (plan.kind === "slots") return drawBadge(badge, box, ["above", "right", "left"]);
+  return drawBadge(badge, box, isBelow ? ["below", "above", "right", "left"] : ["above", "below", "right", "left"]);
 }
 
-/** @param {StorePlan} plan @param {string} text @param {StoreSeat[]} seats @param {string} tone */
-function drawBadge(plan, text, seats, tone) {
-  const { x, y } = center(badgeArea(plan, text, seats));
-  return pill(text, { class: "wb-badge", "data-tone": tone, transform: `translate(${x} ${y})` });
-}
-
-/** Draws the step's badges on the nodes. One that would cover another moves to the opposite edge.
- * @param {StoreDrawing} drawing @param {BoardRect[]} taken The places of the remarks so far. */
-function drawNodeBadges(drawing, taken) {
-  const { plan, sight } = drawing;
-  return sight.nodes.flatMap(({ node }) => {
-    const [badge, seat] = [badgeAt(drawing, `n${node}`), plan.seats.get(node)];
-    if (!badge || !seat) return [];
-    const place = badgeArea(plan, badge.text, [seat]);
-    // Messages end at the top of a Raft node.
-    if (plan.kind === "groups") place.y = seat.y + seat.height - 1;
-    if (taken.some((it) => overlap(it, place) > 0))
-      place.y = place.y < seat.y ? seat.y + seat.height - 1 : seat.y - place.height + 1;
-    taken.push(place);
-    return drawBadgeFrom(badge, { x: place.x, y: center(place).y });
+/** @param {StoreDrawing} drawing */
+const drawNodeBadges = (drawing) =>
+  drawing.sight.nodes.flatMap(({ node }) => {
+    const [badge, seat] = [badgeAt(drawing, `n${node}`), drawing.plan.seats.get(node)];
+    return badge && seat ? drawNodeBadge(drawing.plan, badge, [seat]) : [];
   });
+
+/** Draws a zone's title. To make way for a badge, it moves to the other end of its line, or else outside the zone.
+ * @param {Omit<StorePlan["zones"][number], "nodes">} zone */
+function drawZoneTitle({ title, titleY, area }) {
+  const [width, height] = [Math.min(widthOf(title), area.width - 6), TITLE_PIXELS];
+  const inset = Math.min(10, (area.width - width) / 2);
+  const outside = [area.y - height - 2, area.y + area.height + 2];
+  const ys = [titleY - 10, ...(titleY < center(area).y ? outside : outside.reverse())];
+  const places = ys.flatMap((y) =>
+    [area.x + inset, area.x + area.width - 3 - width, area.x + 3].map((x) => ({ x, y, width, height })),
+  );
+  return movable(fitted(title, 0, 3.5, "os-note", area.width - 6), places, true);
 }
 
-/** Draws a broken link as a crossed line, and a network partition as a fence around the smaller side. @param {StoreDrawing} drawing @param {BoardRect[]} taken */
-function drawCuts({ plan, sight, nameOf }, taken) {
+/** Draws a broken link as a crossed line, and a network partition as a fence around the smaller side. @param {StoreDrawing} drawing */
+function drawCuts({ plan, sight, nameOf }) {
   const seatsOf = (/** @type {number[]} */ nodes) => nodes.flatMap((it) => plan.seats.get(it) ?? []);
   return sight.moment.faults.flatMap(({ kind, groups = [] }) => {
     if (kind === "oneway" || kind === "hold") {
@@ -235,10 +234,8 @@ function drawCuts({ plan, sight, nameOf }, taken) {
               : others.length === 1
                 ? `reaches only ${nameOf(others[0])}`
                 : "cut off together";
-          const [fence, place] = [drawn("rect", { class: "wb-fence", rx: 13, ...area }), badgeArea(plan, text, block)];
-          if (taken.some((it) => overlap(it, place) > 0)) return [fence];
-          taken.push(place);
-          return [fence, drawBadge(plan, text, block, "bad")];
+          const fence = drawn("rect", { class: "wb-fence", rx: 13, ...area });
+          return [fence, drawNodeBadge(plan, { text, tone: "bad" }, block)];
         });
       }),
     );
@@ -297,7 +294,41 @@ function drawParts(drawing) {
   ];
 }
 
-/** @param {StoreDrawing} drawing @returns {{ shapes: Children, height: number }} */
+/**
+ * Lists as many parts as fit in a narrow picture, and returns them with the picture's size. They are below the cluster.
+ * A requirement's caption needs that height, so its ring has them in the free corner.
+ * @param {StoreDrawing} drawing
+ */
+function drawNarrowParts(drawing) {
+  const { plan, parts, marks, step, spareHeight } = drawing;
+  const outer = parts
+    .filter((it) => plan.isNarrow && it.place !== "node")
+    // The marked parts come first, and then the cluster's own, from the latest lesson back.
+    .reverse()
+    .sort((a, b) => Number(a.place === "client") - Number(b.place === "client"))
+    .sort((a, b) => Number(b.name in marks) - Number(a.name in marks));
+  const isInCorner = step.isChapter && plan.kind === "ring" && !plan.isAlone;
+  const side = plan.zones[1]?.area;
+  const corner = isInCorner
+    ? { x: plan.right - 4, y: side.y + side.height + BADGE_PIXELS }
+    : { x: 4, y: plan.height + 4 };
+  const { chips, height } = isInCorner
+    ? drawChips(drawing, outer, corner, 0, plan.height - corner.y + 3)
+    : drawChips(drawing, outer, corner, plan.width - 8, spareHeight);
+  if (chips.length < outer.length) {
+    const title = kvorum.words.counted(parts.filter((it) => it.is_present).length, "part");
+    const rest = { name: ALL_PARTS, title: `${title}…`, message: null, purpose: "List the store's parts", idle: null };
+    const x = isInCorner ? corner.x : plan.kind === "slots" ? plan.middle.x - 40 : plan.width - 92;
+    chips.push(...drawChips(drawing, [rest], { x, y: isInCorner ? 4 : plan.height - CHIP_PITCH_PIXELS + 2 }).chips);
+  }
+  return {
+    chips,
+    width: isInCorner ? corner.x + CORNER_PIXELS : plan.width,
+    height: Math.max(plan.height, height && corner.y + height - 1),
+  };
+}
+
+/** @param {StoreDrawing} drawing @returns {{ shapes: Children, width: number, height: number }} */
 export function drawCluster(drawing) {
   const { plan, sight, step } = drawing;
   const { client, isNarrow } = plan;
@@ -312,23 +343,9 @@ export function drawCluster(drawing) {
       : plan.zones
   )
     .filter((it) => it.title)
-    .flatMap(({ title, titleY, area }) => [
-      drawn("rect", { class: "os-zone", ...area, rx: 13 }),
-      fitted(title, area.x + Math.min(10, area.width / 16), titleY, "os-note is-start", area.width - 6),
-    ]);
+    .flatMap((it) => [drawn("rect", { class: "os-zone", ...it.area, rx: 13 }), drawZoneTitle(it)]);
   const limit = drawLimit(drawing);
-  const outer = drawing.parts
-    .filter((it) => isNarrow && it.place !== "node")
-    // The parts of the later lessons come first, unless others are marked.
-    .reverse()
-    .sort((a, b) => Number(b.name in drawing.marks) - Number(a.name in drawing.marks));
-  const below = drawChips(drawing, outer, { x: 4, y: plan.height + 4 }, plan.width - 8, drawing.spareHeight);
-  if (below.chips.length < outer.length) {
-    const title = kvorum.words.counted(drawing.parts.filter((it) => it.is_present).length, "part");
-    const rest = { name: ALL_PARTS, title: `${title}…`, message: null, purpose: "List the store's parts", idle: null };
-    const x = plan.kind === "slots" ? plan.middle.x - 40 : plan.width - 92;
-    below.chips.push(...drawChips(drawing, [rest], { x, y: plan.height - CHIP_PITCH_PIXELS + 2 }).chips);
-  }
+  const outer = drawNarrowParts(drawing);
   const { behind, front } =
     plan.kind === "ring"
       ? { behind: step.trips.length + limit.length === 0 ? drawRoute(drawing) : [], front: drawRing(drawing) }
@@ -339,20 +356,18 @@ export function drawCluster(drawing) {
       ? label(`${it} down`, plan.width - 4, client.y + client.height + 14 + 16 * row, "os-bold is-bad is-end")
       : label(`${it} down`, 4, client.y - 10 - 16 * row, "os-bold is-bad is-start"),
   );
-  /** The places of the remarks on nodes. @type {BoardRect[]} */
-  const taken = [];
   const shapes = [
     ...zones,
     ...behind,
     // The client's steps at rest refer to a database, so they need a plan that has room for one.
     drawClient(plan.kind === "ring" || plan.database ? drawing : { ...drawing, step: { ...step, showsRouter: false } }),
     ...outages,
-    ...(isNarrow ? below.chips : plan.kind === "ring" ? drawParts(drawing) : drawPartList(drawing)),
+    ...(isNarrow ? outer.chips : plan.kind === "ring" ? drawParts(drawing) : drawPartList(drawing)),
     ...sight.nodes.map((it) => drawSeat(drawing, it)),
     front,
-    ...drawCuts(drawing, taken),
-    ...(limit.length > 0 ? limit : drawNodeBadges(drawing, taken)),
     drawClientBadge(drawing),
+    ...drawCuts(drawing),
+    ...(limit.length > 0 ? limit : drawNodeBadges(drawing)),
   ];
-  return { shapes, height: plan.height + (below.height && below.height + 6) };
+  return { shapes, width: outer.width, height: outer.height };
 }

@@ -1,11 +1,11 @@
 // Draws a step's measurement as a bar, with a tick at its limit.
 import { drawn } from "../kvorum.js";
 import { wrap } from "../whiteboard/text.js";
+import { fitted } from "./fitted.js";
 import { label } from "./marks.js";
 
 const [CARD_PIXELS, PADDING_PIXELS, LINE_PIXELS, NARROW_BAR_PIXELS] = [144, 8, 14, 64];
 const TITLE_LINES_MAX = 3;
-const TITLE_FONT = '12px "Open Sans", sans-serif';
 
 /** @param {StepGauge} gauge */
 const toneOf = ({ value, limit }) => (value <= limit ? "is-good" : "is-bad");
@@ -30,12 +30,12 @@ export function drawGauge({ plan, step: { gauge } }) {
     return drawn(
       "g",
       { class: "os-gauge" },
-      label(`${gauge.title}: ${gauge.text}`, 4, -5, `os-note is-start ${tone}`, x + 16),
+      fitted(`${gauge.title}: ${gauge.text}`, 4, -5, `os-note is-start ${tone}`, x - 10),
       ...drawBar(gauge, { x, y: -14 }, NARROW_BAR_PIXELS),
     );
   }
   const width = CARD_PIXELS - 2 * PADDING_PIXELS;
-  const title = wrap(gauge.title, width, TITLE_LINES_MAX, TITLE_FONT);
+  const title = wrap(gauge.title, width, TITLE_LINES_MAX);
   const y = title.length * LINE_PIXELS + 22;
   const height = y + 38;
   const limit = `limit: ${Number(gauge.limit.toPrecision(3))}${gauge.unit}`;

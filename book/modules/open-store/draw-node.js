@@ -1,8 +1,9 @@
 // Draws the inside of one node along the path of a write: the log, the memtable, the SSTables and expiration.
 import { drawn, kvorum } from "../kvorum.js";
+import { widthOf } from "../whiteboard/text.js";
 import { holdingOf } from "./draw-cluster.js";
 import { drawGauge } from "./draw-gauge.js";
-import { badgeAt, drawBadgeFrom, drawChips, label, tintOf } from "./marks.js";
+import { badgeAt, drawBadge, drawChips, label, tintOf } from "./marks.js";
 
 const [PADDING_PIXELS, TITLE_PIXELS, ROW_PIXELS, ARROW_PIXELS] = [10, 32, 18, 14];
 const [RECORDS_MAX, LEVELS_MAX, FILE_PIXELS_MAX] = [2, 3, 44];
@@ -46,7 +47,7 @@ function logSection({ sight, recording }, { storage, node }, width) {
   if (recording.settings.sstables === "off" && sequence - flushed >= LONG_LOG_RECORDS)
     shown.splice(0, shown.length - 1, [`${kvorum.words.counted(sequence - flushed, "record")} so far`, ""]);
   const shapes = shown.flatMap(([text, note], row) => [
-    line(text, row, note ? width - 68 : width, ""),
+    line(text, row, note ? width - widthOf(note) - 6 : width, ""),
     label(note, width, row * ROW_PIXELS + 12, `os-note is-end${note === "lost" ? " is-bad" : ""}`),
   ]);
   if (shapes.length === 0)
@@ -153,13 +154,14 @@ export function drawNode(drawing, area) {
     const [top, height] = [y, TITLE_PIXELS + rows * ROW_PIXELS + 4];
     const own = parts.filter((it) => it.name === part);
     const badge = sectionBadge(drawing, part);
+    const area = { x, y: top, width: outer, height };
     y += height + ARROW_PIXELS;
     return [
       at > 0 ? drawn("path", { class: "os-arrow", d: `M${x + outer / 2} ${top - ARROW_PIXELS}v12m-4-5 4 5 4-5` }) : "",
-      drawn("rect", { class: `os-section is-${medium}`, x, y: top, width: outer, height, rx: 9 }),
+      drawn("rect", { class: `os-section is-${medium}`, ...area, rx: 9 }),
       drawChips(drawing, own, { x: x + 5, y: top + 5 }).chips[0] ?? label(title, x + 10, top + 21, "os-bold is-start"),
       badge
-        ? drawBadgeFrom(badge, { x: x + outer - 3, y: top + 17 }, -1)
+        ? drawBadge(badge, area, ["within", "above", "below"])
         : label(MEDIUM_NAMES[medium], x + outer - PADDING_PIXELS, top + 21, "os-note is-end"),
       drawn("g", { transform: `translate(${x + PADDING_PIXELS} ${top + TITLE_PIXELS})` }, ...shapes),
     ];
@@ -169,7 +171,7 @@ export function drawNode(drawing, area) {
     shapes.push(
       drawn("rect", { class: "os-section is-absent", x, y, width: outer, height: 44, rx: 9 }),
       label("Nothing is written to disk", x + outer / 2, y + 26, "os-note"),
-      badge ? drawBadgeFrom(badge, { x: x + outer - 3, y: y + 44 }, -1) : "",
+      badge ? drawBadge(badge, { x, y, width: outer, height: 32 }, ["below"]) : "",
     );
     y += 44 + ARROW_PIXELS;
   }

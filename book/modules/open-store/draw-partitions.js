@@ -36,7 +36,7 @@ function firstOf(partitions, count) {
 export function slotsOf(drawing, node) {
   const slot = (/** @type {number} */ position) => Math.round((position * SLOTS) / POSITIONS);
   const own = drawing.isPartitioned ? partitionsOf(drawing).filter((it) => it.leader === node) : [];
-  if (own.length === 0) return "";
+  if (own.length === 0 || drawing.sight.layout.partitions.length === 1) return "";
   return own.length > 1 ? `owns ${own.length} slot ranges` : `owns ${slot(own[0].start)}–${slot(own[0].end) - 1}`;
 }
 
@@ -54,23 +54,19 @@ const heading = ({ x, y, width }, title, note, titlePixels = 90) => [
   fitted(note, x + width - 2, y + 12, "os-note is-end", width - titlePixels - 8),
 ];
 
-/** @param {StoreDrawing} drawing @param {BoardRect} table @param {ShownPartition[]} partitions @param {boolean} hasMap */
-function drawMap({ recording, nameOf }, table, partitions, hasMap) {
+/** @param {StoreDrawing} drawing @param {BoardRect} table @param {ShownPartition[]} partitions */
+function drawMap({ recording, nameOf }, table, partitions) {
   const columns = Math.min(Math.floor(table.width / MAP_CELL_PIXELS_MIN), Math.ceil(partitions.length / MAP_ROWS));
   const [width, height] = [table.width / columns, (table.height - TITLE_PIXELS) / MAP_ROWS];
   const cells = firstOf(partitions, columns * MAP_ROWS).flatMap(({ name, leader, hasKey }, at) => {
     const [x, y] = [table.x + (at % columns) * width, table.y + TITLE_PIXELS + Math.floor(at / columns) * height];
     return [
       cell({ x: x + 1, y: y + 1, width: width - 2, height: height - 2 }, leader, hasKey),
-      fitted(`${name} → ${leader ? nameOf(leader) : "?"}`, x + width / 2, y + height / 2 + 4, "os-small", width - 6),
+      fitted(`${name} → ${leader ? nameOf(leader) : "?"}`, x + width / 2, y + height / 2 + 4, "", width - 6),
     ];
   });
   const home = partitions.find((it) => it.hasKey);
-  // Without the part, only the nodes know the leaders, so the title doesn't name it.
-  return [
-    ...heading(table, hasMap ? "Partition map" : "Partitions", home ? `${recording.keyName} in ${home.name}` : ""),
-    ...cells,
-  ];
+  return [...heading(table, "Partition map", home ? `${recording.keyName} in ${home.name}` : ""), ...cells];
 }
 
 /** @param {StoreDrawing} drawing @param {BoardRect} table @param {ShownPartition[]} partitions */
@@ -83,8 +79,8 @@ function drawSlots({ nameOf }, table, partitions) {
     return [
       cell({ x: x + 1, y, width: width - 2, height: 2 * height }, leader, hasKey, "is-faint"),
       cell({ x: x + 2, y: y + 1, width: width - 4, height: height - 1 }, leader, false),
-      fitted(leader ? nameOf(leader) : "?", x + width / 2, y + height / 2 + 5, "os-small os-bold", width - 4),
-      fitted(others.join(" "), x + width / 2, y + 1.5 * height + 4, "os-small", width - 5, `+${others.length}`),
+      fitted(leader ? nameOf(leader) : "?", x + width / 2, y + height / 2 + 5, "os-bold", width - 4),
+      fitted(others.join(" "), x + width / 2, y + 1.5 * height + 4, "", width - 5, `+${others.length}`),
     ];
   });
   return [...heading(table, "Hash slots", "primary above its replicas", 68), ...cells];
@@ -108,7 +104,7 @@ function drawGroups({ plan, sight }, partitions) {
           class: `os-replica tint-${tintOf(node)}${node === leader ? " is-leading" : ""}${state === "down" ? " is-down" : ""}`,
         },
         drawn("rect", { x: xs[at] - width / 2, y: y - height / 2, width, height, rx: height / 2 }),
-        fitted(name, xs[at], y + 3.5, "os-small", width - 4),
+        fitted(name, xs[at], y + 3.5, "", width - 4),
       ),
     );
     const line = drawn("path", { d: `M${Math.min(...xs)} ${y}H${Math.max(...xs)}` });
@@ -136,14 +132,18 @@ function drawArrow(curve, className = "") {
   ];
 }
 
-/** Draws the way of a write in a healthy store: to the key's leader, and from a primary on to its replicas. @param {StoreDrawing} drawing @param {LeaderPlan} plan @param {ShownPartition[]} partitions */
-function drawUsualPath({ sight, step }, plan, partitions) {
+/** Draws the way of a write in a healthy store: to the key's leader, and from a primary on to its replicas. @param {StoreDrawing} drawing @param {LeaderPlan} plan @param {ShownPartition[]} partitions @param {boolean} hasMap */
+function drawUsualPath({ sight, step }, plan, partitions, hasMap) {
   const home = partitions.find((it) => it.hasKey);
   const leader = home?.leader && plan.seats.get(home.leader);
   if (!leader || step.trips.length > 0 || step.isChapter || sight.moment.faults.length > 0) return [];
   const replicas = plan.kind === "slots" ? home.replicas.flatMap((it) => plan.seats.get(it) ?? []) : [];
+  // Without a map, the router picks any node, which forwards the request.
+  const others = sight.nodes.flatMap((it) => (it.node === home.leader ? [] : (plan.seats.get(it.node) ?? [])));
+  const via = plan.kind === "groups" && !hasMap && others[0];
   return [
-    ...drawArrow(curveOf(plan.entry, leader)),
+    ...drawArrow(curveOf(plan.entry, via || leader)),
+    ...(via ? drawArrow(curveOf(via, leader)) : []),
     ...replicas.flatMap((it) => (it === leader ? [] : drawArrow(curveOf(leader, it), "is-dashed"))),
   ];
 }
@@ -169,7 +169,7 @@ function drawEntry({ step }, { client, entry, table, database, left, isNarrow, k
     ...wire,
     drawn("path", { class: "os-arrow", d: `M${from.x} ${from.y}L${x} ${y}` }),
     box(database),
-    label(isNarrow ? "DB" : "Database (DB)", x, y + 4, "os-note"),
+    fitted(isNarrow ? "DB" : "Database (DB)", x, y + 4, "os-note", database.width - 8),
   ];
 }
 
@@ -187,11 +187,18 @@ export function drawPartitions(drawing, plan, showsTable) {
       : !drawing.isPartitioned
         ? [label("Every node stores", x, y - 4, "os-note"), label("all the keys", x, y + 12, "os-note")]
         : plan.kind === "groups"
-          ? drawMap(drawing, plan.table, partitions, hasMap)
-          : drawSlots(drawing, plan.table, partitions);
+          ? hasMap
+            ? drawMap(drawing, plan.table, partitions)
+            : []
+          : partitions.length > 1
+            ? drawSlots(drawing, plan.table, partitions)
+            : [];
   const groups = plan.kind === "groups" && partitions.length > 0 ? drawGroups(drawing, partitions) : [];
   return {
-    behind: [...drawEntry(drawing, plan, hasMap), ...(showsTable ? drawUsualPath(drawing, plan, partitions) : [])],
+    behind: [
+      ...drawEntry(drawing, plan, hasMap),
+      ...(showsTable ? drawUsualPath(drawing, plan, partitions, hasMap) : []),
+    ],
     front: drawn("g", { class: "os-partitions" }, ...table, ...groups),
   };
 }

@@ -97,7 +97,9 @@ export function drawRing(drawing) {
   for (const { end, length, node } of ranges.length <= NAMED_RANGES_MAX ? ranges : []) {
     const [x, y] = at(end - length / 2);
     group.append(drawn("path", { class: "os-border", d: `M${at(end, -BAND_PIXELS / 2)}L${at(end, BAND_PIXELS / 2)}` }));
-    if (node && drawing.step.trips.length === 0 && length >= NAMED_POSITIONS_MIN)
+    const [keyX, keyY] = home ? at(home.position, BAND_PIXELS / 2) : [Infinity, 0];
+    const isUnderKey = Math.hypot(x - keyX, y - keyY) < BAND_PIXELS;
+    if (node && drawing.step.trips.length === 0 && length >= NAMED_POSITIONS_MIN && !isUnderKey)
       group.append(label(nameOf(node), x, y + 4, "os-halo", 60));
   }
   for (const [index, [position, node]] of ranges.length === 0 || earlier ? layout.sample.entries() : []) {

@@ -6,8 +6,10 @@ import { widthOf, wrap } from "../whiteboard/text.js";
 const SCALE_MIN = 0.7;
 
 /** Returns the font that open-store.css gives a text. @param {string} className */
-const fontOf = (className) =>
-  `${/os-bold|is-warning/.test(className) ? 600 : 400} ${/os-small|os-note/.test(className) ? 12 : 13}px "Open Sans", sans-serif`;
+export const fontOf = (className) => {
+  const weight = /os-(bold|title|halo)|is-(warning|bad)/.test(className) ? 600 : 400;
+  return `${weight} ${className.includes("os-title") ? 15 : 13}px "Open Sans", sans-serif`;
+};
 
 /**
  * Draws one line that is at most `width` wide. A longer one is condensed, or else replaced by `shorter`, or else cut off.

@@ -6,8 +6,7 @@
 //   client -------->  ( ring )   [ zone 1 ] | one node    |
 //            parts                          |             |
 //                   [ zone 3 ]   parts      '-------------'
-import { around, center, overlap, pointOn } from "../whiteboard/geometry.js";
-import { widthOf } from "../whiteboard/text.js";
+import { around, center } from "../whiteboard/geometry.js";
 import { planRaftGroups, planSlots } from "./leader-plan.js";
 import { CLIENT } from "./recording.js";
 
@@ -21,9 +20,6 @@ const INSIDE = { width: 240, height: 388 };
 const NARROW_INSIDE = { x: 4, y: 4, width: 372, height: 344 };
 /** Where a store with leaders has its cluster. A wide picture has the parts to the left of it. */
 const LEADER_AREA = { narrow: { x: 2, y: 1, width: 374 }, wide: { x: 330, y: 28, width: 446 } };
-/** Where on its arrow a message rests if its usual place is taken. */
-const OTHER_REST_PARTS = [0.5, 0.8, 0.35, 0.6, 0.72, 0.42, 0.25, 0.9, 0.15];
-const TOKEN = { padding: 16, height: 20 };
 const SIDES = 3;
 const NO_GROUP = { title: "", nodes: [] };
 
@@ -59,7 +55,7 @@ function planRing(recording, groups, isNarrow, left) {
   const edge = margin + ZONE_PADDING_PIXELS + ZONE_TITLE_PIXELS;
   const corner = isNarrow ? edge : CORNER.height;
   const column = span(sides[1].nodes.length, seat.height) + 2 * (corner + ZONE_TITLE_PIXELS);
-  const height = isAlone && isNarrow ? seat.height + 36 : Math.max(size.height, column);
+  const height = isAlone && isNarrow ? seat.height + 54 : Math.max(size.height, column);
   const middle = { x: Math.max(left + size.left + ring, rowWidth / 2 + (isNarrow ? 8 : left + 164)), y: height / 2 };
   // A narrow picture's rows start at its left edge, which leaves the whole height to the column.
   const rowMiddle = isNarrow ? rowWidth / 2 + 7 : middle.x;
@@ -76,7 +72,8 @@ function planRing(recording, groups, isNarrow, left) {
         { x: right, y: middle.y + along(seat.height), facing: { x: -1, y: 0 } },
         { x: rowMiddle + along(seat.width), y: height - edge - seat.height, facing: { x: 0, y: -1 } },
       ][side];
-      seats.set(node, { ...place, ...seat });
+      // In a narrow picture, the client is between the rows, so their messages bend around it.
+      seats.set(node, { ...place, ...seat, bendMinX: isNarrow ? middle.x - ring + 4 : 0 });
       return { ...place, ...seat };
     });
     const area = around(own, ZONE_PADDING_PIXELS);
@@ -149,23 +146,9 @@ export function curveOf(from, to) {
     x: x + width / 2 + facing.x * (width / 2 + reach),
     y: y + height / 2 + facing.y * (height / 2 + reach),
   });
-  return [port(from), port(from, from.reach ?? 48), port(to, to.reach ?? 48), port(to)];
-}
-
-/** Returns a function that chooses how far along its curve a message rests, so that it covers no box and no other message. @param {StorePlan} plan */
-export function createRestPlaces(plan) {
-  /** @type {BoardRect[]} */
-  const taken = [plan.client, ...plan.seats.values(), ...(plan.kind === "ring" ? [] : [plan.table])];
-  /** @param {BoardCurve} curve @param {string} text @param {number} usualPart */
-  return (curve, text, usualPart) => {
-    const [width, { height }] = [widthOf(text) + TOKEN.padding, TOKEN];
-    const places = [usualPart, ...OTHER_REST_PARTS].map((part) => {
-      const { x, y } = pointOn(curve, part);
-      const area = { x: x - width / 2, y: y - height / 2, width, height };
-      return { part, area, covered: taken.reduce((sum, it) => sum + overlap(it, area), 0) };
-    });
-    const [best] = places.sort((a, b) => a.covered - b.covered);
-    taken.push(best.area);
-    return best.part;
+  const bend = (/** @type {StoreSeat} */ seat) => {
+    const { x, y } = port(seat, seat.reach ?? 48);
+    return { x: Math.max(x, seat.bendMinX ?? x), y };
   };
+  return [port(from), bend(from), bend(to), port(to)];
 }

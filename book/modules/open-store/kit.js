@@ -14,7 +14,7 @@ export { createTrace } from "./trace.js";
 
 /** A longer caption would crowd out a phone's picture. */
 const RECAP_CHARACTERS_MAX = 260;
-const DEFAULT_NAME = "Your store";
+const [DEFAULT_NAME, OTHER_NAME] = ["Your store", "Without the fix"];
 
 /** Describes a store, and records it with one key and no faults. @param {string} text @param {string} id */
 async function recordAtRest(text, id) {
@@ -25,6 +25,27 @@ async function recordAtRest(text, id) {
     recording,
     step: { place: recording.film.length, caption: "", trips: [], showsRouter: true, hidesCounts: true },
   };
+}
+
+/**
+ * Without motion, a run opens at its end, so this adds the event that the run is about to the last caption. It leaves
+ * out an event whose faults have changed since, which would contradict the picture.
+ * @param {Awaited<ReturnType<typeof recordRequirement>>} run @param {RequirementResult} result @param {string} requirement
+ */
+function recallEvent({ recording, steps, labels }, result, requirement) {
+  const [earlier, end] = [steps.slice(0, -1), steps[steps.length - 1]];
+  const event =
+    requirement === "join"
+      ? earlier.find(({ trips }) => trips.some((it) => it.tone === "reply"))
+      : // The second write is the one on the isolated side.
+        requirement === "writable" && result.status === "held"
+        ? earlier.find((it) => it.writes?.length === 2)
+        : earlier.findLast((_, at) => result.steps[at]?.kind === "fault");
+  const faultsAt = (/** @type {StoreStep} */ step) => JSON.stringify(recording.film.momentAt(step.place).faults);
+  if (!event || faultsAt(event) !== faultsAt(end)) return;
+  // The verdict gives the cause.
+  const caption = [event.caption, end.caption.replace(labels.why, "").trim()].filter(Boolean).join(" … ");
+  if (caption.length <= RECAP_CHARACTERS_MAX) end.caption = caption;
 }
 
 /** @type {StoreKit["stillStore"]} */
@@ -152,18 +173,9 @@ export async function mountStore(options) {
       // A figure has no cause to add, and the list of requirements may be out of sight.
       if (result.status === "fell" && result.summary === result.steps.at(-1)?.caption)
         run.labels.verdict = `That fails the requirement “${requirement.title}”.`;
-      // Without motion, the run opens at its end, so that caption recalls the event that the run is about.
-      const isEvent = (/** @type {StoreStep} */ step, /** @type {number} */ at) => {
-        if (requirement.id === "join") return step.trips.some((it) => it.tone === "reply");
-        // The second write is the one on the isolated side.
-        if (requirement.id === "writable" && result.status === "held") return step.writes?.length === 2;
-        return result.steps[at]?.kind === "fault";
-      };
-      const [event, end] = [run.steps.slice(0, -1).find(isEvent), run.steps[run.steps.length - 1]];
-      if (prefersStill() && event && event.caption.length + end.caption.length <= RECAP_CHARACTERS_MAX)
-        end.caption = `${event.caption} … ${end.caption}`;
+      if (prefersStill()) recallEvent(run, result, requirement.id);
       clear();
-      playback = playOnPicture(picture, other || resting.store, run, rest);
+      playback = playOnPicture(picture, other ? { ...other, heading: OTHER_NAME } : resting.store, run, rest);
       bottom.append(playback.box);
       playback.start(true);
     },

@@ -1,11 +1,11 @@
 // The small things that the whole picture uses: text, colors, and the buttons that stand for parts.
 import { drawn } from "../kvorum.js";
-import { pill, widthOf, wrap } from "../whiteboard/text.js";
+import { BOLD_FONT, pill, pillSize, widthOf, wrap } from "../whiteboard/text.js";
+import { movable } from "./placement.js";
 
 export const CHIP_PITCH_PIXELS = 27;
 /** The name of the chip that stands for the parts that a narrow picture has no room for. */
 export const ALL_PARTS = "all parts";
-export const BOLD_FONT = '600 13px "Open Sans", sans-serif';
 const [CHIP_PIXELS, TINTS] = [24, 12];
 
 /** Returns the number of a node's color. @param {number} node */
@@ -20,10 +20,30 @@ export function label(text, x, y, className = "", width = Infinity) {
 /** Returns the step's badge for a place, if it has one. @param {StoreDrawing} drawing @param {string} place */
 export const badgeAt = ({ step }, place) => step.badges?.find((it) => it.place === place);
 
-/** Draws a badge that starts at a point, or ends there if `direction` is -1. @param {StepBadge} badge @param {BoardPoint} point */
-export function drawBadgeFrom({ text, tone }, { x, y }, direction = 1) {
-  const transform = `translate(${x + direction * (widthOf(text) / 2 + 7)} ${y})`;
-  return pill(text, { class: "wb-badge", "data-tone": tone, transform });
+/**
+ * Draws a badge on an edge of a box. It prefers the earlier of `sides`, and the right end of an edge unless `startsLeft`.
+ * @param {Pick<StepBadge, "text" | "tone">} badge @param {BoardRect} box @param {BadgeSide[]} sides
+ */
+export function drawBadge({ text, tone }, box, sides, startsLeft = false) {
+  const size = pillSize(text);
+  const [right, bottom] = [box.x + box.width, box.y + box.height];
+  const ends = [right - size.width, box.x];
+  // The last two overhang the box, and keep only their end on it.
+  const xs = [...(startsLeft ? ends.reverse() : ends), (ends[0] + ends[1]) / 2, right - 44, box.x + 44 - size.width];
+  const ys = [box.y + (box.height - size.height) / 2, box.y, bottom - size.height];
+  /** Each edge has a second row, for the badges of neighbors that are narrower than those. @param {number} row */
+  const placesIn = (row) => {
+    const gap = row * (size.height + 1);
+    return {
+      above: xs.map((x) => ({ x, y: box.y - size.height - gap })),
+      below: xs.map((x) => ({ x, y: bottom + gap })),
+      left: row ? [] : ys.map((y) => ({ x: box.x - size.width, y })),
+      right: row ? [] : ys.map((y) => ({ x: right, y })),
+      within: row ? [] : [{ x: right - size.width - 3, y: box.y + 7 }],
+    };
+  };
+  const places = [0, 1].flatMap((row) => sides.flatMap((it) => placesIn(row)[it])).map((it) => ({ ...it, ...size }));
+  return movable(pill(text, { class: "wb-badge", "data-tone": tone }), places);
 }
 
 /** @param {PartChip} part @param {StoreDrawing} drawing */

@@ -24,7 +24,7 @@ export async function recordRequirement(result, { id, title }) {
 }
 
 /**
- * @param {ReturnType<typeof import("./picture.js").createStorePicture>} picture @param {StoreDescription | undefined} store
+ * @param {ReturnType<typeof import("./picture.js").createStorePicture>} picture @param {PicturedStore | undefined} store
  * @param {{ recording: StoreRecording, steps: StoreStep[], labels?: PlaybackLabels }} run @param {() => void} onClose
  */
 export function playOnPicture(picture, store, { recording, steps, labels }, onClose) {

@@ -30,6 +30,7 @@ function currentValues({ past, place }, key, hasUniqueValues) {
 /** @param {Fault} fault */
 function describeFault({ kind, event }) {
   if (event?.kind === "ClockSkewed") return event.is_ahead ? "clock ahead" : "clock behind";
+  if (event?.kind === "FsyncIgnored") return "no fsync";
   return kind === "pause" ? "paused" : `${kind} fault`;
 }
 
@@ -85,9 +86,9 @@ export function readRecording(script, ran, keyName) {
       const isReplica = !!replica || !!home?.owners.includes(node);
       const plainRole = isReplica && settings.replication !== "1" ? "replica" : "";
       const role = replica ? words.role(replica, scene.leaders?.mode, moment.view) : plainRole;
-      // Without a log, only a restart shows what has survived a crash.
-      const isUnknown = isDown && settings.wal === "off";
-      const held = (!isUnknown && moment.sights.get(node)?.holds[key]) || [];
+      // Only a restart shows what has survived such a crash.
+      const hasLostMemory = isDown && (settings.wal === "off" || !!storage?.records.some((it) => it.isLost));
+      const held = (!hasLostMemory && moment.sights.get(node)?.holds[key]) || [];
       const values = held.length > 0 ? held.map((it) => it.value) : [null];
       const [, keyCount, memoryBytes] = (!isDown && layout.usage.find((it) => it[0] === node)) || [];
       const lacksWrite = isReplica && !isDown && current.length > 0 && !values.some((it) => current.includes(it));
@@ -118,6 +119,7 @@ export function readRecording(script, ran, keyName) {
         hints: moment.sights.get(node)?.hints ?? [],
         keyCount,
         memoryBytes,
+        hasLostMemory,
         isFull:
           settings.sstables === "off" &&
           !evicts &&

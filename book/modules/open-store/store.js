@@ -156,7 +156,7 @@ export function createOpenStore(options) {
     },
   });
   const parts = createPartEditor(options, box, () => store);
-  const picture = createStorePicture(options.name, { onPart: parts.showCard, onUpdate: render, isReplay: !!replay });
+  const picture = createStorePicture(options.name, { onPart: parts.showCard, onUpdate: render });
   const hasChecks = options.requirements?.length !== 0;
   const invitation = hasChecks
     ? "Choose a requirement to watch its test, or a part to see what it does."
@@ -183,7 +183,7 @@ export function createOpenStore(options) {
     ),
   );
   const [tabBar, bottom, summary] = [div("os-tabs", ...tabs), div("os-bottom", experiments.box), div("os-summary")];
-  const results = div("os-results", list.box, command ? textButton(command.label, command.run, "is-link") : "");
+  const results = div("os-results", command ? textButton(command.label, command.run, "is-link") : "", list.box);
   const problem = element("p", { className: "os-problem", role: "alert" });
   [experiments.box.hidden, results.hidden] = [true, !hasChecks];
   box.classList.toggle("has-list", hasChecks);

@@ -36,6 +36,8 @@ type StoreStep = import("../replay.js").ReplayStep & {
   showsRouter?: boolean;
   /** A few sample keys would make even a balanced store look uneven. */
   hidesCounts?: boolean;
+  /** Whether the nodes that aren't replicas of the key say so. */
+  marksOthers?: boolean;
   isWrong?: boolean;
   isReplyLost?: boolean;
   /** Whether the step sums up several lines of a requirement's script. */
@@ -69,13 +71,15 @@ interface NodeLook {
   keyCount?: number;
   memoryBytes?: number;
   isFull: boolean;
+  /** Whether it is down, and has lost writes that were only in its memory. */
+  hasLostMemory: boolean;
   /** When its value expires, in nanoseconds of the run. */
   deadline?: number;
   storage?: StoreState;
 }
 
-/** A node's or the client's box. Its messages leave in the direction `facing`, and bend within `reach` pixels. */
-type StoreSeat = BoardRect & { facing: BoardPoint; reach?: number };
+/** A node's or the client's box. Its messages leave in the direction `facing`, and bend within `reach` pixels, to the right of `bendMinX`. */
+type StoreSeat = BoardRect & { facing: BoardPoint; reach?: number; bendMinX?: number };
 
 /** Nodes that are drawn together. They have a title if they are one zone or region. */
 type NodeGroup = { title: string; nodes: number[] };
@@ -97,6 +101,8 @@ interface ClusterPlan {
   right: number;
   bottom: number;
 }
+
+type BadgeSide = "above" | "below" | "left" | "right" | "within";
 
 type PartChip = Pick<PartCard, "name" | "title" | "message" | "purpose" | "idle">;
 
@@ -123,8 +129,9 @@ interface StoreDrawing {
   nameOf(node: number): string;
 }
 
-/** What the picture needs to know about a store, besides its run. */
-type PicturedStore = Pick<StoreDescription, "parts" | "nodes" | "node_names"> & Partial<StoreDescription>;
+/** What the picture needs to know about a store, besides its run. `heading` replaces the picture's own name. */
+type PicturedStore = Pick<StoreDescription, "parts" | "nodes" | "node_names"> &
+  Partial<StoreDescription> & { heading?: string };
 
 /** The user's moves on one store of a design. */
 type StoreExperiment = { store: string; moves: StoreMove[] };

@@ -27,7 +27,7 @@ export function createPuzzleBoard(onNode, isSelected) {
   };
   const picture = createStorePicture("for this puzzle", {
     isNarrow: true,
-    isReplay: true,
+    hasZones: true,
     scaleMax: SCALE_MAX,
     onUpdate: showSelection,
     onNode: (node) => onNode(picture.nameOf(node)),
@@ -45,7 +45,14 @@ export function createPuzzleBoard(onNode, isSelected) {
       // The first message of a repair only asks, so its arrow would point against the data.
       summary.trips = summary.trips.filter((it) => (played?.reply ? it.label !== "down" : it.label === "hint"));
       const expired = played?.expired_hints ?? [];
-      const step = { place: recording.placeAfter(lastLine), caption: "", hidesCounts: true, expired, ...summary };
+      const step = {
+        place: recording.placeAfter(lastLine),
+        caption: "",
+        hidesCounts: true,
+        marksOthers: true,
+        expired,
+        ...summary,
+      };
       const store = { node_names, nodes: node_names.length, parts: [] };
       const move = picture.show(withoutHintsOn(expired, recording), step, store);
       const start = performance.now();

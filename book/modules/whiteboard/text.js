@@ -2,12 +2,14 @@
 import { drawn } from "../kvorum.js";
 
 const SMALL_FONT = '13px "Open Sans", sans-serif';
+export const BOLD_FONT = `600 ${SMALL_FONT}`;
 
 const ruler = document.createElement("canvas").getContext("2d");
 /** @param {string} text */
 export function widthOf(text, font = SMALL_FONT) {
   if (!ruler) return 0;
-  ruler.font = font;
+  // Hinting would change the widths with the zoom, so canvas.css turns it off too.
+  [ruler.font, ruler.textRendering] = [font, "geometricPrecision"];
   return ruler.measureText(text).width;
 }
 
@@ -29,9 +31,12 @@ export function wrap(text, width, linesMax, font = SMALL_FONT) {
   return lines.length > linesMax ? [...lines.slice(0, linesMax - 1), `${lines[linesMax - 1].trimEnd()}…`] : lines;
 }
 
+/** @param {string} text */
+export const pillSize = (text) => ({ width: Math.max(20, widthOf(text, BOLD_FONT) + 14), height: 20 });
+
 /** Draws a short text on a rounded background, around the origin. @param {string} text @param {object} attributes */
 export function pill(text, attributes) {
-  const width = Math.max(20, widthOf(text) + 14);
-  const background = drawn("rect", { x: -width / 2, y: -10, width, height: 20, rx: 10 });
+  const { width, height } = pillSize(text);
+  const background = drawn("rect", { x: -width / 2, y: -height / 2, width, height, rx: height / 2 });
   return drawn("g", attributes, background, drawn("text", { y: 4.5 }, text));
 }
