@@ -59,7 +59,7 @@ fn each_failure_is_marked_or_is_an_error_that_the_client_gets() {
         let last = run.steps.last().unwrap();
         let is_marked = last.badges.iter().any(|it| it.tone == "bad")
             || last.gauge.as_ref().is_some_and(|it| it.value > it.limit);
-        let is_error = ["an error.", "The request fails."]
+        let is_error = ["an error.", "The request fails.", "The request times out."]
             .iter()
             .any(|it| last.caption.contains(it));
         assert!(

@@ -247,6 +247,10 @@ pub fn measure_figure(
     let outcome = run.play();
     let figure = StoreFigure::new(row, &run.figures);
     let sentence = match figure.value {
+        // The picture shows one node's files, or each node's own arcs of the ring.
+        Some(_) if ["balance", "searches"].contains(&id) && run.store.options.replication > 1 => {
+            format!("{}: {}, over all replicas.", figure.title, figure.text)
+        }
         Some(_) => format!("{}: {}.", figure.title, figure.text),
         None => "Some of the requests fail.".to_owned(),
     };

@@ -177,7 +177,7 @@ impl StoreRun<'_> {
                 "step",
                 &match earlier {
                     None => format!("Clients overwrite the same {keys} keys again and again."),
-                    Some(_) => "They go on for as long again, and add no new keys.".to_owned(),
+                    Some(_) => format!("Clients keep overwriting those {keys} keys, so the disks should stop growing."),
                 },
             );
             let mut peak = 0.0_f64;

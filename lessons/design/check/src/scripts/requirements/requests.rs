@@ -48,12 +48,17 @@ impl StoreRun<'_> {
         let result = self
             .recorder
             .assert_response(line, "ok", |it| !must_succeed || is_success(it))?;
+        // A write that times out may still take effect.
+        let outcome = match result.error_code() {
+            Some(Code::Ambiguous) => "The request times out",
+            _ => "The request fails",
+        };
         match (is_success(&result), must_succeed) {
             (true, _) => self.report(true, "The store acknowledges it."),
-            (_, true) => self.report(false, "The request fails."),
+            (_, true) => self.report(false, &format!("{outcome}.")),
             _ => self.report(
                 true,
-                "The request fails, so the store has promised nothing.",
+                &format!("{outcome}, so the store has promised nothing."),
             ),
         }?;
         Ok(is_success(&result))
