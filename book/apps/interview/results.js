@@ -57,9 +57,7 @@
 
     /** @param {InterviewClaim} claim */
     const play = async (claim) => {
-      const store = claim.store_steps?.[0].inside?.store;
-      // The open store names its nodes n1, n2 and so on.
-      const why = store ? claim.why.replaceAll(`${store} #`, "n") : claim.why;
+      const why = app.nameNodes(claim.why, claim.store_steps);
       return (await mounted?.board)?.play({ ...claim, why, steps: claim.store_steps ?? claim.steps });
     };
 
@@ -88,7 +86,7 @@
         app.claimOutcome(claim),
         sentence(claim.claim),
         aside(facts.join(" · ")),
-        element("p", {}, why),
+        element("p", {}, app.nameNodes(why, claim.store_steps)),
         instead ? element("p", { className: "iv-cure" }, element("b", {}, "A fix: "), instead) : "",
         cure_hidden
           ? aside("Explain this failure and try your own fix first. You can ask for one while you revise.")
@@ -142,7 +140,11 @@
         const listed = claims.filter((claim) => claim.claimed || !claim.held);
         const changeRows = changes.map((it) => [sentence(it.what), changeValue(it.before), changeValue(it.after)]);
         const costRows = costs.map(({ what, value }) => [sentence(what), value]);
-        const predicted = [element("h3", {}, "Your predictions"), outcomeList(predictions.map(predictionItem))];
+        const predicted = [
+          element("h3", {}, "Your predictions"),
+          aside("A prediction covers only the faults that it names. A check can still fail under others."),
+          outcomeList(predictions.map(predictionItem)),
+        ];
         const items = listed.map(claimItem);
         unmet.replaceChildren(...listed.flatMap((claim, at) => (claim.held ? [] : unmetChip(claim, items[at]))));
         details.replaceChildren(

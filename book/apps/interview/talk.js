@@ -13,12 +13,16 @@
     status === "untested" || status === "provisional"
       ? app.outcome(null, status === "untested" ? "Not tested" : "OK so far")
       : app.outcome(status === "held", status === "held" ? "Holds" : "Fails");
+  app.nameNodes = (text, storeSteps) => {
+    const store = storeSteps?.[0].inside?.store;
+    return store ? text.replaceAll(`${store} #`, "n") : text;
+  };
   app.runs = ({ said }) => said.filter((line) => line?.who === "run");
 
   /** @param {InterviewEstimate} estimate */
   const estimateItem = ({ label, given, expected, right, working }) =>
     app.outcomeItem(
-      app.outcome(right, right ? "Close" : given ? "Off" : "Blank"),
+      app.outcome(right, right ? (given === expected ? "Right" : "Close") : given ? "Off" : "Blank"),
       label,
       element("div", {}, given ? `You said ${given}. Expected: ${expected}.` : `Expected: ${expected}.`),
       element("small", {}, working),
@@ -39,7 +43,7 @@
         const word = credit === null ? "Blank" : credit === 1 ? "Right" : credit === 0 ? "Wrong" : "Half right";
         const open = run ? button("Watch the run", () => watch(run), { className: "iv-link" }) : "";
         const outcome = app.outcome(credit === 0 || credit === 1 ? credit === 1 : null, word);
-        const [result, advice] = text.split("\n");
+        const [result, advice] = app.nameNodes(text, run?.store_steps).split("\n");
         const method = advice ? parts.fold("How to work it out", element("p", {}, advice)) : "";
         return bubble("checked is-result", "Your answer, checked", outcome, element("p", {}, result), open, method);
       }

@@ -27,7 +27,6 @@
         autocomplete: "off",
         spellcheck: false,
       });
-      input.setAttribute("aria-describedby", `iv-${id}-hint`);
       input.oninput = () =>
         room.drafts.set("estimates", { ...room.drafts.get("estimates"), [input.name]: input.value });
       input.onkeydown = ({ key }) => {
@@ -44,21 +43,20 @@
     };
     fill(room.drafts.get("estimates"));
     room.drafts.watch("estimates", fill, signal);
-    const rows = fields.map(({ id, label, hint }, at) =>
-      element(
-        "div",
-        {},
-        element("label", { htmlFor: inputs[at].id }, label),
-        inputs[at],
-        element("small", { id: `iv-${id}-hint` }, hint),
-      ),
-    );
+    // The node count's hint describes the hardware, so it belongs with the other assumptions.
+    const assumptions = element("p", { className: "iv-given" }, given.map((it) => `${sentence(it)}. `).join(""));
+    const rows = fields.map(({ label, hint, unit }, at) => {
+      const first = fields.findIndex((it) => it.hint === hint);
+      const id = `iv-${fields[first].id}-hint`;
+      inputs[at].setAttribute("aria-describedby", id);
+      const row = element("div", {}, element("label", { htmlFor: inputs[at].id }, label), inputs[at]);
+      if (unit === "nodes") assumptions.append(element("span", { id }, hint));
+      else if (at === first) row.append(element("small", { id }, hint));
+      return row;
+    });
     return {
       title: "Your estimates",
-      body: [
-        element("ul", { className: "iv-given", ariaLabel: "Given" }, ...listItems(given.map(sentence))),
-        div("iv-fields", ...rows),
-      ],
+      body: [assumptions, div("iv-fields", ...rows)],
       actions: [
         action(room, "Check my estimates", submit, true),
         action(room, "Skip the estimates", () => room.call("say", { text: "" })),

@@ -7,7 +7,7 @@ type InterviewNamed = { id: string; title: string };
 type InterviewQuestion = { id: string; question: string; options: string[] };
 type InterviewPrediction = InterviewQuestion & { given: number | null; actual: number; right: boolean; why: string };
 type InterviewEstimate = { label: string; given: string | null; expected: string; right: boolean; working: string };
-type InterviewEstimateForm = { given: string[]; fields: { id: string; label: string; hint: string }[] };
+type InterviewEstimateForm = { given: string[]; fields: { id: string; label: string; unit: string; hint: string }[] };
 type InterviewEdit = { key: string; value: string | null };
 type InterviewStore = { id: string; at: number; append: unknown[]; attempts: SavedAttempt[] };
 
@@ -322,6 +322,8 @@ interface InterviewApp {
   drafts(id: string, onSet?: () => void): Drafts;
   duration(ms: number): string;
   runs(interview: InterviewState): InterviewRun[];
+  /** Calls a store's nodes n1, n2 and so on, as the open store does when it plays these steps. */
+  nameNodes(text: string, storeSteps?: CounterexampleStep[] | null): string;
   outcome(isGood: boolean | null, text: string): HTMLElement;
   /** Returns an item of a list of outcomes. */
   outcomeItem(outcome: HTMLElement, title: string, ...details: Children): HTMLElement;

@@ -42,6 +42,8 @@ import { createViewport } from "./viewport.js";
 /** Below the first width, panels are sheets. From the second, the side panel starts open. */
 const [NARROW_PIXELS, WIDE_PIXELS] = [640, 1100];
 const MARGIN_PIXELS = 18;
+/** The extra margin at each side, which keeps a box's handles in view. */
+const HANDLE_MARGIN_PIXELS = 8;
 /** A growing drawing is zoomed out to this scale, and panned after that. */
 const FOLLOW_SCALE_MIN = 0.75;
 const REPLAY_MS = 5000;
@@ -296,7 +298,8 @@ export async function mountBoard(options) {
       panel && !isNarrow ? panel.x : stage.clientWidth,
       Math.min(stage.clientHeight, ...below.map((it) => it.y)),
     ];
-    return around([{ x: 0, y: 0, width: right, height: bottom }], -MARGIN_PIXELS);
+    const x = isNarrow || readOnly ? 0 : HANDLE_MARGIN_PIXELS;
+    return around([{ x, y: 0, width: right - 2 * x, height: bottom }], -MARGIN_PIXELS);
   };
 
   /** @type {Omit<BoardParts, "design" | "runs" | "canvas" | "viewport" | "actions" | "tables" | "review">} */

@@ -95,7 +95,7 @@ export function createHeader(board, commands) {
     board.render();
   };
 
-  /** @returns {BoardHeadline & { check?: BoardCheck, problem?: BoardProblem, isUnchecked?: boolean }} */
+  /** @returns {BoardHeadline & { check?: BoardCheck, problem?: BoardProblem, isUnchecked?: boolean, isReady?: boolean }} */
   const choose = () => {
     const [view, { shapes, links }] = [design.view(), board.scene()];
     const [problem] = view.problems;
@@ -118,7 +118,7 @@ export function createHeader(board, commands) {
       return { tone: "warning", text: "The design can't run yet", detail: board.describeProblem(problem), problem };
     if (board.options.buildsStore && design.sketch()?.boxes.some((it) => it.settings.parts === ""))
       return { tone: "neutral", text: "The store has no parts yet" };
-    if (!board.hasRuns) return { tone: "neutral", text: "The design is ready to submit" };
+    if (!board.hasRuns) return { tone: "neutral", text: "The design is ready to submit", isReady: true };
     const found = headlineOf(replayed ? { status: "done", checks: [], load: replayed } : runs.result(), {
       nameOf: board.nameOf,
       tables: board.design.view().reading?.tables,
@@ -208,6 +208,7 @@ export function createHeader(board, commands) {
       const chosen = choose();
       if (headline.dataset.tone !== chosen.tone) symbol.replaceChildren(icon(chosen.tone));
       headline.dataset.tone = chosen.tone;
+      headline.classList.toggle("is-ready", !!chosen.isReady);
       if (text.textContent !== chosen.text) [text.textContent, isOpen] = [chosen.text, false];
       // A narrow board has its figures in the side panel, so the headline says how they have changed.
       const second =

@@ -9,11 +9,14 @@ use crate::phase::Phase;
 use crate::probe;
 use crate::session::Session;
 use crate::talk::{Ask, shared};
+use crate::transcript::Event;
 
 /// The contents of `agenda.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AgendaFile {
+    /// Groups of questions that have the same answer. A phrase stands for each question that contains it.
+    similar: Vec<Vec<String>>,
     place: Vec<AgendaPlace>,
     /// The questions about what is inside a store, which interrupt the agenda.
     pub(crate) inside: Vec<ConditionalQuestion>,
@@ -40,6 +43,17 @@ pub(crate) fn all_questions<'a>() -> impl Iterator<Item = &'a Ask> {
 }
 
 impl Session {
+    /// Returns whether an earlier question in this interview has the same answer as `say`.
+    pub(crate) fn has_asked_similar(&self, say: &str) -> bool {
+        let is_in = |group: &[String], say: &str| group.iter().any(|it| say.contains(it));
+        let mut groups = AGENDA.similar.iter().filter(|it| is_in(it, say));
+        self.rules().skips_similar_questions
+            && groups.any(|group| {
+                let mut asked = self.transcript.events().filter_map(Event::question);
+                asked.any(|it| is_in(group, it))
+            })
+    }
+
     /// Returns this interview's main questions for `phase`, in order.
     pub(crate) fn agenda(&self, phase: Phase) -> Vec<&'static Ask> {
         let fits_level = |it: &&Ask| it.from <= self.level;

@@ -79,6 +79,8 @@ enum LatestRun {
     Fell,
     Held,
     Fixed,
+    /// No check failed, but one wasn't tested.
+    Incomplete,
     /// The design has never run.
     Never,
 }
@@ -140,10 +142,16 @@ impl<'a> QuestionContext<'a> {
             .iter()
             .flat_map(|it| it.claims)
             .any(Claimed::is_refuted);
+        let has_untested = runs
+            .last()
+            .is_some_and(|run| run.claims.iter().any(|it| !it.held));
         Self {
             session: Some(session),
             design: session.design(),
-            latest_run: LatestRun::new(runs.len(), !failures.is_empty(), has_ever_failed),
+            latest_run: match failures.is_empty() {
+                true if has_untested => LatestRun::Incomplete,
+                passed => LatestRun::new(runs.len(), !passed, has_ever_failed),
+            },
             failures,
             components: OnceCell::new(),
         }

@@ -7,6 +7,7 @@ use kvorum_design::internal::part_table;
 use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
 
+use crate::compat::wording::current_wording;
 use crate::condition::{ConditionalQuestion, QuestionContext};
 use crate::phase::Phase;
 use crate::probe::UNANSWERED_MAX;
@@ -45,6 +46,7 @@ pub(crate) static DEEP_DIVES: LazyLock<DeepDiveFile> = LazyLock::new(|| {
 });
 
 pub(crate) fn find(question: &str) -> Option<&'static ConditionalQuestion> {
+    let question = current_wording(question);
     DEEP_DIVES
         .part
         .iter()
@@ -82,6 +84,7 @@ impl Session {
             it.from <= self.level
                 && it.when.hold(&context)
                 && asked.iter().all(|old| old.say != it.say)
+                && !self.has_asked_similar(&it.say)
         };
         if adds_general && asked.len() == OPENING_DEEP_DIVES {
             let shuffled = |say: &str| hash64(format!("{say} {}", self.begun_ms()).as_bytes());

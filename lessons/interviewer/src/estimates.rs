@@ -87,7 +87,8 @@ pub fn describe_assumed_load(scenario: &Scenario) -> Vec<String> {
     if !scenario.load.contains_key("memory") {
         let amplification = kvorum_estimator::Inputs::default().write_amplification;
         given.push(format!(
-            "The storage engine has a write amplification of {amplification}"
+            "The storage engine has a write amplification of {amplification}, and needs {:.0}% extra space",
+            100.0 * (assumed.space_amplification - 1.0)
         ));
     }
     given

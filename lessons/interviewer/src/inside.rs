@@ -117,8 +117,15 @@ parts = []
         self.builds_store() && matches!(self.closed_store(), Some(ClosedStore::Product(_)))
     }
 
-    /// Returns a product that the candidate has named in this phase instead of explaining a design.
+    /// Returns a product that the candidate has named in this phase instead of explaining a design. Once they have
+    /// listed their own parts, a product is only a comparison.
     pub(crate) fn find_named_product(&self) -> Option<&'static str> {
+        if self.transcript.design().is_some()
+            && !self.has_given_design()
+            && self.closed_store().is_none()
+        {
+            return None;
+        }
         let mut entries = self.transcript.current_phase_entries().iter();
         entries.find_map(|entry| match &entry.event {
             Event::Said { text } | Event::Inquired { text } if !text.ends_with('?') => self

@@ -1,11 +1,13 @@
 //! Runs the candidate's design for an interview, and reads the recorded runs back from the transcript.
 
 use kvorum::base::time::Pretty;
+use kvorum_design::internal::format_count;
 use kvorum_design_check::internal::{CounterexampleStep, counterexample_steps};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::format_quantity;
 use serde::{Deserialize, Serialize};
 
+use super::board_question::monthly_cost_usd;
 use super::cost::Cost;
 use super::design::{Claim, Design, SettingEdit, includes_claim, parse_claim};
 use super::requirements::{LOAD_FAULT_PREFIX, Requirements};
@@ -25,7 +27,7 @@ const NOT_CLAIMED: &str = "not claimed";
 pub struct RunDetails {
     /// The search for a counterexample to each claim.
     pub searches: Vec<ClaimSearchRecord>,
-    /// The design's node count, storage size and latencies.
+    /// The design's node count, storage size, monthly bill and latencies.
     pub costs: Vec<CostRow>,
 }
 
@@ -396,8 +398,11 @@ fn cost_rows(session: &Session, design: &Design) -> Vec<CostRow> {
         .took
         .iter()
         .map(|(name, took)| (format!("{name} latency"), Pretty(*took).to_string()));
+    let bill = monthly_cost_usd(session)
+        .map(|it| ("monthly bill".to_owned(), format!("${}", format_count(it))));
     sizes
         .into_iter()
+        .chain(bill)
         .chain(latencies)
         .map(|(what, value)| CostRow { what, value })
         .collect()

@@ -1,5 +1,6 @@
 //! Reads the request paths of a drawing back to the candidate, so that a misread drawing is never judged.
 
+use kvorum_design::internal::CheckSubject;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 
@@ -12,6 +13,7 @@ use crate::transcript::line_role::LineRole;
 const CONFIRMED: &str = "Then that's what I'll test.";
 const REDRAW: &str = "Then show me on the board. An arrow goes from the caller to the box that it calls. To limit an arrow to some operations, label it with their names.";
 const REWORD: &str = "Then change the design. For a part that I left out, use other words or the nearest part that I can run. If you keep it, the checks that it could affect are not tested.";
+const LAST_WRITE_WINS: &str = "Of two writes to one key, the later timestamp wins.\n";
 const YES_OR_NO: &str =
     "Before we go on, did I read the paths correctly? Say yes, or say no to change the drawing.";
 /// The phrases that agree, although they have one of the [`OBJECTING`] words.
@@ -58,14 +60,31 @@ impl PathReading {
                 None => paths.push((vec![&operation.name], steps)),
             }
         }
+        // The paths of a protocol that doesn't run would state Kvorum's default numbers of replicas.
+        let mut unrun = graph.boxes.iter().flat_map(|it| &it.unrun);
+        if session.rules().confirms_unrun_parts
+            && unrun
+                .any(|it| it.changes_the_store() && it.affects.contains(&CheckSubject::Replication))
+        {
+            paths.clear();
+        }
         let lines = paths
             .iter()
             .map(|(names, steps)| format!("For {}: {steps}\n", names.join(" and ")));
         let unrun_notes = graph.unrun_notes();
         let notes = unrun_notes.iter().map(|it| format!("{it}\n"));
+        // A store gets last write wins without listing it, and a run can then blame that.
+        let uses_timestamps = design.store().is_some_and(|it| {
+            !it.architecture().has_leaders()
+                && it.options.replication > 1
+                && it.setting("conflict").starts_with("lww")
+        });
+        let is_stated =
+            session.rules().confirms_unrun_parts && session.builds_store() && !paths.is_empty();
+        let conflicts = (uses_timestamps && is_stated).then(|| LAST_WRITE_WINS.to_owned());
         Some(Self {
             routes,
-            lines: notes.chain(lines).collect(),
+            lines: notes.chain(lines).chain(conflicts).collect(),
             unrun_notes,
             lacks_part: session.rules().confirms_unrun_parts && graph.runs_another_store(),
         })

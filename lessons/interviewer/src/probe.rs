@@ -2,6 +2,7 @@
 //! real answer is followed by a simpler one.
 
 use super::board_question::{EXPLAIN_CHOICE, EXPLAIN_DECISION, asked_questions};
+use super::compat::wording::current_wording;
 use super::condition::QuestionContext;
 use super::follow_up::{self, FollowUpQuestion};
 use super::phase::{Level, Phase};
@@ -25,6 +26,7 @@ pub const EXPLAIN: &str = "One of your claims just failed. Can you explain why i
 const EXPLAIN_EARLIER: &str = "One of your claims just fell. Can you explain why in one sentence, and tell me what would fix it?";
 /// The same question, after a run in which only requirements that the candidate didn't claim failed.
 const EXPLAIN_REQUIREMENT: &str = "Your design just failed a requirement. Can you explain why in one sentence, and tell me what would fix it?";
+const EXPLAIN_REQUIREMENTS: &str = "Your design just failed several requirements, so take the first one. Can you explain why in one sentence, and tell me what would fix it?";
 const EXPLAIN_REQUIREMENT_STRONG: &str = "I'd trace how the failure or the load broke the requirement, step by step. Then I'd \
                                           propose a change and say what it costs.";
 const EXPLAIN_STRONG: &str = "I'd accept that the claim is wrong and trace how the failure broke it, step by step. Then I'd \
@@ -53,7 +55,7 @@ pub(crate) fn next_main_question_text(session: &Session, phase: Phase) -> Option
         return None;
     }
     let mut questions = session.agenda(phase).into_iter().map(|it| it.say.as_str());
-    questions.find(|it| !was_asked(&session.transcript, it))
+    questions.find(|it| !was_asked(&session.transcript, it) && !session.has_asked_similar(it))
 }
 
 /// Returns the follow-ups that may come next, best first.
@@ -75,7 +77,9 @@ fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQu
     );
     asks.retain(|one| {
         let mut asked = session.transcript.events().filter_map(Event::question);
-        one.suits_attempt(session) && !asked.any(|say| one.matches_question_text(say))
+        one.suits_attempt(session)
+            && !session.has_asked_similar(&one.say)
+            && !asked.any(|say| one.matches_question_text(say))
     });
     asks
 }
@@ -116,9 +120,8 @@ pub fn next<'a>(
 }
 
 fn was_asked(transcript: &Transcript, say: &str) -> bool {
-    transcript
-        .events()
-        .any(|event| event.question() == Some(say))
+    let mut asked = transcript.events().filter_map(Event::question);
+    asked.any(|it| current_wording(it) == say)
 }
 
 /// Returns the main questions of a phase. Shared questions come before the scenario's own, except in the requirements
@@ -135,6 +138,7 @@ pub fn main_questions(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
 /// Finds the main question whose text is `say`.
 #[must_use]
 pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
+    let say = current_wording(say);
     talk.asks
         .iter()
         .chain(&shared().asks)
@@ -158,16 +162,15 @@ pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
 
 /// Returns the question that asks the candidate to explain what failed in the latest run.
 pub(crate) fn failure_explanation_question(session: &Session) -> &'static str {
-    let has_failed_claim = measure::runs(session).last().is_some_and(|run| {
-        let claimed = measure::design_claim_sentences(run);
-        run.claims
-            .iter()
-            .any(|it| it.is_refuted() && claimed.contains(&it.claim))
-    });
-    if has_failed_claim {
-        EXPLAIN
-    } else {
-        EXPLAIN_REQUIREMENT
+    let Some(run) = measure::runs(session).pop() else {
+        return EXPLAIN_REQUIREMENT;
+    };
+    let claimed = measure::design_claim_sentences(&run);
+    let failed = Vec::from_iter(run.claims.iter().filter(|it| it.is_refuted()));
+    match failed.len() {
+        _ if failed.iter().any(|it| claimed.contains(&it.claim)) => EXPLAIN,
+        2.. => EXPLAIN_REQUIREMENTS,
+        _ => EXPLAIN_REQUIREMENT,
     }
 }
 
@@ -175,7 +178,7 @@ pub(crate) fn failure_explanation_question(session: &Session) -> &'static str {
 fn sample_failure_explanation(say: &str) -> Option<&'static str> {
     match say {
         EXPLAIN | EXPLAIN_EARLIER => Some(EXPLAIN_STRONG),
-        EXPLAIN_REQUIREMENT => Some(EXPLAIN_REQUIREMENT_STRONG),
+        EXPLAIN_REQUIREMENT | EXPLAIN_REQUIREMENTS => Some(EXPLAIN_REQUIREMENT_STRONG),
         _ => None,
     }
 }

@@ -33,7 +33,10 @@ pub(crate) fn check_hardware(design: Design, text: &str) -> Result<Design, Vec<P
             .position(|it| it.contains(HARDWARE_SETTING) && it.contains(name));
         Some(Problem {
             line: line.unwrap_or_default() + 1,
-            message: format!("{}: {message}", drawn.name()),
+            message: format!(
+                "{}: {message}. To change only a store's disk, use a setting such as disk = \"4TB\".",
+                drawn.name()
+            ),
         })
     }));
     match problems.is_empty() {

@@ -291,8 +291,28 @@ fn describe_store(graph: &DesignGraph, index: BoxIndex) -> Option<StoreDescripti
     })
 }
 
+/// Returns the number in a wording such as "57 nodes" or "12 servers".
+fn read_node_count(wording: &str) -> Option<&str> {
+    let note = |wording| match look_up_part(wording) {
+        PartLookup::NotRun { note, .. } => Some(note),
+        _ => None,
+    };
+    let mut words = wording.split_whitespace();
+    let count = words.find(|it| it.parse::<usize>().is_ok())?;
+    (note(wording)? == note("40 nodes")?).then_some(count)
+}
+
 pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
     let wording = request.name.as_str();
+    if let Some(count) = read_node_count(wording) {
+        let mut resized = edit(request, &|it| {
+            it.set_store_settings(&request.store, &[("nodes", count)])
+        })?;
+        if resized.message.is_empty() {
+            resized.message = format!("The number of nodes is now {count}.");
+        }
+        return Ok(resized);
+    }
     let added = edit(request, &|it| it.add_part(&request.store, wording))?;
     Ok(match look_up_part(wording) {
         PartLookup::NotRun { note, nearest } if find_equivalent(wording).is_none() => {
@@ -345,4 +365,24 @@ fn edit(
         message: sentences.join(" "),
         suggestions: Vec::new(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{StoreRequest, add_part};
+
+    #[test]
+    fn a_number_of_machines_sets_the_size_of_the_store() {
+        for wording in ["57 nodes", "57 servers"] {
+            let request = StoreRequest {
+                text: "arrows = ['users -> db']\n[boxes]\nusers = { kind = 'client' }\ndb = { parts = ['hash ring'] }".to_owned(),
+                store: "db".to_owned(),
+                name: wording.to_owned(),
+                value: String::new(),
+            };
+            let reply = add_part(&request).unwrap();
+            assert_eq!(reply.message, "The number of nodes is now 57.");
+            assert!(format!("{:?}", reply.edits).contains("57"));
+        }
+    }
 }

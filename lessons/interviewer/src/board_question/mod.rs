@@ -93,6 +93,12 @@ pub(crate) struct QuestionRun {
     pub(crate) script: String,
 }
 
+/// Returns the latest design's monthly cost at the required peak, in US dollars, if the load model can run it.
+pub(crate) fn monthly_cost_usd(session: &crate::session::Session) -> Option<f64> {
+    let subject = subject::QuestionSubject::new(session)?;
+    Some(experiment::run_load(&subject.graph)?.cost.total_usd)
+}
+
 impl BoardQuestion {
     /// Returns the question with its options, for clients that show only text.
     pub(crate) fn full_text(&self) -> String {

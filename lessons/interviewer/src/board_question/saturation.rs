@@ -158,7 +158,7 @@ fn estimate_capacity(
             let seeks = disk.miss_rate * disk.reads_per_miss;
             if reads > 0.0 {
                 figures += &format!(
-                    " It can do {} random reads per second. After hits in memory, 100 reads of ordinary keys on a machine need {} of those.",
+                    " It can do {} random reads per second. After hits in memory, every 100 reads of ordinary keys on a machine cause {} random disk reads.",
                     format_count(machine.disk_iops),
                     per_hundred(seeks)
                 );
@@ -257,8 +257,13 @@ pub(super) fn find_saturation(
             })),
         ),
     };
+    let why = format!(
+        "At that rate, the busiest machine of \"{}\" has no {} capacity left.",
+        graph.boxes[saturated.index].name(),
+        RESOURCES[resource]
+    );
     let size = format!(
-        "An item has {}.",
+        "An item is {}.",
         format_quantity(graph.workload.value_bytes, "B")
     );
     Some(BoardQuestion {
@@ -269,11 +274,7 @@ pub(super) fn find_saturation(
             .collect(),
         options,
         rate: Some(rate),
-        why: format!(
-            "The test load was {}. {} The run that you can watch is just past the limit.",
-            format_request_rate(graph.workload.rate),
-            bottleneck.sentence
-        ),
+        why,
         run: Some(subject.load_run(&at_rate(&graph, SHOWN_LOAD_FACTOR * rate)?)),
         ..BoardQuestion::default()
     })

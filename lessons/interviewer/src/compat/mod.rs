@@ -9,3 +9,4 @@ pub mod run;
 pub(crate) mod sentence;
 pub(crate) mod trial;
 pub mod verdict;
+pub(crate) mod wording;

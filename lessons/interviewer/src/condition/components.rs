@@ -9,6 +9,9 @@ use crate::design::Design;
 use crate::requirements::reference_design;
 use crate::scenario::{PerScenario, Scenario};
 
+/// The group of parts that detect failures and recover from them, which each protocol does in its own way.
+const FAILURES_GROUP: &str = "Failures";
+
 pub(crate) struct DrawnComponents {
     scenario: &'static Scenario,
     /// The names of the main store's working parts, or the kinds of the boxes that requests reach.
@@ -37,9 +40,10 @@ impl DrawnComponents {
         let is_partly_unknown = unrun
             .any(|it| it.changes_the_store() && it.affects.contains(&CheckSubject::Replication));
         // What a store does by default says nothing about a protocol that Kvorum doesn't run.
-        let stand_ins = parts
-            .iter()
-            .filter(|it| it.stands_in_for.is_some() || (is_partly_unknown && it.part.is_built_in));
+        let stand_ins = parts.iter().filter(|it| {
+            let depends_on_protocol = it.part.is_built_in || it.part.group == FAILURES_GROUP;
+            it.stands_in_for.is_some() || is_partly_unknown && depends_on_protocol
+        });
         Some(Self {
             scenario: design.scenario,
             names,

@@ -1,5 +1,6 @@
 //! Checks a candidate's capacity estimates against the scenario's load and against their own design.
 
+use kvorum_design::internal::format_count;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::{
     Catalog, Hardware, Inputs, Worksheet, estimate, estimate_on_hardware, format_quantity,
@@ -11,9 +12,9 @@ use crate::design::load::{assumed_hardware, is_in_memory_workload};
 use crate::design::{Design, scenario_workload};
 use crate::scenario::Scenario;
 
-/// How far a rate or a size may be from the computed one, as a factor in either direction.
+/// How far an estimate may be from the computed one, as a factor in either direction.
 const TOLERANCE: f64 = 2.0;
-/// The tolerance factor for a node count. It is wider because the count also depends on hardware assumptions.
+/// The factor by which a design may have too few nodes under the rules that scored it.
 const NODES_TOLERANCE: f64 = 3.0;
 /// The smallest number without a unit that is accepted as a size in bytes. A smaller number most likely lacks its unit
 /// by mistake, and the candidate can't correct an estimate once it has been graded.
@@ -137,23 +138,18 @@ pub fn check_estimate(
     let inputs = design.map_or(load, |design| design.estimator_inputs_for_load(load));
     let sheet = compute_worksheet(&inputs).ok()?;
     let expected = sheet.steps.iter().find(|it| it.name == step)?.value;
-    let number = |value: f64| {
-        format_quantity(value, "/s")
-            .trim_end_matches("/s")
-            .to_owned()
-    };
     let rate = |share: f64, what: &str| {
         format!(
             "{} users × {} requests per day ÷ 86,400 s × {} at peak × {}% {what}",
-            number(inputs.users),
-            number(inputs.requests_a_day),
+            format_count(inputs.users),
+            format_count(inputs.requests_a_day),
             inputs.peak,
             (share * 1e6).round() / 1e4
         )
     };
     let data = format!(
         "{} items × {}",
-        number(inputs.items),
+        format_count(inputs.items),
         format_quantity(inputs.item_bytes, "B")
     );
     let working = match id {
@@ -166,12 +162,9 @@ pub fn check_estimate(
         ),
         _ => explain_node_count(&inputs, assumed_hardware(&inputs), &sheet),
     };
-    let (tolerance, fewest) = match id {
-        "nodes" => (
-            NODES_TOLERANCE,
-            node_count_ignoring_request_limits(&inputs, &sheet),
-        ),
-        _ => (TOLERANCE, expected),
+    let fewest = match id {
+        "nodes" => node_count_ignoring_request_limits(&inputs, &sheet),
+        _ => expected,
     };
     let lacks_replicas = id == "nodes" && value < inputs.copies;
     let exception = match lacks_replicas {
@@ -181,11 +174,11 @@ pub fn check_estimate(
     Some(EstimateCheck {
         id: id.to_owned(),
         label: label.to_owned(),
-        ok: (fewest / tolerance..=expected * tolerance).contains(&value) && !lacks_replicas,
+        ok: (fewest / TOLERANCE..=expected * TOLERANCE).contains(&value) && !lacks_replicas,
         given: format_quantity(value, unit),
         expected: format_quantity(expected, unit),
         explanation: format!(
-            "The computed value is {}. {working}. An answer within a factor of {tolerance} counts{exception}.",
+            "The computed value is {}. {working}. An answer within a factor of {TOLERANCE} counts{exception}.",
             format_quantity(expected, unit)
         ),
     })

@@ -160,6 +160,12 @@ fn starts_like_question(words: &[String], within_sentence: bool) -> bool {
     }
 }
 
+/// Returns the words before an "or" that starts another question.
+pub(super) fn first_of_two_questions(words: &[String]) -> Option<&[String]> {
+    let is_seam = |&at: &usize| words[at] == "or" && starts_like_question(&words[at + 1..], true);
+    Some(&words[..(1..words.len()).find(is_seam)?])
+}
+
 /// Returns the positions at which a question starts within a sentence.
 fn question_start_positions(words: &[String]) -> impl Iterator<Item = usize> {
     (0..words.len()).filter(move |&at| match at.checked_sub(1) {

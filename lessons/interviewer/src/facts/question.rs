@@ -28,7 +28,14 @@ impl FactSheet {
                 _ => !is_about_fact,
             }
         });
-        let topic = remark.or(alone.clear());
+        // In "Must a read be fresh, or can we trade that for availability?", the first half names the topic.
+        let first_half = || {
+            let ranking = self.rank_topics(grammar::first_of_two_questions(clause.whole)?);
+            ranking
+                .clear()
+                .filter(|it| alone.closest_facts().contains(it))
+        };
+        let topic = remark.or(alone.clear()).or_else(first_half);
         let checks_in = topic.is_some_and(|it| it.role == TopicRole::CheckIn);
         if remark.is_some() && !checks_in {
             return Vec::from_iter(remark);

@@ -110,6 +110,10 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
                 format!("In its last run{twist}, {}.", last.describe_tally()),
             )
         }
+        None if !session.is_drill() && !session.is_held_by_assistant() => (
+            "",
+            "Your design wasn't run against the requirements. That happens in the failures phase, which you can also practice by itself.".to_owned(),
+        ),
         _ => (
             "",
             "This version of your design wasn't run against the requirements.".to_owned(),
@@ -272,7 +276,9 @@ pub(super) fn describe_puzzle(puzzle: &ShownPuzzle) -> String {
             format!("You solved the puzzle \"{title}\" after a hint.")
         }
         PuzzleOutcome::NotSolved => format!("You didn't solve the puzzle \"{title}\"."),
-        PuzzleOutcome::NotPlayed => format!("You made no move in the puzzle \"{title}\"."),
+        PuzzleOutcome::NotPlayed => format!(
+            "You made no move in the puzzle \"{title}\". Kvorum doesn't judge an answer in words."
+        ),
     }
 }
 

@@ -448,9 +448,13 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             } if let names @ [_, ..] = &session.unasked_essentials()[..] => {
                 let unheard = super::facts::describe_unasked(session);
                 let unheard = unheard.filter(|_| session.rules().reports_facts);
+                // No challenge practices asking questions, and this topic suggests none.
+                let subject = unheard
+                    .as_ref()
+                    .map_or("requirements", |_| "rubric-requirements");
                 add(
                     Omission,
-                    "requirements",
+                    subject,
                     unheard
                         .unwrap_or_else(|| format!("You didn't ask about {}.", names.join(" or "))),
                     entry,

@@ -272,6 +272,12 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
             text += &format!(
                 "\n  #### Counterexample {failures} of run {number}\n\n  To replay it, save it to a file for `kvorum {command}`.\n"
             );
+            let line = run.search(claim).and_then(|it| it.step);
+            if let Some(line) = line.filter(|_| command == "run" && session.rules().reports_facts) {
+                text += &format!(
+                    "  Line {line} fails, because the store doesn't give the result that it requires.\n"
+                );
+            }
         }
         if claim.is_refuted() {
             text += &format!("\n{}\n", indented_code_block(&claim.script));

@@ -10,7 +10,7 @@ use crate::score::{self, DimensionScore};
 use crate::session::Session;
 
 const IN_REVIEW: &str =
-    "Review asks you about each of these units until you answer one of its questions correctly.";
+    "Once you have played one of these units, Review asks about it until you answer correctly.";
 const NOTHING_TO_ADD: &str = "Kvorum's facts and the scores below point to no topic. Any advice from a reader follows their scores.";
 const NOTHING_TO_PRACTICE: &str =
     "Kvorum has no topic to suggest. It doesn't judge explanations, so have someone read yours.";

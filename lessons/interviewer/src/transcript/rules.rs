@@ -22,6 +22,8 @@ pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
 pub(crate) struct InterviewRules {
     /// A store's deep dive has "Show me" puzzles, and one question that applies to any store.
     pub(crate) poses_puzzles: bool,
+    /// The interviewer asks only one of the questions that have the same answer.
+    pub(crate) skips_similar_questions: bool,
     /// The interviewer waits for a yes before it tests a store without one of the listed parts.
     pub(crate) confirms_unrun_parts: bool,
     /// The choice between moving on and saying more is offered again after each addition.
@@ -58,6 +60,7 @@ impl InterviewRules {
         let version = journal_version(entries);
         Self {
             poses_puzzles: version >= 8,
+            skips_similar_questions: version >= 8,
             confirms_unrun_parts: version >= 8,
             repeats_closing_choice: version >= 8,
             uses_checklists: version >= 2,

@@ -145,10 +145,7 @@ fn a_protocol_that_does_not_run_is_neither_described_by_defaults_nor_forgotten()
     }
     let store = kvorum_interviewer::internal::report_sections(&session).remove(0);
     assert!(
-        store
-            .items
-            .iter()
-            .any(|it| it.text.ends_with("them: 'chain replication'.")),
+        store.summary.contains("them: 'chain replication'."),
         "{store:?}"
     );
 }

@@ -869,7 +869,7 @@ fn ordinary_words_for_a_store_with_leaders_run() {
     }
     for (entry, advice) in [
         ("admission control", "overload"),
-        ("12 machines", "setting nodes"),
+        ("12 machines", "field called nodes"),
     ] {
         let PartLookup::NotRun { note, nearest } = look_up_part(entry) else {
             panic!("{entry} is unclear");
@@ -963,4 +963,54 @@ fn the_board_and_the_costs_follow_a_tenfold_twist() {
         figures[0].0 != figures[1].0 && (figures[1].1 / figures[0].1).round() == 10.0,
         "{figures:?}"
     );
+}
+
+#[test]
+fn a_deep_dive_asks_once_about_concurrent_writes_and_lets_a_product_be_a_comparison() {
+    let mut session = drill("kv", Phase::DeepDive);
+    submit(&mut session, &store("kv", &format!("parts = [{DYNAMO}]")));
+    let mut heard = session.unanswered_question().unwrap().to_owned();
+    for number in 0..30 {
+        if heard.contains("That's all I wanted to ask") {
+            break;
+        }
+        heard += &say(
+            &mut session,
+            &format!("I'd write the key to {number} replicas, like Cassandra."),
+        );
+    }
+    let similar = [
+        "You use version vectors",
+        "Two clients write the same key",
+        "as siblings. How",
+    ];
+    assert_eq!(
+        similar.iter().filter(|it| heard.contains(**it)).count(),
+        1,
+        "{heard}"
+    );
+    assert!(!heard.contains(INSIDE), "{heard}");
+}
+
+#[test]
+fn a_reworded_question_of_an_earlier_journal_keeps_its_strong_answer() {
+    let earlier =
+        "We're almost out of time. Can you summarize the design for someone who just walked in?";
+    assert!(probe::strong_answer(&drill("kv", Phase::WrapUp), earlier).is_some());
+}
+
+#[test]
+fn a_protocol_that_does_not_run_gets_no_default_quorums_and_no_praise() {
+    let mut session = drill("kv", Phase::Failures);
+    let parts = "parts = ['LSM tree', 'hash slots', '3 replicas', 'zones', 'chain replication'], nodes = 60";
+    submit(&mut session, &store("kv", parts));
+    let reading = say(&mut session, "A slow replica breaks the latency target.");
+    assert!(
+        reading.contains("chain replication") && !reading.contains("1 of 3"),
+        "{reading}"
+    );
+    say(&mut session, "Yes");
+    provisionally(|| session.run_design(&|| 0, &mut |_| {})).unwrap();
+    let next = probe::question(&session, Phase::Failures).unwrap_or_default();
+    assert!(!next.contains("All your claims"), "{next}");
 }

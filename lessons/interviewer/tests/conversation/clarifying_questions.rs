@@ -322,3 +322,18 @@ fn a_question_after_a_condition_needs_no_punctuation() {
         assert_eq!(ids(&ask("kv", text, &OPENING)), [""; 0], "{text}");
     }
 }
+
+#[test]
+fn the_first_half_of_an_either_or_question_names_its_topic() {
+    let sheet = sheets()["kv"];
+    for question in [
+        "Must a read always see the latest write?",
+        "Must a read always see the latest write, or can we trade that for availability in a partition?",
+    ] {
+        let replies = sheet.respond(question, &OPENING).replies;
+        assert!(
+            matches!(replies[0].kind, ClarificationKind::Fact(it) if it.id == "consistency"),
+            "{replies:?}"
+        );
+    }
+}

@@ -1,6 +1,6 @@
 //! An estimate may be a range, and an ambiguous one is asked again.
 
-use kvorum_interviewer::cost::estimate_questions;
+use kvorum_interviewer::cost::{check_estimate, estimate_questions};
 use kvorum_interviewer::{estimates, scenario};
 
 fn read(id: &str, text: &str) -> Result<f64, String> {
@@ -55,5 +55,14 @@ fn an_ambiguous_number_is_rejected() {
         "150k-",
     ] {
         assert!(read("peak_reads", text).is_err(), "{text}");
+    }
+}
+
+#[test]
+fn a_node_count_gets_the_stated_factor_of_two() {
+    let scenario = scenario::find("kv").unwrap();
+    for (nodes, is_close) in [(24.0, false), (30.0, true), (110.0, true), (120.0, false)] {
+        let check = check_estimate(scenario, None, "nodes", nodes).unwrap();
+        assert_eq!(check.ok, is_close, "{check:?}");
     }
 }

@@ -21,6 +21,14 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
     let mut start = drill("cart", Level::Junior, Phase::Failures, &cart(6, "lww"));
     start.play_until(|it| *it == Step::Mend);
     assert!(start.session.should_hide_fixes());
+    let first = measure::runs(&start.session).remove(0);
+    let mut costs = first.details.unwrap().costs.iter();
+    let bill = &costs.find(|it| it.what == "monthly bill").unwrap().value;
+    let judged = format!("The design costs {bill} per month");
+    assert!(
+        first.claims.iter().any(|it| it.why.contains(&judged)),
+        "{bill}"
+    );
     for (revision, asks_for_fixes, fate) in [
         (cart(6, "orset"), false, "without a hint or a suggested fix"),
         (cart(6, "orset"), true, "after a hint"),

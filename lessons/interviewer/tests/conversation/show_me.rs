@@ -204,7 +204,7 @@ fn a_first_attempt_can_get_any_of_the_general_questions() {
     }));
     for topic in [
         "on one machine",
-        "range scans",
+        "all keys with one prefix",
         "100 MB",
         "an earlier time",
         "How would you test",
