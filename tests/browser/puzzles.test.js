@@ -63,6 +63,27 @@ test("a review ends with a puzzle of a unit from an earlier day", async (context
 });
 
 inPuzzle(
+  "a Raft replica shows a value that is only in its log",
+  "review.html?puzzle=semi-sync",
+  PHONE,
+  async (page) => {
+    await play(page, "C", "Crash", "C is down");
+    await play(page, "A", "Put via", "A and B stored eggs");
+    await play(page, "A", "Crash", "A is down");
+    await play(page, "B", "Crash", "B is down");
+    await play(page, "C", "Restart", "running again");
+    await play(page, "", "Wait", "C is now the primary");
+    await play(page, "C", "Get via", "had acknowledged eggs");
+    await press(page, "Replay on another store");
+    await shows(page, ".puzzle-caption", "Raft needs a majority");
+    await assertAllInView(page);
+    assert.match(await seat(page, "A").textContent(), /down eggs/);
+    assert.match(await seat(page, "B").textContent(), /milk log: eggs/);
+    assert.match(await seat(page, "C").textContent(), /log: milk/);
+  },
+);
+
+inPuzzle(
   "on a phone, a failed attempt says why, and a win replays with its fix",
   "03-replication.html#puzzle-async",
   PHONE,

@@ -26,8 +26,9 @@ const PLACE_TITLES = { ring: "Placing the keys", request: "On each request", rep
 
 /** Says what a node has of the key that the picture follows. @param {StoreDrawing} drawing @param {NodeLook} look */
 export function holdingOf({ recording: { keyName, settings }, sight }, look) {
-  const { value, hasLostMemory, isReplica, storage, awaited } = look;
+  const { value, hasLostMemory, isReplica, storage, awaited, logged } = look;
   if (storage?.status === "wiped" && settings.wal !== "off") return "disk lost";
+  if (logged && !value) return `log: ${logged}`;
   if (awaited && !value) return `write ${awaited}`;
   if (value) return `${keyName} = ${value}`;
   if (hasLostMemory) return "memory lost";
@@ -47,7 +48,7 @@ function shareOf(drawing, node) {
 /** Returns the texts of a node's box. @param {StoreDrawing} drawing @param {NodeLook} look */
 function describeSeat(drawing, look) {
   const { plan, step, nameOf } = drawing;
-  const { node, value, isBehind, hints, keyCount, awaited } = look;
+  const { node, value, isBehind, hints, keyCount, awaited, logged } = look;
   const share = shareOf(drawing, node);
   const isMeasured = step.requirement === "balance" && share > 0;
   const hintCount = hints.reduce((sum, it) => sum + it[1], 0);
@@ -76,8 +77,8 @@ function describeSeat(drawing, look) {
   return {
     role: look.role.replace("stale ", "ex-").replace("pre-", ""),
     holding: isMeasured ? percent(share) : holdingOf(drawing, look),
-    note: value && awaited ? `update ${awaited}` : usual,
-    warning: hintNote || (isBehind ? (value ? "stale" : "missing") : ""),
+    note: value && logged ? `log: ${logged}` : value && awaited ? `update ${awaited}` : usual,
+    warning: hintNote || (isBehind ? (value || logged ? "stale" : "missing") : ""),
     isOverloaded: isMeasured && share * drawing.sight.nodes.length > OVERLOAD_FACTOR,
   };
 }
@@ -104,7 +105,7 @@ function drawBoxText({ role, holding, note, warning }, { value, hints }, name, {
 }
 
 /** A node with Raft groups is a narrow column, which has three lines under its name. @param {ReturnType<typeof describeSeat>} texts @param {NodeLook} look @param {string} name @param {BoardRect} seat */
-function drawColumnText({ role, holding, note, warning }, { value, awaited }, name, { width }) {
+function drawColumnText({ role, holding, note, warning }, { value, awaited, logged }, name, { width }) {
   const room = width - 4;
   /** Breaks a phrase after its first half. @param {string} text @param {string} className @param {number} linesMax */
   const linesOf = (text, className, linesMax) => {
@@ -115,7 +116,7 @@ function drawColumnText({ role, holding, note, warning }, { value, awaited }, na
       .map((it) => ({ text: it.join(" "), className }))
       .filter((it) => it.text);
   };
-  const remark = warning || (value && awaited && widthOf(note) > width ? "updating" : note);
+  const remark = warning || (value && awaited && !logged && widthOf(note) > width ? "updating" : note);
   const roles = linesOf(role, "os-note os-role", warning ? 1 : 2);
   const lines = [
     ...(roles.length > 0 ? roles : [{ text: "", className: "" }]),

@@ -75,6 +75,16 @@ export function readRecording(script, ran, keyName) {
     const mayBeGone = (deadline ?? Infinity) <= moment.at || (isFiller && evicts);
     const current = mayBeGone ? [] : currentValues(moment, key, hasUniqueValues);
 
+    const puts = moment.past.flatMap(({ kind, event, ...call }) =>
+      kind === "call" && call.key === key && event?.kind === "Put" ? event.value : [],
+    );
+    /** Returns the key's latest value in a Raft log, unless the replica knows that it is committed. @param {ReplicaState} [replica] */
+    const unappliedValue = (replica) =>
+      replica?.entries
+        .filter((it) => settings.mode === "raft" && !isFiller && it.index > replica.commit)
+        .flatMap(({ text }) => puts.filter((value) => text === `put ${scene.keys[key].name} ${value}`))
+        .at(-1);
+
     /** @param {number} node @returns {NodeLook} */
     const lookOf = (node) => {
       const faults = moment.faults.filter((it) => it.node === node);
@@ -86,8 +96,9 @@ export function readRecording(script, ran, keyName) {
       const isReplica = !!replica || !!home?.owners.includes(node);
       const plainRole = isReplica && settings.replication !== "1" ? "replica" : "";
       const role = replica ? words.role(replica, scene.leaders?.mode, moment.view) : plainRole;
-      // Only a restart shows what has survived such a crash.
-      const hasLostMemory = isDown && (settings.wal === "off" || !!storage?.records.some((it) => it.isLost));
+      // Only a restart shows what has survived such a crash. A Raft node loses no value, because it replays its log.
+      const hasLostWrite = settings.mode !== "raft" && !!storage?.records.some((it) => it.isLost);
+      const hasLostMemory = isDown && (settings.wal === "off" || hasLostWrite);
       const held = (!hasLostMemory && moment.sights.get(node)?.holds[key]) || [];
       const values = held.length > 0 ? held.map((it) => it.value) : [null];
       const [, keyCount, memoryBytes] = (!isDown && layout.usage.find((it) => it[0] === node)) || [];
@@ -103,7 +114,14 @@ export function readRecording(script, ran, keyName) {
       const isSent = moment.flights.some(
         (it) => it.to === node && WRITE_MESSAGES.includes(it.label) && it.end?.kind === "arrive",
       );
-      const awaited = !lacksWrite ? "" : isLogged ? "in its log" : isSent ? "on its way" : "";
+      const logged = unappliedValue(replica);
+      const awaited = !lacksWrite
+        ? ""
+        : isLogged || (logged && current.includes(logged))
+          ? "in its log"
+          : isSent
+            ? "on its way"
+            : "";
       const isTroubled = trouble || words.isStale(replica, moment.view);
       return {
         node,
@@ -116,6 +134,7 @@ export function readRecording(script, ran, keyName) {
         isReplica,
         isBehind: lacksWrite && !awaited,
         awaited,
+        logged: logged && !values.includes(logged) && storage?.status !== "wiped" && !hasLostMemory ? logged : "",
         hints: moment.sights.get(node)?.hints ?? [],
         keyCount,
         memoryBytes,

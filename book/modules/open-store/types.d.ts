@@ -67,6 +67,8 @@ interface NodeLook {
   isBehind: boolean;
   /** Where that write is, if the node is about to apply it. It then isn't behind. */
   awaited: "" | "in its log" | "on its way";
+  /** A newer value that is in its Raft log, but that it hasn't applied. */
+  logged: string;
   hints: Frame["hints"];
   keyCount?: number;
   memoryBytes?: number;
