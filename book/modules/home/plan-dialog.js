@@ -4,7 +4,7 @@ import { downloadCalendar } from "./calendar.js";
 
 const MINUTES_CHOICES = [15, 20, 30, 45, 60, 90, 120];
 const LEVELS = {
-  mid: "Mid-level: the path",
+  mid: "Junior or mid-level: the path",
   senior: "Senior: adds deep dives, if time allows",
   staff: "Staff: adds one more chapter",
 };

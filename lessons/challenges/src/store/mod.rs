@@ -283,10 +283,12 @@ impl StoreChallenge {
             .parts_beyond(&self.model_before());
         lacking.retain(|it| !it.is_built_in && !design.has(&it.name));
         let titles = Vec::from_iter(lacking.iter().map(|it| it.title.clone()));
-        (!titles.is_empty()).then(|| format!(
-            "Your answer works too. At this step, the course's own store gets: {}.",
-            join_with_and(&titles)
-        ))
+        (!titles.is_empty()).then(|| {
+            format!(
+                "Your answer works too. At this step, the course's own store gets: {}.",
+                join_with_and(&titles)
+            )
+        })
     }
 
     /// Returns the course's own store before this challenge.
