@@ -194,7 +194,11 @@ fn every_lesson_argument_takes_a_number_a_name_or_a_topic() {
             .filter(|arg| arg.get_id() == "lesson")
         {
             let flag = if arg.is_positional() { "" } else { "--lesson" };
-            let with = |lesson| parse_to_debug_text(&format!("kvorum {path} {flag} {lesson}"));
+            // The quiz also keeps the topic, because it starts with that.
+            let with = |lesson| {
+                let parsed = parse_to_debug_text(&format!("kvorum {path} {flag} {lesson}"));
+                parsed.split(", topic: ").next().unwrap().to_owned()
+            };
             assert_eq!(with("replication"), with("3"));
             assert_eq!(with("raft"), with("3"));
             assert_ne!(with("lsm"), with("3"));

@@ -213,7 +213,7 @@ fn an_early_answer_passes_the_later_challenge_provisionally_until_a_check_finish
     place.run(&["challenge", "start", "full-disk"]).ends_with(0);
     place
         .run(&["challenge", "answer", "hash slots"])
-        .says("more common");
+        .says("simpler rule");
     place.run(&["challenge", "check"]).ends_with(0);
     let started = place
         .run(&["challenge", "start", "node-joins"])

@@ -195,6 +195,11 @@ fn a_reasonable_attempt_that_fails_says_why() {
         ("stale", "put A, get B", "because the write reached them"),
         ("stale", "cut X, put X, get A", "X can't reach any replica"),
         (
+            "raft-timeout",
+            "crash B, crash C, put A, restart B, wait",
+            "B now has eggs",
+        ),
+        (
             "backwards",
             "cut A, put B, heal, get A",
             "With R = 2, this read has to include B or C",

@@ -141,7 +141,7 @@ impl CourseStage {
         } else {
             let quoted = Vec::from_iter(unknown.iter().map(|it| format!("\"{it}\"")));
             let ignored = join_with_and(&quoted);
-            format!("Kvorum would {change}, and leave out {ignored}.")
+            format!("Kvorum would {change}. It can't tell whether you meant anything more by {ignored}.")
         };
         let intent = PendingQuestion {
             answer: words.to_owned(),

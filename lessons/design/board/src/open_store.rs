@@ -303,17 +303,42 @@ fn read_node_count(wording: &str) -> Option<&str> {
 }
 
 pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
-    let wording = request.name.as_str();
-    if let Some(count) = read_node_count(wording) {
-        let mut resized = edit(request, &|it| {
-            it.set_store_settings(&request.store, &[("nodes", count)])
-        })?;
-        if resized.message.is_empty() {
-            resized.message = format!("The number of nodes is now {count}.");
+    // In a list, an entry that isn't a part mustn't cost the learner the other entries.
+    let entries = Vec::from_iter(request.name.split(',').map(str::trim));
+    let (mut parts, mut count, mut notes) = (Vec::new(), None, Vec::new());
+    for &entry in &entries {
+        match look_up_part(entry) {
+            _ if let Some(nodes) = read_node_count(entry) => {
+                count = Some(nodes);
+                notes.push(format!("The number of nodes is now {nodes}."));
+            }
+            PartLookup::NotRun { note, .. }
+                if entries.len() > 1 && find_equivalent(entry).is_none() =>
+            {
+                notes.push(format!("Not added: '{entry}'. {note}"));
+            }
+            _ => parts.push(entry),
         }
-        return Ok(resized);
     }
-    let added = edit(request, &|it| it.add_part(&request.store, wording))?;
+    let wording = &parts.join(", ");
+    let mut added = edit(request, &|it| {
+        let change = match parts.is_empty() {
+            true => PartChange::default(),
+            false => it.add_part(&request.store, wording)?,
+        };
+        if let Some(count) = count {
+            it.set_store_settings(&request.store, &[("nodes", count)])?;
+        }
+        Ok(change)
+    })?;
+    if !notes.is_empty() {
+        if !added.edits.is_empty() || added.message.is_empty() {
+            added.message = format!("{} {}", added.message, notes.join(" "))
+                .trim()
+                .to_owned();
+        }
+        return Ok(added);
+    }
     Ok(match look_up_part(wording) {
         PartLookup::NotRun { note, nearest } if find_equivalent(wording).is_none() => {
             PartEdit::declined(&note, &nearest)
@@ -383,6 +408,25 @@ mod tests {
             let reply = add_part(&request).unwrap();
             assert_eq!(reply.message, "The number of nodes is now 57.");
             assert!(format!("{:?}", reply.edits).contains("57"));
+        }
+    }
+
+    #[test]
+    fn a_list_keeps_its_parts_beside_a_size_and_an_idea_that_does_not_run() {
+        let reply = add_part(&StoreRequest {
+            text: "arrows = ['users -> db']\n[boxes]\nusers = { kind = 'client' }\ndb = { parts = ['hash ring'] }".to_owned(),
+            store: "db".to_owned(),
+            name: "3 replicas, load shedding, WAL, 57 nodes".to_owned(),
+            value: String::new(),
+        });
+        let message = reply.unwrap().message;
+        for said in [
+            "Write-ahead log",
+            "Replication",
+            "Not added: 'load shedding'",
+            "is now 57.",
+        ] {
+            assert!(message.contains(said), "{message}");
         }
     }
 }

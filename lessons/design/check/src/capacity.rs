@@ -95,7 +95,15 @@ impl LoadDemand {
     pub fn judge_in_detail(self, load: &LoadResult) -> LoadVerdict {
         match self.judge(load) {
             (false, why) if self.keeps_up(load) => (false, why),
-            (passes, _) => (passes, load.summary().join(" ")),
+            (passes, _) => {
+                // A resource with room to spare doesn't explain a failure.
+                let is_unrelated =
+                    !passes && !load.is_overloaded() && load.bottleneck.utilization < 1.0;
+                (
+                    passes,
+                    load.summary()[usize::from(is_unrelated)..].join(" "),
+                )
+            }
         }
     }
 }

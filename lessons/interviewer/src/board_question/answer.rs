@@ -129,10 +129,18 @@ impl BoardQuestion {
                     .options
                     .iter()
                     .filter(|it| it.is_right && *it != chosen);
-                let others =
-                    String::from_iter(others.map(|it| format!(" \"{}\" also counts.", it.text)));
+                let reason = self
+                    .rate
+                    .map_or("", |_| ", because it saturates at nearly the same rate");
+                let others = others.map(|it| format!(" \"{}\" also counts{reason}.", it.text));
+                let others = String::from_iter(others);
+                let given = answer.rate.map(|it| it as f64);
+                let margin = match at(given) == at(self.rate) {
+                    true => "",
+                    false => " Your rate was within a factor of two.",
+                };
                 format!(
-                    "You were right: \"{}\"{}.{others}",
+                    "You were right: \"{}\"{}.{margin}{others}",
                     chosen.text,
                     at(self.rate)
                 )

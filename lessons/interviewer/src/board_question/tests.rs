@@ -163,13 +163,13 @@ fn the_predictions_are_about_the_whole_design() {
         (
             "kv",
             store("architecture = 'raft', nodes = 60"),
-            ["No, it always", "The read is rejected", "Only the clients"],
+            ["No, not under", "The read is rejected", "Only the clients"],
         ),
         // The store alone would never return a stale value.
         (
             "kv",
             cached.to_owned(),
-            ["No, it always", "The read succeeds", "Only the clients"],
+            ["No, not under", "The read succeeds", "Only the clients"],
         ),
         (
             "kv",

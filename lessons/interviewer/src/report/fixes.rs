@@ -149,6 +149,12 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
             None => groups.push(vec![mistake]),
         }
     }
+    // A check can fail in two runs, and have a known cause in only one of them.
+    let explained = groups.iter().flatten().filter(|it| it.cause.is_some());
+    let explained = Vec::from_iter(explained.map(|it| it.evidence.clone()));
+    if session.rules().reports_facts {
+        groups.retain(|it| it[0].cause.is_some() || !explained.contains(&it[0].evidence));
+    }
     groups.sort_by_key(|it| (it[0].rank, it[0].cause.is_none(), Reverse(it.len())));
     let mut fixes: Vec<NextFix> = Vec::new();
     for fix in groups.iter().filter_map(|it| describe_fix(session, it)) {

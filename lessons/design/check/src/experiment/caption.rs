@@ -543,6 +543,15 @@ impl Captioner<'_> {
         vec![sentence]
     }
 
+    /// Returns whether a Raft replica has applied a value. A later write can replace such a value, but no log discards it.
+    fn was_committed(&self, value: &String) -> bool {
+        let earlier = self.experiment.played.iter().map(|it| &it.facts.state);
+        let mut held = earlier
+            .chain([self.before])
+            .flat_map(|it| it.replicas.values());
+        self.mode() == ReplicationMode::Raft && held.any(|it| it.values.contains(value))
+    }
+
     /// Describes the values that changed for another reason than the move's own write.
     fn copies(&self) -> Vec<String> {
         let mut groups: BTreeMap<_, Vec<NodeId>> = BTreeMap::new();
@@ -551,7 +560,8 @@ impl Captioner<'_> {
                 node == self.node && matches!(self.wanted.kind, MoveKind::Wipe | MoveKind::Restart);
             if origin != Origin::Write && !is_told {
                 let (old, new) = (&self.before.replicas[&node], &self.after().replicas[&node]);
-                let discarded = old.logged.as_ref().filter(|it| !new.has(it));
+                let discarded = old.logged.as_ref();
+                let discarded = discarded.filter(|it| !new.has(it) && !self.was_committed(it));
                 groups
                     .entry((origin, new, discarded))
                     .or_default()

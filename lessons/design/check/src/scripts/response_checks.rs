@@ -220,7 +220,15 @@ impl DesignFixture<'_> {
             return Ok(Some((took, true)));
         };
         // `expect took` measures only the last request, so subtract the time of any preceding read from the limit.
-        let rest = under.saturating_sub(took.saturating_sub(self.play.last_latency()));
+        let reading = took.saturating_sub(self.play.last_latency());
+        let rest = under.saturating_sub(reading);
+        if rest.is_zero() {
+            self.play.add_comment(&format!(
+                "The read before this write took {}, so nothing is left of the limit of {}.",
+                format_duration(reading),
+                format_duration(under)
+            ));
+        }
         let rest = rest.max(Duration::from_micros(1));
         let result = self
             .play

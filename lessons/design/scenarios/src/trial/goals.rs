@@ -204,8 +204,9 @@ impl<'a> DesignUnderTest<'a> {
             if let Some(mut cure) = fixed.as_ref().unwrap_or(self).fix(goal, progress) {
                 cure.changes.retain(|_| !has_edits);
                 has_edits |= !cure.changes.is_empty();
-                if fixed.is_some() {
-                    cure.text.insert_str(0, "Apply the other fix first. ");
+                if let Some(&(first, _)) = cured.first() {
+                    let name = self.goals[first].name();
+                    cure.text = format!("Apply the fix for \"{name}\" first. {}", cure.text);
                 }
                 cures.insert(goal, cure);
             }
