@@ -312,8 +312,19 @@ for (const isStatic of deployments("served"))
       await solveChallenge(page, "W = 2");
       await shows(".challenge-change", "W = 2 and R = 2");
       // This run has two network partitions, and the caption recalls the one that the picture shows.
-      const [, isolated] = (await page.locator(".wb-caption").innerText()).match(/^Now n(\d) is cut off.* … /) ?? [];
+      const [, isolated] =
+        (await page.locator(".wb-caption").innerText()).match(/^Now n(\d) is cut off[^…]*reads[^…]*$/) ?? [];
       assert.equal(await page.locator(".os-seat.is-behind").getAttribute("data-seat"), isolated);
+    });
+
+    test("a node's hints are shown as expired as soon as the caption says so", async () => {
+      await openStep("long-outage");
+      const caption = page.locator(".wb-caption");
+      while (!(await caption.innerText()).startsWith("A day passes"))
+        await page.getByRole("button", { name: /previous/i }).press("Enter");
+      const picture = await page.locator(".os-picture").textContent();
+      assert.match(picture, /hints expired/);
+      assert.doesNotMatch(picture, /hints? for/);
     });
 
     test("a counterexample from the search shows the design's own quorum sizes", async () => {

@@ -111,7 +111,7 @@ for (const isStatic of deployments("served"))
       }
     });
 
-    test("the progress page has the store as a cheat sheet, and even the largest prints on one page", async () => {
+    test("the progress page has a summary of the store, and even the largest prints on one page", async () => {
       await page.goto(new URL("progress.html", page.url()).href);
       await shows("#cheat-sheet", "you recalled 3 of 4 and explained 3 of 3.");
       await shows(".progress-store tr", /Idempotency keys.*Missed/);

@@ -72,7 +72,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
       await shows('.study-app[aria-busy="false"]', new RegExp(`question ${count + 1} of|You got`, "i"));
       if ((await texts(".study-round")).length === 0) return count;
       await answer(".study-round");
-      await press("(Next question|See your results)");
+      await press("(Next question|Finish the questions)");
     }
   };
 

@@ -57,6 +57,7 @@ test("a review ends with a puzzle of a unit from an earlier day", async (context
   context.after(close);
   await press(page, "Skip");
   await shows(page, ".puzzle-ask", "You have hinted handoff");
+  assert.equal(await page.locator(".puzzle-sheet button:focus").count(), 0);
   await page.locator(".puzzle [data-main]", { hasText: "Skip" }).click();
   await shows(page, "h2", "You got 0 of 1");
   assert.deepEqual(wrong, []);
@@ -113,6 +114,23 @@ inPuzzle(
     assert.equal((await served("study/export", {})).text.match(/"puzzle\/async"/g).length, 1);
   },
 );
+
+inPuzzle("a replica with a concurrent version isn't stale", "review.html?puzzle=siblings", LAPTOP, async (page) => {
+  const move = async (node, label) => {
+    const count = (await trail(page)).length;
+    await play(page, node, label, "");
+    await page.locator('.puzzle[aria-busy="false"] .puzzle-trail li').nth(count).waitFor();
+  };
+  await move("A", "Cut off");
+  await move("A", "Edit via");
+  assert.match(await seat(page, "B").textContent(), /milk.*stale/);
+  await move("B", "Edit via");
+  assert.doesNotMatch(await seat(page, "A").textContent(), /stale/);
+  for (const label of ["Heal", "Wait"]) await move("", label);
+  await move("B", "Get via");
+  for (const part of [seat(page, "A"), page.locator(".os-client"), page.locator(".puzzle-trail")])
+    assert.match((await part.textContent()).replace(/\s+/g, " "), /eggs and tea/);
+});
 
 inPuzzle(
   "hints play a solution, and its captions say that a hint has expired",

@@ -405,8 +405,8 @@ for (const isStatic of deployments("static"))
       assert.equal(await onward().getAttribute("href"), (await study("path")).next.href);
     });
 
-    test("the history, the weak topics and the cheat sheet are one click from home", async () => {
-      for (const name of ["Cheat sheet", "Weak topics", "History"]) {
+    test("the history, the weak topics and the store summary are one click from home", async () => {
+      for (const name of ["Store summary", "Weak topics", "History"]) {
         await go("index.html");
         await page.getByRole("link", { name }).click();
         await page.locator('[data-app="progress"][aria-busy="false"]').waitFor();

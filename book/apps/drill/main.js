@@ -165,6 +165,13 @@ window.kvorum.appStarted = (async (kvorum) => {
     return select;
   };
 
+  /** A phone can't show a long brief and the drawing at once, so this button scrolls from one to the other. */
+  const flip = action("See drawing", () => scrollTo({ top: scrollY > 0 ? 0 : document.documentElement.scrollHeight }));
+  flip.classList.add("drill-flip");
+  addEventListener("scroll", () => {
+    flip.textContent = scrollY > 0 ? "See brief" : "See drawing";
+  });
+
   const drawing = () => {
     const { id, title, story, needs } = drill;
     const refusal = element("div");
@@ -189,7 +196,7 @@ window.kvorum.appStarted = (async (kvorum) => {
         element("ul", { ariaLabel: "What the product needs" }, ...needs.map((it) => element("li", {}, it))),
         drawn,
       ],
-      [store.editor, refusal, parts.row(action("My store is finished", finish))],
+      [store.editor, refusal, parts.row(flip, action("My store is finished", finish))],
     );
   };
 

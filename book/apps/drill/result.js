@@ -21,7 +21,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
     playing.textContent = `This run tests “${text}” on a sample key${status === "met" ? "" : ", and fails at its last step"}.`;
     store.play(run, { id, title: text });
   };
-  const playing = aside(result.is_passed ? "To watch a run, open the tests under the picture." : "");
+  const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");
   /** @param {DrillResult["goals"][number]} goal */
   const goalItem = (goal) => {
     // A goal that two needs share belongs to the one that lists it first.
@@ -94,7 +94,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
       searchNote.textContent =
         "This result is provisional. You can go on while Kvorum searches for other ways to break your store.";
   }
-  const tally = `It passes ${counted(met.length, "test")}${result.is_provisional ? " so far" : ""}`;
+  const tally = `It meets ${counted(met.length, "requirement")}`;
   /** @param {PartNote} part */
   const forgottenItem = ({ title, href, purpose }) => marked(false, link(title, href), `: ${purpose}`);
   return [
@@ -142,7 +142,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
         )
       : "",
     path
-      ? parts.nextStep(path, again, link("See your cheat sheet", "progress.html#cheat-sheet", "kv-button plain"))
+      ? parts.nextStep(path, again, link("See your store summary", "progress.html#cheat-sheet", "kv-button plain"))
       : parts.row(parts.continueLink(onward ?? undefined)),
   ];
 };

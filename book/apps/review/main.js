@@ -103,9 +103,9 @@ window.kvorum.appStarted = (async (kvorum) => {
           if (isExam && !verdict.is_proposed) return advance();
           if (!verdict.is_proposed) {
             outcome.append(parts.reread(verdict));
-            bar.replaceChildren(
-              button(number === total ? "See your results" : "Next question", advance, { className: "" }),
-            );
+            // A puzzle may come before the results.
+            const label = number === total ? "Finish the questions" : "Next question";
+            bar.replaceChildren(button(label, advance, { className: "" }));
           }
           if (isNew) outcome.scrollIntoView({ block: "nearest" });
         },
@@ -160,13 +160,14 @@ window.kvorum.appStarted = (async (kvorum) => {
     const header = element(
       "header",
       {},
-      element("b", {}, title),
+      element("b", { tabIndex: -1 }, title),
       button("Close", () => sheet.close()),
     );
     const sheet = element("dialog", { className: "puzzle-sheet", ariaLabel: "Show me" }, header, stage);
     const puzzle = await kvorum.mountPuzzle(stage, { id, onContinue: () => sheet.close() });
     document.body.appendChild(sheet).showModal();
-    /** @type {HTMLElement | null} */ (stage.querySelector("[data-main]"))?.focus();
+    // With the focus on a button, one more Enter after the last question would skip the puzzle.
+    header.querySelector("b")?.focus();
     await new Promise((resolve) => sheet.addEventListener("close", resolve));
     puzzle.destroy();
     sheet.remove();

@@ -277,10 +277,13 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       : "It still fails. What would you change?";
   };
 
+  /** The parts from skipped challenges are listed with the notes, which a phone shows below the picture. */
+  const hasCarriedParts = design.origin === "carried" && !challenge.is_already_met && design.changes.length > 0;
   /** @returns {Children} */
   const leadParts = () => {
     // A refutation is about the store that it opened with.
-    const changes = design.origin === "refuted" && draft.text !== design.text ? [] : design.changes;
+    const isOutdated = design.origin === "refuted" && draft.text !== design.text;
+    const changes = isOutdated || hasCarriedParts ? [] : design.changes;
     const origin = [isResumed && !isSolved ? "Your changes from last time are kept." : "", ...changes].join(" ");
     const opening = [story, origin.trim() && element("p", { className: "challenge-changes" }, origin.trim())];
     if (state !== "passed" || !latest?.verdict.debrief) return opening;
@@ -364,7 +367,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   root.addEventListener("scroll", showBelow, { signal });
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome);
-  notes.replaceChildren(requirements.box, more);
+  const carried = element("p", { className: "challenge-changes" }, design.changes.join(" "));
+  notes.replaceChildren(hasCarriedParts ? carried : "", requirements.box, more);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
@@ -384,7 +388,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     warning.update();
     fill(outcome, leadParts());
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
-    more.hidden = state !== "passed";
+    [more.hidden, carried.hidden] = [state !== "passed", state === "passed"];
     fill(debrief, verdict?.debrief ? otherAnswers(verdict.debrief) : []);
 
     const { reading } = options;

@@ -14,7 +14,7 @@ function describeTimeLeft({ minutes_left: minutes, interview }) {
   if (minutes === 0) return "No units left";
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
   // Beside "Interview today", "left" would read as a countdown.
-  const ending = interview?.days === 0 ? "of study" : "left";
+  const ending = interview?.days === 0 ? "of units to go" : "left";
   return `${hours > 0 ? `${hours} h ` : ""}${rest > 0 ? `${rest} min ` : ""}${ending}`;
 }
 
@@ -42,7 +42,7 @@ function afterShortPath() {
     row(
       link("Cheat sheet", "cheatsheet.html", "kv-button plain"),
       link("Draw it from memory", "drill.html", "kv-button plain"),
-      link("Mock interview", "interview.html?scenario=cart", "kv-button plain"),
+      link("Mock interview", "interview.html?scenario=cart", "kv-button"),
     ),
   ];
 }
@@ -55,7 +55,7 @@ function pageLinks() {
     { className: "path-links", ariaLabel: "Your progress" },
     link("History", "progress.html#history"),
     link("Weak topics", "progress.html#weak-topics"),
-    link("Cheat sheet", "progress.html#cheat-sheet"),
+    link("Store summary", "progress.html#cheat-sheet"),
     canGoOffline ? link("Study offline", "settings.html#study-offline") : "",
   );
 }

@@ -9,6 +9,11 @@ const UNITS = [
 /** @type {Kvorum["words"]["time"]} */
 const time = (ns) => {
   const [unit, size] = UNITS.find(([, size]) => ns >= 2 * size) ?? ["ms", 1e6];
+  if (size > 1e9) {
+    const parts = Math.round((60 * ns) / size);
+    const rest = parts % 60 ? ` ${parts % 60} ${unit === "h" ? "min" : "s"}` : "";
+    return `${Math.floor(parts / 60)} ${unit}${rest}`;
+  }
   return `${Number((ns / size).toFixed(unit === "ms" && ns >= size ? 1 : 3))} ${unit}`;
 };
 

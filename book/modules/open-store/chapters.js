@@ -1,12 +1,14 @@
 // Turns the run of a requirement into a few steps. The judge writes their captions, and the recording has their messages.
 import { kvorum } from "../kvorum.js";
 import { momentaryBadges, storageBadges, waitBadges } from "./badges.js";
-import { CLIENT } from "./recording.js";
+import { CLIENT, describeSkew } from "./recording.js";
 import { messageLabel, TRANSFERS } from "./story.js";
 
 const TRIPS_MAX = 5;
 /** What a message means within a client's request, by the request's verb and the message's name. @type {Record<string, string>} */
 const LABELS_IN_REQUESTS = { "get heartbeat": "still leader?", "delete put": "delete" };
+/** @type {Record<string, number>} */
+const UNITS_NS = { ms: 1e6, s: 1e9, m: 6e10, h: 36e11, d: 864e11 };
 const KEY_VERBS = ["put", "get", "delete", "add"];
 
 /** A write that times out may still take effect. @param {{ code: string }} rejection */
@@ -48,7 +50,8 @@ function withoutWaiting({ film }, { request, trips }) {
  * @param {StoreRecording} recording @param {number} firstLine @param {number} lastLine
  * @returns {Pick<StoreStep, "trips" | "request">}
  */
-export function summarizeLines({ film, key }, firstLine, lastLine) {
+export function summarizeLines(recording, firstLine, lastLine) {
+  const { film, key } = recording;
   const frames = film.frames.filter(({ step }) => firstLine <= step?.line && step.line <= lastLine);
   const [sends, calls] = ["send", "call"].map((kind) => frames.filter((it) => it.kind === kind));
   const request = frames.findLast(
@@ -68,9 +71,8 @@ export function summarizeLines({ film, key }, firstLine, lastLine) {
   const other = calls.find((it) => it.event?.kind === "Put");
   if (other) return { trips: [{ from: CLIENT, to: other.node, label: "many puts", tone: "request", isBulk: true }] };
   const named = new Set(frames.map((it) => it.step.subject));
-  return {
-    trips: withMessages(sends.filter((it) => (TRANSFERS.includes(it.label) ? named.has(`n${it.to}`) : it.repairs))),
-  };
+  const isTransfer = (/** @type {Frame} */ it) => named.has(`n${it.to}`) && !isEmptyRefill(recording, it);
+  return { trips: withMessages(sends.filter((it) => (TRANSFERS.includes(it.label) ? isTransfer(it) : it.repairs))) };
 }
 
 /** Returns the largest moves of sample keys, which can also be between old nodes. @param {StoreSight} sight @returns {StoreTrip[]} */
@@ -83,6 +85,29 @@ function movesOf({ layout, earlier = layout }) {
   }
   const largest = [...moves.values()].sort((a, b) => b.count - a.count).slice(0, TRIPS_MAX);
   return largest.map(({ from, to, count }) => ({ from, to, label: kvorum.words.counted(count, "key"), tone: "reply" }));
+}
+
+/**
+ * A node that has lost its data asks every other node for its keys. If each zone has at most one replica of a key, the
+ * nodes in its own zone have none to send.
+ * @param {StoreRecording} recording @param {Frame} send
+ */
+function isEmptyRefill({ film, settings, zones }, { label, node, to, place }) {
+  const isSpread = settings.zoneaware !== "off" && new Set(zones.values()).size >= Number(settings.replication);
+  const isWiped = film.frames.some((it) => it.kind === "wipe" && it.node === to && it.place < place);
+  return label === "stream page" && isWiped && isSpread && zones.get(node) === zones.get(to);
+}
+
+/**
+ * Returns whether all the hints that a node stores have expired. It drops them only when it would deliver them.
+ * @param {StoreRecording} recording @param {Moment} moment @param {number} holder
+ */
+function storesExpiredHints({ film, settings }, { past, at, place }, holder) {
+  const [, amount, unit] = settings.hintwindow?.match(/^(\d+)([a-z]+)$/) ?? [];
+  const sights = past.filter((it) => it.kind === "sight" && it.node === holder);
+  const changed = sights.findLast((it, index) => `${it.hints}` !== `${sights[index - 1]?.hints}`);
+  const delivers = film.frames.some((it) => it.label === "replay" && it.node === holder && it.place > place);
+  return !!changed?.hints.length && !delivers && at - changed.at > Number(amount) * UNITS_NS[unit];
 }
 
 /** @param {StoreRecording} recording @param {RequirementStep[]} steps @param {string} [requirement] Its ID. @returns {StoreStep[]} */
@@ -109,7 +134,7 @@ export function chaptersOf(recording, steps, requirement) {
     if (event?.kind === "Put" || event?.kind === "Delete") {
       const value = event.kind === "Put" ? event.value : "delete";
       const fault = recording.film.momentAt(place).faults.find((it) => it.node === via)?.event;
-      const skew = fault?.kind === "ClockSkewed" && `clock ${fault.is_ahead ? "+" : "−"}${kvorum.words.time(fault.by)}`;
+      const skew = fault?.kind === "ClockSkewed" && describeSkew(fault);
       const remark =
         request?.result?.kind === "Rejected"
           ? failureOf(request.result)
@@ -124,17 +149,33 @@ export function chaptersOf(recording, steps, requirement) {
         value: client,
         text: `by ${client}${request.result?.kind === "Rejected" ? ` (${failureOf(request.result)})` : ""}`,
       });
-    const { sights, past } = recording.film.momentAt(recording.placeAfter(last_line));
+    const moment = recording.film.momentAt(recording.placeAfter(last_line));
+    const { sights, past } = moment;
     for (const [holder, { hints }] of sights) if (hints?.length) holders.add(holder);
     /** @param {Frame} frame */
     const endsHints = ({ kind, label, end }) =>
       kind === "wipe" || kind === "kill" || (label === "replay" && end?.kind === "arrive");
+    // The picture shows the end of a step, by which time a node that restarted empty may have its keys again.
+    const restarted = past.find((it) => it.kind === "restart" && it.step?.line >= first_line)?.node;
+    const isRefilled =
+      past.some((it) => it.kind === "wipe" && it.node === restarted) &&
+      recording.sightAt(recording.placeAfter(last_line)).nodes.some((it) => it.node === restarted && it.keyCount);
+    // Otherwise, it would seem that the hints are on nodes that coordinated nothing.
+    const entry = trips.find((it) => it.isBulk && it.from === CLIENT)?.to;
+    const isForwarded =
+      holders.size > 0 && past.some((it) => it.label === "ask" && it.node === entry && it.step?.line >= first_line);
+    const additions = [
+      isRefilled && `The other replicas then send n${restarted} its keys.`,
+      isForwarded && `If n${entry} isn't a key's replica, it forwards the write to one, which coordinates it.`,
+    ];
     return {
       place: recording.placeAfter(last_line),
-      expired: [...holders].filter(
-        (holder) => !sights.get(holder)?.hints.length && !past.some((it) => it.node === holder && endsHints(it)),
+      expired: [...holders].filter((holder) =>
+        sights.get(holder)?.hints.length
+          ? storesExpiredHints(recording, moment, holder)
+          : !past.some((it) => it.node === holder && endsHints(it)),
       ),
-      caption,
+      caption: [caption, ...additions].filter(Boolean).join(" "),
       request,
       trips,
       client,

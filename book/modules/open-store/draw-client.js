@@ -36,7 +36,7 @@ function drawWrites({ plan: { client, isNarrow, width }, step: { writes = [], ga
 
 /** Lists the values that a read returns, or counts them if there is no room. @param {string[]} values @param {number} width */
 function describeValues(values, width) {
-  const list = values.join(", ") || "nothing";
+  const list = values.join(" and ") || "nothing";
   return values.length > 1 && widthOf(list, BOLD_FONT) > width ? `${values.length} siblings` : list;
 }
 

@@ -53,10 +53,9 @@ function describeSeat(drawing, look) {
   const isMeasured = step.requirement === "balance" && share > 0;
   const hintCount = hints.reduce((sum, it) => sum + it[1], 0);
   // Each retry of a write leaves its own hint, so a larger count wouldn't match the writes in the story.
-  const hintNote =
-    hintCount > 0
-      ? `${hintCount === 1 ? "1 hint" : "hints"} for ${hints.map((it) => nameOf(it[0])).join(", ")}`
-      : step.expired?.includes(node) && "hints expired";
+  const hintNote = step.expired?.includes(node)
+    ? "hints expired"
+    : hintCount > 0 && `${hintCount === 1 ? "1 hint" : "hints"} for ${hints.map((it) => nameOf(it[0])).join(", ")}`;
   // The captions of these runs are about all possible keys, which the few stored ones would contradict.
   const showsCount = keyCount !== undefined && !step.hidesCounts && !["scale", "join"].includes(step.requirement ?? "");
   const count = showsCount ? kvorum.words.counted(keyCount, "key") : "";
@@ -96,7 +95,7 @@ function drawBoxText({ role, holding, note, warning }, { value, hints }, name, {
   return [
     drawn("circle", { class: "os-dot", cx: 13, cy: 13, r: 5 }),
     fitted(name, 22, 17, "os-bold is-start", nameWidth),
-    fitted(role, width - 7, 17, "os-note os-role is-end", width - 32 - nameWidth),
+    fitted(role, width - 7, 17, "os-note os-role is-end", width - 35 - nameWidth),
     fitted(valueRoom > 0 ? first : "", 8, 33, "os-value is-start", valueRoom + 2),
     second ? label(second, 8, height - 7, "os-value is-start") : "",
     keepsNote ? fitted(note, 8, height - 7, "os-note is-start", room) : "",

@@ -29,23 +29,23 @@ const sectionBadge = (drawing, section) =>
 function logSection({ sight, recording }, { storage, node }, width) {
   const { records = [], synced = 0, sequence = 0, flushed = 0 } = storage ?? {};
   const replica = sight.moment.view?.replicas.get(node);
+  // The membership is stored under binary keys.
+  const writes = records.filter((it) => it.key && !it.key.includes("\ufffd"));
   // With a leader, the readable records are the entries of the partition's log.
   const rows = replica
     ? replica.entries.map(({ text, index }) => [
         text,
         recording.settings.mode !== "raft" ? "" : index > replica.commit ? "pending" : "committed",
       ])
-    : records
-        // The membership is stored under binary keys.
-        .filter((it) => it.key && !it.key.includes("\ufffd"))
-        .map((it) => [
-          kvorum.words.record(it.key === recording.keyName ? it : { ...it, value: "" }),
-          it.isLost ? "lost" : it.sequence > synced ? "no fsync yet" : "fsynced",
-        ]);
+    : writes.map((it) => [
+        kvorum.words.record(it.key === recording.keyName ? it : { ...it, value: "" }),
+        it.isLost ? "lost" : it.sequence > synced ? "no fsync yet" : "fsynced",
+      ]);
   const shown = rows.slice(-RECORDS_MAX);
-  // Only a flush shortens the log.
-  if (recording.settings.sstables === "off" && sequence - flushed >= LONG_LOG_RECORDS)
-    shown.splice(0, shown.length - 1, [`${kvorum.words.counted(sequence - flushed, "record")} so far`, ""]);
+  // Only a flush shortens the log. The count stops at the last write, so that a restart's own records don't raise it.
+  const count = ((!replica && writes.at(-1)?.sequence) || sequence) - flushed;
+  if (recording.settings.sstables === "off" && count >= LONG_LOG_RECORDS)
+    shown.splice(0, shown.length - 1, [`${kvorum.words.counted(count, "record")} so far`, ""]);
   const shapes = shown.flatMap(([text, note], row) => [
     line(text, row, note ? width - widthOf(note) - 6 : width, ""),
     label(note, width, row * ROW_PIXELS + 12, `os-note is-end${note === "lost" ? " is-bad" : ""}`),

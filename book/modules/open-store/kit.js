@@ -44,7 +44,10 @@ function recallEvent({ recording, steps, labels }, result, requirement) {
   const faultsAt = (/** @type {StoreStep} */ step) => JSON.stringify(recording.film.momentAt(step.place).faults);
   if (!event || faultsAt(event) !== faultsAt(end)) return;
   // The verdict gives the cause.
-  const caption = [event.caption, end.caption.replace(labels.why, "").trim()].filter(Boolean).join(" … ");
+  const ending = end.caption.replace(labels.why, "").trim();
+  // A last step that only measures still shows the request before it.
+  const request = ending ? undefined : earlier.findLast((it) => it.request && it.request === end.request);
+  const caption = [...new Set([event.caption, request?.caption, ending])].filter(Boolean).join(" ");
   if (caption.length <= RECAP_CHARACTERS_MAX) end.caption = caption;
 }
 

@@ -27,9 +27,24 @@ function currentValues({ past, place }, key, hasUniqueValues) {
   return events.map((it) => (it?.kind === "Put" ? it.value : null));
 }
 
+/**
+ * Returns whether one of these versions is concurrent with the latest write: no replica that has that write has ever
+ * stored it, so the write didn't replace it.
+ * @param {Version[]} held @param {Moment} moment @param {number} key @param {(string | null)[]} current
+ */
+function hasConcurrentVersion(held, { past, sights }, key, current) {
+  const hasLatest = (/** @type {number} */ node) =>
+    sights.get(node)?.holds[key]?.some((it) => current.includes(it.value));
+  const seen = past.flatMap((it) => (it.kind === "sight" && hasLatest(it.node) && it.holds[key]) || []);
+  return seen.length > 0 && held.some(({ name }) => seen.every((it) => it.name !== name));
+}
+
+/** @param {{ is_ahead: boolean, by: number }} skew */
+export const describeSkew = ({ is_ahead, by }) => `clock ${is_ahead ? "+" : "−"}${kvorum.words.time(by)}`;
+
 /** @param {Fault} fault */
 function describeFault({ kind, event }) {
-  if (event?.kind === "ClockSkewed") return event.is_ahead ? "clock ahead" : "clock behind";
+  if (event?.kind === "ClockSkewed") return describeSkew(event);
   if (event?.kind === "FsyncIgnored") return "no fsync";
   return kind === "pause" ? "paused" : `${kind} fault`;
 }
@@ -61,6 +76,7 @@ export function readRecording(script, ran, keyName) {
   /** A workload's values are only padding. */
   const isFiller = film.frames.every((it) => it.kind !== "call" || it.key !== key || it.step?.verb === "load");
   const evicts = settings.eviction === "lru";
+  const keepsSiblings = settings.conflict === "siblings" && !scene.leaders;
 
   /** @param {number} place */
   const sightAt = (place, hasUniqueValues = false) => {
@@ -102,7 +118,8 @@ export function readRecording(script, ran, keyName) {
       const held = (!hasLostMemory && moment.sights.get(node)?.holds[key]) || [];
       const values = held.length > 0 ? held.map((it) => it.value) : [null];
       const [, keyCount, memoryBytes] = (!isDown && layout.usage.find((it) => it[0] === node)) || [];
-      const lacksWrite = isReplica && !isDown && current.length > 0 && !values.some((it) => current.includes(it));
+      const lacksLatest = isReplica && !isDown && current.length > 0 && !values.some((it) => current.includes(it));
+      const lacksWrite = lacksLatest && !(keepsSiblings && hasConcurrentVersion(held, moment, key, current));
       // A follower applies an entry only once it hears that the entry is committed.
       const leader = moment.view?.replicas.get(replicas.leaderOf(moment.view) ?? 0);
       const isLogged =
@@ -129,7 +146,7 @@ export function readRecording(script, ran, keyName) {
         role: isDown ? "down" : (trouble ?? role),
         // Retries can leave equal siblings.
         value: [...new Set(held.map((it) => (isFiller && it.value ? "data" : words.values([it], moment.at))))].join(
-          " or ",
+          " and ",
         ),
         isReplica,
         isBehind: lacksWrite && !awaited,

@@ -1,11 +1,11 @@
-// The learner's own stores, with what they remember of each part. The one that is shown prints as a cheat sheet.
+// The learner's own stores, with what they remember of each part. The one that is shown prints on one page.
 import { div, element, kvorum, listItems } from "../kvorum.js";
 
 /** @type {Record<PartStanding, string>} */
 const STANDINGS = { known: "✓ Yes", due: "↻ Due", missed: "✗ Missed", untested: "Not asked" };
-const TITLE = "Cheat sheet";
+const TITLE = "Store summary";
 
-const courseSheetLink = () => kvorum.parts.link("The whole course on one page", "cheatsheet.html", "kv-button");
+const courseSheetLink = () => kvorum.parts.link("Course cheat sheet", "cheatsheet.html", "kv-button");
 
 function invitation() {
   const { aside, heading, row } = kvorum.parts;

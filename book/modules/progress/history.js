@@ -86,7 +86,7 @@ function describeScores({ label, marks }) {
 export function historySection({ history, interviews, totals }) {
   const { aside, counted } = kvorum.parts;
   const sums = aside(
-    `So far: ${counted(totals.challenges, "challenge")} passed, ${counted(totals.drawings, "drawing")} from memory and ${counted(totals.interviews, "mock interview")}.`,
+    `So far: ${counted(totals.challenges, "challenge")} passed, ${counted(totals.drawings, "drawing")} from memory and ${counted(totals.interviews, "mock interview")}. An interview that you end early doesn't count.`,
   );
   const dates = interviews.map(({ begun_ms }) => localDate(new Date(begun_ms)));
   const days = history.map((day) => ({ ...day, interviews: dates.filter((it) => it === day.date).length }));

@@ -1,4 +1,4 @@
-// The progress page: the learner's history, their weak topics, and their store as a cheat sheet.
+// The progress page: the learner's history, their weak topics, and a summary of their store.
 import { element, kvorum } from "../kvorum.js";
 import { cheatSheet } from "./cheat-sheet.js";
 import { historySection } from "./history.js";

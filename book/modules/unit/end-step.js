@@ -59,8 +59,11 @@ export function createEndStep(unit) {
       const next = nextTask(path, unit);
       const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));
       const lead = is_day_done && interview ? "That completes today's plan. If you have more time: " : "Next: ";
+      const short = path.is_short ? units.filter((it) => it.is_short) : [];
+      const done = short.filter((it) => it.is_done).length;
+      const shortNote = done > 0 ? ` · Two-hour path: ${done} of ${short.length} done` : "";
       standing.replaceChildren(
-        element("p", {}, element("b", {}, `Ready on ${ready} of ${units.length} units`)),
+        element("p", {}, element("b", {}, `Ready on ${ready} of ${units.length} units`), shortNote),
         element("div", { className: "unit-dots", ariaHidden: "true" }, ...dots),
         element("p", {}, describeStatus(units.find(({ id }) => id === unit.id))),
         element("p", {}, lead, element("b", {}, ...prose(next.title)), ` (${next.minutes} min)`),
