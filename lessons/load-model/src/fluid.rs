@@ -507,13 +507,10 @@ impl<'s, 'a> FluidWalk<'s, 'a> {
             };
         let mut served = [0.0; 2];
         for (group, fraction) in site.groups.overlapping(requests.keys) {
-            let live = LiveReplicas::new(
-                &system.pools,
-                &group.replicas,
-                protocol.first,
-                from,
-                is_zonal,
-            );
+            let replicas =
+                site.groups
+                    .serving_pools(group, &system.pools, protocol.allows_fallback(store));
+            let live = LiveReplicas::new(&system.pools, replicas, protocol.first, from, is_zonal);
             let count = requests.count * fraction;
             live.distribute_requests(working, count, |pool, count| {
                 self.add(LoadEffect::Work { pool, task }, count)

@@ -363,14 +363,11 @@ impl<'s, 'a> SampledHop<'s, 'a> {
             network: &mut self.network,
             was_hedged: false,
         };
-        let in_store = attempt.sample_store_call(
-            origin,
-            &site
-                .groups
-                .find(requests.keys.is_hot, self.position)
-                .replicas,
-            protocol,
-        );
+        let group = site.groups.find(requests.keys.is_hot, self.position);
+        let replicas =
+            site.groups
+                .serving_pools(group, &system.pools, protocol.allows_fallback(store));
+        let in_store = attempt.sample_store_call(origin, replicas, protocol);
         self.was_hedged = attempt.was_hedged;
         Ok(latency + in_store?)
     }

@@ -120,6 +120,11 @@ impl RequestProtocol {
         }
     }
 
+    /// Returns whether fallback nodes count in place of the replicas that are down.
+    pub(crate) fn allows_fallback(&self, store: &StoreOptions) -> bool {
+        store.sloppy && self.first == FirstReplica::Any
+    }
+
     /// Returns the number of answers that a request needs if `live` replicas are up, or `None` if it can't succeed.
     /// `has_majority` is whether most nodes of the whole cluster are up, because they vote on a new primary.
     pub(crate) fn answers_needed(
@@ -129,7 +134,7 @@ impl RequestProtocol {
         is_leader_up: bool,
         has_majority: bool,
     ) -> Option<usize> {
-        let needed = if store.sloppy && self.first == FirstReplica::Any {
+        let needed = if self.allows_fallback(store) {
             self.needed.min(live)
         } else {
             self.needed

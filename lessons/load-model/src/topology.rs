@@ -68,6 +68,29 @@ impl KeyGroups {
             .min(groups.len() - 1)]
     }
 
+    /// Returns the pools that take a request for `group`. If all of its replicas are down, a sloppy write goes to
+    /// fallback nodes, which this takes from the next group with a live replica.
+    pub(crate) fn serving_pools<'a>(
+        &'a self,
+        group: &'a KeyGroup,
+        pools: &[MachinePool],
+        allows_fallback: bool,
+    ) -> &'a [usize] {
+        let is_live = |it: &&KeyGroup| it.replicas.iter().any(|pool| pools[*pool].is_up());
+        if !allows_fallback || is_live(&group) {
+            return &group.replicas;
+        }
+        let all = &self.0[0];
+        let (earlier, later) =
+            all.split_at(all.partition_point(|it| it.keys.end <= group.keys.start));
+        &later
+            .iter()
+            .chain(earlier)
+            .find(is_live)
+            .unwrap_or(group)
+            .replicas
+    }
+
     /// Returns the groups that have some of `keys`, each with its fraction of them.
     pub(crate) fn overlapping(&self, keys: KeyRange) -> impl Iterator<Item = (&KeyGroup, f64)> {
         let groups = &self.0[usize::from(keys.is_hot)];

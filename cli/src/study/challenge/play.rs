@@ -98,6 +98,10 @@ pub(crate) fn play_on_path(
             "k" | "know" | "i know this" => return Ok(ChallengeEnd::KnowIt),
             "s" | "skip" => return Ok(ChallengeEnd::Skipped),
             "b" | "back" => return Ok(ChallengeEnd::Back),
+            // Enter could mean "yes" here, and Teach me would drop the answer.
+            "" if attempt.pending.is_some() => terminal
+                .print_prose("Type the number of a choice.")
+                .map(|()| false)?,
             "" | "teach me" if !is_taught => return Ok(ChallengeEnd::TeachMe),
             "" | "teach me" => {
                 return Ok(match attempt.give_model_answer(terminal)? {

@@ -408,7 +408,10 @@ impl InterviewDialog<'_> {
                 .map(|cost| format!("{} {}", cost.what, cost.value))
                 .collect();
             self.write("\n")?;
-            self.print_styled(ASIDE, &format!("Costs: {}.", costs.join(", ")))?;
+            self.print_styled(
+                ASIDE,
+                &format!("Costs without any load or failure: {}.", costs.join(", ")),
+            )?;
         }
         self.print_changes(run.changes)
     }

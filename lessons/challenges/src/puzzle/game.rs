@@ -98,6 +98,11 @@ impl Game {
             ([], false) => None,
             ([], true) if self.puzzle.is_pointing() => None,
             ([name], true) if self.node(name).is_some() => self.node(name),
+            ([name, ..], true) if self.node(name).is_some() => {
+                return Err(format!(
+                    "Name only the node, as in “{word} A”. Kvorum chooses any value."
+                ));
+            }
             (_, true) => {
                 return Err(format!(
                     "Name one of the nodes {}, as in “{word} A”.",

@@ -177,6 +177,14 @@ impl StoreDesign {
             );
         }
         let mut covered = vec![PARTS_SETTING];
+        if earlier.quorum_sizes().is_some() && self.quorum_sizes().is_none() {
+            // The sentence about the parts already says that the quorums are gone.
+            covered.extend(
+                ["write", "read"]
+                    .into_iter()
+                    .filter(|it| !self.settings().contains_key(*it)),
+            );
+        }
         if let Some(sizes @ [n, w, r]) = self.quorum_sizes() {
             covered.extend(["replication", "write", "read"]);
             // W and R mean nothing to a learner who has only asked for copies.

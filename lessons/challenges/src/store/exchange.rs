@@ -125,7 +125,8 @@ impl CourseStage {
         let is_same = |others: &str| self.read(text, others, open).edit.text == reply.edit.text;
         let remark = if others.is_some_and(|it| !reply.edit.is_changed || !is_same(&it)) {
             // Naming the change would give a part away to a learner who only wants a hint.
-            "That could be a request for a hint, or the name of a part.".to_owned()
+            "That could be a request for a hint, or the name of a part. Yes means the part."
+                .to_owned()
         } else if is_question(words) {
             format!(
                 "That is a question, so the store is unchanged. As an answer, it would {change}."
@@ -141,7 +142,9 @@ impl CourseStage {
         } else {
             let quoted = Vec::from_iter(unknown.iter().map(|it| format!("\"{it}\"")));
             let ignored = join_with_and(&quoted);
-            format!("Kvorum would {change}. It can't tell whether you meant anything more by {ignored}.")
+            format!(
+                "Kvorum would {change}. It can't tell whether you meant anything more by {ignored}."
+            )
         };
         let intent = PendingQuestion {
             answer: words.to_owned(),

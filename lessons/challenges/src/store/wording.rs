@@ -460,6 +460,9 @@ fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
         ["r" | "w", "+", "r" | "w", "=", ..] => return Some((4, Vec::new())),
         _ => {}
     }
+    if let Some(level) = read_named_level(&words) {
+        return Some(level);
+    }
     let mut names = Vec::new();
     for (at, &word) in words.iter().enumerate() {
         match word {
@@ -480,6 +483,34 @@ fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
         }
     }
     None
+}
+
+/// Reads a level other than a quorum in Cassandra's terms, as in "read ONE" or "writes at consistency level ALL".
+fn read_named_level(words: &[&str]) -> Option<(usize, Vec<StoreEdit>)> {
+    let request = |word: &str| {
+        ["read", "write"]
+            .into_iter()
+            .find(|it| *it == word.trim_end_matches('s'))
+    };
+    let name = request(words.first()?)?;
+    let at = match words[1..] {
+        ["to" | "at" | "with", "consistency", "level", ..] => 4,
+        ["consistency", "level", ..] => 3,
+        ["at", ..] => 2,
+        _ => 1,
+    };
+    let at = at + usize::from(words.get(at) == Some(&"="));
+    let level = *words.get(at).filter(|it| ["1", "all"].contains(it))?;
+    // In "write all the data" or "read 1 copy", the word counts something.
+    let is_whole = words
+        .get(at + 1)
+        .is_none_or(|it| *it == "and" || request(it).is_some());
+    is_whole.then(|| {
+        (
+            at + 1,
+            vec![StoreEdit::Set(name.to_owned(), level.to_owned())],
+        )
+    })
 }
 
 /// Reads the numbers of "writes wait for 2" or "a quorum of 2 out of 3", if they start at `at`, and returns their length.

@@ -42,9 +42,9 @@ pub(crate) fn explain_violation(
     };
     let needs = match (faults.len() - delays, count(delays, "delay")) {
         (0, _) if delays == 0 => "Nothing has to go wrong".to_owned(),
-        (0, delays) => format!("It takes {delays}, and no failure"),
-        (failures, _) if delays == 0 => format!("It takes {}", count(failures, "failure")),
-        (failures, delays) => format!("It takes {} and {delays}", count(failures, "failure")),
+        (0, delays) => format!("This run has {delays}, and no failure"),
+        (failures, _) if delays == 0 => format!("This run has {}", count(failures, "failure")),
+        (failures, delays) => format!("This run has {} and {delays}", count(failures, "failure")),
     };
     let inquiry = RunInquiry {
         subject,

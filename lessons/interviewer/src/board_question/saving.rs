@@ -24,14 +24,19 @@ enum SavingOutcome {
     Unclear,
 }
 
-/// Returns whether a finding is a run at the peak in which some resource has no headroom.
+/// Returns whether a finding is a run under load in which some resource has no headroom.
 fn lacks_headroom(finding: &ClaimFinding) -> bool {
     let utilization = finding.example.as_ref().and_then(|run| {
-        matches!(run.fault.strip_prefix(LOAD_FAULT_PREFIX)?, "peak" | "zone").then_some(())?;
+        // A spike may use up the headroom, but it must not exceed the capacity.
+        let limit = match run.fault.strip_prefix(LOAD_FAULT_PREFIX)? {
+            "peak" | "zone" => UTILIZATION_TARGET,
+            "spike" => 1.0,
+            _ => return None,
+        };
         let runnable = RunnableDesign::parse(&run.script, Catalog::built_in()).ok()?;
-        Some(run_load(runnable.graph())?.bottleneck.utilization)
+        Some(run_load(runnable.graph())?.bottleneck.utilization / limit)
     });
-    utilization.is_some_and(|it| it > UTILIZATION_TARGET)
+    utilization.is_some_and(|it| it > 1.0)
 }
 
 /// The checks under load are last in the list and the quickest, so they run first.

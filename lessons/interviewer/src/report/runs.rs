@@ -127,6 +127,9 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
         Some(Fell) if runs[0].status(name) == Some(Held) => {
             "Held at first, and failed after you changed the design"
         }
+        Some(Fell) if runs.iter().any(|it| it.status(name) == Some(Held)) => {
+            "Failed, then held, and failed again in the last run"
+        }
         Some(Fell) if runs.len() > 1 => "Failed, and still failed after you changed the design",
         Some(Fell) => "Failed",
         Some(_) => "Failed, and couldn't be tested after you changed the design",

@@ -134,7 +134,11 @@ fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
         why += " The design also gets more requests than its machines can serve.";
     }
     (is_full || load.is_overloaded()).then(|| NamedCause {
-        name: format!("Too little capacity in \"{name}\""),
+        // An overload can also come from the store's parts, so more machines may not be the fix.
+        name: match is_full {
+            true => format!("Too little capacity in \"{name}\""),
+            false => format!("An overload of \"{name}\""),
+        },
         why,
         topic: topic.to_owned(),
     })

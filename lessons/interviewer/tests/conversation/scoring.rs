@@ -329,6 +329,22 @@ fn a_race_for_an_alias_gets_one_fix_and_the_challenge_about_races() {
 }
 
 #[test]
+fn a_fix_names_the_listed_levels_that_it_resets_and_not_those_that_it_keeps() {
+    let advice = |level: &str, reset: &[(&str, &str)]| {
+        let parts = format!("'hash ring', 'sloppy quorum', 'N = 3', 'R = {level}', 'W = {level}'");
+        let text = store("kv", &format!("nodes = 6, parts = [{parts}]"));
+        let before = DesignDocument::parse(&text).unwrap().drawing;
+        let mut after = before.clone();
+        after.add_part("db", "zones").unwrap();
+        after.set_store_settings("db", reset).unwrap();
+        describe_edits(&before, &after)
+    };
+    let reset = advice("1", &[("read", "quorum"), ("write", "quorum")]);
+    assert!(reset.contains("remove \"R = 1\" and \"W = 1\""), "{reset}");
+    assert_eq!(advice("2", &[]), "add the part Zones in db");
+}
+
+#[test]
 fn a_fix_names_the_listed_settings_that_it_drops() {
     let text = store(
         "kv",

@@ -76,6 +76,23 @@ fn a_zone_outage_takes_the_quorums_that_placement_left_in_it() {
 }
 
 #[test]
+fn a_sloppy_write_succeeds_when_all_of_its_replicas_are_down() {
+    let errors = |sloppy, reads| {
+        let store =
+            format!("db.zoneaware=off db.read=1 db.write=1 db.sloppy={sloppy} reads={reads}");
+        at(
+            &run_store(&format!("{store}; 1s: fail zone 2; 1s: fail zone 3")),
+            4.5,
+        )
+        .error_ratio
+    };
+    // Of the 84 ways to pick three of nine nodes, 20 have none in the remaining zone.
+    assert_within(0.15, errors("off", "0%"), 20.0 / 84.0, "strict writes");
+    assert_within(0.15, errors("on", "100%"), 20.0 / 84.0, "reads");
+    assert_eq!(errors("on", "0%"), 0.0);
+}
+
+#[test]
 fn gossip_matters_only_while_a_node_is_down() {
     let [with, without] =
         ["on", "off"].map(|it| run_store(&format!("db.gossip={it}; 2s: fail db node 2")));

@@ -481,22 +481,28 @@ pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
         // A list of parts can also hold settings, such as "R=1", and a fix may depend on dropping them.
         let [listed, kept] = [before, after].map(|it| it.settings.text("parts"));
         // Editing a list writes out the settings that its entries stand for, and most of those don't change.
-        let open = |without: &str| {
-            let mut opened = old.clone();
-            let entries = Vec::from_iter(listed.split(',').filter(|it| it.trim() != without));
-            opened.boxes[index].settings.set("parts", entries.join(","));
+        let open = |drawing: &DesignDrawing, parts: &str| {
+            let mut opened = drawing.clone();
+            opened.boxes[index].settings.set("parts", parts);
             opened.open_store(&before.id).ok()?;
             Some(opened.boxes.swap_remove(index).settings)
         };
-        let implied = (listed != kept).then(|| open("")).flatten();
+        let implied = (listed != kept).then(|| open(old, listed)).flatten();
+        // An entry can stay if the fixed store is the same with it.
         let is_overridden = |entry: &str| {
-            implied.as_ref().zip(open(entry)).is_none_or(|(all, rest)| {
-                all.iter().any(|(name, value)| {
-                    name != "parts"
-                        && rest.get(name) != Some(value)
-                        && after.settings.get(name) != Some(value)
-                })
-            })
+            let name = entry
+                .split('=')
+                .next()
+                .unwrap_or_default()
+                .trim()
+                .to_lowercase();
+            let value = entry.rsplit('=').next().unwrap_or_default().trim();
+            let setting = match name.as_str() {
+                "r" => "read",
+                "w" => "write",
+                _ => return open(new, &format!("{kept}, {entry}")) != open(new, kept),
+            };
+            after.settings.text(setting) != value
         };
         let dropped = listed.split(',').map(str::trim).filter(|it| {
             change.is_some() && it.contains('=') && !kept.contains(it) && is_overridden(it)

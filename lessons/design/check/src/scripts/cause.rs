@@ -46,6 +46,9 @@ pub(super) fn explain_script_run(
     Some(match (check.guarantee, read_count) {
         (Available(_), _) if copies == 1 => format!("{name} keeps only one copy"),
         (Available(served), _) => return explain_outage(store, check, hit, served),
+        (Latency(_), _) if !operation.is_read() && merges && store.conflict() == "siblings" => {
+            format!("{waits}, after a read of the versions that it replaces")
+        }
         (Latency(_), _) => return replicas_counted(store, check.operation).map(|_| waits),
         (MinorityRejects, _) if options.sloppy => "fallback nodes count toward a quorum".to_owned(),
         (MinorityRejects, _) => format!("{waits}, even on a minority side"),
