@@ -20,13 +20,21 @@ export function rangesOf({ sight: { layout } }) {
   return tokens.map(([end, node], at) => ({ end, node, length: (end - (tokens.at(at - 1)?.[0] ?? 0) + 1e4) % 1e4 }));
 }
 
+/** A search can run a store with virtual nodes that its design lacks. Their ranges aren't shown. @param {StoreDrawing} drawing */
+function hasForeignRanges({ parts, sight: { layout } }) {
+  const has = (/** @type {string} */ name) => parts.some((it) => it.name === name);
+  return has("hash ring") && !has("virtual nodes") && layout.tokens.length > 2 * layout.members.length;
+}
+
 /** Returns the lines in the middle of the ring. @param {StoreDrawing} drawing @param {number} moved */
-function describe({ recording, nameOf, sight: { layout, earlier, home } }, moved) {
+function describe(drawing, moved) {
+  const { recording, nameOf } = drawing;
+  const { layout, earlier, home } = drawing.sight;
   const { tokens, sample } = layout;
-  const ranges = kvorum.words.counted(tokens.length, "range");
+  const ranges = hasForeignRanges(drawing) ? "Hash ring" : kvorum.words.counted(tokens.length, "range");
   if (earlier) return [`${moved} of ${sample.length}`, "sample keys", "moved"];
   if (tokens.length > 0 && home) return [ranges, `${recording.keyName} goes to`, home.owners.map(nameOf).join(", ")];
-  if (tokens.length > 0) return [ranges, "colored", "by node"];
+  if (tokens.length > 0) return hasForeignRanges(drawing) ? [ranges] : [ranges, "colored", "by node"];
   return ["Sample keys", "Each dot", "is a key"];
 }
 
@@ -89,10 +97,12 @@ export function drawRing(drawing) {
   const [ranges, radius] = [rangesOf(drawing), plan.ring - BAND_PIXELS / 2];
   const at = (/** @type {number} */ position, offset = 0) => point(position, radius + offset).map(Number);
   group.append(
-    drawRanges(
-      ranges.map((it) => [it.end, tintOf(it.node)]),
-      radius,
-    ),
+    hasForeignRanges(drawing)
+      ? drawn("circle", { class: "os-plain-ring", r: radius, "stroke-width": BAND_PIXELS })
+      : drawRanges(
+          ranges.map((it) => [it.end, tintOf(it.node)]),
+          radius,
+        ),
   );
   for (const { end, length, node } of ranges.length <= NAMED_RANGES_MAX ? ranges : []) {
     const [x, y] = at(end - length / 2);

@@ -185,11 +185,18 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
 
 /** Returns the steps of a whole run, with an introduction and its result. @param {StoreRecording} recording @returns {StoreStep[]} */
 export function wholeStoryOf(recording) {
-  const { film, failed, settings, keyName, placeAfter } = recording;
+  const { film, key, failed, settings, keyName, placeAfter } = recording;
+  // The last step keeps the read that its caption is about in view.
+  const request = failed?.verb === "get" && failed.subject === film.scene.keys[key]?.name ? failed : undefined;
   const opening = `This ${settings.nodes}-node simulation of the store follows the replicas of ${keyName || "one partition"}.`;
   return [
     { place: 0, caption: opening, trips: [] },
     ...storyOf(recording),
-    { place: placeAfter(failed?.line ?? Infinity), caption: kvorum.narrator.ending(film.scene, failed), trips: [] },
+    {
+      place: placeAfter(failed?.line ?? Infinity),
+      caption: kvorum.narrator.ending(film.scene, failed),
+      trips: [],
+      request,
+    },
   ];
 }

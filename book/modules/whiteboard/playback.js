@@ -60,7 +60,10 @@ export function createPlayback(labels, length, onClose, draw) {
     toggle.ariaLabel = toggle.title = isPlaying ? "Pause" : "Play";
     toggle.replaceChildren(icon(isPlaying ? "pause" : "play"));
     // The last caption can already say what went wrong, which leaves only the cause to add.
-    const why = labels?.why.replace(frame.caption, "");
+    const why = labels?.why
+      .split(/(?<=\.) /)
+      .filter((it) => !frame.caption.includes(it))
+      .join(" ");
     verdict.textContent = labels && index === last ? `${labels.verdict} ${why}`.trim() : "";
     if (labels?.fix) labels.fix.hidden = index < last;
 
