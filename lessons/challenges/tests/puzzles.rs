@@ -197,7 +197,7 @@ fn a_reasonable_attempt_that_fails_says_why() {
         (
             "raft-timeout",
             "crash B, crash C, put A, restart B, wait",
-            "B now has eggs",
+            "A and B now have eggs",
         ),
         (
             "backwards",

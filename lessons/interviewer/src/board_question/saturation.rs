@@ -258,9 +258,9 @@ pub(super) fn find_saturation(
         ),
     };
     let why = format!(
-        "At that rate, the busiest machine of \"{}\" has no {} capacity left.",
-        graph.boxes[saturated.index].name(),
-        RESOURCES[resource]
+        "In the run, the {} on the busiest machine of \"{}\" is the first to be busy all the time.",
+        RESOURCES[resource],
+        graph.boxes[saturated.index].name()
     );
     let size = format!(
         "An item is {}.",

@@ -257,8 +257,8 @@ fn a_saving_without_headroom_is_not_offered() {
     let Measurement::AffordableSaving(savings) = &template.unwrap().measure else {
         panic!("the template has another measure");
     };
-    // After the tenfold twist, 60 nodes survive a zone outage at nearly all of their CPU.
-    for (nodes, is_offered) in [("120", false), ("180", true)] {
+    // After the tenfold twist, 60 nodes survive a zone outage at nearly all of their CPU, and a spike overloads 90.
+    for (nodes, is_offered) in [("120", false), ("180", false), ("228", true)] {
         let design = reference_design(scenario::find("kv").unwrap(), 1).replace("114", nodes);
         let session = meet_twist("kv", 1, [&design, &design], None);
         let subject = QuestionSubject::new(&session).unwrap();

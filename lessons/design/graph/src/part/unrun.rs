@@ -215,6 +215,9 @@ impl DesignGraph {
             .boxes
             .iter()
             .flat_map(|each| each.unrun.iter().map(|it| it.note(each.name())));
-        notes.collect()
+        // One entry, such as "backoff with jitter", can name an idea twice.
+        let mut notes = Vec::from_iter(notes);
+        notes.dedup();
+        notes
     }
 }
