@@ -139,11 +139,14 @@ impl BoardQuestion {
                     true => "",
                     false => " Your rate was within a factor of two.",
                 };
-                format!(
-                    "You were right: \"{}\"{}.{margin}{others}",
-                    chosen.text,
-                    at(self.rate)
-                )
+                // The rate is that of the first option to saturate, which may not be the chosen one.
+                let (text, rate) = (&chosen.text, at(self.rate));
+                match others.is_empty() || rate.is_empty() {
+                    true => format!("You were right: \"{text}\"{rate}.{margin}{others}"),
+                    false => format!(
+                        "You were right: \"{text}\".{others} The first of them saturates{rate}.{margin}"
+                    ),
+                }
             }
             Some(chosen) if chosen.is_right => {
                 let is_low = answer.rate.map(|it| it as f64) < self.rate;

@@ -260,6 +260,13 @@ pub(super) fn describe_choices(session: &Session) -> Option<ReportSection> {
     )));
     sentences
         .extend((!skipped.is_empty()).then(|| format!("You left {} unanswered.", skipped.len())));
+    let designs = session
+        .transcript
+        .events()
+        .filter(|it| matches!(it, Event::Designed { .. }));
+    if right < answered.len() && designs.count() > 1 {
+        sentences.push("Each answer is about your design at the time of the question, and may not hold for your final one.".to_owned());
+    }
     let wrong = answered.into_iter().filter(|it| !it.is_right);
     (!sentences.is_empty()).then(|| ReportSection {
         title: "Multiple-choice questions about the design",

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use super::list::PartList;
 use super::table::{PartSpec, SoundIdea, named_parts, quote_choices};
 use super::wording::suggest_wordings;
-use crate::graph::DesignGraph;
+use crate::graph::{DesignGraph, GraphBox};
 
 /// What the result of a check depends on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -218,6 +218,26 @@ impl DesignGraph {
         // One entry, such as "backoff with jitter", can name an idea twice.
         let mut notes = Vec::from_iter(notes);
         notes.dedup();
+        notes.extend(self.boxes.iter().filter_map(describe_lack_of_replicas));
         notes
     }
+}
+
+/// Names the listed parts that do nothing because the store has one copy, which its author may not expect.
+fn describe_lack_of_replicas(store: &GraphBox) -> Option<String> {
+    store.as_store().filter(|it| it.replication == 1)?;
+    let listed = PartList::parse(store.settings.get("parts")?).ok()?;
+    let needs_replicas = |part: &&&PartSpec| {
+        let mut needs = part.needs.iter().filter(|it| !it.still_runs);
+        needs.any(|need| need.parts.iter().any(|it| it == "replication"))
+    };
+    let idle = listed.parts.iter().filter(needs_replicas);
+    let titles = Vec::from_iter(idle.map(|it| it.title.as_str()));
+    (!titles.is_empty()).then(|| {
+        format!(
+            "Each key in {} has only one copy, so these parts don't run, and no result is about them: {}. To replicate, add \"3 replicas\" to the parts.",
+            store.name(),
+            titles.join(", ")
+        )
+    })
 }

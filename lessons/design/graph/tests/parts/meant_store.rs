@@ -190,3 +190,21 @@ fn a_drawn_part_with_an_unknown_name_joins_the_list() {
         "leave out 'Fractal index'",
     );
 }
+
+#[test]
+fn a_store_with_one_copy_names_the_parts_that_need_replicas() {
+    let notes = |parts: &str| {
+        let text = format!(
+            "arrows = ['users -> db']\n[boxes]\nusers = {{ kind = 'client' }}\ndb = {{ kind = 'store', parts = [{parts}] }}"
+        );
+        let drawing = kvorum_design::internal::DesignDocument::parse(&text)
+            .unwrap()
+            .drawing;
+        drawing.read().unwrap().unrun_notes().join(" ")
+    };
+    let lone = notes("'hash ring', 'hinted handoff', 'Merkle trees', 'W = 2'");
+    for part in ["only one copy", "Hinted handoff", "Merkle trees", "Quorums"] {
+        assert!(lone.contains(part), "{lone}");
+    }
+    assert_eq!(notes("'hash ring', '3 replicas', 'Merkle trees'"), "");
+}
