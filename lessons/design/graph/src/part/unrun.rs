@@ -218,15 +218,20 @@ impl DesignGraph {
         // One entry, such as "backoff with jitter", can name an idea twice.
         let mut notes = Vec::from_iter(notes);
         notes.dedup();
-        notes.extend(self.boxes.iter().filter_map(describe_lack_of_replicas));
+        notes.extend(
+            self.boxes
+                .iter()
+                .filter_map(|it| describe_lack_of_replicas(self, it)),
+        );
         notes
     }
 }
 
 /// Names the listed parts that do nothing because the store has one copy, which its author may not expect.
-fn describe_lack_of_replicas(store: &GraphBox) -> Option<String> {
+fn describe_lack_of_replicas(graph: &DesignGraph, store: &GraphBox) -> Option<String> {
     store.as_store().filter(|it| it.replication == 1)?;
-    let listed = PartList::parse(store.settings.get("parts")?).ok()?;
+    let drawn = graph.drawing.boxes.iter().find(|it| it.id == store.id)?;
+    let listed = PartList::parse(drawn.settings.get("parts")?).ok()?;
     let needs_replicas = |part: &&&PartSpec| {
         let mut needs = part.needs.iter().filter(|it| !it.still_runs);
         needs.any(|need| need.parts.iter().any(|it| it == "replication"))
