@@ -33,6 +33,9 @@ ENTRIES = {
     "lessons/design/board/src/request.rs": "crate::compat::handle_older_request",
     # Interviews that began under earlier rules keep their checked scores.
     "lessons/interviewer/src/score.rs": "use crate::compat::checked_scores;",
+    # A journal stores a question's text, which an earlier release may have worded differently.
+    "lessons/interviewer/src/deep_dive.rs": "use crate::compat::wording::current_wording;",
+    "lessons/interviewer/src/probe.rs": "use super::compat::wording::current_wording;",
     # The lessons' load labs are written in that format.
     "book/src/load_lab.rs": "use kvorum_load_model::SystemDesign;",
 }
