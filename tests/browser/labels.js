@@ -59,7 +59,9 @@ export const unreadableStoreLabels = () => {
       text.closest("[data-seat]") ??
       svg
     ).getBoundingClientRect();
-    const other = inks.findIndex((it, at) => at > index && touches(it, inks[index]));
+    const other = inks.findIndex(
+      (it, at) => at > index && it.left < right && left < it.right && it.top < bottom && top < it.bottom,
+    );
     const cover = pills.find(({ pill, area }) => !pill.contains(text) && touches(area, inks[index]));
     const pixels = Number.parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM()?.a ?? 0);
     return [
