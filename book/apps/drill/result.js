@@ -18,7 +18,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   const play = ({ id, text, run, status }) => {
     observer.disconnect();
     if (!run) return;
-    playing.textContent = `This run tests “${text}” on a sample key${status === "met" ? "" : ", and fails at its last step"}.`;
+    playing.textContent = `This run uses a sample key${status === "met" ? "" : ", and fails at its last step"}.`;
     store.play(run, { id, title: text });
   };
   const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");

@@ -128,7 +128,7 @@ export const createFollowUpStep = (unit, controls) =>
     (asked) =>
       asked.length > 0
         ? `The interviewer asks a ${asked.length === 1 ? "second" : "last"} question`
-        : "The interviewer follows up. Two right answers in a row make this unit ready.",
+        : "The interviewer follows up. This unit is ready once your last two answers in it are right.",
     (asked) => kvorum.study("next", { mode: "unit", unit: unit.id, asked }),
     controls,
   );

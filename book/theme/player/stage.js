@@ -90,7 +90,7 @@
     );
     const doubts = ["suspect", "dead"].map((how) => {
       const count = up.filter((it) => it.doubts.some((doubt) => doubt[0] === node && doubt[1] === how)).length;
-      return count && `${how === "dead" ? "marked down" : "suspected"} by ${count}`;
+      return count && `${how === "dead" ? "marked down" : "suspected"} by ${count} ${count === 1 ? "node" : "nodes"}`;
     });
     return [...own, hints && `${hints} hint${hints === 1 ? "" : "s"}`, ...doubts].filter(Boolean);
   };

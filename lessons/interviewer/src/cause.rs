@@ -14,12 +14,28 @@ pub(crate) struct NamedCause {
     pub(crate) why: String,
     /// The ID of the topic to study.
     pub(crate) topic: String,
+    /// The names of the other choices that have to change too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) others: Vec<String>,
 }
 
 impl NamedCause {
     /// Says that this is the cause of `effect`, and how.
     pub(crate) fn explain(&self, effect: &str) -> String {
-        format!("{} caused {effect}. {}", self.name, self.why)
+        let verb = match self.others.is_empty() {
+            true => "caused",
+            false => "was one cause of",
+        };
+        format!("{} {verb} {effect}. {}", self.name, self.why)
+    }
+
+    /// Returns a sentence for each further cause, with a space before it.
+    pub(crate) fn describe_others(&self) -> String {
+        String::from_iter(
+            self.others
+                .iter()
+                .map(|it| format!(" {it} was a cause too.")),
+        )
     }
 }
 
@@ -39,7 +55,16 @@ pub(crate) fn find_cause_of_run(
 ) -> Option<NamedCause> {
     let shown = check(graph, CheckEffort::default())?;
     let is_suspect = |it: &DesignChoice, _| it.is_named_cause_of(harm);
-    let choice = judge::find_cause_of_run(graph, &shown, &is_suspect, &mut check)?.choice;
+    let found = judge::find_cause_of_run(graph, &shown, &is_suspect, &mut check)?;
+    let choice = found.choice;
     let [name, why, topic] = [&choice.name, &choice.why, &choice.topic].map(String::clone);
-    Some(NamedCause { name, why, topic })
+    let mut others = Vec::from_iter(found.others.iter().map(|it| it.name.clone()));
+    others.retain(|it| *it != name);
+    others.dedup();
+    Some(NamedCause {
+        name,
+        why,
+        topic,
+        others,
+    })
 }

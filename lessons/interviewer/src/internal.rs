@@ -7,7 +7,7 @@ use kvorum_design_check::internal::CounterexampleStep;
 pub use crate::assisted::questions::{GuideQuestion, all_deep_dives, fitting_questions};
 pub use crate::assisted::summary::{describe_assisted_design, summarize_latest_run};
 pub use crate::assisted::{
-    announce_assisted_twist, give_assisted_hint, hand_to_assistant, is_held_by_assistant,
+    NO_FIX, announce_assisted_twist, give_assisted_hint, hand_to_assistant, is_held_by_assistant,
     run_assisted_design, submit_assisted_design,
 };
 pub use crate::attempt::AttemptRequest;

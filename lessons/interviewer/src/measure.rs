@@ -328,11 +328,11 @@ pub(crate) fn test_latest_design(
         &early_findings(&design, session.twist_count()),
         progress,
     );
-    let mut findings = findings.claims;
+    let findings = findings.claims;
     let review = session
         .rules()
         .reviews_runs
-        .then(|| review_run(session, &design, &mut findings).encode());
+        .then(|| review_run(session, &design, &findings).encode());
     let claims: Vec<Claimed> = findings.iter().map(to_claim_record).collect();
     let details = RunDetails {
         searches: findings.into_iter().map(to_search_record).collect(),

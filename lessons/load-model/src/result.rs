@@ -335,8 +335,12 @@ impl LoadResult {
                 true => format!(" At its worst, p99 reaches {}.", format_latency(worst)),
                 false => String::new(),
             };
+            let span = match self.events.is_empty() {
+                true => "",
+                false => " over the whole run",
+            };
             lines.push(format!(
-                "The median latency is {}, and p99 is {}.{peak}",
+                "The median latency is {}, and p99 is {}{span}.{peak}",
                 format_latency(p50),
                 format_latency(p99)
             ));

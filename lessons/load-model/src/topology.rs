@@ -69,7 +69,7 @@ impl KeyGroups {
     }
 
     /// Returns the pools that take a request for `group`. If all of its replicas are down, a sloppy write goes to
-    /// fallback nodes, which this takes from the next group with a live replica.
+    /// the replicas of the next group that has a live one.
     pub(crate) fn serving_pools<'a>(
         &'a self,
         group: &'a KeyGroup,

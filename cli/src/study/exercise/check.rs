@@ -163,8 +163,8 @@ pub(super) fn print_failed_check(
     let lead = match checked.tests.len().saturating_sub(1) {
         0 => "The first check failed".to_owned(),
         passed => format!(
-            "{} passed, and then this one failed",
-            count_with_noun(passed, "check")
+            "After {}, this one failed",
+            count_with_noun(passed, "successful check")
         ),
     };
     writeln!(terminal)?;

@@ -10,7 +10,7 @@ use kvorum_design_check::internal::caption_with_wait;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::design::{Design, Problem};
 use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::internal::read_submission;
+use kvorum_lessons::interview::internal::{NO_FIX, read_submission};
 use kvorum_lessons::interview::journal::DESIGN;
 use kvorum_lessons::interview::measure::{self, RecordedRun};
 use kvorum_lessons::interview::scenario::Scenario;
@@ -464,13 +464,7 @@ impl InterviewDialog<'_> {
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());
         let remedies: Vec<String> = fell
             .filter(|claim| claim.is_refuted())
-            .map(|claim| match &claim.instead {
-                Some(instead) => format!("{}: {instead}", claim.claim),
-                None => format!(
-                    "{}: Kvorum found no small change that fixes this.",
-                    claim.claim
-                ),
-            })
+            .map(|it| format!("{}: {}", it.claim, it.instead.as_deref().unwrap_or(NO_FIX)))
             .collect();
         self.write("\n")?;
         self.print_styled(TITLE, "Possible fixes")?;

@@ -355,7 +355,7 @@ pub(super) fn split_clauses(answer: &str) -> Vec<Vec<String>> {
 
 impl Mentions {
     fn note_word(&mut self, word: &str, is_affirmed: bool) {
-        let pieces = word.split('-').filter(|it| !it.is_empty());
+        let pieces = word.split(['-', '_']).filter(|it| !it.is_empty());
         self.words.extend(pieces.map(|it| AnswerWord {
             text: it.to_owned(),
             is_affirmed,

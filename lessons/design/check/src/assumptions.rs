@@ -54,17 +54,17 @@ pub(crate) fn qualify_failure(
             .filter(|&it| claim.is_about(&graph.operations, it)),
     );
     let is_sloppy = |arrow: &usize| graph.target(*arrow).as_store().is_some_and(|it| it.sloppy);
-    let sloppy =
-        (0..graph.arrows.len()).filter(|it| is_outage && fault == FaultClass::Cut && is_sloppy(it));
+    let sloppy = (0..graph.arrows.len()).filter(|it| is_outage && is_sloppy(it));
     let sloppy_reads = Vec::from_iter(
         sloppy.flat_map(|arrow| reads.iter().filter_map(move |&it| graph.level(arrow, it))),
     );
     let doubt = if waiting.iter().any(names_majority) {
         "This depends on which replica a failover may promote. If only an up-to-date one can win the election, as in MongoDB, \
          describe the store with Raft. If any can, as in Redis Cluster, give W as a number."
-    } else if sloppy_reads
-        .iter()
-        .any(|it| matches!(it, ReplicaLevel::Count(2..)))
+    } else if fault == FaultClass::Cut
+        && sloppy_reads
+            .iter()
+            .any(|it| matches!(it, ReplicaLevel::Count(2..)))
     {
         "A request fails in a network partition, but Kvorum's fallback nodes only accept writes. Dynamo also reads from them, \
          which could prevent that. Claim the availability of writes alone, or set R to 1."

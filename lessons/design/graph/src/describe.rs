@@ -420,7 +420,9 @@ impl<'a> StepWriter<'a> {
         let detail = match target.as_store().zip(level) {
             Some((store, _)) if store.replication == 1 => String::new(),
             Some((store, ReplicaLevel::Count(count))) => {
-                format!(" ({count} of {} replicas)", store.replication)
+                // A write goes to every replica, however few it waits for.
+                let prefix = if is_read { "" } else { "acknowledged by " };
+                format!(" ({prefix}{count} of {} replicas)", store.replication)
             }
             Some((store, ReplicaLevel::Leader))
                 if store.architecture == StoreArchitecture::Primary =>

@@ -17,7 +17,9 @@ use crate::transcript::line_role::LineRole;
 use crate::transcript::record::JournalRecord;
 use crate::trial::SearchProgress;
 
-const NO_FIX: &str = "Kvorum found no small change that fixes this.";
+/// What stands in for the fix of a failed check that has none.
+pub const NO_FIX: &str =
+    "Kvorum found no fix. It tries other parts and settings, but doesn't size the cluster.";
 
 impl Session {
     pub(crate) fn is_held_by_assistant(&self) -> bool {

@@ -144,7 +144,7 @@ impl BoardQuestion {
                 match others.is_empty() || rate.is_empty() {
                     true => format!("You were right: \"{text}\"{rate}.{margin}{others}"),
                     false => format!(
-                        "You were right: \"{text}\".{others} The first of them saturates{rate}.{margin}"
+                        "Your answer counts: \"{text}\".{others} The first of them saturates{rate}.{margin}"
                     ),
                 }
             }

@@ -2,7 +2,7 @@
 
 use kvorum_design::internal::{BoxIndex, DesignGraph, SettingsByName, SystemClaim};
 use kvorum_design_check::internal::{
-    CheckResult, CounterexampleStep, FAULT_TABLE, join_with_and, steps_on_open_store,
+    CheckResult, CounterexampleStep, join_with_and, steps_on_open_store,
 };
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
@@ -64,11 +64,8 @@ pub(super) fn build_question(
         );
     }
     let mut subject = lighter.unwrap_or_else(|| subject.clone());
-    let faults = &TEMPLATES.faults[template.faults.as_deref().unwrap_or("implied")];
-    let unstated = FAULT_TABLE
-        .iter()
-        .filter(|row| faults.only.iter().all(|it| it != row.id));
-    subject.unstated_faults = unstated.map(|it| it.kind).collect();
+    let faults = template.faults.as_deref().unwrap_or("implied");
+    subject.limit_faults(faults);
     let subject = &subject;
     if let Some(claim) = &template.requires
         && !holds(subject, &subject.graph, &subject.fill(index, claim)?)
@@ -121,7 +118,7 @@ pub(super) fn build_question(
         question: format!("{say} {}", found.question).trim_end().to_owned(),
         hint: template.hint.clone(),
         given: [
-            Vec::from_iter(faults.say.clone()),
+            Vec::from_iter(TEMPLATES.faults[faults].say.clone()),
             subject.assumptions(&template.id, subject.used_boxes()),
             found.given,
         ]
@@ -299,6 +296,21 @@ fn find_first_that_holds(
         offered.is_right = true;
         break;
     }
+    // Each option promises more than the next, so the last counterexample rules them all out and shows the right answer.
+    let refuted = question.options.iter().rfind(|it| it.refutation.is_some());
+    if let Some(last) = refuted
+        .cloned()
+        .filter(|_| options.iter().all(|it| it.set.is_empty()))
+    {
+        for each in question
+            .options
+            .iter_mut()
+            .filter(|it| it.refutation.is_some())
+        {
+            each.refutation.clone_from(&last.refutation);
+            each.cause.clone_from(&last.cause);
+        }
+    }
     Some(question)
 }
 
@@ -378,7 +390,11 @@ fn find_what_worsens(
 ) -> Option<BoardQuestion> {
     let (mut question, mut stories) = (BoardQuestion::default(), Vec::new());
     for effect in effects.iter().map(|it| &TEMPLATES.effects[it]) {
-        match test_effect(subject, index, changed, &effect.test) {
+        let mut subject = subject.clone();
+        if let Some(faults) = &effect.faults {
+            subject.limit_faults(faults);
+        }
+        match test_effect(&subject, index, changed, &effect.test) {
             None => {}
             Some(EffectOutcome::NoWorse) => question.options.push(option(&effect.say, false)),
             Some(EffectOutcome::Worse(story, run)) => {

@@ -158,7 +158,7 @@ fn estimate_capacity(
             let seeks = disk.miss_rate * disk.reads_per_miss;
             if reads > 0.0 {
                 figures += &format!(
-                    " It can do {} random reads per second. After hits in memory, every 100 reads of ordinary keys on a machine cause {} random disk reads.",
+                    " Independently of that, it can do {} random reads per second. After hits in memory, every 100 reads of ordinary keys on a machine cause {} random disk reads.",
                     format_count(machine.disk_iops),
                     per_hundred(seeks)
                 );
@@ -257,11 +257,17 @@ pub(super) fn find_saturation(
             })),
         ),
     };
-    let why = format!(
+    let mut why = format!(
         "In the run, the {} on the busiest machine of \"{}\" is the first to be busy all the time.",
         RESOURCES[resource],
         graph.boxes[saturated.index].name()
     );
+    if format_request_rate(estimated) != format_request_rate(rate) {
+        why += &format!(
+            " Arithmetic on the stated figures gives about {}, because it leaves out details such as uneven load.",
+            format_request_rate(estimated)
+        );
+    }
     let size = format!(
         "An item is {}.",
         format_quantity(graph.workload.value_bytes, "B")

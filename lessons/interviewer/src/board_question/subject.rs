@@ -7,7 +7,7 @@ use kvorum_design::internal::{
     OperationEffect, PARTS_SETTING, ReplicaLevel, WrittenSettings,
 };
 use kvorum_design::internal::{SettingsByName, SystemClaim};
-use kvorum_design_check::internal::{CheckEffort, CheckResult, FaultClass, check};
+use kvorum_design_check::internal::{CheckEffort, CheckResult, FAULT_TABLE, FaultClass, check};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 
@@ -56,6 +56,15 @@ impl QuestionSubject {
                 design,
                 requirements,
             })
+    }
+
+    /// Leaves every fault out of the runs, except those of one of the templates' lists.
+    pub(super) fn limit_faults(&mut self, list: &str) {
+        let stated = &TEMPLATES.faults[list].only;
+        let unstated = FAULT_TABLE
+            .iter()
+            .filter(|row| stated.iter().all(|it| it != row.id));
+        self.unstated_faults = unstated.map(|it| it.kind).collect();
     }
 
     pub(super) fn designs_store(&self) -> bool {
@@ -211,7 +220,6 @@ impl QuestionSubject {
                     }
                     _ => "a majority".to_owned(),
                 },
-                "read-level" => self.property(index, "read")?,
                 _ => self.property(index, name)?,
             };
             filled += rest;

@@ -131,6 +131,8 @@ pub(super) struct SavingOption {
 pub(super) struct ChangeEffect {
     pub(super) say: String,
     pub(super) test: EffectTest,
+    /// The list of faults to test with, if `say` names fewer than the question does.
+    pub(super) faults: Option<String>,
 }
 
 #[derive(Deserialize)]

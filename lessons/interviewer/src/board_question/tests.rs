@@ -212,6 +212,31 @@ fn right_letters(question: &BoardQuestion) -> String {
 }
 
 #[test]
+fn the_run_for_an_answer_has_only_the_faults_that_the_answer_names() {
+    let store = |settings| {
+        format!(
+            "scenario = 'kv'\narrows = ['client -> db']\nboxes.client = {{}}\nboxes.db = {{ nodes = 60, {settings} }}"
+        )
+    };
+    let mildest = ask(
+        "kv",
+        &store("conflict = 'siblings', tombstones = false"),
+        "stale-read",
+        "db",
+    );
+    assert_eq!(right_letters(&mildest), "C");
+    let (story, _) = mildest.options[0].refutation.as_ref().unwrap();
+    assert!(!story.contains("partition"), "{story}");
+    let strict = ask(
+        "kv",
+        &store("sloppy = true, zoneaware = false"),
+        "strict-quorum",
+        "db",
+    );
+    assert!(strict.why.contains("network partition"), "{}", strict.why);
+}
+
+#[test]
 fn a_key_follows_from_what_the_question_states() {
     let sloppy = "scenario = 'kv'\narrows = ['client -> db']\nboxes.client = {}\nboxes.db = { nodes = 60, sloppy = true }";
     // Dynamo's reads use fallback nodes too.

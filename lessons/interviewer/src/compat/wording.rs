@@ -3,8 +3,12 @@
 use std::borrow::Cow;
 
 /// The earlier opening of a question, and its current one.
-const OPENINGS: [(&str, &str); 5] = [
+const OPENINGS: [(&str, &str); 6] = [
     ("We're almost out of time.", "Let's wrap up."),
+    (
+        "You have a write-ahead log.",
+        "Let's look at the write-ahead log, which your storage engine needs.",
+    ),
     (
         "Suppose that callers need range scans, such as",
         "Scans aren't required today. Suppose that callers need them later, such as for",

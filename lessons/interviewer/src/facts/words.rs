@@ -15,12 +15,13 @@ pub(super) fn split_words(text: &str) -> Vec<String> {
         .replace(" -", " , ")
         .replace(['(', ')', '—', '–'], " , ");
     let text = text.replace('&', " and ").replace('%', " percent ");
-    // Before a W, an R is the read quorum.
+    // Before a W or an operator, an R is the read quorum.
     let is_gap = |it: char| !it.is_alphanumeric() && !"#,'’".contains(it);
     let mut after_r = text.split('r').skip(1);
     let has_quorums = after_r.any(|it| {
         it.strip_prefix(is_gap)
             .is_some_and(|it| it.starts_with('w'))
+            || it.trim_start().starts_with(['=', '+', '<', '>'])
     });
     let tokenizer = Tokenizer {
         joiners: NUMBER,

@@ -124,6 +124,9 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
     }
     if session.is_held_by_assistant() {
         outcome += " Your assistant wrote this design down, and may have replaced or left out parts that Kvorum can't run.";
+    } else if !session.has_given_design() && !runs::recorded_runs(session).is_empty() {
+        outcome +=
+            " The runs test only this drawing, and not a design that you described in words.";
     }
     let drawing = design.written_drawing();
     let boxes = drawing.iter().flat_map(|it| &it.boxes).map(describe_box);
@@ -222,7 +225,7 @@ pub(super) fn describe_estimates(session: &Session) -> Option<ReportSection> {
     let close = all.iter().filter(|it| it.right).count();
     let summary = match all.len() {
         0 if !session.transcript.has(&Event::Phase { phase }) => return None,
-        0 => "You entered no numbers for Kvorum to check.".to_owned(),
+        0 => "You entered no numbers in the form, and Kvorum doesn't check those in your spoken answers.".to_owned(),
         count => format!("Close enough: {close} of {count}."),
     };
     Some(ReportSection {

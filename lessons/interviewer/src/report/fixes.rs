@@ -143,6 +143,12 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
                 .zip(mistake.cause.as_ref())
                 .is_some_and(|(a, b)| a.name == b.name)
         };
+        // A check can have another cause in each run, and the first in this order is the one that matters now.
+        let is_explained =
+            |it: &InterviewMistake| it.cause.is_some() && it.evidence == mistake.evidence;
+        if session.rules().reports_facts && groups.iter().flatten().any(is_explained) {
+            continue;
+        }
         match groups.iter_mut().find(|it| shares_cause(&it[0])) {
             Some(group) if group.iter().any(|it| it.evidence == mistake.evidence) => {}
             Some(group) => group.push(mistake),
@@ -213,11 +219,15 @@ fn name_mistakes(session: &Session, group: &[InterviewMistake]) -> String {
 
 fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix> {
     let mistake = group.first()?;
-    let (subject, evidence, mistakes) = match &mistake.cause {
+    let causes = || group.iter().filter_map(|it| it.cause.as_ref());
+    let (subject, evidence, mistakes) = match causes().min_by_key(|it| it.others.is_empty()) {
         Some(cause) => (
             &cause.topic,
             cause.explain(&name_mistakes(session, group)),
-            Vec::from_iter(group.iter().map(|it| it.evidence.clone())),
+            Vec::from_iter(
+                (group.iter().zip(causes()))
+                    .map(|(it, cause)| it.evidence.clone() + &cause.describe_others()),
+            ),
         ),
         None => (&mistake.subject, mistake.evidence.clone(), Vec::new()),
     };

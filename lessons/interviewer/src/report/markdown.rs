@@ -270,12 +270,12 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
                 "run"
             };
             text += &format!(
-                "\n  #### Counterexample {failures} of run {number}\n\n  To replay it, save it to a file for `kvorum {command}`.\n"
+                "\n  #### Counterexample {failures} of run {number}\n\n  To replay it, save these lines in a file, and run `kvorum {command} FILE`.\n"
             );
             let line = run.search(claim).and_then(|it| it.step);
             if let Some(line) = line.filter(|_| command == "run" && session.rules().reports_facts) {
                 text += &format!(
-                    "  Line {line} fails, because the store doesn't give the result that it requires.\n"
+                    "  Line {line} states what the check expects, and fails because the store does something else.\n"
                 );
             }
         }

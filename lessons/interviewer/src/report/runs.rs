@@ -15,6 +15,7 @@ pub(crate) struct CheckOutcome {
     pub(crate) status: ClaimStatus,
     /// False for a claim that only the candidate made.
     is_required: bool,
+    has_fix: bool,
 }
 
 pub(crate) struct RunOutcome {
@@ -23,8 +24,6 @@ pub(crate) struct RunOutcome {
     /// The number of twists before the run.
     pub(crate) round: usize,
     pub(crate) checks: Vec<CheckOutcome>,
-    /// Whether the run found a fix for any check.
-    has_fix: bool,
 }
 
 impl RunOutcome {
@@ -71,12 +70,12 @@ pub(crate) fn recorded_runs(session: &Session) -> Vec<RunOutcome> {
                         _ => ClaimStatus::Untested,
                     },
                     is_required: required.contains(&it),
+                    has_fix: it.instead.is_some(),
                 });
                 RunOutcome {
                     entry,
                     round: session.twist_entries().filter(|&it| it < entry).count(),
                     checks: checks.collect(),
-                    has_fix: run.claims.iter().any(|it| it.instead.is_some()),
                 }
             }),
     );
@@ -90,8 +89,8 @@ pub(crate) fn recorded_runs(session: &Session) -> Vec<RunOutcome> {
             name: it.name,
             status: it.status,
             is_required: true,
+            has_fix: false,
         })),
-        has_fix: false,
     }))
 }
 
@@ -111,11 +110,12 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
             .filter(|&it| it != Held)
             .map(|_| "Not tested, which is neither a pass nor a failure");
     };
-    // One suggested change can fix several checks, and help with an earlier try still counts.
+    // Help with an earlier try still counts.
     let failed = runs[failed_at..]
         .iter()
         .filter(|it| it.status(name) != Some(Held));
-    let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), it.has_fix)));
+    let has_fix = |run: &RunOutcome| run.checks.iter().any(|it| it.name == name && it.has_fix);
+    let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), has_fix(it))));
     Some(match last {
         Some(Held) if help.iter().any(|it| it.0 == FixHelp::Hint) => {
             "Failed, and you fixed them after a hint"

@@ -18,13 +18,12 @@ use crate::trial::{ClaimFinding, ClaimStatus, ExampleRun};
 
 /// A design is wasteful if it costs more than this multiple of the budget.
 const WASTEFUL_FACTOR: f64 = 2.0;
-const EXCUSED_COST: &str = " That is within twice the budget.";
 
-/// Reviews the findings of a run, and adds a remark to one that doesn't count.
+/// Reviews the findings of a run.
 pub(crate) fn review_run(
     session: &Session,
     design: &Design,
-    findings: &mut [ClaimFinding],
+    findings: &[ClaimFinding],
 ) -> RunReview {
     let mut review = RunReview {
         is_product: session.drew_product(),
@@ -32,12 +31,11 @@ pub(crate) fn review_run(
     };
     let is_final = CheckEffort::default() != CheckEffort::Provisional;
     for check in session.requirements().checks() {
-        let Some(finding) = findings.iter_mut().find(|it| it.claim == check.name()) else {
+        let Some(finding) = findings.iter().find(|it| it.claim == check.name()) else {
             continue;
         };
         let has_failed = finding.status == ClaimStatus::Fell;
         if is_irrelevant_cost(session, design, check) {
-            finding.summary.extend(has_failed.then_some(EXCUSED_COST));
             continue;
         }
         review.checks.push(ReviewedCheck {
@@ -141,6 +139,7 @@ fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
         },
         why,
         topic: topic.to_owned(),
+        others: Vec::new(),
     })
 }
 
@@ -156,13 +155,13 @@ impl Session {
             && reviewed_runs(self).is_empty();
         if let Some(design) = self.design().filter(|_| is_due) {
             let requirements = self.requirements();
-            let mut findings = Vec::from_iter(
+            let findings = Vec::from_iter(
                 requirements
                     .checks()
                     .iter()
                     .map(|it| it.run(&design, &mut |_| {})),
             );
-            let review = review_run(self, &design, &mut findings);
+            let review = review_run(self, &design, &findings);
             self.record_event(now_ms, review.encode());
         }
     }

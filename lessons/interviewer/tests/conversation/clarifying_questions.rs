@@ -218,6 +218,8 @@ fn an_answer_that_opens_like_a_question_gets_no_reply() {
         "Have the client retry with the same key.",
         "Do consistent hashing with vnodes.",
         "So confirm the write after two replicas have it.",
+        "R + W > N with strict quorums.",
+        "R = 2 and W = 2.",
     ] {
         assert_eq!(ask("kv", answer, &later), Clarified::default(), "{answer}");
     }

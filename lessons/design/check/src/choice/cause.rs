@@ -16,7 +16,9 @@ type BoxChoice = (&'static DesignChoice, BoxIndex);
 pub struct FoundCause<D> {
     pub choice: &'static DesignChoice,
     pub index: BoxIndex,
-    /// The design without the failure. Any other choice that had to be undone for that is undone too.
+    /// The other choices that had to be undone too.
+    pub others: Vec<&'static DesignChoice>,
+    /// The design without the failure, in which all of those are undone.
     pub undone: D,
 }
 
@@ -64,6 +66,7 @@ pub fn find_cause<D: EditableDesign>(
     Some(FoundCause {
         choice,
         index,
+        others: needed[1..].iter().map(|it| it.0).collect(),
         undone,
     })
 }

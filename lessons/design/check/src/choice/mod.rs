@@ -151,6 +151,9 @@ fn level_names(graph: &DesignGraph, index: BoxIndex, setting: &str) -> Vec<Strin
             {
                 names.push(count.to_string());
                 names.extend((count <= store.replication / 2).then(|| "minority".to_owned()));
+                let is_supermajority =
+                    (store.replication / 2 + 2..store.replication).contains(&count);
+                names.extend(is_supermajority.then(|| "supermajority".to_owned()));
                 names.extend((count == store.replication).then(|| "all".to_owned()));
             }
         }

@@ -78,6 +78,9 @@ pub(super) fn explain_script_run(
         _ if options.sloppy && is_divided => {
             "fallback nodes stood in for the replicas on the other side of the network partition".to_owned()
         }
+        (_, Some(_)) if options.sloppy && count > 0 && !destroys => {
+            format!("fallback nodes stood in for {names}, and hadn't handed the write back yet")
+        }
         _ if options.architecture == StoreArchitecture::Primary && struck().any(|it| it.leader) => {
             "the fault strikes the primary, and another replica takes over without agreeing with it on the log".to_owned()
         }
@@ -119,7 +122,7 @@ fn explain_outage(
     };
     let contacts = hit.clients.iter().map(|it| &it[1]);
     let covered = contacts.filter(|it| served == AvailableTo::BothSides || !is_cut_off(it));
-    let (reached, contact) = covered.map(|it| (reach(it), it)).min()?;
+    let (reached, contact) = covered.map(|it| (reach(it), it)).min_by_key(|it| it.0)?;
     let (operation, copies) = (
         &store.operations[check.operation],
         store.options.replication,
@@ -129,9 +132,17 @@ fn explain_outage(
         (StoreArchitecture::Primary, _) | (_, Some(_)) => counted,
         _ => Some(copies / 2 + 1),
     };
+    // Fallback nodes can take a tombstone, but not answer the read before it.
+    let reads_first = store.options.sloppy
+        && operation.effect == OperationEffect::Delete
+        && store.conflict() == "siblings";
+    let step = match reads_first {
+        true => " first reads the versions that it replaces, which",
+        false => "",
+    };
     match rule.filter(|it| reached < *it) {
         Some(needed) => Some(format!(
-            "each {} needs {needed} of the {copies} replicas, and {contact} can reach {}",
+            "each {}{step} needs {needed} of the {copies} replicas, and {contact} can reach {}",
             operation.name,
             if reached == 0 {
                 "none".to_owned()

@@ -259,3 +259,17 @@ fn only_the_chosen_fix_gets_its_two_full_checks() {
     // The first one finds the counterexample.
     assert_eq!(FULL_CHECKS.get(), 3);
 }
+
+#[test]
+fn a_sloppy_store_with_uneven_quorums_gets_strict_majorities_and_not_raft() {
+    let settings =
+        format!("parts = [{RING}, 'sloppy quorums', 'hinted handoff', 'gossip', 'W = 3', 'R = 1']");
+    let claims = ["no stale reads", "highly available"];
+    let (advice, fixed) = fix_for(&store(&settings), &claims).expect("there is a fix");
+    let graph = fixed.read().unwrap();
+    let options = graph.boxes[1].as_store().unwrap();
+    assert_eq!(options.architecture.word(), "leaderless", "{advice}");
+    for claim in claims {
+        assert_eq!(search(&graph, claim).status, ClaimStatus::Held, "{advice}");
+    }
+}

@@ -32,8 +32,16 @@ fn random_store(rng: &mut Rng) -> (Vec<&'static str>, DesignGraph, bool) {
     let favorite = ["raft", "primary", "hash ring"][rng.index(3)];
     loop {
         let message = match read(&parts) {
-            Ok(graph) if graph.unrun_notes().is_empty() => return (parts, graph, was_explained),
-            Ok(graph) => graph.unrun_notes().remove(0),
+            Ok(graph) => {
+                // A store with one copy runs, and says which of its parts need replicas.
+                let has_one_copy = !parts.contains(&"replication");
+                let mut notes = graph.unrun_notes();
+                notes.retain(|it| !(has_one_copy && it.contains("has only one copy")));
+                match notes.into_iter().next() {
+                    Some(note) => note,
+                    None => return (parts, graph, was_explained),
+                }
+            }
             Err(error) => error.message,
         };
         let named = Vec::from_iter(

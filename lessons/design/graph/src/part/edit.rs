@@ -68,7 +68,7 @@ impl PartChange {
             (!titles.is_empty()).then(|| format!("the {noun} {}", join_with_and(&titles)))
         };
         match (name(&self.added), name(&self.removed)) {
-            (Some(added), Some(removed)) => Some(format!("replace {removed} with {added}")),
+            (Some(added), Some(removed)) => Some(format!("add {added} and remove {removed}")),
             (Some(added), None) => Some(format!("add {added}")),
             (None, removed) => Some(format!("remove {}", removed?)),
         }

@@ -422,7 +422,7 @@ fn a_setting_brings_its_part() {
         (
             "'redis cluster'",
             ("architecture", "raft"),
-            Some("replace the part Primary with the part Raft"),
+            Some("add the part Raft and remove the part Primary"),
         ),
         (
             "'dynamo'",

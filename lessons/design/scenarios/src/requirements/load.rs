@@ -304,9 +304,17 @@ pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> C
         });
         let excluded: f64 = existing.map(|it| it.usd).sum();
         let (passes, mut why) = judge_budget(result.cost.total_usd - excluded, budget);
+        let traffic = result.cost.items.iter().filter(|it| it.id.is_none());
+        let traffic_usd: f64 = traffic.map(|it| it.usd).sum();
+        if traffic_usd >= 1.0 {
+            why += &format!(
+                " Of that bill, {} is for network traffic.",
+                format_dollars(traffic_usd)
+            );
+        }
         if excluded > 0.0 {
             why += &format!(
-                " That leaves out about {} for the stateless servers and balancers, which already exist.",
+                " The bill leaves out about {} for the stateless servers and balancers, which already exist.",
                 format_dollars(excluded)
             );
         }
