@@ -13,6 +13,7 @@ const site = await host(staticSite(folder));
 after(site.close);
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
+const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 360, height: 780 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
 const STATIC = `${site.home}interview.html`;
 const SERVED = "interview.html";
@@ -225,7 +226,7 @@ onPage(
     await control(page, "heading", "What to practice").waitFor();
     assert.match(
       await page.locator(".iv-report").innerText(),
-      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last, 18 of 18 checks held.*fixed it after a hint/s,
+      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last of them, 18 of 18 checks held.*fixed it after a hint/s,
     );
     assert.equal(await page.locator(":is(.iv-verdict, .iv-points)").count(), 0, "only a reader gives scores");
     const api = page.locator('[data-dimension="api"]');
@@ -717,6 +718,9 @@ onPage(
     assert.equal(await page.locator(".is-result").count(), 0, "the result must wait for the explanation");
     await answer(page, "It stores three copies.");
     assert.match(await page.locator(".is-result").innerText(), /Wrong.*the answer is "api" at about/s);
+    await page.locator(".iv-board-question").waitFor();
+    assert.ok(await page.locator(".iv-answer-run").isHidden(), "the run would seem to answer the next question");
+    await page.getByRole("button", { name: /^Watch the run/ }).click();
     await page.locator('.iv-answer-run [data-box="api"]', { hasText: /\d{3}% load/ }).waitFor();
     await isAccessible(page);
     await end(page);
@@ -776,6 +780,38 @@ for (const [mode, address] of Object.entries({ "static site": STATIC, "kvorum le
       await end(page);
     },
   );
+
+onPage(
+  "on a laptop, a counterexample's picture, caption and buttons are whole and stay in place at every step",
+  `${SERVED}?scenario=cart&phase=failures`,
+  LAPTOP,
+  async (page) => {
+    await holdSearch(page);
+    await startSearch(page);
+    await page.locator(".iv-results .open-store:not(.is-opening) .wb-playback").waitFor();
+    const measure = () =>
+      page.locator(".iv-results").evaluate((results) => {
+        const parts = [".os-picture > svg", ".wb-playback-top", ".wb-playback-text", ".wb-playback-controls"];
+        const [desk, ...areas] = [results.parentElement, ...parts.map((it) => results.querySelector(it))].map((it) =>
+          it?.getBoundingClientRect(),
+        );
+        const text = results.querySelector(".wb-playback-text");
+        return {
+          edges: areas.flatMap((it) => [it?.top, it?.bottom]).map(Number),
+          room: [Number(desk?.top), Number(desk?.bottom)],
+          isTextWhole: text?.scrollHeight === text?.clientHeight,
+        };
+      });
+    const first = await measure();
+    const [[top, bottom], [, pictureBottom, titleTop]] = [first.room, first.edges];
+    assert.ok(pictureBottom <= titleTop && first.edges.every((it) => top <= it && it <= bottom), JSON.stringify(first));
+    while ((await page.locator(".wb-playback.is-at-end").count()) === 0) {
+      await press(page, "Next step");
+      assert.deepEqual(await measure(), { ...first, isTextWhole: true });
+    }
+    assert.equal(await page.locator(".wb-verdict").innerText(), "The claim fails.");
+  },
+);
 
 test("kvorum learn answers during a search that takes hours, and ending the interview drops that run", async (context) => {
   const { child, link } = await learn({ KVORUM_RANDOM_RUNS: "1000000" });

@@ -24,9 +24,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");
   /** @param {DrillResult["goals"][number]} goal */
   const goalItem = (goal) => {
-    // A goal that two needs share belongs to the one that lists it first.
-    const own = drill.need_goals.findIndex(([first]) => first === goal.id);
-    const need = drill.needs[own >= 0 ? own : drill.need_goals.findIndex((ids) => ids.includes(goal.id))];
+    const need = drill.needs[drill.need_goals.findIndex((ids) => ids.includes(goal.id))];
     const details = goal.status === "met" ? [] : [aside(`The brief says: “${need}”`), aside(goal.detail)];
     const item = marked(goal.status === "met", goal.text, ...details);
     const watch = action("Watch", () => {

@@ -142,11 +142,14 @@ impl Drill {
             need_goals: listed
                 .iter()
                 .map(|&it| {
-                    meanings[it]
-                        .goals
-                        .iter()
-                        .map(|row| row[0].as_str())
-                        .collect()
+                    // A goal that two needs share belongs to the one that lists it first, and fails only that one.
+                    let goals = meanings[it].goals.iter().map(|row| row[0].as_str());
+                    let is_first_of_a_need =
+                        |id: &str| meanings.iter().any(|it| it.goals[0][0] == id);
+                    let own = goals
+                        .enumerate()
+                        .filter(|&(at, id)| at == 0 || !is_first_of_a_need(id));
+                    own.map(|it| it.1).collect()
                 })
                 .collect(),
             store: model.id().to_owned(),

@@ -317,6 +317,17 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
             {
                 notes.push(format!("Not added: '{entry}'. {note}"));
             }
+            PartLookup::Unclear { nearest }
+                if entries.len() > 1 && !entry.is_empty() && !entry.contains('=') =>
+            {
+                let guess = nearest
+                    .first()
+                    .map(|it| format!(" Did you mean {}?", it.title));
+                notes.push(format!(
+                    "Not added: '{entry}', which Kvorum doesn't know.{}",
+                    guess.unwrap_or_default()
+                ));
+            }
             _ => parts.push(entry),
         }
     }
@@ -416,7 +427,7 @@ mod tests {
         let reply = add_part(&StoreRequest {
             text: "arrows = ['users -> db']\n[boxes]\nusers = { kind = 'client' }\ndb = { parts = ['hash ring'] }".to_owned(),
             store: "db".to_owned(),
-            name: "3 replicas, load shedding, WAL, 57 nodes".to_owned(),
+            name: "3 replicas, load shedding, WAL, newest timestamp wins, W=2 R=1, 57 nodes".to_owned(),
             value: String::new(),
         });
         let message = reply.unwrap().message;
@@ -424,6 +435,8 @@ mod tests {
             "Write-ahead log",
             "Replication",
             "Not added: 'load shedding'",
+            "Not added: 'newest timestamp wins', which Kvorum doesn't know. Did you mean Last write wins?",
+            "Quorums",
             "is now 57.",
         ] {
             assert!(message.contains(said), "{message}");

@@ -102,9 +102,7 @@ pub(crate) fn test_under_load(
                 claim.scope > kvorum_design::internal::ClaimScope::Healthy || is_spike(it, graph)
             };
             let mut result = run(&keeps_event, &|it| {
-                judge_each(it, &|name, metrics| {
-                    judge_latency(name, metrics, "At p99", limit)
-                })
+                judge_each(it, &|name, metrics| judge_latency(name, metrics, "", limit))
             });
             if let (ClaimStatus::Held, Some(run)) = (result.status, &result.example) {
                 result.summary = format!("{} {}", run.why, result.summary);
@@ -243,7 +241,7 @@ fn judge_backlogs(
     (why.is_none(), why.unwrap_or_default())
 }
 
-/// Says whether an operation's p99 is below a limit in seconds, and why.
+/// Says whether an operation's p99 is below a limit in seconds, and why. `when` is empty, or a phrase after a space.
 #[must_use]
 pub fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: f64) -> LoadVerdict {
     let (error_ratio, limit_text) = (metrics.error_ratio, format_seconds(limit));
@@ -251,14 +249,14 @@ pub fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: f64) 
         Some(p99_ms) if error_ratio <= P99_ERROR_RATIO_MAX => (
             p99_ms < limit * 1e3,
             format!(
-                "{when}, {name} takes {}, and the limit is {limit_text}.",
+                "At p99{when}, {name} takes {}, and the limit is {limit_text}.",
                 format_latency(p99_ms)
             ),
         ),
         _ => (
             false,
             format!(
-                "{:.0}% of the {name} requests fail, so fewer than 99% are served within {limit_text}.",
+                "{:.0}% of the {name} requests fail{when}, so fewer than 99% are served within {limit_text}.",
                 100.0 * error_ratio
             ),
         ),

@@ -2,6 +2,7 @@
 
 use super::BoardQuestion;
 use crate::estimates::parse_estimate;
+use crate::facts::figures::round_to_two_significant_digits;
 use crate::requirements::format_request_rate;
 
 /// A rate is right within this factor in each direction, like the capacity estimates.
@@ -105,7 +106,9 @@ impl BoardQuestion {
         let chosen = answer.choice.and_then(|it| self.options.get(it));
         let choice = f64::from(chosen.is_some_and(|it| it.is_right));
         self.rate.map_or(choice, |actual| {
-            let close = actual / RATE_FACTOR_MAX..=actual * RATE_FACTOR_MAX;
+            // The candidate sees the rate rounded, so both the exact and the rounded one count.
+            let shown = round_to_two_significant_digits(actual);
+            let close = actual.min(shown) / RATE_FACTOR_MAX..=actual.max(shown) * RATE_FACTOR_MAX;
             choice.midpoint(f64::from(
                 answer.rate.is_some_and(|it| close.contains(&(it as f64))),
             ))

@@ -98,7 +98,7 @@ pub(super) fn find_affordable_saving(
         .options
         .sort_by_key(|it| hash64(it.text.as_bytes()));
     question.options.push(option(
-        "None, because each one breaks a requirement",
+        "None, because a requirement would fail",
         !has_affordable,
     ));
     question.why = results.join(" ");

@@ -15,14 +15,11 @@ pub(super) fn split_words(text: &str) -> Vec<String> {
         .replace(" -", " , ")
         .replace(['(', ')', '—', '–'], " , ");
     let text = text.replace('&', " and ").replace('%', " percent ");
-    // Before a W or an operator, an R is the read quorum.
-    let is_gap = |it: char| !it.is_alphanumeric() && !"#,'’".contains(it);
+    // Beside a W, or before an operator, an R is the read quorum.
+    let mut pieces = text.split(|it: char| !it.is_alphanumeric() && it != '/');
     let mut after_r = text.split('r').skip(1);
-    let has_quorums = after_r.any(|it| {
-        it.strip_prefix(is_gap)
-            .is_some_and(|it| it.starts_with('w'))
-            || it.trim_start().starts_with(['=', '+', '<', '>'])
-    });
+    let has_quorums = pieces.any(|it| matches!(it, "w" | "r/w"))
+        || after_r.any(|it| it.trim_start().starts_with(['=', '+', '<', '>']));
     let tokenizer = Tokenizer {
         joiners: NUMBER,
         marks: ",",

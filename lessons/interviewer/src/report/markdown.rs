@@ -60,7 +60,11 @@ pub fn markdown(session: &Session) -> String {
             escape_paragraphs(review.model_answer.trim())
         );
     }
-    page + "\n## Transcript\n" + &render_transcript(session)
+    page += "\n## Transcript\n";
+    if session.rules().reports_facts && !session.is_held_by_assistant() {
+        page += "\nKvorum doesn't correct spoken answers, so an answer that drew no objection can still be wrong.\n";
+    }
+    page + &render_transcript(session)
 }
 
 fn render_paragraph(text: &str) -> String {

@@ -220,6 +220,7 @@ fn an_answer_that_opens_like_a_question_gets_no_reply() {
         "So confirm the write after two replicas have it.",
         "R + W > N with strict quorums.",
         "R = 2 and W = 2.",
+        "Quorum. R plus W greater than N.",
     ] {
         assert_eq!(ask("kv", answer, &later), Clarified::default(), "{answer}");
     }

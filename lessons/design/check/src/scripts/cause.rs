@@ -46,7 +46,7 @@ pub(super) fn explain_script_run(
     Some(match (check.guarantee, read_count) {
         (Available(_), _) if copies == 1 => format!("{name} keeps only one copy"),
         (Available(served), _) => return explain_outage(store, check, hit, served),
-        (Latency(_), _) if !operation.is_read() && merges && store.conflict() == "siblings" => {
+        (Latency(_), _) if !operation.is_read() && operation.effect != OperationEffect::Put && merges && store.conflict() == "siblings" => {
             format!("{waits}, after a read of the versions that it replaces")
         }
         (Latency(_), _) => return replicas_counted(store, check.operation).map(|_| waits),
@@ -132,17 +132,15 @@ fn explain_outage(
         (StoreArchitecture::Primary, _) | (_, Some(_)) => counted,
         _ => Some(copies / 2 + 1),
     };
-    // Fallback nodes can take a tombstone, but not answer the read before it.
-    let reads_first = store.options.sloppy
-        && operation.effect == OperationEffect::Delete
-        && store.conflict() == "siblings";
-    let step = match reads_first {
-        true => " first reads the versions that it replaces, which",
+    let caveat = match store.options.sloppy && operation.is_read() {
+        true => {
+            ". Fallback nodes only accept writes here. Dynamo also reads from them, although they may not have the key"
+        }
         false => "",
     };
     match rule.filter(|it| reached < *it) {
         Some(needed) => Some(format!(
-            "each {}{step} needs {needed} of the {copies} replicas, and {contact} can reach {}",
+            "each {} needs {needed} of the {copies} replicas, and {contact} can reach {}{caveat}",
             operation.name,
             if reached == 0 {
                 "none".to_owned()

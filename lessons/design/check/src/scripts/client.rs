@@ -61,6 +61,24 @@ impl DesignFixture<'_> {
         Ok(Some(result))
     }
 
+    /// Returns whether an operation deletes a whole key from a store that keeps siblings.
+    pub(super) fn deletes_with_context(&self, operation: &GraphOperation) -> bool {
+        operation.effect == OperationEffect::Delete
+            && self.design.merge_style() == MergeStyle::Versions
+            && self
+                .design
+                .operation_of_kind(OperationEffect::Add)
+                .is_none()
+            && !self.design.splits_item_across_keys()
+    }
+
+    /// Reads the key, and keeps its context under the client's name.
+    pub(super) fn read_for_context(&mut self, side: Client) -> Result<StepResult, ScriptError> {
+        let (via, name) = (self.via_clause(side), self.client_name(side));
+        let line = format!("get {}{via} as ${name}", self.design.data.key);
+        self.play.run_request(&line)
+    }
+
     /// Returns whether a client can still write after its read failed, by creating a sibling.
     fn can_write_without_read(&self, kind: OperationEffect) -> bool {
         self.design.merge_style() == MergeStyle::Versions && kind != OperationEffect::Take
@@ -93,7 +111,11 @@ impl DesignFixture<'_> {
             }
             (OperationEffect::Delete, MergeStyle::Items) => format!("remove {key} {word}"),
             (OperationEffect::Delete, MergeStyle::Fields) => format!("unset {key} {word}"),
-            (OperationEffect::Delete, _) if seen.is_none() => delete,
+            (OperationEffect::Delete, _)
+                if seen.is_none() || self.deletes_with_context(operation) =>
+            {
+                delete
+            }
             (OperationEffect::Count, MergeStyle::Counter | MergeStyle::Agreed) => {
                 format!("incr {key}")
             }

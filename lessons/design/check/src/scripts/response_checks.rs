@@ -15,6 +15,7 @@ use super::data_checks::unacknowledged_output;
 use super::fault::format_duration;
 use super::fixture::{Client, DesignFixture};
 use super::run_spec::FaultTiming;
+use super::writes::MergeStyle;
 
 /// The longest that a client waits before it tries again to acquire a resource. It is shorter than any lease.
 const ACQUIRE_DELAY_MAX: Duration = Duration::from_secs(5);
@@ -27,9 +28,19 @@ impl DesignFixture<'_> {
         operation: &GraphOperation,
         is_covered: &dyn Fn(&Self, Client) -> bool,
     ) -> Result<RunOutput, ScriptError> {
-        if operation.effect == OperationEffect::Read {
+        // A delete of siblings is a write like a put, once its client has the context from an earlier read.
+        let needs_context = self.deletes_with_context(operation);
+        if operation.effect == OperationEffect::Read || needs_context {
             self.write_initial_value()?;
         }
+        let mut earlier = Vec::new();
+        for side in Client::BOTH.into_iter().filter(|_| needs_context) {
+            earlier.push(self.read_for_context(side)?);
+        }
+        let send = |fixture: &mut Self, side: Client, want| match earlier.get(side as usize) {
+            Some(seen) => fixture.write_after_read(Some(seen), operation, "", side, want),
+            None => fixture.run_operation(operation, side, want),
+        };
         self.inject_fault()?;
         let mut observed =
             RunOutput::Nothing("No client could reach a majority of the nodes.".to_owned());
@@ -40,7 +51,7 @@ impl DesignFixture<'_> {
             if !is_covered(self, side) {
                 continue;
             }
-            if store_was_available(&self.run_operation(operation, side, WantedAnswer::Any)?) {
+            if store_was_available(&send(self, side, WantedAnswer::Any)?) {
                 if matches!(observed, RunOutput::Nothing(_)) {
                     observed = RunOutput::Tested("Every request was served.".to_owned());
                 }
@@ -48,7 +59,7 @@ impl DesignFixture<'_> {
             }
             self.wait(self.retry_delay())?;
             self.avoid_unhealthy_node(side);
-            let told = self.run_operation(operation, side, WantedAnswer::Success)?;
+            let told = send(self, side, WantedAnswer::Success)?;
             if !store_was_available(&told) {
                 let cause = match told.error_code() {
                     Some(Code::InvalidArgument) => "because its zone has no replica of the key",
@@ -203,8 +214,8 @@ impl DesignFixture<'_> {
         })
     }
 
-    /// Returns an operation's latency, including any preceding read, and whether it is below `under`. Returns `None` if
-    /// the operation was rejected.
+    /// Returns an operation's latency, including any read that it consists of, and whether it is below `under`. Returns
+    /// `None` if the operation was rejected.
     pub fn measure_latency(
         &mut self,
         operation: &GraphOperation,
@@ -215,7 +226,11 @@ impl DesignFixture<'_> {
         if !is_success(&self.run_operation(operation, side, WantedAnswer::Any)?) {
             return Ok(None);
         }
-        let took = self.cluster().now().since(begun);
+        // The get that fetches a put's context is a request of its own, with its own target.
+        let took = match (operation.effect, self.design.merge_style()) {
+            (OperationEffect::Put, MergeStyle::Versions) => self.play.last_latency(),
+            _ => self.cluster().now().since(begun),
+        };
         let Some(under) = under else {
             return Ok(Some((took, true)));
         };

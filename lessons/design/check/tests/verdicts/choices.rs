@@ -55,7 +55,7 @@ fn each_flaw_of_a_store_gets_its_own_name() {
         ("architecture = 'raft', read = 'follower'", fresh, "Reading from followers"),
         ("replication = 5, write = 5", "put is highly available", "Waiting for every replica"),
         ("nodes = 9, replication = 5, write = 4", "put is highly available", "Waiting for more than a majority"),
-        ("conflict = 'siblings', tombstones = false", fresh, "Deleting without tombstones that last"),
+        ("conflict = 'siblings', tombstones = false", "no stale reads", "The lack of lasting tombstones"),
         ("architecture = 'raft', zones = 1", "highly available", "Placing replicas in the same zone"),
         ("parts = []", "the store survives a power failure", "Acknowledging writes from memory"),
         ("parts = ['write-ahead log']", "the store survives a dead disk", "Keeping only one copy"),

@@ -104,6 +104,13 @@ impl PartList {
                 "a list can have {UNKNOWN_ENTRIES_MAX} entries that aren't known parts; name one part in each entry"
             ));
         }
+        // A wording such as "read index" takes out a part that only a bundle brought.
+        list.parts.retain(|part| {
+            let mut bare = part.bare.iter();
+            let is_off =
+                bare.len() > 0 && bare.all(|(name, it)| list.implied.get(name) == Some(it));
+            !is_off || list.named.contains(part)
+        });
         list.insert_stand_ins();
         let find_meant = |part: &'static PartSpec, known: &[&'static PartSpec]| {
             let mut known = known.iter().copied();

@@ -83,7 +83,7 @@ pub struct PartSpec {
     pub(super) idle_for_plain_values: Option<String>,
     pub(super) replaces: Vec<PartRule>,
     pub(super) excludes: Vec<PartRule>,
-    bare: WrittenSettings,
+    pub(super) bare: WrittenSettings,
     pub sets: WrittenSettings,
     pub(super) sets_with: BTreeMap<String, WrittenSettings>,
     pub(super) sets_for_counts: WrittenSettings,

@@ -208,3 +208,13 @@ fn a_store_with_one_copy_names_the_parts_that_need_replicas() {
     }
     assert_eq!(notes("'hash ring', '3 replicas', 'Merkle trees'"), "");
 }
+
+#[test]
+fn read_index_takes_the_leases_out_of_a_preset() {
+    let has_leases =
+        |parts: &str| names(&drawing(&format!("parts = [{parts}]"))).contains("leases");
+    assert!(has_leases("'a Raft group per partition'"));
+    assert!(!has_leases(
+        "'a Raft group per partition', 'ReadIndex reads'"
+    ));
+}

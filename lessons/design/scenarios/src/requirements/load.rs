@@ -136,7 +136,7 @@ impl LoadCase {
             ),
             Self::HotKey => (
                 "hot-key",
-                "One key gets a large part of the peak load.",
+                "One key is far more popular than the rest, at the peak load.",
                 "5s",
             ),
             Self::RegionDown => ("region", "A region goes down at the peak.", "60s"),
@@ -270,10 +270,10 @@ pub(super) fn test_latency(
         ) {
             (None, _) => (false, format!("No client can send a {name} request.")),
             (Some(it), LoadCase::Peak | LoadCase::HotKey) => {
-                judge_latency(name, &it.overall, "At p99", limit)
+                judge_latency(name, &it.overall, "", limit)
             }
             // A p99 describes the steady state, and not the moment of a failover.
-            (Some(it), _) => judge_latency(name, &it.settled, "At p99 after the failover", limit),
+            (Some(it), _) => judge_latency(name, &it.settled, " after the failover", limit),
         });
         if finding.status != ClaimStatus::Held {
             break;
