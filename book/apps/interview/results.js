@@ -57,7 +57,8 @@
 
     /** @param {InterviewClaim} claim */
     const play = async (claim) => {
-      const why = app.nameNodes(claim.why, claim.store_steps);
+      // A failure's card, below the picture, gives its cause.
+      const why = claim.held ? app.nameNodes(claim.why, claim.store_steps) : "";
       return (await mounted?.board)?.play({ ...claim, why, steps: claim.store_steps ?? claim.steps });
     };
 

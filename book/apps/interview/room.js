@@ -322,6 +322,12 @@
       await playAnswer(run).catch(room.fail);
       answerView.scrollIntoView({ block: "nearest" });
     };
+    const clearAnswer = () => {
+      if (answerTab.hidden) return;
+      answerTab.hidden = true;
+      playAnswer();
+      room.showView("board");
+    };
 
     const desk = div("iv-desk");
     const clock = app.clock(signal);
@@ -446,15 +452,14 @@
       showSaved();
 
       const runs = app.runs(interview).length;
+      const asksAboutDesign = step.kind === "ask" && !!step.board;
+      if (asksAboutDesign && !turn.startsWith(turnOf(interview))) clearAnswer();
       for (const line of said.slice(lineCount)) {
-        if (line?.who === "phase" && !answerTab.hidden) {
-          answerTab.hidden = true;
-          playAnswer();
-          room.showView("board");
-        }
+        if (line?.who === "phase") clearAnswer();
         if (line?.who !== "interviewer" || line.credit === undefined) continue;
-        // A phone has no room for both, so there the run waits for its button.
-        if (line.run && !jump.offsetParent) watch(line.run);
+        // The run waits for its button on a phone, which has no room for both, and beside the next question about the
+        // design, which it would seem to answer.
+        if (line.run && !jump.offsetParent && !asksAboutDesign) watch(line.run);
         else room.showView("board");
       }
       showTabs();

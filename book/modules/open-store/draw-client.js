@@ -91,7 +91,7 @@ export function drawClient(drawing) {
 /** A narrow picture lists the writes above the client. @param {StoreDrawing} drawing */
 export function drawClientBadge(drawing) {
   const [badge, { client, isNarrow }] = [badgeAt(drawing, "client"), drawing.plan];
-  return badge ? drawBadge(badge, client, isNarrow ? ["below", "above", "right"] : ["above", "right"], true) : "";
+  return badge ? drawBadge(badge, client, isNarrow ? ["below", "above", "right"] : ["above", "right"], "left") : "";
 }
 
 /** Draws the client's way into the store, with the box that chooses its node if the step asks for that. @param {StoreDrawing} drawing */

@@ -183,9 +183,11 @@ function drawLimit({ step, isPartitioned, plan, sight }) {
  * @param {StorePlan} plan @param {Pick<StepBadge, "text" | "tone">} badge @param {StoreSeat[]} seats */
 function drawNodeBadge(plan, badge, seats) {
   const box = around(seats);
-  const isBelow = plan.kind === "groups" || (plan.kind === "ring" && center(box).y >= plan.middle.y);
+  // A centered badge leaves room for the zone's title, which is on the same line.
+  if (plan.kind === "groups") return drawBadge(badge, box, ["below", "above", "right", "left"], "middle");
   // Below a row of slots, a badge would look like that of the next row.
   if (plan.kind === "slots") return drawBadge(badge, box, ["above", "right", "left"]);
+  const isBelow = center(box).y >= plan.middle.y;
   return drawBadge(badge, box, isBelow ? ["below", "above", "right", "left"] : ["above", "below", "right", "left"]);
 }
 

@@ -173,10 +173,13 @@ export async function mountStore(options) {
       const run = await recordRequirement(result, requirement).catch(fail);
       const other = text && (await callBoard("describe-store", { text, store: id }).catch(fail));
       if (!run || turn !== turns) return;
-      // A figure has no cause to add, and the list of requirements may be out of sight.
-      if (result.status === "fell" && result.summary === result.steps.at(-1)?.caption)
-        run.labels.verdict = `That fails the requirement “${requirement.title}”.`;
       if (prefersStill()) recallEvent(run, result, requirement.id);
+      const last = result.steps.at(-1);
+      // A figure has no cause to add, and the list of requirements may be out of sight.
+      if (result.status === "fell" && result.summary === last?.caption) {
+        run.labels.verdict = `That fails the requirement “${requirement.title}”.`;
+        if (last.gauge) run.labels.why = "";
+      }
       clear();
       playback = playOnPicture(picture, other ? { ...other, heading: OTHER_NAME } : resting.store, run, rest);
       bottom.append(playback.box);

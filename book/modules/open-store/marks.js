@@ -21,15 +21,16 @@ export function label(text, x, y, className = "", width = Infinity) {
 export const badgeAt = ({ step }, place) => step.badges?.find((it) => it.place === place);
 
 /**
- * Draws a badge on an edge of a box. It prefers the earlier of `sides`, and the right end of an edge unless `startsLeft`.
+ * Draws a badge on an edge of a box. It prefers the earlier of `sides`, and the place on an edge that `align` names.
  * @param {Pick<StepBadge, "text" | "tone">} badge @param {BoardRect} box @param {BadgeSide[]} sides
+ * @param {"left" | "middle" | "right"} align
  */
-export function drawBadge({ text, tone }, box, sides, startsLeft = false) {
+export function drawBadge({ text, tone }, box, sides, align = "right") {
   const size = pillSize(text);
   const [right, bottom] = [box.x + box.width, box.y + box.height];
-  const ends = [right - size.width, box.x];
+  const aligned = { right: right - size.width, left: box.x, middle: box.x + (box.width - size.width) / 2 };
   // The last two overhang the box, and keep only their end on it.
-  const xs = [...(startsLeft ? ends.reverse() : ends), (ends[0] + ends[1]) / 2, right - 44, box.x + 44 - size.width];
+  const xs = [aligned[align], ...Object.values(aligned), right - 44, box.x + 44 - size.width];
   const ys = [box.y + (box.height - size.height) / 2, box.y, bottom - size.height];
   /** Each edge has a second row, for the badges of neighbors that are narrower than those. @param {number} row */
   const placesIn = (row) => {
