@@ -22,11 +22,12 @@ const COMMON = { stepped: true, serviceWorkers: "block" };
 const PHONE = { ...COMMON, viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const LAPTOP = { ...COMMON, viewport: { width: 1366, height: 650 } };
 
-/** Asserts that the reader can see the middle of an element without scrolling. */
+/** Asserts that the reader can see the middle of an element, or of each line of an inline one, without scrolling. */
 const isInView = async (locator) => {
   const isOnTop = await locator.first().evaluate((it) => {
-    const { x, y, width, height } = it.getBoundingClientRect();
-    return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    const areas = [...it.getClientRects()].filter(({ width }) => width > 0);
+    const isOwn = ({ x, y, width, height }) => it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    return areas.length > 0 && areas.every(isOwn);
   });
   assert.ok(isOnTop, `${locator} is hidden`);
 };
