@@ -86,7 +86,10 @@
     list.append(...listItems(labels));
     const [guide, missing] = {
       multiple: [`Select all that apply. There are ${inputs.length} options.`, "Choose at least one answer first."],
-      ordering: [`Select all ${inputs.length} items in order. Select one again to undo.`, "Select all the items in order first."],
+      ordering: [
+        `Select all ${inputs.length} items in order. Select one again to undo.`,
+        "Select all the items in order first.",
+      ],
     }[kind] ?? ["", "Choose an answer first."];
     return {
       box: element("div", {}, guide && element("p", { className: "guide" }, guide), list),

@@ -186,9 +186,7 @@ fn describe_conflict_resolution(conflict: &str) -> &'static str {
         "lww-wall" => "it keeps the version with the later wall-clock timestamp",
         "merge" => "it returns the union of their items",
         "cas" => "there are no conflicts, because every change goes through consensus",
-        "siblings" => {
-            "it returns the newer version, or both as siblings to merge if they are concurrent"
-        }
+        "siblings" => "it returns the newer version, or both as siblings if they are concurrent",
         "register" => "it keeps the value that was set later",
         _ => "it merges them using the CRDT's merge rule",
     }

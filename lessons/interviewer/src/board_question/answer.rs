@@ -147,7 +147,7 @@ impl BoardQuestion {
                 match others.is_empty() || rate.is_empty() {
                     true => format!("You were right: \"{text}\"{rate}.{margin}{others}"),
                     false => format!(
-                        "Your answer counts: \"{text}\".{others} The first of them saturates{rate}.{margin}"
+                        "You were right: \"{text}\" is among the first to saturate.{others} The first of them saturates{rate}.{margin}"
                     ),
                 }
             }

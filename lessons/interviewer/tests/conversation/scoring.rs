@@ -49,9 +49,9 @@ fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     assert!(!candidate.session.transcript.events().any(offers_topics));
     let fixes = next_fixes(&candidate.session);
     assert!(
-        fixes
-            .iter()
-            .any(|it| it.evidence.starts_with("Keeping only one copy caused all")),
+        fixes.iter().any(|it| it
+            .evidence
+            .starts_with("Keeping only one copy was one cause of all")),
         "{fixes:#?}"
     );
 }

@@ -185,8 +185,9 @@ fn a_replica_that_stays_behind_names_the_missing_repair() {
 
 #[test]
 fn a_sloppy_store_accepts_a_delete_wherever_it_accepts_a_put() {
-    let store = "db = { kind = 'store', nodes = 12, sloppy = true, conflict = 'siblings', zoneaware = false, write = 3, read = 1 }";
-    let graph = design("users -> db", store);
+    let graph = crate::store_with_deletes(
+        "nodes = 12, sloppy = true, conflict = 'siblings', zoneaware = false, write = 3, read = 1",
+    );
     for claim in [
         "no put is refused by the majority",
         "no delete is refused by the majority",

@@ -55,7 +55,6 @@ fn each_flaw_of_a_store_gets_its_own_name() {
         ("architecture = 'raft', read = 'follower'", fresh, "Reading from followers"),
         ("replication = 5, write = 5", "put is highly available", "Waiting for every replica"),
         ("nodes = 9, replication = 5, write = 4", "put is highly available", "Waiting for more than a majority"),
-        ("conflict = 'siblings', tombstones = false", "no stale reads", "The lack of lasting tombstones"),
         ("architecture = 'raft', zones = 1", "highly available", "Placing replicas in the same zone"),
         ("parts = []", "the store survives a power failure", "Acknowledging writes from memory"),
         ("parts = ['write-ahead log']", "the store survives a dead disk", "Keeping only one copy"),
@@ -147,4 +146,11 @@ fn every_row_names_real_settings_and_is_of_use() {
         assert_eq!(is_worded, !choice.harms.is_empty(), "{choice:?}");
         assert!(choice.condition.is_empty() || choice.safe.contains_key(&choice.setting));
     }
+}
+
+#[test]
+fn a_read_that_misses_a_delete_is_blamed_on_missing_tombstones() {
+    let graph = crate::store_with_deletes("conflict = 'siblings', tombstones = false");
+    let (_, cause) = explain(&graph, "no stale reads");
+    assert_eq!(cause.choice.name, "The lack of lasting tombstones");
 }

@@ -28,6 +28,15 @@ use generator::design_with;
 use kvorum_design::internal::{DesignGraph, SystemClaim};
 use kvorum_design_check::internal::{CheckContext, CheckResult, check};
 
+/// Returns a design of one store, whose clients also delete.
+fn store_with_deletes(settings: &str) -> DesignGraph {
+    design_with(
+        "users -> db",
+        &format!("db = {{ kind = 'store', {settings} }}"),
+        "operations = { get.kind = 'read', put.kind = 'put', delete.kind = 'delete' }",
+    )
+}
+
 /// Builds a design from arrows that are separated by semicolons. A box without an entry has its ID as its kind.
 fn design(arrows: &str, boxes: &str) -> DesignGraph {
     design_with(arrows, boxes, "")

@@ -136,7 +136,7 @@ impl LoadCase {
             ),
             Self::HotKey => (
                 "hot-key",
-                "One key is far more popular than the rest, at the peak load.",
+                "One key gets far more of the peak load than any other.",
                 "5s",
             ),
             Self::RegionDown => ("region", "A region goes down at the peak.", "60s"),
