@@ -95,6 +95,8 @@ async function answerEveryLab() {
     }
     await waitFor(".lab-picture :is(.node, .service-card, svg)");
     // A picture that was hidden while the window changed its size places its nodes again before it is painted.
+    // A frame calls resize observers after its animation callbacks, so their work is only complete in the second frame.
+    await nextFrame();
     await nextFrame();
     const choices = all(".lab-choice").sort((a, b) => b.textContent.length - a.textContent.length);
 
