@@ -49,6 +49,10 @@ impl Cost {
             let store = design.store()?.scripted();
             let mut fixture =
                 DesignFixture::without_fault(store, &operation.name, TraceKeep::Nothing).ok()?;
+            // A read of an empty cluster would find no value, and would also have to get the leader its first lease.
+            if store.operation(&operation.name).is_read() {
+                fixture.write_initial_value().ok()?;
+            }
             let (took, _) = fixture
                 .measure_latency(store.operation(&operation.name), Client::Near, None)
                 .ok()??;

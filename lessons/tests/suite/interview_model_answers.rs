@@ -193,6 +193,15 @@ fn every_model_answer_has_the_estimated_number_of_nodes() {
 }
 
 #[test]
+fn a_read_with_a_lease_costs_no_round_trip() {
+    let text = "arrows = [{ from = 'users', to = 'db' }]\n[boxes]\nusers = { kind = 'client' }\n\
+        db = { parts = ['wal', 'raft', 'replication', 'zones', 'leases'], nodes = 6 }";
+    let design = Design::read_for(scenario::find("kv").unwrap(), text).unwrap();
+    let took = BTreeMap::from_iter(Cost::for_design(&design).took);
+    assert!(took["get"] * 10 < took["put"], "{took:?}");
+}
+
+#[test]
 fn a_checkout_that_reads_every_replica_fails_when_a_node_or_zone_is_down() {
     let design = reference("cart").replace("checkout = 2", "checkout = 'all'");
     for fault in ["node", "zone"] {

@@ -410,7 +410,10 @@ impl InterviewDialog<'_> {
             self.write("\n")?;
             self.print_styled(
                 ASIDE,
-                &format!("Costs without any load or failure: {}.", costs.join(", ")),
+                &format!(
+                    "Costs: {}. Each latency is for one request to an idle, healthy cluster, without the client's own round trip.",
+                    costs.join(", ")
+                ),
             )?;
         }
         self.print_changes(run.changes)

@@ -349,7 +349,7 @@ impl FactSheet {
     }
 
     /// Replies to a brief message that has no question. After the requirements phase, it's an answer, and only an
-    /// assumption gets a reply.
+    /// assumption gets a reply. From the deep dive on, an assumption explains a design that already exists, so it gets none.
     fn respond_to_statement(
         &'static self,
         text: &str,
@@ -359,7 +359,8 @@ impl FactSheet {
         let mut clarified = Clarified::default();
         let is_clarifying = asked_in.phase == Phase::Requirements;
         // A statement such as "if a zone fails, we reject writes" describes a design.
-        if (!is_clarifying || words[0] == "if") && !is_brief_assumption(words) {
+        let is_assuming = asked_in.phase < Phase::DeepDive && is_brief_assumption(words);
+        if (!is_clarifying || words[0] == "if") && !is_assuming {
             return clarified;
         }
         let ranking = self.rank_topics(words);

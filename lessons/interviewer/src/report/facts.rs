@@ -178,7 +178,10 @@ pub(super) fn describe_questions(session: &Session) -> Option<ReportSection> {
     let topics = answered_topics(session)?;
     let mut sentences = vec![match topics.is_empty() {
         true => "You got no answers about the requirements.".to_owned(),
-        false => format!("You got answers about: {}.", topics.join("; ")),
+        false => format!(
+            "Your questions and assumptions got answers about: {}.",
+            topics.join("; ")
+        ),
     }];
     sentences.extend(describe_unasked(session));
     Some(ReportSection {

@@ -49,6 +49,10 @@ pub(super) fn explain_script_run(
         (Latency(_), _) if !operation.is_read() && operation.effect != OperationEffect::Put && merges && store.conflict() == "siblings" => {
             format!("{waits}, after a read of the versions that it replaces")
         }
+        (Latency(_), _) if options.sloppy && !operation.is_read() && copies > 1 && count == copies => format!(
+            "the fault strikes every replica of the key, and each {} waits for them before it turns to fallback nodes",
+            operation.name
+        ),
         (Latency(_), _) => return replicas_counted(store, check.operation).map(|_| waits),
         (MinorityRejects, _) if options.sloppy => "fallback nodes count toward a quorum".to_owned(),
         (MinorityRejects, _) => format!("{waits}, even on a minority side"),

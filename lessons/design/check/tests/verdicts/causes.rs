@@ -196,3 +196,13 @@ fn a_sloppy_store_accepts_a_delete_wherever_it_accepts_a_put() {
         assert_eq!(result.status, ClaimStatus::Held, "{}", explain(&result));
     }
 }
+
+#[test]
+fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
+    assert_causes(&[(
+        "p99 put under 20ms",
+        "nodes = 12, sloppy = true, zoneaware = false",
+        "strikes every replica of the key",
+        "waits for 2 of the 3",
+    )]);
+}
