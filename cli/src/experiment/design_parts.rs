@@ -28,9 +28,9 @@ pub(super) fn print_parts(graph: &DesignGraph, terminal: &mut Terminal) -> Resul
         {
             let lead = format!("   {:TITLE_COLUMNS$}", part.title);
             if idle.is_some() {
-                terminal.print_beside(&lead, ASIDE, "Has nothing to do. See the note below.")?;
+                terminal.print_beside(&lead, ASIDE, "Has nothing to do. A note says why.")?;
             } else if let Some(entry) = stands_in_for {
-                let text = format!("Runs for '{entry:.60}'. See the note below.");
+                let text = format!("Runs for '{entry:.60}'. A note says why.");
                 terminal.print_beside(&lead, ASIDE, &text)?;
             } else {
                 terminal.print_beside(&lead, Style::new(), &part.purpose)?;

@@ -360,6 +360,19 @@ fn a_counterexample_explains_its_disks_and_its_failing_line() {
 }
 
 #[test]
+fn a_later_run_keeps_the_counterexamples_of_an_earlier_one() {
+    let place = Place::new();
+    let design = "scenario = 'cache'\narchitecture = 'primary'\nnodes = 6\ndurability = 'memory'\n";
+    let design = place.write("design.toml", design);
+    let design = design.to_str().unwrap();
+    let args = ["interview", "--phase", "failures", "--design", design];
+    let ran = place.feed(&args, &"\n".repeat(40));
+    let (_, after_twist) = ran.out.split_once("Now a requirement changes").unwrap();
+    assert!(after_twist.contains("fell-"), "{ran:#?}");
+    assert_eq!(ran.out.matches("fell-1.").count(), 1, "{ran:#?}");
+}
+
+#[test]
 fn self_assessment_says_who_said_what() {
     let place = Place::new();
     let args = ["interview", "--phase", "api", "--scenario", "cart"];

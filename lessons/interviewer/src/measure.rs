@@ -4,7 +4,7 @@ use kvorum::base::time::Pretty;
 use kvorum_design::internal::format_count;
 use kvorum_design_check::internal::{CounterexampleStep, counterexample_steps};
 use kvorum_design_scenarios::internal::methods::*;
-use kvorum_estimator::format_quantity;
+use kvorum_estimator::{Catalog, format_quantity};
 use serde::{Deserialize, Serialize};
 
 use super::board_question::monthly_cost_usd;
@@ -382,6 +382,10 @@ fn to_search_record(finding: ClaimFinding) -> ClaimSearchRecord {
 }
 
 fn cost_rows(session: &Session, design: &Design) -> Vec<CostRow> {
+    // The figures would describe the store that runs, and not the one that the candidate meant.
+    if (design.to_graph(Catalog::built_in())).is_ok_and(|it| it.runs_another_store()) {
+        return Vec::new();
+    }
     let mut design = design.clone();
     // A twist can raise the traffic.
     design.load.requests_a_day *=

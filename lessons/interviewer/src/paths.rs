@@ -121,7 +121,12 @@ fn read_agreement(text: &str) -> Option<bool> {
         |stems: &[String], words| facts::word_stems(words).iter().any(|it| stems.contains(it));
     match said.split_at_checked(1) {
         None => Some(true),
-        Some((first, rest)) if has(first, AGREEING) => Some(!is_qualified(rest)),
+        Some((first, rest)) if has(first, AGREEING) && !is_qualified(rest) => Some(true),
+        // A "but" in a later sentence may be about something else.
+        Some((first, _)) if has(first, AGREEING) => {
+            let opening = text.split(['.', '!']).next().unwrap_or_default();
+            is_qualified(&facts::word_stems(opening)).then_some(false)
+        }
         _ if has(&said, OBJECTING) => Some(false),
         _ => has(&said, AGREEING).then_some(true),
     }

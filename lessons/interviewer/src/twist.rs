@@ -164,7 +164,7 @@ impl Session {
                 "Change your design, or keep it as it is. I'll then test it against the new requirements."
             }
             false if self.is_fixing_alone() => {
-                "You can change your design and I'll test it again, or you can keep it as it is. Ask for a hint to see a fix."
+                "You can change your design and I'll test it again, or you can keep it as it is. Ask for a hint, and I'll show any fix that I found."
             }
             false => {
                 "You can change your design and I'll test it again, or you can keep it as it is."

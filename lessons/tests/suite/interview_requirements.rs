@@ -477,6 +477,24 @@ fn splitting_a_hot_key_does_not_spread_it_under_range_partitioning() {
 }
 
 #[test]
+fn a_load_run_names_the_box_that_it_adds_and_the_box_that_it_does_not_bill() {
+    let design = |arrows: &str, boxes: &str| {
+        read(&format!(
+            "scenario = 'kv'\narrows = [{arrows}]\n[boxes]\nusers = {{ kind = 'client' }}\n{boxes}\n\
+             db = {{ kind = 'store', nodes = 60, zoneaware = false }}"
+        ))
+    };
+    let plain = design("'users -> db'", "");
+    assert_requirement(&plain, 0, "latency", ClaimStatus::Fell, "'health-checks'");
+    let mapped = design(
+        "'users -> db', 'users -> map'",
+        "map = { kind = 'metadata', nodes = 5 }",
+    );
+    let bill = deciding_finding(&mapped, 0, "budget").explanation();
+    assert!(bill.contains("no price for \"map\""), "{bill}");
+}
+
+#[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
     assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");

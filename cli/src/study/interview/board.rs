@@ -335,12 +335,16 @@ impl InterviewDialog<'_> {
         ran.map_err(|refusal| Stop::Usage(refusal.message))?;
         let session = self.session.clone();
         let runs = measure::runs(&session);
-        runs.last()
-            .map_or(Ok(()), |run| self.print_run_results(run))
+        let Some((last, earlier)) = runs.split_last() else {
+            return Ok(None);
+        };
+        let claims = earlier.iter().flat_map(|it| it.claims);
+        self.print_run_results(last, claims.filter(|it| it.is_refuted()).count())
             .map(|()| None)
     }
 
-    fn print_run_results(&mut self, run: &RecordedRun<'_>) -> Result<(), Stop> {
+    /// Numbers the files of the run's failures after the `fell` failures of earlier runs, whose files stay.
+    fn print_run_results(&mut self, run: &RecordedRun<'_>, mut fell: usize) -> Result<(), Stop> {
         // A requirement that held gets one line unless the design claims it, so that the failures stand out.
         let claimed = measure::design_claim_sentences(run);
         let is_brief = |it: &&Claimed| it.held && !claimed.contains(&it.claim);
@@ -351,7 +355,6 @@ impl InterviewDialog<'_> {
         for claim in brief {
             self.print_labeled(GOOD, claim.outcome(), &claim.claim)?;
         }
-        let mut fell = 0;
         for claim in explained {
             let (style, word) = match claim.is_refuted() {
                 true => (BAD, "FAILED"),
@@ -401,7 +404,10 @@ impl InterviewDialog<'_> {
                 self.print_with_hanging_indent("         ", ASIDE, &prediction.posed.why)?;
             }
         }
-        if let Some(details) = run.details.filter(|_| run.changes.is_empty()) {
+        if let Some(details) = run
+            .details
+            .filter(|it| run.changes.is_empty() && !it.costs.is_empty())
+        {
             let costs: Vec<String> = details
                 .costs
                 .iter()

@@ -285,7 +285,7 @@ impl StoreChallenge {
         let titles = Vec::from_iter(lacking.iter().map(|it| it.title.clone()));
         (!titles.is_empty()).then(|| {
             format!(
-                "Your answer works too. At this step, the course's own store gets: {}.",
+                "Your answer works too, so your store keeps it and doesn't get the course's answer: {}.",
                 join_with_and(&titles)
             )
         })

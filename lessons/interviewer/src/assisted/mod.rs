@@ -18,8 +18,7 @@ use crate::transcript::record::JournalRecord;
 use crate::trial::SearchProgress;
 
 /// What stands in for the fix of a failed check that has none.
-pub const NO_FIX: &str =
-    "Kvorum found no fix. It tries other parts and settings, but doesn't size the cluster.";
+pub const NO_FIX: &str = "Kvorum found no fix. It tries other parts and settings, but doesn't size the cluster, so check the number of nodes and their hardware.";
 
 impl Session {
     pub(crate) fn is_held_by_assistant(&self) -> bool {

@@ -115,22 +115,29 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
         .iter()
         .filter(|it| it.status(name) != Some(Held));
     let has_fix = |run: &RunOutcome| run.checks.iter().any(|it| it.name == name && it.has_fix);
-    let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), has_fix(it))));
+    let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), *it)));
+    let shown = || help.iter().filter(|it| it.0 == FixHelp::Fixes);
+    let has_held = |runs: &[&RunOutcome]| runs.iter().any(|it| it.status(name) == Some(Held));
     Some(match last {
         Some(Held) if help.iter().any(|it| it.0 == FixHelp::Hint) => {
             "Failed, and you fixed them after a hint"
         }
-        Some(Held) if help.contains(&(FixHelp::Fixes, true)) => {
+        Some(Held) if shown().any(|it| has_fix(it.1)) => {
             "Failed, and you fixed them after Kvorum suggested a fix"
         }
-        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix from Kvorum",
-        Some(Fell) if runs[0].status(name) == Some(Held) => {
-            "Held at first, and failed after you changed the design"
+        Some(Held) if shown().any(|it| it.1.checks.iter().any(|it| it.has_fix)) => {
+            "Failed, and you fixed them after Kvorum suggested a fix for another check"
         }
-        Some(Fell) if runs.iter().any(|it| it.status(name) == Some(Held)) => {
+        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix from Kvorum",
+        Some(Fell) if has_held(&runs[..failed_at]) => {
+            "Held, and then failed after you changed the design"
+        }
+        Some(Fell) if has_held(&runs[failed_at..]) => {
             "Failed, then held, and failed again in the last run"
         }
-        Some(Fell) if runs.len() > 1 => "Failed, and still failed after you changed the design",
+        Some(Fell) if failed_at + 1 < runs.len() => {
+            "Failed, and still failed after you changed the design"
+        }
         Some(Fell) => "Failed",
         Some(_) => "Failed, and couldn't be tested after you changed the design",
         None => "Failed, and you withdrew them",

@@ -18,6 +18,8 @@ use crate::trial::{ClaimFinding, ClaimStatus, ExampleRun};
 
 /// A design is wasteful if it costs more than this multiple of the budget.
 const WASTEFUL_FACTOR: f64 = 2.0;
+/// A store that fails this requirement needs to use its disks, so more nodes are the wrong fix for its lack of space.
+const DISK_CLAIM: &str = "the store holds more data than fits in memory";
 
 /// Reviews the findings of a run.
 pub(crate) fn review_run(
@@ -30,8 +32,10 @@ pub(crate) fn review_run(
         ..RunReview::default()
     };
     let is_final = CheckEffort::default() != CheckEffort::Provisional;
+    let find = |name: &str| findings.iter().find(|it| it.claim == name);
+    let lacks_disk = find(DISK_CLAIM).is_some_and(|it| it.status == ClaimStatus::Fell);
     for check in session.requirements().checks() {
-        let Some(finding) = findings.iter().find(|it| it.claim == check.name()) else {
+        let Some(finding) = find(check.name()) else {
             continue;
         };
         let has_failed = finding.status == ClaimStatus::Fell;
@@ -43,7 +47,7 @@ pub(crate) fn review_run(
             requirement: check.requirement_id().to_owned(),
             status: finding.status,
             cause: (has_failed && is_final)
-                .then(|| find_failure_cause(design, check, finding))
+                .then(|| find_failure_cause(design, check, finding, lacks_disk))
                 .flatten(),
         });
     }
@@ -75,6 +79,7 @@ fn find_failure_cause(
     design: &Design,
     check: &RequirementCheck,
     finding: &ClaimFinding,
+    lacks_disk: bool,
 ) -> Option<NamedCause> {
     let harm = match check.test() {
         RequirementTest::Claim(claim) => harm_of(claim.guarantee),
@@ -90,9 +95,8 @@ fn find_failure_cause(
         })
     };
     match example.fault.strip_prefix(LOAD_FAULT_PREFIX) {
-        Some(case) => {
-            find_shortage(case, example).or_else(|| (case == "zone").then(by_experiment)?)
-        }
+        Some(case) => find_shortage(case, example, lacks_disk)
+            .or_else(|| (case == "zone").then(by_experiment)?),
         None if check
             .claim()
             .is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Latency(_))) =>
@@ -103,8 +107,8 @@ fn find_failure_cause(
     }
 }
 
-/// Names the box that runs out of a resource in a load run.
-fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
+/// Names the box that runs out of a resource in a load run. A design `lacks_disk` if it failed [`DISK_CLAIM`].
+fn find_shortage(case: &str, example: &ExampleRun, lacks_disk: bool) -> Option<NamedCause> {
     let runnable = RunnableDesign::parse(&example.script, Catalog::built_in()).ok()?;
     let graph = runnable.graph();
     let load = run_or_reuse(graph, Catalog::built_in()).ok()?;
@@ -116,6 +120,7 @@ fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
     };
     let is_full = limit.resource == "space" && demand.lacks_space(&load);
     let topic = match case {
+        _ if is_full && lacks_disk => "storage",
         _ if is_full => "estimates",
         "hot-key" => "hot-key",
         "spike" => "cold-cache",
@@ -134,6 +139,7 @@ fn find_shortage(case: &str, example: &ExampleRun) -> Option<NamedCause> {
     (is_full || load.is_overloaded()).then(|| NamedCause {
         // An overload can also come from the store's parts, so more machines may not be the fix.
         name: match is_full {
+            true if lacks_disk => "Keeping all data in memory".to_owned(),
             true => format!("Too little capacity in \"{name}\""),
             false => format!("An overload of \"{name}\""),
         },

@@ -679,6 +679,10 @@ fn the_paths_are_confirmed_before_a_run_and_can_be_corrected() {
         ("no", Step::Design),
         ("That isn't right.", Step::Design),
         ("Yes, but the cache is only for redirects.", Step::Design),
+        (
+            "Yes. It costs more, but it's faster.",
+            Step::Ask(question.to_owned()),
+        ),
         ("Redirects skip the store.", Step::Ask(question.to_owned())),
         ("Can you repeat that?", Step::Ask(question.to_owned())),
     ] {
@@ -1013,4 +1017,6 @@ fn a_protocol_that_does_not_run_gets_no_default_quorums_and_no_praise() {
     provisionally(|| session.run_design(&|| 0, &mut |_| {})).unwrap();
     let next = probe::question(&session, Phase::Failures).unwrap_or_default();
     assert!(!next.contains("All your claims"), "{next}");
+    let run = kvorum_interviewer::measure::runs(&session).remove(0);
+    assert_eq!(run.details.unwrap().costs, []);
 }

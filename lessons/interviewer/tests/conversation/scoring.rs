@@ -40,6 +40,16 @@ pub(crate) fn cart(nodes: usize, conflict: &str) -> String {
 }
 
 #[test]
+fn a_store_that_keeps_everything_in_memory_is_not_told_to_add_nodes() {
+    let parts = "parts = ['wal', 'hash slots', 'raft', '3 replicas', 'zones'], nodes = 100";
+    let mut candidate = drill("kv", Level::Senior, Phase::DeepDive, &store("kv", parts));
+    candidate.play();
+    let fixes = format!("{:#?}", next_fixes(&candidate.session));
+    assert!(fixes.contains("Keeping all data in memory"), "{fixes}");
+    assert!(!fixes.contains("Too little capacity"), "{fixes}");
+}
+
+#[test]
 fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     let design = store("kv", "kind = 'sql', nodes = 1, replication = 1, zones = 1");
     let mut candidate = drill("kv", Level::Senior, Phase::DeepDive, &design);

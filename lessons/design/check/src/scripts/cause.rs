@@ -77,6 +77,10 @@ pub(super) fn explain_script_run(
             "with R = {read}, W = {needed} and N = {copies}, a read can miss every replica that has the write"
         ),
         _ if count > 0 && !is_divided && fault != Some(LongOutage) && (options.is_in_memory || !options.has_wal) => {
+            // The footprint doesn't show whether these replicas lost the write, or fallback nodes took it in their place.
+            if options.sloppy && hit.nodes.len() < hit.layout.len() {
+                return None;
+            }
             format!("{names} had the write only in memory")
         }
         _ if options.sloppy && is_divided => {

@@ -1,8 +1,8 @@
 //! A cause says what happened in the run that is shown, and names no setting that had no part in it.
 
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design_check::internal::{CheckContext, ClaimStatus, built_in_fault};
 
-use crate::{design, explain, search};
+use crate::{design, explain, search, search_in};
 
 /// Each case is a claim, the settings of a store that fails it, words of its cause, and words that the result must not have.
 #[track_caller]
@@ -198,11 +198,30 @@ fn a_sloppy_store_accepts_a_delete_wherever_it_accepts_a_put() {
 }
 
 #[test]
-fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
+fn a_replica_that_was_down_is_not_said_to_have_had_the_write() {
     assert_causes(&[(
-        "p99 put under 20ms",
-        "nodes = 12, sloppy = true, zoneaware = false",
-        "strikes every replica of the key",
-        "waits for 2 of the 3",
+        "no stale reads",
+        "parts = ['consistent hashing', '3 replicas', 'W = 2', 'R = 2', 'sloppy quorums', 'vector clocks', 'gossip'], nodes = 12",
+        "stale read",
+        "had the write only in memory",
     )]);
+}
+
+#[test]
+fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
+    let store = "db = { kind = 'store', nodes = 12, sloppy = true, zoneaware = false }";
+    let context = CheckContext {
+        faults: core::slice::from_ref(built_in_fault("zone")),
+        ..CheckContext::default()
+    };
+    let result = search_in(
+        &design("users -> db", store),
+        "p99 put under 20ms",
+        &context,
+    );
+    assert!(
+        result.summary.contains("strikes every replica of the key"),
+        "{}",
+        explain(&result)
+    );
 }

@@ -304,7 +304,7 @@ pub(super) fn suggest_wordings(text: &str) -> String {
     }
     match nearest(&to_key(&words), NAMES.keys().map(String::as_str)) {
         Some(key) => format!("Did you mean '{}'?", NAMES[key]),
-        None => "Try other words for it.".to_owned(),
+        None => "Try other words for it. If it isn't a mechanism, remove it.".to_owned(),
     }
 }
 

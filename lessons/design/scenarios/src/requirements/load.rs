@@ -2,7 +2,9 @@
 //!
 //! The workload always comes from the scenario, so a design can't pass by describing a lighter one.
 
-use kvorum_design::internal::{BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox};
+use kvorum_design::internal::{
+    BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox,
+};
 use kvorum_design_check::internal::{
     CheckResult, ClaimStatus, LoadDemand, LoadVerdict, fill_ratio_max, judge_background_work,
     judge_budget, judge_latency, judge_load_run,
@@ -171,10 +173,11 @@ impl LoadCase {
     }
 }
 
+const HEALTH_CHECKS_ID: &str = "health-checks";
+
 /// Puts a load balancer in front of the clients' one target, if the design has none. The simulator's clients avoid dead
 /// nodes too, whether or not the design says how.
 pub fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
-    const ID: &str = "health-checks";
     let kind = |index: usize| graph.boxes[index].kind();
     let entries =
         Vec::from_iter(graph.arrows.iter().filter(|it| {
@@ -188,7 +191,7 @@ pub fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
     }
     let (mut drawing, target) = (graph.drawing.clone(), &graph.boxes[first.to]);
     drawing.add_box(
-        ID,
+        HEALTH_CHECKS_ID,
         "balancer",
         &[
             ("zones", &target.common.zones.to_string()),
@@ -200,12 +203,12 @@ pub fn with_health_checks(graph: &DesignGraph) -> Option<DesignGraph> {
         onward
             .settings
             .retain(|name, _| matches!(name.as_str(), "read" | "write" | "label" | "operations"));
-        ID.clone_into(&mut onward.from);
+        HEALTH_CHECKS_ID.clone_into(&mut onward.from);
         let inward = &mut drawing.arrows[entry.drawn];
         inward
             .settings
             .retain(|name, _| name != "read" && name != "write");
-        ID.clone_into(&mut inward.to);
+        HEALTH_CHECKS_ID.clone_into(&mut inward.to);
         if !drawing.arrows.contains(&onward) {
             drawing.arrows.push(onward);
         }
@@ -231,6 +234,11 @@ fn run_load_case(
     let mut result = judge_load_run(&graph, Catalog::built_in(), [id, title], &|it| {
         judge(&graph, it)
     });
+    if result.status == ClaimStatus::Fell && graph.find_box(HEALTH_CHECKS_ID).is_some() {
+        result.summary += &format!(
+            " In this run, the load balancer '{HEALTH_CHECKS_ID}' steers clients away from dead nodes."
+        );
+    }
     let has_services = graph.boxes.iter().any(|each| {
         SERVICE_SECTIONS
             .iter()
@@ -316,6 +324,13 @@ pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> C
             why += &format!(
                 " The bill leaves out about {} for the stateless servers and balancers, which already exist.",
                 format_dollars(excluded)
+            );
+        }
+        let is_directory = |each: &&GraphBox| matches!(&each.behavior, BoxBehavior::Balancer(it) if it.role != BalancerRole::Proxy);
+        for directory in graph.boxes.iter().filter(is_directory) {
+            why += &format!(
+                " Kvorum has no price for \"{}\", so the bill leaves it out.",
+                directory.name()
             );
         }
         (passes, why)
