@@ -162,7 +162,16 @@ onPage(
     await page.locator("[data-seat]", { hasText: "leader" }).first().waitFor();
     assert.equal(await press(page, "Submit design"), "design");
     assert.match(await page.locator(".iv-feedback").innerText(), /How many nodes/);
+    assert.equal(await page.getByText("ready to submit").isVisible(), false);
+    assert.equal(await page.locator(":focus").getAttribute("data-setting"), "nodes");
+    await page.setViewportSize({ width: 390, height: 664 });
+    const [nodes, settings] = await Promise.all(
+      ['[data-setting="nodes"]', ".wb-inspector-body"].map((it) => page.locator(it).boundingBox()),
+    );
+    assert.ok(nodes.y >= settings.y && nodes.y + nodes.height <= settings.y + settings.height, "a phone hides Nodes");
+    await page.setViewportSize(DESKTOP.viewport);
     await configure(page, "store", "nodes", "57");
+    await page.getByText("ready to submit").waitFor();
     await typeFile(page, (await source(page)).replace("parts = ", 'read = "replica", parts = '));
     await addClaims(page, "no acknowledged put is lost", "no put is refused by the majority", FRESH);
     await isAccessible(page);

@@ -76,7 +76,7 @@
       const unsized = made.sketch()?.boxes.find(({ settings }) => settings.parts && !settings.nodes);
       if (unsized && !hasAskedForSize && room.interview.design === null) {
         hasAskedForSize = true;
-        made.select(unsized.id);
+        made.select(unsized.id, "nodes");
         return room.notice("How many nodes does your store have? Set that, and submit again.");
       }
       await room.call("design", { text: state.text });

@@ -173,7 +173,8 @@ export function createPartEditor(options, root, described) {
   const input = element("input", {
     type: "text",
     ariaLabel: "Add a part",
-    placeholder: options.placeholder ?? "Add a part, in your words",
+    // Beside the tray's button, a phone has room for only a few words.
+    placeholder: options.placeholder ?? (hasTray ? "Type a part to add" : "Add a part, in your words"),
     maxLength: WORDING_CHARACTERS_MAX,
     autocomplete: "off",
     autocapitalize: "off",

@@ -498,8 +498,8 @@ export async function mountBoard(options) {
   };
   if (options.onChange) addEventListener("beforeunload", warn, { signal: lifetime.signal });
 
-  /** @param {string} id */
-  const select = (id) => {
+  /** @param {string} id @param {string} [setting] */
+  const select = (id, setting) => {
     const shape = board.shapeOf(`box:${id}`);
     if (!shape) return;
     setStore(undefined);
@@ -507,6 +507,7 @@ export async function mountBoard(options) {
     board.closeSheets();
     board.actions.select([shape.key], true);
     viewport.reveal(shape);
+    if (setting) inspector.focusSetting(setting);
   };
 
   stage.append(...toolbar.boxes, canvas.box, inspector.box, quickAdd.box, side, board.review.box, ...hints.boxes);

@@ -118,7 +118,12 @@ export function createHeader(board, commands) {
       return { tone: "warning", text: "The design can't run yet", detail: board.describeProblem(problem), problem };
     if (board.options.buildsStore && design.sketch()?.boxes.some((it) => it.settings.parts === ""))
       return { tone: "neutral", text: "The store has no parts yet" };
-    if (!board.hasRuns) return { tone: "neutral", text: "The design is ready to submit", isReady: true };
+    if (!board.hasRuns) {
+      // An interview asks for the size of such a store before it accepts the design.
+      const isUnsized = design.sketch()?.boxes.some(({ settings }) => settings.parts && !settings.nodes);
+      const text = isUnsized ? "The store has the default number of nodes" : "The design is ready to submit";
+      return { tone: "neutral", text, isReady: true };
+    }
     const found = headlineOf(replayed ? { status: "done", checks: [], load: replayed } : runs.result(), {
       nameOf: board.nameOf,
       tables: board.design.view().reading?.tables,

@@ -268,6 +268,13 @@ export function createInspector(board) {
       title?.focus({ preventScroll: true });
       if (title instanceof HTMLInputElement) title.select();
     },
+    /** Focuses a setting, and scrolls it into view. @param {string} id */
+    focusSetting(id) {
+      const control = /** @type {HTMLElement | null} */ (box.querySelector(`[data-setting="${id}"]`));
+      control?.closest("details")?.setAttribute("open", "");
+      control?.focus();
+      control?.scrollIntoView({ block: "nearest" });
+    },
     show() {
       const [[key = ""], sketch] = [state.selected, design.sketch()];
       const [arrowIndex, noteIndex] = ["arrow", "note"].map((type) => Number(edits.partOf(key, type)));

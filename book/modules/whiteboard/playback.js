@@ -51,7 +51,7 @@ export function createPlayback(labels, length, onClose, draw) {
     isPlaying &&= index < last;
     const frame = draw(index);
     caption.textContent = frame.caption;
-    clock.textContent = `Step ${index + 1} of ${length}${frame.time && ` · ${frame.time}`}`;
+    clock.replaceChildren(`Step ${index + 1} of ${length}`, frame.time && element("span", {}, ` · ${frame.time}`));
     box.classList.toggle("is-at-end", index === last);
     position.value = `${index}`;
     // A notebook's frame has no address, so it can't link to another page.

@@ -200,7 +200,8 @@ interface Whiteboard {
   /** Opens another design, with its own history. It doesn't count as a change. */
   open(text: string, options?: { isExample?: boolean }): Promise<void>;
   applyFix(edits: SettingEdit[]): Promise<void>;
-  select(id: string): void;
+  /** Opens the settings of a box, and focuses `setting` if it is given. */
+  select(id: string, setting?: string): void;
   /** Shows the inside of a store, or the whole system again. */
   openStore(id: string | undefined): void;
   /** Closes everything that covers the drawing. */

@@ -86,6 +86,7 @@ export function createViewport({ box, graph }, freeArea, buttonAreas, onMove) {
     /** Pans as little as possible to show a rectangle. @param {BoardRect} rect */
     reveal(rect) {
       const [area, seen] = [freeArea(), toScreen(rect)];
+      if (area.height <= 0) return;
       x += clamp(seen.x, area.x, area.x + area.width - seen.width) - seen.x;
       y += clamp(seen.y, area.y, area.y + area.height - seen.height) - seen.y;
       apply();
