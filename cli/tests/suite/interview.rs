@@ -372,6 +372,24 @@ fn a_later_run_keeps_the_counterexamples_of_an_earlier_one() {
     assert_eq!(ran.out.matches("fell-1.").count(), 1, "{ran:#?}");
 }
 
+#[cfg(unix)]
+#[test]
+fn a_protocol_that_does_not_run_gets_no_diagram() {
+    let place = Place::new();
+    let args = ["interview", "--phase", "failures", "--scenario", "kv"];
+    let mut typist = command::pty::Typist::start(place.command(&args), 80);
+    typist.sees("The design is valid");
+    let design = "scenario = 'kv'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+                  boxes.db = { parts = ['LSM tree', 'chain replication'], nodes = 60 }\n";
+    place.write("interviews/kv-1/design.toml", design);
+    typist.sees("leave out 'chain replication'");
+    typist.types("d\r");
+    typist.sees("another store than yours");
+    typist.types("/stop\r");
+    let (_, shown) = typist.ends();
+    assert!(!shown.contains("What an interviewer looks for"), "{shown}");
+}
+
 #[test]
 fn self_assessment_says_who_said_what() {
     let place = Place::new();

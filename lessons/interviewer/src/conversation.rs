@@ -40,7 +40,10 @@ const ESSENTIALS: [(&str, &[&str]); 7] = [
     ("availability", &["availability", "priority"]),
     ("durability", &["durability", "failures"]),
     ("latency", &["latency"]),
-    ("the scope", &["scope", "scans", "transactions"]),
+    (
+        "the scope",
+        &["scope", "operations", "scans", "transactions"],
+    ),
 ];
 /// The most essentials that one reply points out.
 const UNASKED_MAX: usize = 2;
@@ -279,6 +282,19 @@ impl Session {
             .iter()
             .filter(|(_, ids)| !self.has_heard_any(ids));
         unasked.map(|(name, _)| *name).take(UNASKED_MAX).collect()
+    }
+
+    /// Leaves out the essentials that the interviewer offered in reply to an unclear question, which may have been about them.
+    pub(crate) fn unheard_essentials(&self) -> Vec<&'static str> {
+        let was_offered = |ids: &[&str]| {
+            self.transcript.events().any(|event| {
+                matches!(event, Event::Offered { topics } if topics.iter().any(|it| ids.contains(&it.as_str())))
+            })
+        };
+        let unheard = ESSENTIALS
+            .iter()
+            .filter(|(_, ids)| !self.has_heard_any(ids) && !was_offered(ids));
+        unheard.map(|(name, _)| *name).take(UNASKED_MAX).collect()
     }
 
     fn describe_unasked_essential_facts(&self) -> String {

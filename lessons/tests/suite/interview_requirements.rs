@@ -495,6 +495,17 @@ fn a_load_run_names_the_box_that_it_adds_and_the_box_that_it_does_not_bill() {
 }
 
 #[test]
+fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
+    let design = read(
+        "scenario = 'kv'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+         boxes.db = { kind = 'store', nodes = 100, sloppy = true, zoneaware = false, conflict = 'siblings' }",
+    );
+    let put = findings(&design, 0, |it| it == "latency").find(|it| it.claim.contains("put"));
+    let why = put.unwrap().explanation();
+    assert!(why.contains("strikes every replica of the key"), "{why}");
+}
+
+#[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
     assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");

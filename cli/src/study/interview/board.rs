@@ -8,6 +8,7 @@ use anstyle::Style;
 use kvorum::script::{RunOptions, Session};
 use kvorum_design_check::internal::caption_with_wait;
 use kvorum_design_scenarios::internal::methods::*;
+use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::{Design, Problem};
 use kvorum_lessons::interview::drawing;
 use kvorum_lessons::interview::internal::{NO_FIX, read_submission};
@@ -296,6 +297,14 @@ impl InterviewDialog<'_> {
 
     /// Prints a whiteboard diagram of the design with the paths of a put and a get, and saves it as SVG.
     fn draw_design(&mut self, design: &Design) -> Result<(), Stop> {
+        let graph = design.to_graph(Catalog::built_in());
+        if graph.is_ok_and(|it| it.runs_another_store()) {
+            let notes = design.unrun_notes().join(" ");
+            return self.print_styled(
+                ASIDE,
+                &format!("A diagram would show another store than yours. {notes}"),
+            );
+        }
         let drawing = drawing::text(design);
         self.write(&format!("\n{}\n", drawing.trim_end()))?;
         let svg = self.journal.path("design.svg");

@@ -165,7 +165,7 @@ pub(super) fn answered_topics(session: &Session) -> Option<Vec<&'static str>> {
 
 /// Says which essentials never came up. Kvorum can misread a question, so this doesn't claim that none was asked.
 pub(super) fn describe_unasked(session: &Session) -> Option<String> {
-    let names = session.unasked_essentials();
+    let names = session.unheard_essentials();
     (!names.is_empty()).then(|| {
         format!(
             "The interviewer heard no question about {}.",

@@ -463,6 +463,9 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
                 phase: Phase::Requirements,
             } if let names @ [_, ..] = &session.unasked_essentials()[..] => {
                 let unheard = super::facts::describe_unasked(session);
+                if session.rules().reports_facts && unheard.is_none() {
+                    continue;
+                }
                 let unheard = unheard.filter(|_| session.rules().reports_facts);
                 // No challenge practices asking questions, and this topic suggests none.
                 let subject = unheard

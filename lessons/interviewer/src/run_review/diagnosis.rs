@@ -5,9 +5,10 @@ use kvorum_design_check::internal::{CheckEffort, DesignHarm, LoadDemand};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::{BoxLoad, MachineTier};
 
 use super::{ReviewedCheck, RunReview, reviewed_runs};
-use crate::board_question::{AskedQuestion, asked_questions, find_prediction_cause};
+use crate::board_question::find_prediction_cause;
 use crate::cause::{NamedCause, find_cause_of_run, harm_of};
 use crate::design::Design;
 use crate::design::board::RunnableDesign;
@@ -128,24 +129,28 @@ fn find_shortage(case: &str, example: &ExampleRun, lacks_disk: bool) -> Option<N
     };
     let name = graph.boxes[graph.find_box(&limit.id)?].name();
     // Disks that are fuller than the scenario allows aren't a bottleneck yet.
-    let mut why = match is_full && limit.utilization <= 1.0 {
+    let why = match is_full && limit.utilization <= 1.0 {
         true => example.why.clone(),
         false => limit.sentence.clone(),
     };
-    // A lack of space doesn't explain slow reads.
-    if is_full && load.is_overloaded() {
-        why += " The design also gets more requests than its machines can serve.";
-    }
+    // A lack of space doesn't explain slow requests, and another box may be the busy one.
+    let busy = |it: &BoxLoad| it.utilization.last().copied().unwrap_or_default();
+    let boxes = load.boxes.iter().filter(|it| it.tier != MachineTier::Cache);
+    let overloaded = boxes
+        .max_by(|a, b| busy(a).total_cmp(&busy(b)))
+        .filter(|_| is_full && load.is_overloaded())
+        .and_then(|it| graph.find_box(&it.id));
+    let overload_of = |name: &str| format!("An overload of \"{name}\"");
     (is_full || load.is_overloaded()).then(|| NamedCause {
         // An overload can also come from the store's parts, so more machines may not be the fix.
         name: match is_full {
             true if lacks_disk => "Keeping all data in memory".to_owned(),
             true => format!("Too little capacity in \"{name}\""),
-            false => format!("An overload of \"{name}\""),
+            false => overload_of(name),
         },
         why,
         topic: topic.to_owned(),
-        others: Vec::new(),
+        others: Vec::from_iter(overloaded.map(|it| overload_of(graph.boxes[it].name()))),
     })
 }
 
@@ -155,9 +160,6 @@ impl Session {
         let is_due = self.rules().reviews_runs
             && self.is_drill()
             && !self.has_given_design()
-            && asked_questions(&self.transcript)
-                .iter()
-                .any(AskedQuestion::is_answered)
             && reviewed_runs(self).is_empty();
         if let Some(design) = self.design().filter(|_| is_due) {
             let requirements = self.requirements();

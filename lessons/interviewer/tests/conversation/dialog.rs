@@ -200,7 +200,7 @@ fn an_assumption_is_confirmed_or_corrected_from_the_fact_sheet() {
 #[test]
 fn a_guess_about_the_finished_design_is_not_a_clarifying_question() {
     for phase in [Phase::DeepDive, Phase::Failures, Phase::WrapUp] {
-        let mut session = at("kv", phase);
+        let mut session = at("cart", phase);
         let reply = say(
             &mut session,
             "I assumed R+W>N. I guess it's just eventual consistency.",

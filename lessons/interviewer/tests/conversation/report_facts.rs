@@ -173,6 +173,18 @@ fn an_unsolved_puzzle_is_a_fact_and_leads_to_its_unit() {
 }
 
 #[test]
+fn a_question_that_the_interviewer_was_unsure_about_is_not_reported_as_missing() {
+    let mut candidate = drill("kv.never-stale", Level::Senior, Phase::Requirements, "");
+    for topic in ["traffic", "total", "priority", "durability", "latency"] {
+        candidate.session.choose_topic(0, topic).unwrap();
+    }
+    let is_missing = |it: &Session| format!("{:?}", next_fixes(it)).contains("the scope");
+    assert!(is_missing(&candidate.session));
+    candidate.say("Are range scans, transactions or TTLs in scope?");
+    assert!(!is_missing(&candidate.session));
+}
+
+#[test]
 fn a_question_about_the_failures_to_survive_covers_durability() {
     let mut candidate = drill("kv.never-stale", Level::Senior, Phase::Requirements, "");
     for question in [

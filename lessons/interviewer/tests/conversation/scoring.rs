@@ -50,6 +50,26 @@ fn a_store_that_keeps_everything_in_memory_is_not_told_to_add_nodes() {
 }
 
 #[test]
+fn a_drill_whose_questions_were_skipped_names_both_a_full_store_and_a_busy_service() {
+    let design = "scenario = 'kv'\narrows = ['users -> api', 'api -> db']\nboxes.users = 'client'\n\
+        boxes.api = { kind = 'service', nodes = 3 }\nboxes.db = { kind = 'store', nodes = 12 }";
+    let mut candidate = drill("kv", Level::Senior, Phase::HighLevel, design);
+    candidate.play_while(|it| it.design().is_none());
+    candidate.session.advance(0);
+    while matches!(candidate.session.step(0), Step::Ask(_)) {
+        candidate.session.skip(0).unwrap();
+        candidate.session.advance(0);
+    }
+    let fixes = format!("{:?}", next_fixes(&candidate.session));
+    for words in [
+        "was one cause of",
+        r#"An overload of \"api\" was a cause too"#,
+    ] {
+        assert!(fixes.contains(words), "{fixes}");
+    }
+}
+
+#[test]
 fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     let design = store("kv", "kind = 'sql', nodes = 1, replication = 1, zones = 1");
     let mut candidate = drill("kv", Level::Senior, Phase::DeepDive, &design);

@@ -1,8 +1,8 @@
 //! A cause says what happened in the run that is shown, and names no setting that had no part in it.
 
-use kvorum_design_check::internal::{CheckContext, ClaimStatus, built_in_fault};
+use kvorum_design_check::internal::ClaimStatus;
 
-use crate::{design, explain, search, search_in};
+use crate::{design, explain, search};
 
 /// Each case is a claim, the settings of a store that fails it, words of its cause, and words that the result must not have.
 #[track_caller]
@@ -205,23 +205,4 @@ fn a_replica_that_was_down_is_not_said_to_have_had_the_write() {
         "stale read",
         "had the write only in memory",
     )]);
-}
-
-#[test]
-fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
-    let store = "db = { kind = 'store', nodes = 12, sloppy = true, zoneaware = false }";
-    let context = CheckContext {
-        faults: core::slice::from_ref(built_in_fault("zone")),
-        ..CheckContext::default()
-    };
-    let result = search_in(
-        &design("users -> db", store),
-        "p99 put under 20ms",
-        &context,
-    );
-    assert!(
-        result.summary.contains("strikes every replica of the key"),
-        "{}",
-        explain(&result)
-    );
 }

@@ -159,6 +159,19 @@ impl StoreEditor {
             .others
             .retain(|own| !named.others.iter().any(|it| it.is_same_as(own)));
         self.list.others.extend(named.others);
+        // Settings such as "W = 1, R = 1" turn their own part off. They must not give way to its defaults.
+        let old = overlay(&self.store.defaults(&self.list), &self.store.written);
+        let [before, after] =
+            [&old, &overlay(&old, &named.implied)].map(|it| shown_parts(it, self.list.data));
+        for part in PartChange::between(&before, &after).removed {
+            if part.is_tunable && self.list.parts.contains(&part) {
+                self.list.parts.retain(|it| *it != part);
+                self.notes.push(format!(
+                    "With those settings, the store runs without the part '{}'.",
+                    part.name
+                ));
+            }
+        }
         self.store.written.extend(named.implied);
         self.list.check_exclusions(&named.parts)
     }

@@ -564,3 +564,15 @@ fn a_list_can_set_both_w_and_r_to_one() {
     );
     assert!(!notes(&design).contains("overrule"));
 }
+
+#[test]
+fn quorums_of_one_replica_are_kept_as_they_are_typed() {
+    let expected = behavior(&drawing("parts = ['wal', 'replication']"));
+    for wordings in [&["quorums W=1 R=1"][..], &["quorums", "W=1", "R=1"]] {
+        let mut design = drawing("parts = ['wal', 'replication']");
+        let changes = Vec::from_iter(wordings.iter().map(|it| design.add_part("db", it).unwrap()));
+        let said = changes.last().unwrap().notes.join(" ");
+        assert_says(&said, "runs without the part 'quorums'");
+        assert_eq!(behavior(&design), expected, "{wordings:?}");
+    }
+}
