@@ -366,7 +366,7 @@ fn a_later_run_keeps_the_counterexamples_of_an_earlier_one() {
     let design = place.write("design.toml", design);
     let design = design.to_str().unwrap();
     let args = ["interview", "--phase", "failures", "--design", design];
-    let ran = place.feed(&args, &"\n".repeat(40));
+    let ran = place.feed(&args, "\n".repeat(40));
     let (_, after_twist) = ran.out.split_once("Now a requirement changes").unwrap();
     assert!(after_twist.contains("fell-"), "{ran:#?}");
     assert_eq!(ran.out.matches("fell-1.").count(), 1, "{ran:#?}");
