@@ -384,7 +384,7 @@ fn a_protocol_that_does_not_run_gets_no_diagram() {
     place.write("interviews/kv-1/design.toml", design);
     typist.sees("leave out 'chain replication'");
     typist.types("d\r");
-    typist.sees("another store than yours");
+    typist.sees("can't draw this store");
     typist.types("/stop\r");
     let (_, shown) = typist.ends();
     assert!(!shown.contains("What an interviewer looks for"), "{shown}");

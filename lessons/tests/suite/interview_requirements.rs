@@ -506,6 +506,26 @@ fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
 }
 
 #[test]
+fn only_a_replica_that_was_up_is_said_to_have_had_the_write() {
+    let design = read(
+        "scenario = 'kv.1'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+         boxes.db = { nodes = 100, parts = ['consistent hashing', 'virtual nodes', 'N=3', 'W=2', 'R=2', \
+         'sloppy quorum', 'vector clocks', 'gossip', 'Merkle trees', 'hinted handoff'] }",
+    );
+    let cause = "had the write only in memory";
+    let [lost, stale] =
+        ["durability", "consistency"].map(|it| deciding_finding(&design, 0, it).explanation());
+    assert!(
+        lost.contains("lose power") && lost.contains(cause),
+        "{lost}"
+    );
+    assert!(
+        stale.contains("One zone goes down") && !stale.contains(cause),
+        "{stale}"
+    );
+}
+
+#[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
     assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");

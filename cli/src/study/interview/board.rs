@@ -300,10 +300,7 @@ impl InterviewDialog<'_> {
         let graph = design.to_graph(Catalog::built_in());
         if graph.is_ok_and(|it| it.runs_another_store()) {
             let notes = design.unrun_notes().join(" ");
-            return self.print_styled(
-                ASIDE,
-                &format!("A diagram would show another store than yours. {notes}"),
-            );
+            return self.print_styled(ASIDE, &format!("Kvorum can't draw this store. {notes}"));
         }
         let drawing = drawing::text(design);
         self.write(&format!("\n{}\n", drawing.trim_end()))?;

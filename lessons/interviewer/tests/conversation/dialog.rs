@@ -199,13 +199,14 @@ fn an_assumption_is_confirmed_or_corrected_from_the_fact_sheet() {
 
 #[test]
 fn a_guess_about_the_finished_design_is_not_a_clarifying_question() {
-    for phase in [Phase::DeepDive, Phase::Failures, Phase::WrapUp] {
+    for phase in [Phase::Api, Phase::DeepDive, Phase::Failures, Phase::WrapUp] {
         let mut session = at("cart", phase);
         let reply = say(
             &mut session,
             "I assumed R+W>N. I guess it's just eventual consistency.",
         );
-        assert!(!reply.contains("what to assume"), "{phase:?}: {reply}");
+        let has_fact = reply.contains("what to assume");
+        assert_eq!(has_fact, phase == Phase::Api, "{phase:?}: {reply}");
     }
 }
 

@@ -5,6 +5,7 @@ use kvorum_interviewer::internal::{ReportSection, next_fixes, report_sections};
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::transcript::{Claimed, Event};
 use kvorum_interviewer::{measure, scenario};
 use serde_json::json;
 
@@ -46,6 +47,43 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
             let tally = format!("{held} of {} checks held", run.claims.len());
             assert!(runs.summary.contains(&tally), "{tally}: {runs:#?}");
         }
+    }
+}
+
+#[test]
+fn the_history_of_a_check_follows_the_order_of_its_runs() {
+    // Each letter is one run, in which the check was untested, held or failed.
+    for (runs, history) in [
+        ("uf", "Failed:"),
+        ("uhf", "Held, and then failed after you changed the design:"),
+        (
+            "fhf",
+            "Failed, then held, and failed again in the last run:",
+        ),
+        (
+            "uff",
+            "Failed, and still failed after you changed the design:",
+        ),
+    ] {
+        let mut session = drill("kv", Level::Senior, Phase::Failures, "").session;
+        for result in runs.chars() {
+            let claims = vec![Claimed {
+                claim: "no acknowledged put is lost".to_owned(),
+                held: result == 'h',
+                why: String::new(),
+                script: if result == 'f' { "kill n1" } else { "" }.to_owned(),
+                instead: None,
+            }];
+            session.record_event(
+                0,
+                Event::Tried {
+                    claims,
+                    changes: Vec::new(),
+                },
+            );
+        }
+        let items = section(&session, "The runs of your design").items;
+        assert_eq!(items[0].text, history, "{runs}");
     }
 }
 

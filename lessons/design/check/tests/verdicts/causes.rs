@@ -196,13 +196,3 @@ fn a_sloppy_store_accepts_a_delete_wherever_it_accepts_a_put() {
         assert_eq!(result.status, ClaimStatus::Held, "{}", explain(&result));
     }
 }
-
-#[test]
-fn a_replica_that_was_down_is_not_said_to_have_had_the_write() {
-    assert_causes(&[(
-        "no stale reads",
-        "parts = ['consistent hashing', '3 replicas', 'W = 2', 'R = 2', 'sloppy quorums', 'vector clocks', 'gossip'], nodes = 12",
-        "stale read",
-        "had the write only in memory",
-    )]);
-}
