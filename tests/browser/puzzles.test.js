@@ -103,6 +103,8 @@ inPuzzle(
     await play(page, "B", "Get via", "had acknowledged eggs");
     await shows(page, ".puzzle h2", /^Solved$/);
     assert.equal((await trail(page)).at(-1), "4. get via B → milk");
+    assert.match(await page.locator(".os-client .os-bold").last().textContent(), /milk/);
+    assert.equal(await page.locator(".os-client .is-good").count(), 0, "a stale value isn't green");
 
     await press(page, "Replay on another store");
     await shows(page, ".puzzle-trail [aria-current]", "2. put eggs via A → ok timeout");

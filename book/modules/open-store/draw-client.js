@@ -74,7 +74,9 @@ export function drawClient(drawing) {
     ? "os-note"
     : line?.ok === false || isRejected || step.isReplyLost || (step.isWrong && !recording.failed && !step.gauge)
       ? "is-bad"
-      : "is-good";
+      : response?.kind === "Found" && step.isUnjudged
+        ? ""
+        : "is-good";
   return drawn(
     "g",
     { class: "os-client" },

@@ -39,6 +39,8 @@ type StoreStep = import("../replay.js").ReplayStep & {
   /** Whether the nodes that aren't replicas of the key say so. */
   marksOthers?: boolean;
   isWrong?: boolean;
+  /** Whether a read may return a stale value without a mark, so that no value should look right. */
+  isUnjudged?: boolean;
   isReplyLost?: boolean;
   /** Whether the step sums up several lines of a requirement's script. */
   isChapter?: boolean;

@@ -50,6 +50,7 @@ export function createPuzzleBoard(onNode, isSelected) {
         caption: "",
         hidesCounts: true,
         marksOthers: true,
+        isUnjudged: true,
         expired,
         ...summary,
       };

@@ -4,6 +4,8 @@ import { capitalized, count, latency, percent, sentence } from "./format.js";
 /** A window in which more of the requests fail counts as an outage, as it does in the load model. */
 const ERROR_RATIO_MAX = 0.001;
 const [SLOW_MS, HIGH_UTILIZATION, LASTING_WINDOWS] = [500, 0.8, 4];
+/** An outage has eased if its last error ratio is below this fraction of its worst. */
+const EASED_FRACTION = 0.5;
 
 /** @typedef {{ nameOf(id: string): string, describe(action: string): string, tables?: TableReview[] }} HeadlineWords */
 
@@ -45,15 +47,21 @@ function loadFindings(load, words) {
   const strain = isOverloaded ? `${nameOf(bottleneck.id)} ${trouble}` : "";
   const overload = scanned ? `reads scan the table ${scanned.name}` : strain;
 
-  const [failed, failing] = worstErrors(timeline, (it) => it.error_ratio - it.limited_ratio);
+  /** @param {LoadMetrics} window */
+  const errorRatio = (window) => window.error_ratio - window.limited_ratio;
+  const [failed, failing] = worstErrors(timeline, errorRatio);
   if (failed > ERROR_RATIO_MAX) {
     const when = circumstanceAt(load, failing.end_seconds, words);
+    const [lasting] = worstErrors(timeline.slice(-LASTING_WINDOWS), errorRatio);
+    // For example, reads fail until a failover ends, and writes keep failing after it.
+    const hasEased = recovery === null && lasting > ERROR_RATIO_MAX && lasting < failed * EASED_FRACTION;
     const end =
       recovery === null
-        ? "Requests are still failing when the run ends."
+        ? `${hasEased ? `Only ${percent(lasting)}` : "Requests"} are still failing when the run ends.`
         : `The errors stop ${Math.ceil((events[0]?.start_seconds ?? 0) + recovery)} s into the run.`;
     const cause = when && overload ? `${sentence(overload)} ` : "";
-    add("bad", `${percent(failed)} of requests fail${when || (overload && `, because ${overload}`)}`, cause + end);
+    const share = `${hasEased ? "Up to " : ""}${percent(failed)}`;
+    add("bad", `${share} of requests fail${when || (overload && `, because ${overload}`)}`, cause + end);
   }
   const lost = backlogs.reduce((sum, it) => sum + it.lost, 0);
   if (lost >= 1) add("bad", `About ${count(lost)} acknowledged messages are lost`);

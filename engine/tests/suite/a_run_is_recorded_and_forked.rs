@@ -8,6 +8,8 @@ use kvorum::draw::{SpacetimeOptions, spacetime_svg};
 use kvorum::script::{Report, RunOptions, Session, replay, run, torture};
 use kvorum::sim::trace::{EventKind, NodeSight, RecordingFrame};
 
+use crate::store_support::{count, sweep_step};
+
 const QUIET: &str = "cluster nodes=3 delay=2ms detector=off repair=off seed=7";
 
 fn ran(script: &str) -> Report {
@@ -47,7 +49,8 @@ fn sights(report: &Report, of: u32) -> Vec<&NodeSight> {
 #[test]
 fn recording_does_not_change_a_random_run() {
     let replayed = std::env::var("SEED").ok().map(|seed| seed.parse().unwrap());
-    for seed in replayed.map_or(1..=crate::store_support::count(40, 200), |seed| seed..=seed) {
+    let seeds = replayed.map_or(1..=count(40, 200), |seed| seed..=seed);
+    for seed in seeds.step_by(sweep_step()) {
         let script = torture::script(seed, &torture::Plan::default()).unwrap();
         let (plain, recorded) = (ran(&script), recorded(&script));
         assert_eq!(plain.trace_hash(), recorded.trace_hash(), "SEED={seed}");

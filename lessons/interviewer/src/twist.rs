@@ -4,11 +4,12 @@
 //! If the design meets it without a decision by the candidate, a question about the design asks for one.
 
 use kvorum_design_scenarios::internal::methods::*;
+use kvorum_estimator::format_quantity;
 
-use crate::design::Design;
+use crate::design::{Design, scenario_workload};
 use crate::measure;
 use crate::phase::Level;
-use crate::requirements::{self, RequirementCheck, Requirements};
+use crate::requirements::{self, LoadCase, RequirementCheck, RequirementTest, Requirements};
 use crate::session::Session;
 use crate::transcript::line_role::LineRole;
 use crate::transcript::{Entry, Event};
@@ -58,12 +59,22 @@ impl Session {
                 .filter(|id| self.is_undiscovered(id))
             {
                 Some(id) => format!("{id} (ask me what I need)"),
-                None => check.map_or(name, RequirementCheck::title),
+                None => check.map_or(name, |it| self.check_title(it)),
             }
         };
         let mut titles = Vec::from_iter(self.stated_requirements().into_iter().map(title));
         titles.dedup();
         titles
+    }
+
+    /// A drill has no phase for asking about the size of the data, so its title of the load check states it.
+    fn check_title(&self, check: &RequirementCheck) -> String {
+        if !self.is_drill() || !matches!(check.test(), RequirementTest::Load(LoadCase::Peak)) {
+            return check.title();
+        }
+        let load = scenario_workload(self.scenario);
+        let size = format_quantity(load.items * load.item_bytes, "B");
+        format!("{} (the data is {size} before replication)", check.title())
     }
 
     fn is_undiscovered(&self, id: &str) -> bool {

@@ -1,8 +1,7 @@
 //! The store that the learner draws.
 
 use kvorum_design::internal::{
-    ListedPart, PartBundle, PartLookup, Stance, find_part, look_up_part, mentioned_parts,
-    part_table,
+    ListedPart, PartBundle, Stance, find_part, find_parts, mentioned_parts, part_table,
 };
 
 use super::brief::{DRILLS, PartNote};
@@ -22,9 +21,7 @@ pub fn empty_store() -> String {
 }
 
 fn find_bundle(words: &[&str]) -> Option<&'static PartBundle> {
-    let PartLookup::Parts(parts) = look_up_part(&words.join(" ")) else {
-        return None;
-    };
+    let parts = find_parts(&words.join(" "))?;
     let has = |name: &String| parts.iter().any(|it| it.name == *name);
     let named = part_table()
         .bundles
@@ -117,7 +114,7 @@ fn add_entries<'a>(
                 // In "reads and writes wait for two", the first word isn't an entry.
                 let is_request =
                     ["read", "write"].contains(&entry.to_lowercase().trim_end_matches('s'));
-                if is_request || matches!(look_up_part(entry), PartLookup::Parts(_)) {
+                if is_request || find_parts(entry).is_some() {
                     continue;
                 }
                 unread.push(phrase[phrase.find(entry).unwrap_or(0)..].trim());
@@ -160,7 +157,7 @@ fn find_objection(before: &StoreDesign, after: &StoreDesign, words: &str) -> Opt
     let mut added = after.parts_beyond(before);
     added.retain(|it| !it.is_built_in);
     // One word can stand for two parts, as "disk" does. Any other list may be about several challenges.
-    let covers = |word| matches!(look_up_part(word), PartLookup::Parts(all) if all == added);
+    let covers = |word| find_parts(word).is_some_and(|all| all == added);
     if added.len() > 1 && !words.split_whitespace().any(covers) {
         return None;
     }

@@ -1,7 +1,7 @@
 //! Applies an answer to a store, and says what it changed.
 
 use kvorum_design::internal::{
-    DesignDrawing, DrawingError, PartChange, PartLookup, PartSpec, look_up_part,
+    DesignDrawing, DrawingError, PartChange, PartLookup, PartSpec, find_parts, look_up_part,
 };
 use kvorum_design_check::internal::join_with_and;
 use serde::Serialize;
@@ -181,9 +181,7 @@ impl StoreDesign {
                         .and_then(|it| drawing.boxes[it].settings.remove(name));
                     Ok(PartChange::default())
                 })),
-                StoreEdit::Add(wording)
-                    if matches!(look_up_part(wording), PartLookup::Parts(_)) =>
-                {
+                StoreEdit::Add(wording) if find_parts(wording).is_some() => {
                     let add = |it: &mut DesignDrawing| match with_needs {
                         true => it.add_part_with_needs(&id, wording),
                         false => it.add_part(&id, wording),

@@ -1,6 +1,6 @@
 //! The exchange about one answer. A challenge can ask something back, and the caller keeps that question for the next words.
 
-use kvorum_design::internal::{PartLookup, PartSpec, find_part, look_up_part};
+use kvorum_design::internal::{PartSpec, find_part, find_parts};
 use kvorum_design_check::internal::join_with_and;
 use serde::{Deserialize, Serialize};
 
@@ -300,8 +300,7 @@ impl CourseStage {
             .any(is_same)
         {
             // A plain name takes back the earlier answer, and is also what the last hint says to type.
-            let is_vague = find_question(&open.question)?.is_strict
-                && !matches!(look_up_part(words), PartLookup::Parts(_));
+            let is_vague = find_question(&open.question)?.is_strict && find_parts(words).is_none();
             return is_vague.then(|| open.clone().after(AnswerEdit::declined(text, NO_MATCH)));
         }
         // "The leader" names the same part as the choice "A primary", which also means what the learner said earlier.

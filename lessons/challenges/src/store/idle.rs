@@ -1,6 +1,6 @@
 //! Keeps a challenge's store free of parts that have nothing to do.
 
-use kvorum_design::internal::{PartLookup, PartSpec, look_up_part};
+use kvorum_design::internal::{PartSpec, find_parts};
 use kvorum_quiz::internal::challenges::branch_of;
 
 use super::course::{build_model, course_stages};
@@ -73,7 +73,7 @@ impl StoreDesign {
         let is_unwanted = |part: &&'static PartSpec| {
             edits.iter().any(|edit| match edit {
                 StoreEdit::Remove(wording) => {
-                    matches!(look_up_part(wording), PartLookup::Parts(named) if named.contains(part))
+                    find_parts(wording).is_some_and(|named| named.contains(part))
                 }
                 _ => false,
             })

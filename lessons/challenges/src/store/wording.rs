@@ -6,8 +6,8 @@
 use std::sync::LazyLock;
 
 use kvorum_design::internal::{
-    ClauseMood, PartLookup, PartSpec, SpanRole, Spellings, find_equivalent, find_name, grammar,
-    is_filler, look_up_part, part_table, phrase_key, read_clause, split_words,
+    ClauseMood, PartLookup, PartSpec, SpanRole, Spellings, find_equivalent, find_name, find_parts,
+    grammar, is_filler, look_up_part, part_table, phrase_key, read_clause, split_words,
 };
 use serde::Deserialize;
 
@@ -207,7 +207,7 @@ fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
                 .map(String::as_str)
                 .filter(|it| !is_padding(it)),
         );
-        clause.contains(word) && matches!(look_up_part(&words.join(" ")), PartLookup::Parts(_))
+        clause.contains(word) && find_parts(&words.join(" ")).is_some()
     };
     // "One zone" is never such a clause, because it describes a store without that part.
     let stem = word.trim_start_matches("1 ").trim_end_matches('s');

@@ -79,7 +79,7 @@ pub mod internal {
     pub use crate::part::{
         CheckSubject, ListedPart, PARTS_SETTING, PartBundle, PartChange, PartLookup, PartName,
         PartPlace, PartRule, PartSpec, PartTable, UnrunPart, find_equivalent, find_name, find_part,
-        is_filler, look_up_part, part_table, phrase_key,
+        find_parts, is_filler, look_up_part, part_table, phrase_key,
     };
     pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
     pub use crate::product::{BoxProduct, ProductFigures, StoreLimits};

@@ -358,8 +358,8 @@ impl FactSheet {
     ) -> Clarified {
         let mut clarified = Clarified::default();
         let is_clarifying = asked_in.phase == Phase::Requirements;
-        // A statement such as "if a zone fails, we reject writes" describes a design.
         let is_assuming = asked_in.phase < Phase::DeepDive && is_brief_assumption(words);
+        // A statement such as "if a zone fails, we reject writes" describes a design.
         if (!is_clarifying || words[0] == "if") && !is_assuming {
             return clarified;
         }

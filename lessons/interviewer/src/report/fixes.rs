@@ -344,7 +344,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             subject: subject.to_owned(),
             cause,
             evidence,
-            entry: Some(entry),
+            entry,
         });
     };
     for asked in asked_questions(&session.transcript)
@@ -360,7 +360,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             rank,
             &asked.question.topic,
             asked.summary(),
-            asked.entry,
+            Some(asked.entry),
             asked.mistake_cause(),
         );
     }
@@ -376,7 +376,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             rank,
             &subject,
             super::facts::describe_puzzle(&puzzle),
-            puzzle.entry,
+            Some(puzzle.entry),
             None,
         );
     }
@@ -418,7 +418,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
                         rank,
                         &failure_subject(session, &run, claim),
                         describe_failure(&claim.claim),
-                        entry,
+                        Some(entry),
                         cause(claim),
                     );
                 }
@@ -427,23 +427,19 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
                         wrong.given.map_or(Omission, |_| WrongAnswer(2)),
                         &wrong.posed.open.id,
                         wrong.sentence(),
-                        entry,
+                        Some(entry),
                         review.and_then(|it| it.predictions.get(&wrong.posed.open.id).cloned()),
                     );
                 }
             }
-            // The check at the end of a drill has no line in the transcript, so its moment is the phase's start.
+            // The check at the end of a drill has no line in the transcript, so it has no moment to show.
             _ if let Some(review) = review => {
-                let start = session
-                    .transcript
-                    .events()
-                    .position(|it| matches!(it, Event::Phase { .. }));
                 for it in review.unmet().filter(|it| it.status == ClaimStatus::Fell) {
                     add(
                         UnmetRequirement,
                         &it.requirement,
                         describe_failure(&it.name),
-                        start.unwrap_or(entry),
+                        None,
                         it.cause.clone(),
                     );
                 }
@@ -454,7 +450,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
                         wrong.value.map_or(Omission, |_| WrongAnswer(1)),
                         "estimation",
                         wrong.sentence(),
-                        entry,
+                        Some(entry),
                         None,
                     );
                 }
@@ -476,7 +472,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
                     subject,
                     unheard
                         .unwrap_or_else(|| format!("You didn't ask about {}.", names.join(" or "))),
-                    entry,
+                    Some(entry),
                     None,
                 );
             }

@@ -67,6 +67,17 @@ fn a_drill_whose_questions_were_skipped_names_both_a_full_store_and_a_busy_servi
     ] {
         assert!(fixes.contains(words), "{fixes}");
     }
+    // The check has no line in the transcript for a link to open.
+    let fixes = next_fixes(&candidate.session);
+    let checked = fixes.iter().find(|it| it.evidence.contains("one cause"));
+    assert_eq!(checked.unwrap().time, "");
+}
+
+#[test]
+fn a_drill_states_the_size_of_the_data() {
+    let candidate = drill("kv", Level::Senior, Phase::HighLevel, "");
+    let titles = candidate.session.requirement_titles().join("\n");
+    assert!(titles.contains("is 10 TB before replication"), "{titles}");
 }
 
 #[test]

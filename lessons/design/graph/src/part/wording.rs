@@ -2,7 +2,7 @@
 //!
 //! Every word has to be understood. Otherwise "no replication" would quietly mean three replicas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use kvorum::script::nearest;
@@ -59,8 +59,12 @@ impl Meaning {
 /// Returns whether a name may have this word beside it, as it may have "per".
 #[must_use]
 pub fn is_filler(word: &str) -> bool {
-    let mut fillers = part_table().fillers.iter();
-    fillers.any(|it| it == word || Some(it.as_str()) == word.strip_suffix('s'))
+    static FILLERS: LazyLock<BTreeSet<&str>> =
+        LazyLock::new(|| part_table().fillers.iter().map(String::as_str).collect());
+    FILLERS.contains(word)
+        || word
+            .strip_suffix('s')
+            .is_some_and(|it| FILLERS.contains(it))
 }
 
 /// Returns the words that matter, in lowercase and with small numbers as digits.
@@ -240,8 +244,9 @@ pub(crate) fn find_whole_name(words: &[String]) -> Option<PartName> {
     find_name(words).filter(|name| words[name.length..].iter().all(|it| is_filler(it)))
 }
 
-fn has_word(words: &[String], word: &[String]) -> bool {
-    words.chunks(1).any(|it| to_key(it) == to_key(word))
+/// Returns the key of each word on its own.
+fn word_keys(words: &[String]) -> Vec<String> {
+    words.chunks(1).map(to_key).collect()
 }
 
 /// Accepts a part's name beside words from its other names, as in "sorted SSTable files".
@@ -250,21 +255,26 @@ fn find_reworded_part(words: &[String]) -> Option<Meaning> {
         let (Meaning::Part(part) | Meaning::Loose(part)) = meaning else {
             return false;
         };
-        let own = split_words(&format!("{} {}", part.name, part.names.join(" ")));
-        words.chunks(1).all(|it| has_word(&own, it))
+        let names = format!("{} {}", part.name, part.names.join(" "));
+        let own = word_keys(&split_words(&names));
+        word_keys(words).iter().all(|it| own.contains(it))
     })
 }
 
 /// Returns the parts that `text` mentions, or else those with a similar spelling, or else those that share its words.
 fn nearest_parts(text: &str) -> Vec<&'static PartSpec> {
+    static WORDINGS: LazyLock<Vec<(Vec<String>, Meaning)>> = LazyLock::new(|| {
+        let all = all_wordings().into_iter();
+        Vec::from_iter(all.map(|(name, meaning)| (word_keys(&split_words(name)), meaning)))
+    });
     let words = split_words(&format!("{text:.NAME_CHARACTERS_MAX$}"));
     let mut ranked = Vec::from_iter(longest_phrases(&words).into_iter().map(|it| (0, it)));
     let similar = nearest(&to_key(&words), MEANINGS.keys().map(String::as_str));
     ranked.extend(similar.map(|key| (1, MEANINGS[key])));
-    ranked.extend(all_wordings().into_iter().filter_map(|(name, meaning)| {
-        let own = split_words(name);
-        let missing = own.chunks(1).filter(|it| !has_word(&words, it)).count();
-        (missing < own.len()).then_some((2 + missing, meaning))
+    let keys = word_keys(&words);
+    ranked.extend(WORDINGS.iter().filter_map(|(own, meaning)| {
+        let missing = own.iter().filter(|it| !keys.contains(it)).count();
+        (missing < own.len()).then_some((2 + missing, *meaning))
     }));
     let (best, mut parts) = (ranked.iter().map(|it| it.0).min(), Vec::new());
     ranked.retain(|it| Some(it.0) == best);
@@ -317,6 +327,14 @@ pub(super) fn describe_unclear(text: &str) -> String {
         parts => format!("did you mean {}?", quote_choices(parts)),
     };
     format!("there is no part '{text:.60}'; {advice}")
+}
+
+/// Returns the parts that a wording names, if it names nothing else. Unlike [`look_up_part`], this doesn't search for
+/// suggestions, which is slow.
+#[must_use]
+pub fn find_parts(text: &str) -> Option<Vec<&'static PartSpec>> {
+    let list = PartList::parse(text).ok()?;
+    (list.others.is_empty() && !list.parts.is_empty()).then_some(list.parts)
 }
 
 /// Returns what a wording such as "commit log" or "LSM tree" stands for.

@@ -20,7 +20,8 @@ use kvorum_design_check::internal::{
 use kvorum_estimator::Catalog;
 
 pub(crate) use file::RequirementFile;
-use load::{LoadCase, LoadTarget};
+pub use load::LoadCase;
+use load::LoadTarget;
 pub use load::{format_request_rate, with_health_checks};
 pub use twists::{RequirementTwist, TwistMethods, reference_design, scenario_twists};
 
