@@ -5,6 +5,7 @@ import { headlineOf } from "../../book/modules/whiteboard/headline.js";
 
 /** Returns the headline of a run in which a zone is down, and the error ratios never return to zero. */
 const headlineFor = (ratios) => {
+  /** The headline reads only these fields. @type {any} */
   const load = {
     timeline: ratios.map((error_ratio, at) => ({ error_ratio, limited_ratio: 0, end_seconds: at + 1 })),
     events: [{ text: "zone 1 is down", start_seconds: 0, end_seconds: ratios.length }],
@@ -12,7 +13,7 @@ const headlineFor = (ratios) => {
     bottleneck: { utilization: 0.1 },
     recovery_seconds: null,
   };
-  const { text, detail } = headlineOf({ load, checks: [] }, { nameOf: String, describe: String });
+  const { text, detail } = headlineOf(/** @type {any} */ ({ load, checks: [] }), { nameOf: String, describe: String });
   return [text, detail];
 };
 
