@@ -199,7 +199,8 @@ for (const isStatic of deployments("served"))
       await openStep("accept-writes");
       await shows(".challenge-changes", "Replication");
       await solveChallenge(page, "W = 1");
-      await page.getByText("8 of 8 requirements met").tap();
+      // Until the searches end, this says "met so far".
+      await page.getByText("8 of 8 requirements met, and").tap();
       assert.equal((await goals("met")).length, 8);
       assert.match(await screen(), /Given up\s+A read sees/);
     });

@@ -20,7 +20,7 @@ const headlineFor = (ratios) => {
 test("an outage that eases after a failover has both of its error rates", () => {
   assert.deepEqual(headlineFor([...Array(6).fill(0.7), ...Array(6).fill(0.1)]), [
     "Up to 70% of requests fail while zone 1 is down",
-    "Only 10% are still failing when the run ends.",
+    "About 10% are still failing when the run ends.",
   ]);
 });
 

@@ -104,8 +104,13 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await evaluate(() =>
     /** @type {HTMLElement} */ (document.querySelector('[data-name="failover.kv"] .lab-run')).setAttribute("open", ""),
   );
-  await shows(".prediction .outcome", /Correct/);
+  // Without reduced motion, the run plays for over a minute on a busy machine, so this presses "Show why".
+  await shows(".prediction .outcome", /Watch what happens|Correct/);
   await shows('.lab[data-name="failover.kv"][aria-busy="false"] .stage .node');
+  await evaluate(() =>
+    /** @type {HTMLElement | null} */ (document.querySelector('[data-phase="watch"] .lab-main'))?.click(),
+  );
+  await shows(".prediction .outcome", /Correct/);
   await press("Mark as read");
   await shows(".lesson-end", /You finished lesson 3/);
 

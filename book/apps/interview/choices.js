@@ -69,10 +69,17 @@
         box.replaceChildren(
           element("fieldset", {}, legend, ...radios.labels),
           wants_rate ? element("label", {}, "Requests per second", rate) : "",
-          given.length > 0 ? parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it))) : "",
+          given.length > 0 ? figuresFold(given) : "",
         );
       },
     };
+  };
+
+  /** The fold ends the conversation, so its text would open out of view. @param {string[]} given */
+  const figuresFold = (given) => {
+    const fold = parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it)));
+    fold.addEventListener("toggle", () => fold.open && fold.scrollIntoView({ block: "nearest" }));
+    return fold;
   };
 
   app.choicesCue = (choices, talk) => {

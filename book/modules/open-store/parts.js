@@ -174,7 +174,7 @@ export function createPartEditor(options, root, described) {
     type: "text",
     ariaLabel: "Add a part",
     // Beside the tray's button, a phone has room for only a few words.
-    placeholder: options.placeholder ?? (hasTray ? "Type a part to add" : "Add a part, in your words"),
+    placeholder: options.placeholder ?? (hasTray ? "Type a part" : "Add a part, in your words"),
     maxLength: WORDING_CHARACTERS_MAX,
     autocomplete: "off",
     autocapitalize: "off",

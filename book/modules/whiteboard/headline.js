@@ -57,7 +57,7 @@ function loadFindings(load, words) {
     const hasEased = recovery === null && lasting > ERROR_RATIO_MAX && lasting < failed * EASED_FRACTION;
     const end =
       recovery === null
-        ? `${hasEased ? `Only ${percent(lasting)}` : "Requests"} are still failing when the run ends.`
+        ? `${hasEased ? `About ${percent(lasting)}` : "Requests"} are still failing when the run ends.`
         : `The errors stop ${Math.ceil((events[0]?.start_seconds ?? 0) + recovery)} s into the run.`;
     const cause = when && overload ? `${sentence(overload)} ` : "";
     const share = `${hasEased ? "Up to " : ""}${percent(failed)}`;

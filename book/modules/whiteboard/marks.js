@@ -6,6 +6,9 @@ import { HIGH_UTILIZATION, toneOfLoad } from "./shapes.js";
 /** @type {Record<string, string>} */
 const EVENT_BADGES = { fail: "down", restart: "restarts", isolate: "cut off", rebuild: "rebuilds" };
 
+/** @param {string} target */
+const isPlace = (target) => /^(zone|region) \d+$/.test(target);
+
 /** Returns the events at one window of the run, or all of them. @param {LoadResult | undefined} load @param {number} [moment] */
 export function eventsAt(load, moment) {
   const now = moment === undefined ? undefined : load?.timeline[moment]?.end_seconds;
@@ -64,14 +67,22 @@ export function marksOf({ shapes, links }, load, moment, flowOf) {
   const marks = new Map();
   if (!load) return marks;
   for (const shape of shapes) marks.set(shape.key, loadMark(shape, load, moment));
-  for (const { verb, target, node, factor } of eventsAt(load, moment)) {
+  const events = eventsAt(load, moment);
+  /** Names a zone or a region, or counts them if the same thing happens to several. @param {string} target @param {string} verb */
+  const placesLike = (target, verb) => {
+    const [kind] = target.split(" ");
+    const alike = events.filter((it) => it.verb === verb && isPlace(it.target) && it.target.startsWith(kind));
+    const { size } = new Set(alike.map((it) => it.target));
+    return size > 1 ? `${size} ${kind}s` : target;
+  };
+  for (const { verb, target, node, factor } of events) {
     // A zone or a region has no box of its own, so the stores in it show the event.
-    if (/^(zone|region) \d+$/.test(target) && !factor)
+    if (isPlace(target) && !factor)
       for (const { key } of shapes.filter((it) => it.behavior === "store" && marks.get(it.key)?.state !== "overloaded"))
         marks.set(key, {
           ...marks.get(key),
           state: "troubled",
-          badge: `${target} ${EVENT_BADGES[verb]}`,
+          badge: `${placesLike(target, verb)} ${EVENT_BADGES[verb]}`,
           tone: "warning",
         });
     const named = verb === "spike" ? shapes.filter((it) => it.behavior === "client") : shapesNamed(shapes, target);

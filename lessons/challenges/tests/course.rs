@@ -712,13 +712,16 @@ fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
 fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
     // One run doesn't find the stale read with N = 5, so these are full checks.
     let mut learner = Learner::default();
-    let challenge = learner.open("zone-outage");
-    let note = |words| {
+    let note = |id, words| {
+        let challenge = learner.open(id);
         let verdict = challenge.judge(&converse(&challenge, [words]).edit.text);
         verdict.debrief.unwrap().note
     };
-    assert!(note("zones").is_none() && note("N = 5").unwrap().ends_with("Zones."));
-    learner.answer("zone-outage", "N = 5");
+    assert_eq!(note("zone-outage", "zones"), None);
+    assert!(note("stale-read", "Raft").unwrap().ends_with("Quorums."));
+    let numbers = note("zone-outage", "zones, N = 5").unwrap();
+    assert!(numbers.contains("assume N = 3, and your store has N = 5"));
+    learner.answer("zone-outage", "zones, N = 5");
     for (learner, words, said) in [
         (&learner, "", "the course's own store"),
         (&Learner::default(), "N = 5", "taken back"),
@@ -735,6 +738,15 @@ fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
     let challenge = learner.open("stale-read");
     let hinted = follow_hint(&challenge, &challenge.opening().text);
     assert!(!hinted.contains("raft") && missed(&challenge, &hinted).is_empty());
+}
+
+#[test]
+fn more_replicas_do_not_replace_zones() {
+    let challenge = Learner::default().open("zone-outage");
+    for words in ["N = 4", "N = 5", "N = 7"] {
+        let text = converse(&challenge, [words]).edit.text;
+        assert_eq!(missed(&challenge, &text), ["zone"], "{words}");
+    }
 }
 
 #[test]

@@ -22,8 +22,17 @@ pub(crate) struct NamedCause {
 impl NamedCause {
     /// Says that this is the cause of `effect`, and how.
     pub(crate) fn explain(&self, effect: &str) -> String {
+        self.explain_with("caused", effect)
+    }
+
+    /// Does the same for a failed requirement. This cause explains one run, and the requirement may fail in others too.
+    pub(crate) fn explain_requirement(&self, effect: &str) -> String {
+        self.explain_with("was a cause of", effect)
+    }
+
+    fn explain_with(&self, verb: &str, effect: &str) -> String {
         let verb = match self.others.is_empty() {
-            true => "caused",
+            true => verb,
             false => "was one cause of",
         };
         format!("{} {verb} {effect}. {}", self.name, self.why)

@@ -88,7 +88,7 @@ impl InterviewDialog<'_> {
     /// Asks the candidate to fill in the design file, and waits until they submit a valid design.
     pub(super) fn ask_for_design(&mut self) -> Result<Option<Ending>, Stop> {
         self.print_interviewer_line(
-            "Write your design in this file. In the failures phase, I'll test it against every requirement.",
+            "Write your design in this file. Later, I'll test it against every requirement.",
         )?;
         self.print_styled(TITLE, "What I'll check")?;
         for title in self.session.requirement_titles() {

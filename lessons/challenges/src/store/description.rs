@@ -107,7 +107,8 @@ impl Description {
 
     /// Returns whether one of this description's patterns has a word.
     pub(super) fn has_word(&self, word: &str, terms: &Terms) -> bool {
-        self.when.iter().any(|it| it.has_word(word, terms))
+        let mut groups = self.when.iter().chain(self.topic.iter().flatten());
+        groups.any(|it| it.has_word(word, terms))
     }
 
     /// Panics on an undefined term, which would otherwise wait for an answer that reaches it.

@@ -151,6 +151,21 @@ impl StoreDesign {
         own.filter(|it| !others.contains(it)).collect()
     }
 
+    /// Returns this store with enough nodes for one zone to hold all of a key's replicas, unless it has that many or states
+    /// its size. Otherwise, a store that ignores zones could pass only because the default cluster is small.
+    pub(super) fn with_large_zones(&self) -> Option<Self> {
+        let store = &self.graph.boxes[self.index];
+        let options = store.as_store().filter(|it| !it.is_zone_aware)?;
+        let nodes = options.replication * store.zones().len();
+        if nodes <= store.machines.nodes || self.settings().contains_key("nodes") {
+            return None;
+        }
+        let mut drawing = self.drawing.clone();
+        let settings = &mut drawing.boxes[self.index].settings;
+        settings.insert("nodes".to_owned(), nodes.to_string());
+        Self::new(drawing).ok()
+    }
+
     /// Returns N, W and R, if the store is leaderless and has replicas.
     pub(crate) fn quorum_sizes(&self) -> Option<[usize; 3]> {
         let store = &self.graph.boxes[self.index];

@@ -33,6 +33,8 @@ pub(crate) struct StoreGoal {
     operations: BTreeMap<String, String>,
     /// The story in `requirements.toml` that the replay shows in place of the run that decides.
     story: Option<String>,
+    /// Whether a zone has enough nodes for all of a key's replicas, however many there are.
+    has_large_zones: bool,
 }
 
 impl StoreGoal {
@@ -96,7 +98,9 @@ impl StoreGoal {
         design: &StoreDesign,
         effort: &CheckEffort,
     ) -> Result<(RequirementResult, Option<ClaimFinding>), String> {
-        let StoreDesign { graph, index, .. } = design;
+        let larger = self.has_large_zones.then(|| design.with_large_zones());
+        let larger = larger.flatten();
+        let StoreDesign { graph, index, .. } = larger.as_ref().unwrap_or(design);
         if let Some(figure) = &self.figure {
             let (_, result) = measure_figure(graph, *index, figure, self.limit)
                 .ok_or("A store has no such figure.")?;

@@ -265,7 +265,8 @@ impl StoreChallenge {
                 .map(|it| ReportedCosts::new(it, solutions()))
                 .unwrap_or_default(),
             say: self.stage.say.clone(),
-            note: self.note_other_choice(&design),
+            note: (self.note_other_choice(&design))
+                .or_else(|| self.note_other_replication(&design)),
             solutions: [design.substitutions.clone(), reasons(&self.stage.answers)].concat(),
             mistakes: reasons(&self.stage.mistakes),
         };
@@ -288,6 +289,15 @@ impl StoreChallenge {
                 "Your answer works too, so your store keeps it and doesn't get the course's answer: {}.",
                 join_with_and(&titles)
             )
+        })
+    }
+
+    /// Says so if the numbers in the debrief are for another replication factor than this design's.
+    fn note_other_replication(&self, design: &StoreDesign) -> Option<String> {
+        let [own, ..] = design.quorum_sizes()?;
+        let [usual, ..] = self.known_solutions().next()?.quorum_sizes()?;
+        (own != usual).then(|| {
+            format!("The course's answers assume N = {usual}, and your store has N = {own}, so adjust their numbers.")
         })
     }
 

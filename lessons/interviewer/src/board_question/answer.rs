@@ -134,7 +134,7 @@ impl BoardQuestion {
                     .filter(|it| it.is_right && *it != chosen);
                 let reason = self
                     .rate
-                    .map_or("", |_| ", because it saturates at nearly the same rate");
+                    .map_or("", |_| ", because it saturates at a similar rate");
                 let others = others.map(|it| format!(" \"{}\" also counts{reason}.", it.text));
                 let others = String::from_iter(others);
                 let given = answer.rate.map(|it| it as f64);

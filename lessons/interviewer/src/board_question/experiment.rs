@@ -158,7 +158,14 @@ fn find_failing_requests(
     {
         return None;
     }
-    let mut drawing = with_health_checks(&graph).unwrap_or(graph).drawing;
+    let balanced = with_health_checks(&graph);
+    let addition = match balanced {
+        Some(_) => {
+            " The run adds a load balancer to your design, whose health checks steer clients away from dead nodes."
+        }
+        None => "",
+    };
+    let mut drawing = balanced.unwrap_or(graph).drawing;
     drawing.workload.set("duration", "20s");
     drawing.events = events;
     let graph = drawing.read().ok()?;
@@ -196,7 +203,10 @@ fn find_failing_requests(
         options: options
             .map(|(text, failing)| option(text, failing == fails))
             .into(),
-        why: format!("At the end of the run, {}.", findings.join(", and ")),
+        why: format!(
+            "At the end of the run, {}.{addition}",
+            findings.join(", and ")
+        ),
         run: Some(subject.load_run(&graph)),
         ..BoardQuestion::default()
     })

@@ -203,6 +203,15 @@ fn ask(scenario: &str, design: &str, id: &str, target: &str) -> BoardQuestion {
     build_question(&subject, template, subject.graph.find_box(target).unwrap()).expect(id)
 }
 
+#[test]
+fn a_zone_question_states_what_the_drawing_does_not_show() {
+    let design = "scenario = 'kv'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+        boxes.db = { kind = 'store', nodes = 60, parts = ['lsm tree', 'hash ring', 'virtual nodes', 'replication'] }";
+    let question = ask("kv", design, "two-zones", "db");
+    assert!(question.given.concat().contains("replicas can share one"));
+    assert!(question.why.contains("adds a load balancer"));
+}
+
 fn right_letters(question: &BoardQuestion) -> String {
     ('A'..)
         .zip(&question.options)

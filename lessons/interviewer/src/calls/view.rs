@@ -159,7 +159,7 @@ fn step_json(session: &Session, now_ms: i64) -> Value {
         }
         Step::Design => design(
             "design",
-            "Draw your design, and talk me through it as you go. In the failures phase, I'll test it against every requirement.",
+            "Draw your design, and talk me through it as you go. Later, I'll test it against every requirement.",
         ),
         Step::Mend => {
             let mut step = design("mend", session.revision_prompt());

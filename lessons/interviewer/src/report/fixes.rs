@@ -223,7 +223,7 @@ fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix
     let (subject, evidence, mistakes) = match causes().min_by_key(|it| it.others.is_empty()) {
         Some(cause) => (
             &cause.topic,
-            cause.explain(&name_mistakes(session, group)),
+            cause.explain_requirement(&name_mistakes(session, group)),
             Vec::from_iter(
                 (group.iter().zip(causes()))
                     .map(|(it, cause)| it.evidence.clone() + &cause.describe_others()),

@@ -321,7 +321,7 @@ fn the_report_and_the_interviewer_name_a_shared_cause() {
     assert!(
         fixes[0]
             .evidence
-            .starts_with("The sloppy quorum caused all")
+            .starts_with("The sloppy quorum was a cause of all")
             && fixes[0].read.ends_with("#sloppy-quorums"),
         "{fixes:#?}"
     );

@@ -320,8 +320,8 @@ impl Captioner<'_> {
         let holders = Vec::from_iter(self.after().replicas.iter().filter(is_new).map(|it| *it.0));
         let (config, value) = (self.experiment.cluster().config(), self.written());
         let outcome = match code {
-            Code::Ambiguous => "The write times out (error ambiguous)",
-            Code::Unavailable => "The store rejects the write (error unavailable)",
+            Code::Ambiguous => "The write times out",
+            Code::Unavailable => "The store rejects the write as unavailable",
             _ => "The store rejects the write",
         };
         let rest = match (self.list(&holders), self.mode()) {
