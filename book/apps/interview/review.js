@@ -72,7 +72,7 @@
   const answerOf = ({ ask, text, strong }) => [
     element("p", { className: "iv-asked" }, ask),
     element("p", { className: "iv-typed" }, text || "(skipped)"),
-    strong ? parts.fold("A strong answer to this question", element("p", {}, strong)) : "",
+    strong ? parts.fold("A strong answer to this question, in general", element("p", {}, strong)) : "",
   ];
 
   app.review = (review, drafts, signal) => {

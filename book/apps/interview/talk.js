@@ -68,7 +68,8 @@
       );
     };
     /** @param {string[]} points */
-    const strongAnswer = (points) => bubble("is-strong", "A strong answer", element("ul", {}, ...listItems(points)));
+    const strongAnswer = (points) =>
+      bubble("is-strong", "A strong answer, in general", element("ul", {}, ...listItems(points)));
     return interview.said
       .slice(from)
       .filter(Boolean)

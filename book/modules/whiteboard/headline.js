@@ -60,7 +60,9 @@ function loadFindings(load, words) {
         ? `${hasEased ? `About ${percent(lasting)}` : "Requests"} are still failing when the run ends.`
         : `The errors stop ${Math.ceil((events[0]?.start_seconds ?? 0) + recovery)} s into the run.`;
     const cause = when && overload ? `${sentence(overload)} ` : "";
-    const share = `${hasEased ? "Up to " : ""}${percent(failed)}`;
+    const hasFailedOver =
+      recovery !== null && events.some((it) => it.end_seconds >= (timeline.at(-1)?.end_seconds ?? 0));
+    const share = `${hasEased ? "Up to " : hasFailedOver ? "At first, " : ""}${percent(failed)}`;
     add("bad", `${share} of requests fail${when || (overload && `, because ${overload}`)}`, cause + end);
   }
   const lost = backlogs.reduce((sum, it) => sum + it.lost, 0);

@@ -517,7 +517,7 @@ fn an_assistants_reply_joins_the_report_without_a_model() {
         &["--practice", "--no-model"],
         &format!("{ANSWER}\n\n/end\n"),
     )
-    .says("A strong answer - I'd ask about");
+    .says("A strong answer, in general - I'd ask about");
     let scores = json!([{ "dimension": "requirements", "quote": ANSWER, "comment": "Ask \u{1b}[2Jmore.", "score": 2 }]);
     let reply = json!({ "scores": scores, "practice": ["Ask first."] }).to_string();
     mock.interview(&place, &["--import-reply", "-"], &reply[..70])

@@ -720,7 +720,9 @@ fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
     assert_eq!(note("zone-outage", "zones"), None);
     assert!(note("stale-read", "Raft").unwrap().ends_with("Quorums."));
     let numbers = note("zone-outage", "zones, N = 5").unwrap();
-    assert!(numbers.contains("assume N = 3, and your store has N = 5"));
+    assert!(numbers.ends_with("with N = 3. Your store has N = 5.") && !numbers.contains("ring"));
+    let majorities = note("stale-read", "N = 5, W = 3 and R = 3").unwrap();
+    assert!(majorities.contains("can put 3 of the 5 in one zone"));
     learner.answer("zone-outage", "zones, N = 5");
     for (learner, words, said) in [
         (&learner, "", "the course's own store"),

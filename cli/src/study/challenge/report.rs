@@ -296,12 +296,12 @@ pub(super) fn print_pass(
             format_dollars(cost)
         ))?;
     }
-    print_list("What works", debrief.solutions.iter().cloned(), terminal)?;
-    print_list("What doesn't", debrief.mistakes.iter().cloned(), terminal)?;
-    writeln!(terminal)?;
     if let Some(note) = &debrief.note {
         terminal.print_prose(note)?;
     }
+    print_list("What works", debrief.solutions.iter().cloned(), terminal)?;
+    print_list("What doesn't", debrief.mistakes.iter().cloned(), terminal)?;
+    writeln!(terminal)?;
     terminal.title("Say this in the interview")?;
     terminal.print_item("  ", 2, Style::new(), &debrief.say)
 }

@@ -136,7 +136,7 @@ impl InterviewDialog<'_> {
             return Ok(());
         };
         self.write("\n")?;
-        self.print_styled(TITLE, "A strong answer")?;
+        self.print_styled(TITLE, "A strong answer, in general")?;
         points
             .iter()
             .try_for_each(|it| self.print_with_hanging_indent("  - ", ASIDE, it))

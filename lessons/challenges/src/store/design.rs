@@ -166,6 +166,20 @@ impl StoreDesign {
         Self::new(drawing).ok()
     }
 
+    /// Warns if the ring can put so many of a key's replicas in one zone that its loss leaves no quorum. The checks assume
+    /// an even spread.
+    pub(super) fn note_uneven_zones(&self) -> Option<String> {
+        let [replicas, write, read] = self.quorum_sizes().filter(|_| self.has("zones"))?;
+        let zones = self.graph.boxes[self.index].zones().len();
+        let most = (replicas + 1).checked_sub(zones)?;
+        (most > replicas.div_ceil(zones) && replicas - most < write.max(read)).then(|| {
+            format!(
+                "Your store survives a zone outage only if each key's replicas are spread evenly. A hash ring can put {most} of \
+                 the {replicas} in one zone, and such a key then has no quorum."
+            )
+        })
+    }
+
     /// Returns N, W and R, if the store is leaderless and has replicas.
     pub(crate) fn quorum_sizes(&self) -> Option<[usize; 3]> {
         let store = &self.graph.boxes[self.index];

@@ -265,8 +265,7 @@ impl StoreChallenge {
                 .map(|it| ReportedCosts::new(it, solutions()))
                 .unwrap_or_default(),
             say: self.stage.say.clone(),
-            note: (self.note_other_choice(&design))
-                .or_else(|| self.note_other_replication(&design)),
+            note: self.debrief_note(&design),
             solutions: [design.substitutions.clone(), reasons(&self.stage.answers)].concat(),
             mistakes: reasons(&self.stage.mistakes),
         };
@@ -297,8 +296,18 @@ impl StoreChallenge {
         let [own, ..] = design.quorum_sizes()?;
         let [usual, ..] = self.known_solutions().next()?.quorum_sizes()?;
         (own != usual).then(|| {
-            format!("The course's answers assume N = {usual}, and your store has N = {own}, so adjust their numbers.")
+            format!("The answers below are for the course's store, with N = {usual}. Your store has N = {own}.")
         })
+    }
+
+    /// Returns what the learner has to know before reading the course's answers.
+    fn debrief_note(&self, design: &StoreDesign) -> Option<String> {
+        let notes = [
+            self.note_other_choice(design),
+            design.note_uneven_zones(),
+            self.note_other_replication(design),
+        ];
+        Some(Vec::from_iter(notes.into_iter().flatten()).join(" ")).filter(|it| !it.is_empty())
     }
 
     /// Returns the course's own store before this challenge.

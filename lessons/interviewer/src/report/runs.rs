@@ -202,7 +202,7 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
         }
         sentences.push(match runs[..] {
             [only] if session.transcript.claim_outcomes_by_run().is_empty() => format!(
-                "Kvorum checked the design after the drill's questions, and {}. A drill counts the budget only if the design costs more than twice as much.",
+                "Kvorum checked the design after the drill's questions, and {}. A drill leaves out the cost check, unless the design costs more than twice the budget.",
                 only.describe_tally()
             ),
             [] => "The interview moved on before the design ran for this.".to_owned(),

@@ -109,7 +109,7 @@ impl StoreRun<'_> {
         }
         if !moves.is_empty() {
             let caption = format!(
-                "This store ignores zones when it places replicas. Suppose that you had installed {}, so that replicas of {} share a zone.",
+                "This store ignores zones when it places replicas. Suppose that you had installed {}, so that more replicas of {} share a zone.",
                 join_with_and(&moves),
                 self.key
             );
