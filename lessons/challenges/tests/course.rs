@@ -1264,3 +1264,12 @@ fn a_run_shows_the_failure_that_its_story_tells() {
         assert!(!run.script.contains("zone=z"), "a node changes zones");
     }
 }
+
+#[test]
+fn a_number_per_zone_is_not_the_number_of_zones() {
+    let challenge = Learner::default().open("zone-outage");
+    let words = "Spread the replicas across the three availability zones, at most two per zone";
+    let edit = converse(&challenge, [words]).edit;
+    assert_eq!(edit.message, "Added: Zones. The setting zones is now 3.");
+    assert!(!apply_answer(&edit.text, "2 per zone").is_changed);
+}

@@ -11,7 +11,7 @@ use super::choice::{
 use super::course::CourseStage;
 use super::design::StoreDesign;
 use super::doubt::{is_question, without_ambiguous_names};
-use super::wording::{named_parts, negates_a_name};
+use super::wording::{has_other_numbers, named_parts, negates_a_name};
 
 /// The IDs of the questions that confirm an answer, and a removal.
 const INTENT_QUESTION: &str = "intent";
@@ -131,6 +131,11 @@ impl CourseStage {
             format!(
                 "That is a question, so the store is unchanged. As an answer, it would {change}."
             )
+        } else if let Some((before, after)) = design.quorum_sizes().zip(edited.quorum_sizes())
+            && has_other_numbers(words, before, after)
+            && open.is_none_or(|it| self.choose(text, words, it).is_none())
+        {
+            format!("Kvorum would {change}, which may not be what your numbers mean.")
         } else if unknown.is_empty() {
             return reply;
         } else if let Some(next) = reply

@@ -128,6 +128,8 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
                     _ => false,
                 };
                 named.retain(|it| !is_contradicted(it));
+                // A number that the answer states replaces the one in the description.
+                edits.retain(|own| !named.iter().any(|it| own.sets_same_as(it)));
                 named.extend(edits);
             }
             DescriptionRank::After if is_answered && !is_answer => {}
@@ -190,6 +192,33 @@ pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
             && !read.iter().any(|it| it.has_word(word, terms))
     });
     words
+}
+
+/// Returns whether an answer changes W or R in `[N, W, R]`, and its numbers suggest other sizes.
+pub(super) fn has_other_numbers(answer: &str, before: [usize; 3], after: [usize; 3]) -> bool {
+    let clauses = split_clauses(answer);
+    let numbers =
+        |words: &[String]| Vec::from_iter(words.iter().flat_map(|it| it.parse::<usize>()));
+    let words = clauses.concat();
+    let (stated, has_all) = (numbers(&words), words.iter().any(|it| it == "all"));
+    let is_stated = |size: usize| {
+        stated.contains(&size) || size == after[0] / 2 + 1 || size == after[0] && has_all
+    };
+    // In "write to 3", the number right after the request is probably its quorum.
+    let is_contradicted = |request: &str, size: usize| {
+        let mut pieces = clauses.iter().flat_map(|it| it.split(|word| word == "and"));
+        pieces.any(|piece| {
+            let start = piece.iter().position(|it| it.starts_with(request));
+            let near = start.map_or(&[][..], |at| &piece[at..piece.len().min(at + 3)]);
+            numbers(near).first().is_some_and(|it| *it != size)
+        })
+    };
+    let is_doubtful = |(at, request): (usize, &str)| {
+        before[at] != after[at] && !is_stated(after[at]) || is_contradicted(request, after[at])
+    };
+    !stated.is_empty()
+        && before[1..] != after[1..]
+        && [(1, "write"), (2, "read")].into_iter().any(is_doubtful)
 }
 
 /// Returns whether an edit only comes from a word that the challenge itself uses, as "zone" does in "use the safest zone".
@@ -450,6 +479,7 @@ impl Mentions {
 fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
     let words = Vec::from_iter(words.iter().map(String::as_str));
     let is_setting = |name| name != "parts" && find_spec("store", name).is_some();
+    let is_number = |word: &str| word.parse::<u32>().is_ok();
     let set = |name: &str, value: &str| StoreEdit::Set(name.to_owned(), value.to_owned());
     match words[..] {
         ["reset", name, ..] if is_setting(name) => {
@@ -458,6 +488,29 @@ fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
         [name, "=", value, ..] if is_setting(name) => return Some((3, vec![set(name, value)])),
         // A sum, as in "R + W = 4", sets neither.
         ["r" | "w", "+", "r" | "w", "=", ..] => return Some((4, Vec::new())),
+        [
+            name @ ("read" | "write"),
+            "quorum",
+            "to" | "of" | "=",
+            count,
+            ..,
+        ] if is_number(count) => {
+            return Some((4, vec![set(name, count)]));
+        }
+        [count, "for", name @ ("reads" | "writes"), ..] if is_number(count) => {
+            return Some((3, vec![set(name.trim_end_matches('s'), count)]));
+        }
+        [
+            count,
+            "of",
+            "the",
+            total,
+            "for",
+            name @ ("reads" | "writes"),
+            ..,
+        ] if is_number(count) && is_number(total) => {
+            return Some((6, vec![set(name.trim_end_matches('s'), count)]));
+        }
         _ => {}
     }
     if let Some(level) = read_named_level(&words) {
@@ -566,6 +619,10 @@ impl StoreEdit {
         {
             "default".clone_into(value);
         }
+    }
+
+    fn sets_same_as(&self, other: &Self) -> bool {
+        matches!((self, other), (Self::Set(own, _), Self::Set(other, _)) if own == other)
     }
 
     pub(super) fn added_parts(&self) -> Vec<&'static PartSpec> {

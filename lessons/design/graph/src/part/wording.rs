@@ -18,6 +18,7 @@ const NAME_WORDS_MAX: usize = 7;
 const NEAREST_PARTS_MAX: usize = 3;
 /// What stands for the number in a wording such as "5 replicas".
 pub(super) const NUMBER_MARK: &str = "#";
+const EACH: [&str; 3] = ["per", "each", "every"];
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum PartLookup {
@@ -78,6 +79,13 @@ fn split_words(text: &str) -> Vec<String> {
     words
 }
 
+/// Returns whether the words start with a ratio, such as "2 per zone" or "2 in each zone", whose number counts no name.
+fn starts_with_ratio(words: &[impl AsRef<str>]) -> bool {
+    let mut words = words.iter().map(AsRef::as_ref).filter(|it| *it != "in");
+    let is_number = |word| to_key(&split_words(word)) == NUMBER_MARK;
+    words.next().is_some_and(is_number) && words.next().is_some_and(|it| EACH.contains(&it))
+}
+
 /// Joins words without their plural endings, so that "SS tables" matches "SSTable".
 fn to_key(words: &[String]) -> String {
     let stems = words.iter().map(|word| {
@@ -135,11 +143,12 @@ pub(super) fn find_meanings(text: &str) -> Option<Vec<Meaning>> {
     }
     let mut words = split_words(text);
     // "1 replica per zone" isn't a replication factor of 1.
-    let is_each = || {
-        ["per", "each", "every"]
-            .iter()
-            .any(|it| text.to_lowercase().split(' ').any(|word| word == *it))
-    };
+    let lowercase = text.to_lowercase();
+    let written = Vec::from_iter(lowercase.split_whitespace());
+    let is_each = || written.iter().any(|it| EACH.contains(it));
+    if starts_with_ratio(&written) && words[0] != "1" {
+        return None;
+    }
     if let Some(first) = words.first_mut().filter(|it| *it == "1" && is_each()) {
         "one".clone_into(first);
     }
@@ -206,6 +215,9 @@ impl PartName {
 /// Returns the longest name at the start of some words, without fillers around it. The name of a whole store isn't one.
 #[must_use]
 pub fn find_name(words: &[String]) -> Option<PartName> {
+    if starts_with_ratio(words) {
+        return None;
+    }
     let (mut key, mut found) = (String::new(), None);
     for (length, word) in (1..=NAME_WORDS_MAX).zip(words) {
         let own = to_key(&split_words(word));
