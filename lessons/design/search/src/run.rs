@@ -230,6 +230,9 @@ impl SystemRun {
                 Drain => {
                     let is_idle = || self.task_count.get() == 0 && self.are_stores_idle();
                     self.executor.wait(DRAIN_MAX, &is_idle).await;
+                    if self.start_handoffs() {
+                        self.executor.wait(DRAIN_MAX, &is_idle).await;
+                    }
                     self.history.borrow_mut().settled_at = self.executor.now.get();
                 }
                 Begin => self.record_general(RunEvent::Began),

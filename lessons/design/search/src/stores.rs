@@ -570,6 +570,21 @@ impl SystemRun {
         self.executor.sleep(2 * SHORT_HINT_WINDOW).await;
     }
 
+    /// Wakes each cluster that has a hint to deliver, and returns whether there is one. A slow link alone can send a
+    /// write to fallback nodes, and the replicas then lack it until the handoff.
+    pub(crate) fn start_handoffs(&self) -> bool {
+        let mut has_started = false;
+        for cluster in self.stores.borrow_mut().iter_mut() {
+            let engine = &cluster.engine;
+            let can_deliver = |(holder, replica, _)| engine.is_up(holder) && engine.is_up(replica);
+            if !cluster.is_partitioned && engine.hints().into_iter().any(can_deliver) {
+                cluster.start_recovery(self.executor.now.get());
+                has_started = true;
+            }
+        }
+        has_started
+    }
+
     pub(crate) fn are_stores_idle(&self) -> bool {
         self.stores
             .borrow()
