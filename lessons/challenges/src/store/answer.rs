@@ -79,11 +79,8 @@ impl StoreDesign {
                 ),
             );
         }
-        let readings = readings(
-            words,
-            challenge,
-            self.parts().iter().any(|it| it.name == "replication"),
-        );
+        let store = self.graph.boxes[self.index].as_store();
+        let readings = readings(words, challenge, store.map_or(1, |it| it.replication));
         // A sound idea gets its note, rather than a guess from the words around it.
         let idea = readings[0].iter().find_map(|edit| match edit {
             StoreEdit::Add(wording) => match look_up_part(wording) {

@@ -2,9 +2,9 @@
 
 use kvorum_design::internal::{
     BehaviorKind, BoxIndex, DesignDrawing, DesignGraph, PARTS_SETTING, PartLookup, PartSpec,
-    ReplicaLevel, StoreArchitecture, WrittenSettings, look_up_part,
+    WrittenSettings, look_up_part,
 };
-use kvorum_design_check::internal::join_with_and;
+use kvorum_design_check::internal::{join_with_and, uneven_zone_replicas};
 
 use super::wording::{StoreEdit, substitute_notes};
 use crate::challenge::{DESIGN_CHARS_MAX, without_workload};
@@ -166,34 +166,28 @@ impl StoreDesign {
         Self::new(drawing).ok()
     }
 
-    /// Warns if the ring can put so many of a key's replicas in one zone that its loss leaves no quorum. The checks assume
-    /// an even spread.
+    /// Warns if a hash ring can put so many of a key's replicas in one zone that the others are too few for W or R. The
+    /// checks assume an even spread, so they don't show this.
     pub(super) fn note_uneven_zones(&self) -> Option<String> {
-        let [replicas, write, read] = self.quorum_sizes().filter(|_| self.has("zones"))?;
-        let zones = self.graph.boxes[self.index].zones().len();
-        let most = (replicas + 1).checked_sub(zones)?;
-        (most > replicas.div_ceil(zones) && replicas - most < write.max(read)).then(|| {
-            format!(
-                "Your store survives a zone outage only if each key's replicas are spread evenly. A hash ring can put {most} of \
-                 the {replicas} in one zone, and such a key then has no quorum."
-            )
-        })
+        let [replicas, write, read] = self.quorum_sizes()?;
+        let crowded = uneven_zone_replicas(&self.graph.boxes[self.index])?;
+        let left = replicas - crowded;
+        // A sloppy quorum sends writes to fallback nodes.
+        let requests = match (left < read, left < write && !self.has("sloppy quorums")) {
+            (true, true) => "reads and writes",
+            (true, false) => "reads",
+            (false, true) => "writes",
+            (false, false) => return None,
+        };
+        Some(format!(
+            "The zone test assumes that each key's replicas are spread evenly, but a hash ring can put {crowded} of the \
+             {replicas} in one zone. If that zone goes down, the key has too few replicas left for {requests}. The usual \
+             choice is one replica in each zone, which avoids this and needs less storage."
+        ))
     }
 
-    /// Returns N, W and R, if the store is leaderless and has replicas.
     pub(crate) fn quorum_sizes(&self) -> Option<[usize; 3]> {
-        let store = &self.graph.boxes[self.index];
-        let options = store
-            .as_store()
-            .filter(|it| it.architecture == StoreArchitecture::Leaderless && it.replication > 1)?;
-        let count = |name| match options.parse_level(
-            store.settings.get(name).map_or("default", |it| it),
-            name == "read",
-        ) {
-            Ok(ReplicaLevel::Count(count)) => Some(count),
-            _ => None,
-        };
-        Some([options.replication, count("write")?, count("read")?])
+        self.graph.boxes[self.index].quorum_sizes()
     }
 
     /// Returns a sentence for each kind of difference from an earlier store.
@@ -222,6 +216,9 @@ impl StoreDesign {
                 None | Some([_, 1, 1]) if [w, r] == [1, 1] => {
                     sentences.push(format!("Each key now has {n} copies."))
                 }
+                _ if [w, r] == [1, 1] => sentences.push(format!(
+                    "Now N = {n}, W = 1 and R = 1. No request waits for a quorum."
+                )),
                 _ => sentences.push(format!("Now N = {n}, W = {w} and R = {r}.")),
             }
         }

@@ -90,9 +90,9 @@ struct Mentions {
     has_leader: bool,
 }
 
-/// Returns the readings of an answer, starting with the most explicit.
-pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Vec<Vec<StoreEdit>> {
-    let found = Mentions::find(answer, is_replicated);
+/// Returns the readings of an answer, starting with the most explicit. `replicas` is the store's replication factor.
+pub(super) fn readings(answer: &str, challenge: &str, replicas: usize) -> Vec<Vec<StoreEdit>> {
+    let found = Mentions::find(answer, replicas);
     let (mut named, mut described) = (found.named, Vec::new());
     named.retain(|it| !repeats_the_story(it, answer, challenge));
     let mut descriptions = Vec::from_iter(
@@ -102,9 +102,13 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
             .filter(|it| it.applies(&found.words, challenge, &VOCABULARY.terms)),
     );
     descriptions.sort_by_key(|it| !challenge.is_empty() && !it.is_expected_in(challenge));
+    // In "five replicas with majorities", the new replication factor is only a part of the answer.
+    let is_resizing =
+        replicas > 1 && matches!(&named[..], [StoreEdit::Add(it)] if counts_replicas(it));
     let mut is_answered = false;
     for each in descriptions {
-        let mut edits = Mentions::find(&each.means, is_replicated).named;
+        let mut edits = Mentions::find(&each.means, replicas).named;
+        let is_named = !named.is_empty() && named == edits;
         if !challenge.is_empty() && found.words.iter().all(|it| it.text != "2") {
             edits.iter_mut().for_each(StoreEdit::widen_to_majority);
         }
@@ -132,13 +136,21 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
                 edits.retain(|own| !named.iter().any(|it| own.sets_same_as(it)));
                 named.extend(edits);
             }
+            // "Two for reads" names the same setting as its description, which also asks about writes.
+            DescriptionRank::After if is_named && each.asks.is_some() => {
+                named.extend(
+                    edits
+                        .into_iter()
+                        .filter(|it| matches!(it, StoreEdit::Ask(_))),
+                );
+            }
             DescriptionRank::After if is_answered && !is_answer => {}
             // In "compare hashes of key ranges", the name is about another subject, so it doesn't hide the answer.
             DescriptionRank::After
                 if is_answer
                     && !is_answered
                     && described.is_empty()
-                    && are_unrelated(&named, &edits) =>
+                    && (is_resizing || are_unrelated(&named, &edits)) =>
             {
                 named.retain(|it| !it.added_parts().is_empty());
                 named.extend(edits);
@@ -148,7 +160,7 @@ pub(super) fn readings(answer: &str, challenge: &str, is_replicated: bool) -> Ve
         is_answered |= is_answer;
     }
     if challenge.is_empty() && named.is_empty() && described.is_empty() {
-        described.extend(read_as_in_a_challenge(answer, is_replicated));
+        described.extend(read_as_in_a_challenge(answer, replicas));
     }
     let incidental =
         match challenge.is_empty() || !is_answered && found.unread.len() <= UNREAD_WORDS_MAX {
@@ -165,7 +177,7 @@ pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
         terms,
         ..
     } = &*VOCABULARY;
-    let mut found = Mentions::find(answer, true);
+    let mut found = Mentions::find(answer, usize::MAX);
     if found.unread.len() <= UNREAD_WORDS_MAX {
         found.named.append(&mut found.incidental);
     }
@@ -194,7 +206,8 @@ pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
     words
 }
 
-/// Returns whether an answer changes W or R in `[N, W, R]`, and its numbers suggest other sizes.
+/// Returns whether Kvorum may have misread an answer's numbers, as when "wait for fewer, say 2" would set W = 1.
+/// `before` and `after` hold the store's N, W and R on each side of the edit.
 pub(super) fn has_other_numbers(answer: &str, before: [usize; 3], after: [usize; 3]) -> bool {
     let clauses = split_clauses(answer);
     let numbers =
@@ -244,13 +257,13 @@ fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
 }
 
 /// Returns what a challenge would add for an answer. Of those that can read it, the one with the nearest subject decides.
-fn read_as_in_a_challenge(answer: &str, is_replicated: bool) -> Option<Vec<StoreEdit>> {
+fn read_as_in_a_challenge(answer: &str, replicas: usize) -> Option<Vec<StoreEdit>> {
     let words = split_clauses(answer).concat();
     if words.len() < STANDALONE_WORDS_MIN {
         return None;
     }
     let meanings = Vec::from_iter(COURSE.challenges.values().filter_map(|stage| {
-        let mut all = readings(answer, &stage.id, is_replicated);
+        let mut all = readings(answer, &stage.id, replicas);
         // The last reading has only the names that were used in passing.
         all.pop();
         let mut first = all.into_iter().find(|it| !it.is_empty())?;
@@ -269,7 +282,7 @@ fn read_as_in_a_challenge(answer: &str, is_replicated: bool) -> Option<Vec<Store
 /// Returns the parts that the first clause of an answer names, and whether it has no other words.
 pub(crate) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
     let first = split_clauses(answer).into_iter().next().unwrap_or_default();
-    let found = Mentions::find(&first.join(" "), false);
+    let found = Mentions::find(&first.join(" "), 1);
     let edits = found.named.iter().chain(&found.incidental);
     (
         edits.flat_map(StoreEdit::added_parts).collect(),
@@ -290,13 +303,19 @@ pub(super) fn negates_a_name(answer: &str) -> bool {
     })
 }
 
+fn counts_replicas(phrase: &str) -> bool {
+    ["3 replicas", "3 copies"]
+        .map(phrase_key)
+        .contains(&phrase_key(phrase))
+}
+
 pub(super) fn is_padding(word: &str) -> bool {
     grammar().padding.contains(word)
 }
 
 /// Returns whether an answer says what not to do.
 pub(super) fn has_negation(answer: &str) -> bool {
-    Mentions::find(answer, false)
+    Mentions::find(answer, 1)
         .words
         .iter()
         .any(|it| !it.is_affirmed)
@@ -338,7 +357,7 @@ pub(super) fn with_substitutes(
         if let Some(found) = substitutes
             .find(|it| it.names.contains(&key) && it.challenges.iter().any(|it| it == challenge))
         {
-            replaced.extend(Mentions::find(&found.means, false).named);
+            replaced.extend(Mentions::find(&found.means, 1).named);
             notes.push(found.note.clone());
         } else if let Some((parts, note)) = find_equivalent(wording).filter(|_| !key.is_empty()) {
             replaced.extend(parts.iter().map(|it| StoreEdit::Add(it.name.clone())));
@@ -353,7 +372,7 @@ pub(super) fn with_substitutes(
 
 /// Returns the notes on the substitutes for the ideas that an answer names.
 pub(crate) fn substitute_notes(answer: &str, challenge: &str) -> Vec<String> {
-    with_substitutes(&Mentions::find(answer, false).named, challenge).1
+    with_substitutes(&Mentions::find(answer, 1).named, challenge).1
 }
 
 /// Says why some of the `added` parts came with another one, unless the answer names them.
@@ -391,14 +410,14 @@ impl Mentions {
         }));
     }
 
-    fn find(answer: &str, is_replicated: bool) -> Self {
+    fn find(answer: &str, replicas: usize) -> Self {
         let (mut found, clauses) = (Self::default(), split_clauses(answer));
         found.has_leader = clauses
             .iter()
             .flatten()
             .any(|it| VOCABULARY.markers.leaders.contains(it));
         for clause in &clauses {
-            found.read_clause(clause, is_replicated);
+            found.read_clause(clause, replicas);
             found.note_word(CLAUSE_END, true);
         }
         // In a plain list of names, none is there in passing.
@@ -412,7 +431,7 @@ impl Mentions {
         found
     }
 
-    fn read_clause(&mut self, clause: &[String], is_replicated: bool) {
+    fn read_clause(&mut self, clause: &[String], replicas: usize) {
         use ClauseMood::{Adding, Aside, Negated, Removing};
         let read_numbers = |words: &[String], at: usize| match read_setting(&words[at..]) {
             Some((length, edits)) => Some((length, Numbers::Setting(edits))),
@@ -451,11 +470,11 @@ impl Mentions {
                 }
                 (SpanRole::Name(name), mood) => {
                     let phrase = words.join(" ");
-                    // In "wait for 2 replicas", the number isn't the replication factor.
-                    let is_count = is_replicated
-                        && ["3 replicas", "3 copies"]
-                            .map(phrase_key)
-                            .contains(&phrase_key(&phrase));
+                    // In "wait for 2 replicas", the number isn't the replication factor, unless the store has fewer.
+                    let mut numbers = words.iter().flat_map(|it| it.parse::<usize>());
+                    let is_count = replicas > 1
+                        && numbers.all(|it| it <= replicas)
+                        && counts_replicas(&phrase);
                     let edits = match mood {
                         _ if is_count || name.is_incidental => &mut self.incidental,
                         Aside => &mut self.asides,
@@ -479,7 +498,6 @@ impl Mentions {
 fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
     let words = Vec::from_iter(words.iter().map(String::as_str));
     let is_setting = |name| name != "parts" && find_spec("store", name).is_some();
-    let is_number = |word: &str| word.parse::<u32>().is_ok();
     let set = |name: &str, value: &str| StoreEdit::Set(name.to_owned(), value.to_owned());
     match words[..] {
         ["reset", name, ..] if is_setting(name) => {
@@ -488,32 +506,9 @@ fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
         [name, "=", value, ..] if is_setting(name) => return Some((3, vec![set(name, value)])),
         // A sum, as in "R + W = 4", sets neither.
         ["r" | "w", "+", "r" | "w", "=", ..] => return Some((4, Vec::new())),
-        [
-            name @ ("read" | "write"),
-            "quorum",
-            "to" | "of" | "=",
-            count,
-            ..,
-        ] if is_number(count) => {
-            return Some((4, vec![set(name, count)]));
-        }
-        [count, "for", name @ ("reads" | "writes"), ..] if is_number(count) => {
-            return Some((3, vec![set(name.trim_end_matches('s'), count)]));
-        }
-        [
-            count,
-            "of",
-            "the",
-            total,
-            "for",
-            name @ ("reads" | "writes"),
-            ..,
-        ] if is_number(count) && is_number(total) => {
-            return Some((6, vec![set(name.trim_end_matches('s'), count)]));
-        }
         _ => {}
     }
-    if let Some(level) = read_named_level(&words) {
+    if let Some(level) = read_quorum_size(&words).or_else(|| read_named_level(&words)) {
         return Some(level);
     }
     let mut names = Vec::new();
@@ -536,6 +531,21 @@ fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
         }
     }
     None
+}
+
+/// Reads "write quorum of 2", "2 for reads" or "3 of the 5 for writes".
+fn read_quorum_size(words: &[&str]) -> Option<(usize, Vec<StoreEdit>)> {
+    let is_number = |word: &str| word.parse::<u32>().is_ok();
+    let (length, request, count) = match *words {
+        [request, "quorum", "to" | "of" | "=", count, ..] => (4, request, count),
+        [count, "for", requests, ..] => (3, requests.strip_suffix('s')?, count),
+        [count, "of", "the", total, "for", requests, ..] if is_number(total) => {
+            (6, requests.strip_suffix('s')?, count)
+        }
+        _ => return None,
+    };
+    let edit = StoreEdit::Set(request.to_owned(), count.to_owned());
+    (["read", "write"].contains(&request) && is_number(count)).then(|| (length, vec![edit]))
 }
 
 /// Reads a level other than a quorum in Cassandra's terms, as in "read ONE" or "writes at consistency level ALL".

@@ -333,12 +333,18 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
     }
     let wording = &parts.join(", ");
     let mut added = edit(request, &|it| {
-        let change = match parts.is_empty() {
+        let mut change = match parts.is_empty() {
             true => PartChange::default(),
             false => it.add_part(&request.store, wording)?,
         };
         if let Some(count) = count {
             it.set_store_settings(&request.store, &[("nodes", count)])?;
+        }
+        // With W = R = 1, the picture has no part that shows the quorum sizes.
+        if wording.contains('=') {
+            change
+                .notes
+                .splice(..0, describe_quorums(it, &request.store));
         }
         Ok(change)
     })?;
@@ -366,6 +372,16 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
         }
         _ => added,
     })
+}
+
+fn describe_quorums(drawing: &DesignDrawing, store: &str) -> Option<String> {
+    let graph = drawing.read().ok()?;
+    let [n, w, r] = graph
+        .boxes
+        .iter()
+        .find(|it| it.id == store)?
+        .quorum_sizes()?;
+    Some(format!("The store has N = {n}, W = {w} and R = {r}."))
 }
 
 fn edit(
@@ -419,6 +435,22 @@ mod tests {
             let reply = add_part(&request).unwrap();
             assert_eq!(reply.message, "The number of nodes is now 57.");
             assert!(format!("{:?}", reply.edits).contains("57"));
+        }
+    }
+
+    #[test]
+    fn typed_quorum_sizes_are_confirmed() {
+        for parts in ["'replication'", "'replication', 'quorums'"] {
+            let reply = add_part(&StoreRequest {
+                text: format!(
+                    "arrows = ['users -> db']\n[boxes]\nusers = {{ kind = 'client' }}\ndb = {{ parts = [{parts}] }}"
+                ),
+                store: "db".to_owned(),
+                name: "W=1 R=1".to_owned(),
+                value: String::new(),
+            });
+            let message = reply.unwrap().message;
+            assert!(message.contains("N = 3, W = 1 and R = 1."), "{message}");
         }
     }
 

@@ -122,7 +122,13 @@ pub(crate) fn assumptions_of_pass(
     );
     join_sentences(&[
         (
-            zone_faults.into_iter().any(has_run) && graph.boxes.iter().any(assumes_even_spread),
+            // Read and write quorums overlap wherever the replicas are.
+            !claim.guarantee.is_read_consistency()
+                && zone_faults.into_iter().any(has_run)
+                && graph
+                    .boxes
+                    .iter()
+                    .any(|it| uneven_zone_replicas(it).is_some()),
             "This assumes that a key's replicas are spread evenly over the zones, although a hash ring guarantees only one in each.",
         ),
         (can_be_stale && reads_by_lease, &drift),
@@ -163,14 +169,14 @@ pub(crate) fn assumptions_of_pass(
     ])
 }
 
-fn assumes_even_spread(each: &GraphBox) -> bool {
-    each.as_store().is_some_and(|options| {
-        let size = StoreSize {
-            options,
-            nodes: each.machines.nodes,
-            zones: each.zones().len(),
-            write_quorum: 1,
-        };
-        size.assumes_even_spread()
-    })
+/// Returns the most replicas of one key that a store can have in a zone, if that is more than the checks assume.
+#[must_use]
+pub fn uneven_zone_replicas(store: &GraphBox) -> Option<usize> {
+    let size = StoreSize {
+        options: store.as_store()?,
+        nodes: store.machines.nodes,
+        zones: store.zones().len(),
+        write_quorum: 1,
+    };
+    size.uneven_zone_replicas()
 }

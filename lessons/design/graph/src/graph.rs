@@ -7,9 +7,11 @@ use crate::drawing::{DesignDrawing, WrittenSettings};
 use crate::drawn_node::DrawnNode;
 use crate::flow::{FlowStep, arrows_of_steps};
 use crate::homes::DataRole;
+use crate::level::ReplicaLevel;
 use crate::options::{
     ArrowOptions, BehaviorKind, BoxBehavior, CacheOptions, CallOptions, CommonOptions,
-    MachineOptions, OperationEffect, RegionOptions, StoreOptions, WorkloadOptions,
+    MachineOptions, OperationEffect, RegionOptions, StoreArchitecture, StoreOptions,
+    WorkloadOptions,
 };
 use crate::part::UnrunPart;
 use crate::preset::BoxPreset;
@@ -162,6 +164,22 @@ impl GraphBox {
             BoxBehavior::Store(options) => Some(options),
             _ => None,
         }
+    }
+
+    /// Returns N, W and R, if the box is a leaderless store that has replicas.
+    #[must_use]
+    pub fn quorum_sizes(&self) -> Option<[usize; 3]> {
+        let options = self
+            .as_store()
+            .filter(|it| it.architecture == StoreArchitecture::Leaderless && it.replication > 1)?;
+        let count = |name| {
+            let level = self.settings.get(name).map_or("default", |it| it);
+            match options.parse_level(level, name == "read") {
+                Ok(ReplicaLevel::Count(count)) => Some(count),
+                _ => None,
+            }
+        };
+        Some([options.replication, count("write")?, count("read")?])
     }
 
     #[must_use]

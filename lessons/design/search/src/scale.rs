@@ -33,12 +33,20 @@ impl StoreSize<'_> {
         }
     }
 
-    /// Returns whether the even spread is an assumption. A hash ring guarantees only one replica in each zone.
+    /// Returns the most replicas of one key that a hash ring can put in a zone, if that exceeds an even spread. A ring
+    /// guarantees only one replica in each zone.
+    #[must_use]
+    pub fn uneven_zone_replicas(&self) -> Option<usize> {
+        let most = (self.options.replication + 1).saturating_sub(self.zones);
+        let has_ring = self.options.architecture == StoreArchitecture::Leaderless;
+        Some(most.min(self.nodes_in_zone(0)))
+            .filter(|&it| has_ring && it > self.replicas_in_fullest_zone())
+    }
+
+    /// Returns whether the even spread is an assumption.
     #[must_use]
     pub fn assumes_even_spread(&self) -> bool {
-        let most = (self.options.replication + 1).saturating_sub(self.zones);
-        self.options.architecture == StoreArchitecture::Leaderless
-            && most.min(self.nodes_in_zone(0)) > self.replicas_in_fullest_zone()
+        self.uneven_zone_replicas().is_some()
     }
 
     /// Returns the zone of each node in the small cluster. It has at least `wanted` nodes, unless the store has fewer.

@@ -312,4 +312,14 @@ fn a_result_says_when_it_assumes_evenly_spread_replicas() {
         let summary = search(&store(settings), "highly available").summary;
         assert_eq!(summary.contains("spread evenly"), assumes, "{summary}");
     }
+    let fresh = search(
+        &store("replication = 5, nodes = 30"),
+        "a read that follows a write sees it",
+    );
+    assert_eq!(fresh.status, Held);
+    assert!(
+        !fresh.summary.contains("spread evenly"),
+        "{}",
+        fresh.summary
+    );
 }

@@ -167,7 +167,7 @@ impl StoreEditor {
             if part.is_tunable && self.list.parts.contains(&part) {
                 self.list.parts.retain(|it| *it != part);
                 self.notes.push(format!(
-                    "Those settings are applied, so the store runs without the part '{}'.",
+                    "With those settings, the store doesn't need the part '{}'.",
                     part.name
                 ));
             }

@@ -79,7 +79,7 @@ fn split_words(text: &str) -> Vec<String> {
     words
 }
 
-/// Returns whether the words start with a ratio, such as "2 per zone" or "2 in each zone", whose number counts no name.
+/// Returns whether the words start with a ratio, such as "2 per zone" or "2 in each zone". Neither means two zones.
 fn starts_with_ratio(words: &[impl AsRef<str>]) -> bool {
     let mut words = words.iter().map(AsRef::as_ref).filter(|it| *it != "in");
     let is_number = |word| to_key(&split_words(word)) == NUMBER_MARK;

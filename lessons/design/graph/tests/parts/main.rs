@@ -572,7 +572,7 @@ fn quorums_of_one_replica_are_kept_as_they_are_typed() {
         let mut design = drawing("parts = ['wal', 'replication']");
         let changes = Vec::from_iter(wordings.iter().map(|it| design.add_part("db", it).unwrap()));
         let said = changes.last().unwrap().notes.join(" ");
-        assert_says(&said, "runs without the part 'quorums'");
+        assert_says(&said, "doesn't need the part 'quorums'");
         assert_eq!(behavior(&design), expected, "{wordings:?}");
     }
 }
