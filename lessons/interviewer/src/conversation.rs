@@ -34,8 +34,8 @@ const REPHRASE_WORDS: &str =
 const QUESTION_STEMS: [&str; 5] = ["question", "prompt", "problem", "task", "design"];
 /// What a candidate should establish in the requirements phase, each with the facts that do so.
 const ESSENTIALS: [(&str, &[&str]); 7] = [
-    ("the traffic", &["traffic", "peak", "scale"]),
-    ("the data size", &["total", "scale"]),
+    ("the traffic", &["traffic", "peak", "scale", "users"]),
+    ("the total data size", &["total", "scale"]),
     ("consistency", &["consistency", "priority"]),
     ("availability", &["availability", "priority"]),
     ("durability", &["durability", "failures"]),

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::board_question::asked_questions;
 use super::model_answer::{self, AnswerPoint};
 use super::phase::Phase;
 use super::probe;
@@ -96,6 +97,7 @@ pub fn review_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
     let dimension = session
         .dimensions()
         .find(|one| one.id == id && session.can_reveal_answer(phase))?;
+    let at_board = asked_questions(&session.transcript);
     let mut answers: Vec<ReviewedAnswer> = Vec::new();
     for answer in session
         .transcript
@@ -103,10 +105,16 @@ pub fn review_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
         .iter()
         .filter(|one| one.phase == phase)
     {
-        match answers.last_mut().filter(|last| last.ask == answer.ask) {
+        // A review repeats a question with its options, but without the instruction to answer it.
+        let mut questions = at_board.iter().map(|it| &it.question);
+        let ask = match questions.find(|it| it.full_text() == answer.ask) {
+            Some(question) => question.text_with_options(),
+            None => answer.ask.to_owned(),
+        };
+        match answers.last_mut().filter(|last| last.ask == ask) {
             Some(last) => last.text += &format!("\n{}", answer.text),
             None => answers.push(ReviewedAnswer {
-                ask: answer.ask.to_owned(),
+                ask,
                 text: answer.text.to_owned(),
                 strong: probe::strong_answer(session, answer.ask),
             }),

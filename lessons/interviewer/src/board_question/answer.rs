@@ -126,7 +126,7 @@ impl BoardQuestion {
         let right = Vec::from_iter(right.map(|it| format!("\"{}\"", it.text))).join(" or ")
             + &at(self.rate);
         match answer.choice.and_then(|it| self.options.get(it)) {
-            None => format!("You didn't answer. The answer is {right}."),
+            None => format!("You didn't choose an option. The answer is {right}."),
             Some(chosen) if self.credit(answer) >= 1.0 => {
                 let others = self
                     .options

@@ -178,7 +178,7 @@ impl Session {
         let text = text.to_owned();
         if let (BoardTurn::Choice(question), None) = (&turn, answer) {
             let say = format!(
-                "Go on, and commit to an answer when you're ready. {}",
+                "Go on, and choose one of the options when you're ready. {}",
                 question.how_to_answer()
             );
             let has_given_up = text.is_empty()

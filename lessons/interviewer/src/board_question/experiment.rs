@@ -60,7 +60,7 @@ pub(super) fn build_question(
     if lighter.is_some() {
         say.insert_str(
             0,
-            "Your design is short of space, so suppose for now that it holds less data. ",
+            "The required data would leave your store little or no free space, so suppose for now that there is less data. ",
         );
     }
     let mut subject = lighter.unwrap_or_else(|| subject.clone());

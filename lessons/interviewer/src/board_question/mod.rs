@@ -100,13 +100,16 @@ pub(crate) fn monthly_cost_usd(session: &crate::session::Session) -> Option<f64>
 }
 
 impl BoardQuestion {
-    /// Returns the question with its options, for clients that show only text.
+    /// Returns the question, its options and how to answer it, for clients that show only text.
     pub(crate) fn full_text(&self) -> String {
+        format!("{}\n{}", self.text_with_options(), self.how_to_answer())
+    }
+
+    pub(crate) fn text_with_options(&self) -> String {
         let options = ('A'..).zip(&self.options);
         let mut lines = vec![self.question.clone()];
         lines.extend(self.given.iter().cloned());
         lines.extend(options.map(|(letter, it)| format!("{letter}. {}", it.text)));
-        lines.push(self.how_to_answer().to_owned());
         lines.join("\n")
     }
 

@@ -2,6 +2,7 @@
 //! headroom.
 
 use kvorum::base::hash::hash64;
+use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 use kvorum_estimator::internal::UTILIZATION_TARGET;
 
@@ -11,7 +12,7 @@ use super::template::SavingOption;
 use super::{BoardQuestion, QuestionRun};
 use crate::design::Design;
 use crate::design::board::RunnableDesign;
-use crate::requirements::{LOAD_FAULT_PREFIX, Requirements};
+use crate::requirements::{LOAD_FAULT_PREFIX, LoadCase, RequirementTest, Requirements};
 use crate::trial::{ClaimFinding, ClaimStatus};
 
 /// The most savings that one question offers.
@@ -39,10 +40,13 @@ fn lacks_headroom(finding: &ClaimFinding) -> bool {
     utilization.is_some_and(|it| it > 1.0)
 }
 
-/// The checks under load are last in the list and the quickest, so they run first.
+/// The checks under load are last in the list and the quickest, so they run first. The plain peak leads them, because a
+/// design that fails it also fails the others, whose names would suggest the wrong cause.
 fn judge_saving(design: &Design, requirements: &Requirements) -> SavingOutcome {
     let mut outcome = SavingOutcome::Affordable;
-    for check in requirements.checks().iter().rev() {
+    let mut checks = Vec::from_iter(requirements.checks().iter().rev());
+    checks.sort_by_key(|it| !matches!(it.test(), RequirementTest::Load(LoadCase::Peak)));
+    for check in checks {
         let finding = check.run(design, &mut |_| {});
         match finding.status {
             ClaimStatus::Fell => return SavingOutcome::Fails(finding.into()),

@@ -285,18 +285,22 @@ fn a_question_needs_more_than_one_sensible_answer() {
     }
 }
 
-#[test]
-fn a_saving_without_headroom_is_not_offered() {
+fn savings() -> &'static [super::template::SavingOption] {
     let template = TEMPLATES.question.iter().find(|it| it.id == "saving");
     let Measurement::AffordableSaving(savings) = &template.unwrap().measure else {
         panic!("the template has another measure");
     };
+    savings
+}
+
+#[test]
+fn a_saving_without_headroom_is_not_offered() {
     // After the tenfold twist, 60 nodes survive a zone outage at nearly all of their CPU, and a spike overloads 90.
     for (nodes, is_offered) in [("120", false), ("180", false), ("228", true)] {
         let design = reference_design(scenario::find("kv").unwrap(), 1).replace("114", nodes);
         let session = meet_twist("kv", 1, [&design, &design], None);
         let subject = QuestionSubject::new(&session).unwrap();
-        let question = provisionally(|| find_affordable_saving(&subject, &savings[..1]));
+        let question = provisionally(|| find_affordable_saving(&subject, &savings()[..1]));
         assert_eq!(
             question.options.len(),
             1 + usize::from(is_offered),
@@ -305,6 +309,16 @@ fn a_saving_without_headroom_is_not_offered() {
         );
         assert!(question.options[0].is_right, "{}", question.why);
     }
+}
+
+#[test]
+fn a_saving_that_fills_the_disks_is_not_blamed_on_a_hot_key() {
+    let design =
+        "scenario = 'kv'\narrows = ['client -> db']\nboxes.client = {}\nboxes.db = { nodes = 12 }";
+    let session = begin("kv", design, Length::Minutes45, 0);
+    let subject = QuestionSubject::new(&session).unwrap();
+    let why = provisionally(|| find_affordable_saving(&subject, &savings()[..1])).why;
+    assert!(why.contains("fails \"stores the data"), "{why}");
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<
         Some(Held) if shown().any(|it| it.1.checks.iter().any(|it| it.has_fix)) => {
             "Failed, and you fixed them after Kvorum suggested a fix for another check"
         }
-        Some(Held) => "Failed, and you fixed them without a hint or a suggested fix from Kvorum",
+        Some(Held) => "Failed, and you fixed them without asking for a hint or a fix",
         Some(Fell) if has_held(&runs[..failed_at]) => {
             "Held, and then failed after you changed the design"
         }

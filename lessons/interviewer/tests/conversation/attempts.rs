@@ -16,7 +16,7 @@ use kvorum_interviewer::scenario::{self, Scenario};
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::transcript::{Claimed, Event};
 use kvorum_interviewer::trial::ClaimStatus;
-use kvorum_interviewer::{estimates, facts, probe};
+use kvorum_interviewer::{estimates, facts, probe, review};
 use serde_json::{Value, json};
 
 const STORES: [&str; 4] = ["kv", "cache", "cart", "locks"];
@@ -1019,4 +1019,22 @@ fn a_protocol_that_does_not_run_gets_no_default_quorums_and_no_praise() {
     assert!(!next.contains("All your claims"), "{next}");
     let run = kvorum_interviewer::measure::runs(&session).remove(0);
     assert_eq!(run.details.unwrap().costs, []);
+}
+
+#[test]
+fn a_review_repeats_the_options_without_asking_for_an_answer() {
+    let mut asked = Vec::new();
+    for phase in [Phase::Api, Phase::DeepDive] {
+        let mut session = drill("shortener", phase);
+        answer_everything(&mut session, false);
+        let reviews = session
+            .dimensions()
+            .filter_map(|it| review::review_dimension(&session, &it.id));
+        asked.extend(reviews.flat_map(|it| it.answers).map(|it| it.ask));
+    }
+    let asked = asked.join("\n");
+    assert!(
+        asked.contains("\nA. ") && !asked.contains("Answer with"),
+        "{asked}"
+    );
 }

@@ -90,7 +90,14 @@ fn a_check_in_about_the_requirements_says_what_is_missing() {
     let mut session = at("kv", Phase::Requirements);
     let reply = say(&mut session, "Am I on the right track?");
     assert!(
-        reply.ends_with("the traffic or the data size yet."),
+        reply.ends_with("the traffic or the total data size yet."),
+        "{reply}"
+    );
+    let mut other = at("kv", Phase::Requirements);
+    say(&mut other, "How many users are there?");
+    let reply = say(&mut other, "Am I on the right track?");
+    assert!(
+        reply.ends_with("the total data size or consistency yet."),
         "{reply}"
     );
     say(&mut session, "What's the scale?");

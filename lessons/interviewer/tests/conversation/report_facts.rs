@@ -31,7 +31,11 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
         "{bill}"
     );
     for (revision, asks_for_fixes, fate) in [
-        (cart(6, "orset"), false, "without a hint or a suggested fix"),
+        (
+            cart(6, "orset"),
+            false,
+            "without asking for a hint or a fix",
+        ),
         (cart(6, "orset"), true, "after a hint"),
         (cart(9, "lww"), false, "still failed"),
     ] {
