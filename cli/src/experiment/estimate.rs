@@ -4,6 +4,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum::live::read_text;
+use kvorum_design::internal::format_count;
 use kvorum_lessons::estimate::internal::fit_miss_rate_to_memory;
 use kvorum_lessons::estimate::{
     Catalog, Hardware, HardwareRole, Inputs, estimate_on_hardware, format_quantity,
@@ -91,6 +92,7 @@ pub(crate) fn run_estimate(
         "You need {TITLE}{nodes}{TITLE:#}. The deciding factor is: {}.",
         sheet.decisive
     )?;
+    terminal.print_prose(&describe_load(&inputs))?;
     terminal.print_prose(&describe_node(&inputs, hardware))?;
     let note = "Try changing the inputs to see which ones affect the result and when a different resource becomes the \
          bottleneck.";
@@ -232,4 +234,19 @@ fn inputs_from_args(
         None => inputs.users,
     };
     Ok(inputs)
+}
+
+fn describe_load(inputs: &Inputs) -> String {
+    format!(
+        "This assumes {} users with {} requests per day each, a peak factor of {}, {}% writes, and {} items of {}. \
+         The replication factor (N) is {}, and the read quorum (R) is {}.",
+        format_count(inputs.users),
+        inputs.requests_a_day,
+        inputs.peak,
+        format_quantity(100.0 * inputs.write_share, "").trim_end(),
+        format_count(inputs.items),
+        format_quantity(inputs.item_bytes, "B"),
+        inputs.copies,
+        inputs.read_replicas
+    )
 }

@@ -135,6 +135,30 @@ fn a_puzzle_is_played_in_the_deep_dive_and_resumes_with_its_moves() {
 }
 
 #[test]
+fn a_design_that_is_edited_during_a_break_is_used() {
+    let place = Place::new();
+    place.write("design.toml", DESIGN);
+    let args = [
+        "interview",
+        "--phase",
+        "high-level",
+        "--design",
+        "design.toml",
+    ];
+    place
+        .feed(&args, "Each node knows the ring.\n\n/stop\n")
+        .ends_with(0);
+    let resume = || place.feed(&["interview"], "/stop\n").ends_with(0);
+    assert!(!resume().out.contains("has changed"));
+    place.write(
+        "interviews/cart-1/design.toml",
+        &DESIGN.replace("nodes = 9", "nodes = 12"),
+    );
+    resume().says("The next questions use the new design.");
+    assert!(!resume().out.contains("has changed"));
+}
+
+#[test]
 fn an_interrupted_interview_resumes() {
     let place = Place::new();
     let args = ["interview", "--minutes", "45", "--scenario", "cart"];

@@ -99,6 +99,7 @@ fn cheat_sheets_and_the_estimation_worksheet_are_printed() {
     place
         .run(&["estimate", "--users", "10M", "--write-amp", "6"])
         .ends_with(0)
+        .says("This assumes 10 million users")
         .says("The deciding factor is: ");
     for (args, part) in [
         (["estimate", "--users", "many"], "'many' is not a number"),

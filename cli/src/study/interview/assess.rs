@@ -150,7 +150,9 @@ fn parse_point_numbers(line: &str, points: usize) -> Option<Vec<usize>> {
     if line == "0" {
         return Some(Vec::new());
     }
-    let numbers = line.split([' ', ',']).filter(|word| !word.is_empty());
+    let numbers = line
+        .split([' ', ','])
+        .filter(|word| !["", "and"].contains(word));
     let indexes = numbers.map(|word| {
         word.parse::<usize>()
             .ok()?

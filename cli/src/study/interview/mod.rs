@@ -291,10 +291,14 @@ impl InterviewDialog<'_> {
             if let Some(say) = self.session.unanswered_question().map(str::to_owned) {
                 self.print_interviewer_line(&say)?;
             }
-            return self.apply_action(|session, now_ms| {
+            self.apply_action(|session, now_ms| {
                 session.resume_after_absence(now_ms);
                 Ok(())
-            });
+            })?;
+            // The candidate may have edited the design meanwhile. A step that waits for a design reads the file itself.
+            let is_due = matches!(self.session.step(now_ms()), Step::Design | Step::Mend);
+            let submitted = self.session.transcript.design().map(str::to_owned);
+            return self.follow_design_file(submitted.as_deref().filter(|_| !is_due));
         }
         let how = match self.terminal.is_typed_into() {
             true => {
