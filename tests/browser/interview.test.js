@@ -743,6 +743,41 @@ onPage(
   },
 );
 
+onPage(
+  "on a phone, a drill states its problem first, and a run hides neither a node nor the End button",
+  `${SERVED}?scenario=cart&phase=failures`,
+  { ...PHONE, viewport: { width: 390, height: 664 } },
+  async (page) => {
+    await start(page);
+    await boardSettles(page);
+    const [talk, problem] = await Promise.all([".talk", ".iv-brief h2"].map((it) => page.locator(it).boundingBox()));
+    assert.ok(problem.y >= talk.y - 1 && problem.y < talk.y + talk.height);
+    await typeFile(page, LOSSY_CART);
+    await press(page, "Submit design");
+    await answer(page, "Two of three replicas are left.");
+    for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
+    await press(page, "Run my design");
+    await press(page, "Play: no add is refused");
+    await page.locator(".wb-playback", { hasText: "A passing run" }).waitFor();
+    await press(page, "Skip to the result");
+    for (const part of [".os-picture", ".wb-playback-text"])
+      assert.ok(
+        await page.locator(`.iv-results ${part}`).evaluate((it) => it.scrollHeight <= it.clientHeight + 1),
+        part,
+      );
+    await page
+      .locator(".iv-results .whiteboard")
+      .evaluate((it) => scrollBy({ top: it.getBoundingClientRect().top, behavior: "instant" }));
+    const isOnTop = (button) => {
+      const { x, y, width, height } = button.getBoundingClientRect();
+      return document.elementFromPoint(x + width / 2, y + height / 2) === button;
+    };
+    assert.ok(await control(page, "button", "End interview").evaluate(isOnTop));
+    await isAccessible(page);
+    await end(page);
+  },
+);
+
 const showsStep = (page, kind) =>
   page.locator(`[data-step="${kind}"][data-busy="false"]`).waitFor({ timeout: STEP_MS_MAX });
 const recordedRuns = (page) => page.getByText(/^Run \d in the simulator$/).count();

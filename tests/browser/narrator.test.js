@@ -20,6 +20,7 @@ Object.assign(globalThis, { window: { kvorum }, matchMedia: () => ({}) });
 await import("../../book/modules/narrator/main.js");
 for (const name of PLAYER) runInThisContext(read(`book/theme/player/${name}.js`));
 const { readRecording } = await import("../../book/modules/open-store/recording.js");
+const { chaptersOf } = await import("../../book/modules/open-store/chapters.js");
 const { wholeStoryOf } = await import("../../book/modules/open-store/story.js");
 const { stepsOf } = await import("../../book/modules/labs/steps.js");
 
@@ -97,5 +98,29 @@ test("a canceled migration empties the new cluster's card, and the next one fill
   assert.deepEqual(
     texts.filter((it, at) => it !== texts[at - 1]),
     ["", "cart = milk", "", "cart = milk"],
+  );
+});
+
+test("a chapter shows the empty cluster that replaces one whose memory was lost", async () => {
+  const script = "cluster nodes=3\nput key v2\nkill n1 n2 n3\ncluster nodes=3\nrun 1s\nget key\n";
+  const chapter = (first_line, last_line) => ({
+    first_line,
+    last_line,
+    kind: "step",
+    caption: "",
+    node: null,
+    client: null,
+  });
+  const first = readRecording(script, await run(script));
+  const [crashed, restarted] = chaptersOf(first, [chapter(2, 5), chapter(6, Infinity)]).map(
+    ({ recording = first, place }) => recording.sightAt(place).nodes,
+  );
+  assert.deepEqual(
+    crashed.map((it) => it.state),
+    ["down", "down", "down"],
+  );
+  assert.deepEqual(
+    restarted.map((it) => [it.state, it.value]),
+    Array(3).fill(["", ""]),
   );
 });

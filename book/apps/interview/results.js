@@ -42,14 +42,16 @@
   app.results = (parent, signal) => {
     const [title, stage, details] = [element("h2", { tabIndex: -1 }), element("div"), element("div")];
     const scale = aside(
-      "The simulator scales a large cluster down, so a run may show fewer nodes than your design has.",
+      "The simulator scales a large cluster down, so a run may show fewer nodes than your design has. " +
+        "A request counts as served if its retry succeeds after the cluster has reacted to a fault.",
     );
     const unmet = element("div", {
       className: "iv-failed-checks",
       role: "group",
       ariaLabel: "Checks that didn't hold",
     });
-    parent.append(title, unmet, stage, scale, details);
+    const passed = element("p");
+    parent.append(title, unmet, stage, passed, scale, details);
     /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
     let mounted;
     let shown = "";
@@ -57,9 +59,9 @@
 
     /** @param {InterviewClaim} claim */
     const play = async (claim) => {
-      // A failure's card, below the picture, gives its cause.
-      const why = claim.held ? app.nameNodes(claim.why, claim.store_steps) : "";
-      return (await mounted?.board)?.play({ ...claim, why, steps: claim.store_steps ?? claim.steps });
+      // The explanation goes below the picture, where it has room. A failure has its own card there.
+      passed.textContent = claim.held ? `${sentence(claim.claim)}: ${app.nameNodes(claim.why, claim.store_steps)}` : "";
+      return (await mounted?.board)?.play({ ...claim, why: "", steps: claim.store_steps ?? claim.steps });
     };
 
     /** Returns the control that shows a claim's run. @param {InterviewClaim} claim @param {string} text @param {string} className */
@@ -75,7 +77,7 @@
     const requirementRow = (claim) => [
       sentence(claim.claim),
       app.claimOutcome(claim),
-      player(claim, claim.load ? "Chart" : "Play", "iv-link"),
+      player(claim, claim.load ? "Open" : "Play", "iv-link"),
     ];
 
     /** @param {InterviewClaim} claim */
@@ -116,6 +118,7 @@
         const key = JSON.stringify([at, run]);
         if (key === shown) return;
         shown = key;
+        passed.textContent = "";
         if (mounted?.design !== run.design) {
           mounted?.drawn.abort();
           stage.replaceChildren();
@@ -154,6 +157,9 @@
           ...tableSection("Changes since the last run", ["Claim or cost", "Before", "After"], changeRows),
           ...(predictions.length > 0 ? predicted : []),
           ...tableSection("What this design costs", ["Cost", "Value"], costRows),
+          costs.length > 0
+            ? aside("Each latency is for one request to an idle, healthy cluster, without the client's own round trip.")
+            : "",
         );
       },
     };

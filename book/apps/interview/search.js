@@ -58,7 +58,9 @@
       const hasPlayed = current?.hasPlayed;
       await room.call("run", {}).finally(stop);
       const run = app.runs(room.interview).at(-1);
-      const first = firstFailure(run) ?? searchedClaims(run).find(({ script }) => script);
+      // Beside a failed load check, a passing run would seem to show that failure.
+      const hasFailed = run?.claims.some(({ status }) => status === "fell");
+      const first = hasFailed ? firstFailure(run) : searchedClaims(run).find(({ script }) => script);
       if (first && !hasPlayed) room.play(first);
     };
 

@@ -102,6 +102,8 @@
       const lead =
         strong?.matches(".is-strong") && first.getBoundingClientRect().top - strong.getBoundingClientRect().top;
       if (strong && lead && lead < box.clientHeight - QUESTION_PIXELS_MIN) first = strong;
+      // A drill can open with a drawing, and the candidate has to know the problem first.
+      if (!isAsked && first.matches(".iv-task") && !box.querySelector(".you, .checked")) first = brief;
       const offset = first.getBoundingClientRect().top - box.getBoundingClientRect().top;
       box.scrollBy({ top: offset, behavior: "instant" });
     };

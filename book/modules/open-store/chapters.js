@@ -1,7 +1,7 @@
 // Turns the run of a requirement into a few steps. The judge writes their captions, and the recording has their messages.
 import { kvorum } from "../kvorum.js";
 import { momentaryBadges, storageBadges, waitBadges } from "./badges.js";
-import { CLIENT, describeSkew } from "./recording.js";
+import { CLIENT, describeSkew, recordingAt } from "./recording.js";
 import { messageLabel, TRANSFERS } from "./story.js";
 
 const TRIPS_MAX = 5;
@@ -110,8 +110,8 @@ function storesExpiredHints({ film, settings }, { past, at, place }, holder) {
   return !!changed?.hints.length && !delivers && at - changed.at > Number(amount) * UNITS_NS[unit];
 }
 
-/** @param {StoreRecording} recording @param {RequirementStep[]} steps @param {string} [requirement] Its ID. @returns {StoreStep[]} */
-export function chaptersOf(recording, steps, requirement) {
+/** @param {StoreRecording} run @param {RequirementStep[]} steps @param {string} [requirement] Its ID. @returns {StoreStep[]} */
+export function chaptersOf(run, steps, requirement) {
   /** @type {{ value: string, text: string }[]} */
   const writes = [];
   /** The acknowledgments that named clients got, which show that two of them won. @type {StoreTrip[]} */
@@ -119,6 +119,7 @@ export function chaptersOf(recording, steps, requirement) {
   /** The nodes that have held hints so far. @type {Set<number>} */
   const holders = new Set();
   const chapters = steps.map(({ first_line, last_line, kind, caption, node, client }) => {
+    const recording = recordingAt(run, first_line);
     const { request, trips } = summarizeLines(recording, first_line, last_line);
     if (requirement === "join" && trips.some((it) => it.label === "data"))
       trips.splice(0, trips.length, ...movesOf(recording.sightAt(recording.placeAfter(last_line))));
@@ -169,6 +170,7 @@ export function chaptersOf(recording, steps, requirement) {
       isForwarded && `If n${entry} isn't a key's replica, it forwards the write to one, which coordinates it.`,
     ];
     return {
+      recording,
       place: recording.placeAfter(last_line),
       expired: [...holders].filter((holder) =>
         sights.get(holder)?.hints.length
@@ -187,15 +189,16 @@ export function chaptersOf(recording, steps, requirement) {
       isWrong: kind === "violation",
     };
   });
-  return withBadges(recording, chapters, steps);
+  return withBadges(chapters, steps);
 }
 
-/** Adds the badges and the latest gauge to each step. @param {StoreRecording} recording @param {StoreStep[]} chapters @param {RequirementStep[]} steps */
-function withBadges(recording, chapters, steps) {
+/** Adds the badges and the latest gauge to each step. @param {(StoreStep & { recording: StoreRecording })[]} chapters @param {RequirementStep[]} steps */
+function withBadges(chapters, steps) {
   /** The badges that stay until their place gets another. @type {Map<string, StepBadge>} */
   const lasting = new Map();
   const isTimed = steps.at(-1)?.gauge?.unit === " ms";
   return chapters.map((own, at) => {
+    const { recording } = own;
     // A last step that only measures keeps the client's latest request in view.
     const isRecap =
       at === steps.length - 1 &&

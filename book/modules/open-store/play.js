@@ -27,11 +27,13 @@ export async function recordRequirement(result, { id, title }) {
  * @param {ReturnType<typeof import("./picture.js").createStorePicture>} picture @param {PicturedStore | undefined} store
  * @param {{ recording: StoreRecording, steps: StoreStep[], labels?: PlaybackLabels }} run @param {() => void} onClose
  */
-export function playOnPicture(picture, store, { recording, steps, labels }, onClose) {
+export function playOnPicture(picture, store, run, onClose) {
+  const { steps, labels } = run;
   /** @param {string} text */
   const named = (text) => text.replace(/\bn(\d+)\b/g, (name, node) => store?.node_names[node - 1] ?? name);
   return createPlayback(labels && { ...labels, why: named(labels.why) }, steps.length, onClose, (index) => {
     const step = steps[index];
+    const recording = step.recording ?? run.recording;
     return {
       move: picture.show(recording, step, store),
       // The verdict gives the cause, so the last caption needn't.

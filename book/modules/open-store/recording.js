@@ -57,12 +57,15 @@ function chooseKey({ frames }, steps, isWorkload) {
   return keys.find((it) => homes?.[it]?.owners.includes(crashed)) ?? keys[0] ?? 0;
 }
 
-/** Follows one key through the scene in which the run fails, or else its first. @param {string} script @param {Ran} ran @param {string} [keyName] */
-export function readRecording(script, ran, keyName) {
+/**
+ * Follows one key through a scene. By default, that is the scene in which the run fails, or else its first.
+ * @param {string} script @param {Ran} ran @param {string} [keyName] @param {Scene} [wanted]
+ */
+export function readRecording(script, ran, keyName, wanted) {
   const { words, replicas } = kvorum;
   const failed = ran.steps.find((step) => !step.ok);
   const scene =
-    ran.scenes.find((it) => it.frames.some((frame) => failed && frame.line === failed.line)) ?? ran.scenes[0];
+    wanted ?? ran.scenes.find((it) => it.frames.some((frame) => failed && frame.line === failed.line)) ?? ran.scenes[0];
   const named = scene.keys.findIndex((it) => it.name === keyName);
   const key = named < 0 ? chooseKey(scene, ran.steps, !!keyName) : named;
   const film = kvorum.film(scene, ran.steps, false, scene.keys[key] ? { key } : {});
@@ -179,6 +182,7 @@ export function readRecording(script, ran, keyName) {
   };
 
   return {
+    source: { script, ran, keyName, scene },
     film,
     key,
     failed,
@@ -193,6 +197,17 @@ export function readRecording(script, ran, keyName) {
     linkTo: (place) =>
       `play.html#${new URLSearchParams({ script, scene: `${ran.scenes.indexOf(scene)}`, place: `${place}` })}`,
   };
+}
+
+/**
+ * Returns the recording of the cluster that runs a line. When every node of an in-memory store loses power, the script
+ * continues on a new, empty cluster.
+ * @param {StoreRecording} recording @param {number} line @returns {StoreRecording}
+ */
+export function recordingAt(recording, line) {
+  const { script, ran, keyName, scene } = recording.source;
+  const found = ran.scenes.findLast(({ frames }) => frames.some((it) => it.kind === "line" && it.line <= line));
+  return found && found !== scene ? readRecording(script, ran, keyName, found) : recording;
 }
 
 /**

@@ -30,6 +30,8 @@ type StoreTrip = {
 
 /** A step with all that the open store draws for it. `node` is the node to look inside. */
 type StoreStep = import("../replay.js").ReplayStep & {
+  /** The recording that `place` refers to, because a run can have several scenes. */
+  recording?: StoreRecording;
   trips: StoreTrip[];
   node?: number;
   /** Whether to draw a load balancer or a metadata service. On the whiteboard, those are the user's own boxes. */

@@ -1,6 +1,6 @@
 // Finds what each drawn node of a store holds during a counterexample, by replaying that store's script.
 import { record } from "../open-store/calls.js";
-import { readRecording } from "../open-store/recording.js";
+import { readRecording, recordingAt } from "../open-store/recording.js";
 
 /** Returns a function from a step to the value on each drawn node, by the ID of its box. @param {CounterexampleStep[]} steps */
 export async function readNodeValues(steps) {
@@ -15,7 +15,8 @@ export async function readNodeValues(steps) {
   return (/** @type {CounterexampleStep} */ { inside }) => {
     const store = inside && stores.get(inside.store);
     if (!store) return [];
-    const { nodes } = store.recording.sightAt(store.recording.placeAfter(inside.line - 1));
+    const recording = recordingAt(store.recording, inside.line);
+    const { nodes } = recording.sightAt(recording.placeAfter(inside.line - 1));
     return Object.entries(store.numbers).map(([id, number]) => ({
       id,
       value: nodes.find((it) => it.node === number)?.value,
