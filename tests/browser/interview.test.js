@@ -8,6 +8,7 @@ import { pathToFileURL } from "node:url";
 import { addClaims, configure, fromMenu, source, typeFile } from "./boards.js";
 import { host, KVORUM, kvorum, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, learn, open, record, violations } from "./served.js";
+import { deployments } from "./sweeps.js";
 
 const site = await host(staticSite(folder));
 after(site.close);
@@ -796,10 +797,10 @@ const startSearch = async (page) => {
   assert.match(await page.locator(".talk").innerText(), /While the full search runs/);
 };
 
-for (const [mode, address] of Object.entries({ "static site": STATIC, "kvorum learn": SERVED }))
+for (const isStatic of deployments("served"))
   onPage(
-    `${mode}: the interview goes on during a search, and only its final result is recorded`,
-    `${address}?scenario=cart&phase=failures&level=staff`,
+    `${isStatic ? "static site" : "kvorum learn"}: the interview goes on during a search, and only its final result is recorded`,
+    `${isStatic ? STATIC : SERVED}?scenario=cart&phase=failures&level=staff`,
     DESKTOP,
     async (page) => {
       const release = await holdSearch(page);

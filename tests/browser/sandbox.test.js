@@ -5,6 +5,7 @@ import { test } from "node:test";
 import * as on from "./boards.js";
 import { showProvisionalResults } from "./programs.js";
 import { open, violations } from "./served.js";
+import { everyKind } from "./sweeps.js";
 
 const { arrows, box, checks, configure, connect, control, fromMenu, linkTo, middleOfBox, press, settle, source, tap } =
   on;
@@ -345,7 +346,7 @@ onPage("a tap on any box or arrow breaks it, and a second one repairs it", linkT
     all.map(({ dataset }) => dataset.box ?? dataset.arrow),
   );
   assert.equal(cells.length, 11);
-  for (const cell of cells) {
+  for (const cell of everyKind(cells, (it) => [it.includes(" ") ? "arrow" : "box"])) {
     const toggle = async () => {
       await press(page, "Break it");
       await tap(page, await (cell.includes(" ") ? on.middleOfArrow : middleOfBox)(page, cell));

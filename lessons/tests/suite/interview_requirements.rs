@@ -1,5 +1,6 @@
 //! Checks the requirement checks themselves: a reference design passes them, and a design that theory rejects fails the
-//! right one. Set `SCENARIO=cart` to run one scenario. `EXHAUSTIVE=1` runs every sound design after every twist.
+//! right one. Set `SCENARIO=cart` to run one scenario. `EXHAUSTIVE=1` runs every sound design after every twist,
+//! and every breaking change instead of every third.
 
 use kvorum_lessons::interview::design::Design;
 use kvorum_lessons::interview::facts;
@@ -344,7 +345,8 @@ fn every_twist_defeats_the_reference_design_before_it() {
 fn a_change_that_breaks_a_requirement_in_theory_fails_its_check() {
     let mut missed = Vec::new();
     for scenario in scenarios() {
-        for (_, change, topic) in MUTATIONS.iter().filter(|it| it.0 == scenario.id) {
+        let mutations = MUTATIONS.iter().filter(|it| it.0 == scenario.id);
+        for (_, change, topic) in mutations.step_by(if is_exhaustive() { 1 } else { 3 }) {
             let design = changed_reference(&scenario.id, 0, change);
             if !findings(&design, 0, |it| it == *topic).any(|it| it.status == ClaimStatus::Fell) {
                 missed.push(format!("{}: {change} passes {topic}", scenario.id));
