@@ -250,6 +250,12 @@ impl<'s> Scheduler<'s> {
                 .max(0) as u32
         };
         self.add_units(tasks, budget - total_minutes(&*tasks), idle);
+        // The first drawing usually waits a day, but a two-day plan would then have too few days for the others.
+        let is_last_chance = self.drawings == 0 && days_left + 1 == i64::from(DRAWINGS_MIN);
+        let has_room = total_minutes(&*tasks) + DRAWING_MINUTES <= budget;
+        if is_last_chance && has_room && self.last_drawing_day == Some(self.day) {
+            self.add_drawing(tasks);
+        }
 
         let left = minutes - total_minutes(&*tasks);
         has_mock |= self.path.is_empty() && self.needs_mock && left >= MOCK_MINUTES;

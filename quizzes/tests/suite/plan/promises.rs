@@ -232,9 +232,9 @@ fn reviews_shrink_so_that_the_path_fits() {
 
 #[test]
 fn a_learner_who_follows_any_plan_finishes_the_path_and_each_day() {
-    let mut horizons = vec![(3, 180), (7, 60), (21, 20), (21, 45), (50, 10)];
+    let mut horizons = vec![(3, 180), (7, 60), (21, 20), (21, 45), (50, 10), (2, 400)];
     if is_exhaustive() {
-        horizons.extend([(2, 400), (5, 120), (10, 45), (30, 15), (45, 30), (100, 5)]);
+        horizons.extend([(5, 120), (10, 45), (30, 15), (45, 30), (100, 5)]);
     }
     for (at, (days, minutes)) in horizons.into_iter().enumerate() {
         let mut follower = Follower::new(days, minutes);
