@@ -152,7 +152,7 @@ fn a_design_that_is_edited_during_a_break_is_used() {
     assert!(!resume().out.contains("has changed"));
     place.write(
         "interviews/cart-1/design.toml",
-        &DESIGN.replace("nodes = 9", "nodes = 12"),
+        DESIGN.replace("nodes = 9", "nodes = 12"),
     );
     resume().says("The next questions use the new design.");
     assert!(!resume().out.contains("has changed"));
