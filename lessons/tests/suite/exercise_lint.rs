@@ -1,5 +1,5 @@
-//! Tests that every starter fails and every solution passes, in both languages. With `EXHAUSTIVE=1`, it also runs every
-//! mutant. Set `EXERCISE=ring` to test a single exercise with its mutants.
+//! Tests that starters fail and solutions pass, in both languages, for every third exercise. `EXHAUSTIVE=1` tests all of
+//! them, with every mutant. Set `EXERCISE=ring` to test a single exercise with its mutants.
 
 use kvorum_lessons::exercise::lint::internal::lint_without_mutants;
 use kvorum_lessons::exercise::lint::lint;
@@ -15,6 +15,7 @@ fn starters_fail_solutions_pass_and_mutants_are_caught() {
         .filter(|exercise| one.as_ref().is_none_or(|one| exercise.card.id == *one))
         .partition(|exercise| is_exhaustive || exercise.card.id == mutated);
     assert!(!with_mutants.is_empty(), "no exercise {mutated}");
+    let others = Vec::from_iter(others.into_iter().step_by(3));
     for report in [
         lint(&with_mutants, &Language::ALL, &mut |_| ()).unwrap(),
         lint_without_mutants(&others, &Language::ALL).unwrap(),
