@@ -32,6 +32,7 @@ from tools import ALWAYS_NEEDED, FOLDER, Tool, load_tools, provide
 ROOT = Path(__file__).resolve().parents[2]
 LOGS = ROOT / "target/tests-run"
 COLUMNS = 80
+RUSTC_WRAPPER = "tests/runner/rustc-wrapper"
 
 
 def usage(plan: Plan) -> str:
@@ -64,13 +65,15 @@ def set_environment(names: list[str], tools: dict[str, Tool]) -> None:
         python.unlink(missing_ok=True)
         python.symlink_to(interpreter)
     folders = [python.parent, *(FOLDER / tool.name / "bin" for tool in tools.values() if tool.conda)]
+    # Our wrapper calls the developer's own, such as sccache. It would loop forever if it called itself.
+    outer_wrapper = os.environ.get("OUTER_RUSTC_WRAPPER", os.environ.get("RUSTC_WRAPPER", ""))
     os.environ.update(
         PATH=os.pathsep.join([*map(str, folders), os.environ["PATH"]]),
         PYTHON=str(ROOT / ".venv/bin/python"),
         KVORUM=str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "release/kvorum"),
         KVORUM_CACHE_DIR=str(ROOT / "target/course-cache"),
-        RUSTC_WRAPPER=str(ROOT / "tests/runner/rustc-wrapper"),
-        OUTER_RUSTC_WRAPPER=os.environ.get("OUTER_RUSTC_WRAPPER", os.environ.get("RUSTC_WRAPPER", "")),
+        RUSTC_WRAPPER=str(ROOT / RUSTC_WRAPPER),
+        OUTER_RUSTC_WRAPPER="" if outer_wrapper.endswith(RUSTC_WRAPPER) else outer_wrapper,
         LOGS=str(LOGS),
         SITE=str(LOGS / "site"),
         TESTS=str(LOGS / "test-binaries.json"),

@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import sys
 
-from main import ROOT, describe_ci_additions
+from main import ROOT, describe_ci_additions, set_environment
 from plan import Stage, load_plan
 from schedule import run_stages
 from tools import Tool, load_tools, provide
@@ -97,3 +97,10 @@ def test_one_message_names_everything_that_is_missing(tmp_path):
     for name in ["Rust", "C compiler", "JDK", "Chromium"]:
         assert name in done.stdout
     assert "Maven" not in done.stdout
+
+
+def test_the_compiler_wrapper_calls_a_developers_wrapper_but_never_itself(monkeypatch):
+    for inherited, expected in [("sccache", "sccache"), (str(ROOT / "tests/runner/rustc-wrapper"), "")]:
+        monkeypatch.setattr(os, "environ", {"PATH": os.defpath, "RUSTC_WRAPPER": inherited})
+        set_environment([], {})
+        assert os.environ["OUTER_RUSTC_WRAPPER"] == expected
