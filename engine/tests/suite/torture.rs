@@ -15,7 +15,7 @@ use kvorum::script::torture::{
 };
 use kvorum::script::{RunOptions, run};
 
-use crate::store_support::{count, sweep_step};
+use crate::store_support::count;
 
 fn seeds_pass(mode: ReplicationMode) {
     let one: Option<u64> = std::env::var("SEED")
@@ -137,7 +137,7 @@ const MUTANT_SEEDS: u64 = 500;
 fn every_mutant_is_caught_and_its_script_passes_without_the_bug() {
     let next = AtomicUsize::new(0);
     let hunt = || {
-        while let Some(mutant) = Mutant::ALL.get(next.fetch_add(sweep_step(), Ordering::Relaxed)) {
+        while let Some(mutant) = Mutant::ALL.get(next.fetch_add(1, Ordering::Relaxed)) {
             is_found(*mutant);
         }
     };

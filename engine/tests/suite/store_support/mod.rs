@@ -33,7 +33,7 @@ pub fn count(reduced: u64, all: u64) -> u64 {
     if full() { all } else { reduced }
 }
 
-/// Returns the step of a sweep over seeds or injected bugs. CI takes every third one, and `tests/run all` takes them all.
+/// Returns the step of a sweep over seeds. CI takes every third one, and `tests/run all` takes them all.
 pub fn sweep_step() -> usize {
     let is_whole = full() || std::env::var_os("EXHAUSTIVE").is_some();
     if is_whole { 1 } else { 3 }
