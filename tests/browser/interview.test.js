@@ -779,6 +779,26 @@ onPage(
   },
 );
 
+onPage(
+  "the run that explains a question isn't called a failed requirement",
+  `${STATIC}?scenario=cart&phase=deep-dive`,
+  { ...PHONE, viewport: { width: 390, height: 664 } },
+  async (page) => {
+    await start(page);
+    await talkUntil(page, ".iv-board-question", "Two of three replicas acknowledge each write.");
+    await chooseFirstOptions(page);
+    await page
+      .locator(".is-result", { hasText: /rules out|goes wrong/ })
+      .getByRole("button")
+      .first()
+      .click();
+    const run = page.locator(".iv-answer-run");
+    await run.getByRole("button", { name: "Skip to the result" }).click();
+    assert.match(await run.locator(".wb-verdict").innerText(), /^This run explains the question/);
+    await end(page);
+  },
+);
+
 const showsStep = (page, kind) =>
   page.locator(`[data-step="${kind}"][data-busy="false"]`).waitFor({ timeout: STEP_MS_MAX });
 const recordedRuns = (page) => page.getByText(/^Run \d in the simulator$/).count();

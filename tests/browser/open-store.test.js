@@ -212,6 +212,18 @@ inStore("a replay draws no zones for a store that ignores them", linkTo(storeOf(
   assert.doesNotMatch(await page.locator("dialog .os-picture").textContent(), /Zone \d/);
 });
 
+inStore(
+  "on a phone, a run that has fewer nodes than the design says so",
+  linkTo(storeOf("wal", "hash ring", "replication", "quorums").replace("parts =", "nodes = 24\nparts =")),
+  PHONE,
+  async (page) => {
+    await control(page, "button", `Cluster (${await seats(page, "")} of 24)`).waitFor();
+    for (const tab of await page.locator(".os-tabs button:visible").all())
+      assert.ok(await tab.evaluate((it) => it.scrollWidth <= it.clientWidth && it.offsetHeight < 48));
+    assert.deepEqual(await violations(page), []);
+  },
+);
+
 const PICTURES = [
   { parts: ["quorums"], shape: /96 ranges cart goes to n\d, n\d, n\d/, other: /Raft group|Hash slots/ },
   { parts: ["raft", "partition map"], shape: /Router.*Partition map cart in p\d.*Raft groups/, other: /ranges|slots/ },
@@ -231,7 +243,7 @@ for (const { parts, shape, other } of PICTURES)
       await attempt(page, "Put", "acknowledges");
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
       await page.setViewportSize(PHONE.viewport);
-      await control(page, "button", "Cluster").waitFor();
+      await control(page, "button", /^Cluster \(6 of \d+\)$/).waitFor();
       await page.locator(".os-picture").evaluate((it) => it.setAttribute("style", "height: 330px"));
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
       const nodes = await page.locator('[data-seat][role="button"][tabindex="0"]').all();

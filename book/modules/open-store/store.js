@@ -43,7 +43,7 @@ export function createOpenStore(options) {
     const view = showsList && isNarrow ? 0 : picture.showsNode() && picture.isSplit() ? 2 : 1;
     const titles = [
       isNarrow && hasList && `Requirements ${tally}`,
-      picture.isSplit() ? "Cluster" : "Store",
+      picture.isSplit() ? picture.clusterTitle() : "Store",
       picture.isSplit() && `Inside ${picture.nameOf(picture.chosen())}`,
     ];
     for (const [at, tab] of tabs.entries()) {

@@ -252,7 +252,7 @@ export async function mountBoard(options) {
       if (turn !== plays) return;
       const labels = {
         title: `${outcome.held ? "A passing run" : "Counterexample"}: ${capitalized(outcome.claim)}`,
-        verdict: `The ${scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}.`,
+        verdict: outcome.verdict ?? `The ${scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}.`,
         tone: outcome.held ? "good" : "bad",
         why: outcome.why,
         fix: outcome.fix ? createFix(board, outcome) : outcome.remedy,

@@ -76,6 +76,8 @@ interface BoardOutcome extends BoardExample {
   claim: string;
   held: boolean;
   why: string;
+  /** Replaces the sentence that says whether the requirement holds. */
+  verdict?: string;
   /** What the last step shows in place of `fix`. */
   remedy?: HTMLElement;
   fix?: string;
