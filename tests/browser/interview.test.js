@@ -794,7 +794,7 @@ onPage(
       .click();
     const run = page.locator(".iv-answer-run");
     await run.getByRole("button", { name: "Skip to the result" }).click();
-    assert.match(await run.locator(".wb-verdict").innerText(), /^This run explains the question/);
+    assert.match(await run.locator(".wb-verdict").innerText(), /^This run isn't one of your checks/);
     await end(page);
   },
 );

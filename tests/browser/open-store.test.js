@@ -217,7 +217,7 @@ inStore(
   linkTo(storeOf("wal", "hash ring", "replication", "quorums").replace("parts =", "nodes = 24\nparts =")),
   PHONE,
   async (page) => {
-    await control(page, "button", `Cluster (${await seats(page, "")} of 24)`).waitFor();
+    await control(page, "button", `24 nodes, run on ${await seats(page, "")}`).waitFor();
     for (const tab of await page.locator(".os-tabs button:visible").all())
       assert.ok(await tab.evaluate((it) => it.scrollWidth <= it.clientWidth && it.offsetHeight < 48));
     assert.deepEqual(await violations(page), []);
@@ -243,7 +243,7 @@ for (const { parts, shape, other } of PICTURES)
       await attempt(page, "Put", "acknowledges");
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
       await page.setViewportSize(PHONE.viewport);
-      await control(page, "button", /^Cluster \(6 of \d+\)$/).waitFor();
+      await control(page, "button", /^\d+ nodes, run on 6$/).waitFor();
       await page.locator(".os-picture").evaluate((it) => it.setAttribute("style", "height: 330px"));
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
       const nodes = await page.locator('[data-seat][role="button"][tabindex="0"]').all();

@@ -84,10 +84,12 @@ export function createStorePicture(name, options) {
   /** @type {(progress: number) => void} */
   let move = () => {};
   const nameOf = (/** @type {number} */ node) => shown?.store?.node_names[node - 1] ?? `n${node}`;
-  /** Returns the design's number of nodes, if the run uses fewer. */
-  const fullSize = () => {
+  /** Gives the sizes of the design and of the run, if the run is scaled down. */
+  const describeScale = () => {
     const total = shown?.store?.nodes ?? 0;
-    return Number(shown?.recording.settings.nodes) < total ? total : undefined;
+    return Number(shown?.recording.settings.nodes) < total
+      ? `${total} nodes, run on ${shown?.sight.nodes.length}`
+      : undefined;
   };
 
   /** @param {StoreDrawing} drawing @returns {{ shapes: Children, width: number, height: number }} */
@@ -108,18 +110,12 @@ export function createStorePicture(name, options) {
     const y = Math.max(8, (plan.height - node.height) / 2);
     const height = Math.max(plan.height, node.height + 16);
     node.shape.setAttribute("transform", `translate(0 ${y})`);
-    const count = sight.nodes.length;
     const seat = plan.seats.get(chosen) ?? plan.client;
     const lens = `M${seat.x + seat.width} ${seat.y + 6}L${inside.x} ${y + 10}v${node.height - 20}L${seat.x + seat.width} ${seat.y + seat.height - 6}z`;
     const shapes = [
       drawn("rect", { class: "os-frame", x: left, y: 1, width: width - left - 2, height: height - 2, rx: 16 }),
       label(shown?.store?.heading ?? name, left + 16, 27, "os-title is-start", 120),
-      label(
-        fullSize() ? `scaled to ${count} nodes` : kvorum.words.counted(count, "node"),
-        left + 16,
-        45,
-        "os-note is-start",
-      ),
+      label(describeScale() ?? kvorum.words.counted(sight.nodes.length, "node"), left + 16, 45, "os-note is-start"),
       seat.facing.x < 0 ? drawn("path", { class: "os-lens", d: lens }) : "",
       ...cluster.shapes,
       node.shape,
@@ -225,7 +221,7 @@ export function createStorePicture(name, options) {
     /** Whether the cluster and the inside of a node are separate views. */
     isSplit: () => isNarrow && !!shown && shown.recording.zones.size > 1,
     /** The title of the cluster's view. A narrow picture has no heading to say that the run is scaled down. */
-    clusterTitle: () => (fullSize() ? `Cluster (${shown?.sight.nodes.length} of ${fullSize()})` : "Cluster"),
+    clusterTitle: () => describeScale() ?? "Cluster",
     showsNode: () => showsNode,
     /** @param {boolean} isInside */
     lookInside(isInside) {
