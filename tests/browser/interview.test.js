@@ -617,6 +617,9 @@ onPage(
     await answer(page, "I chose availability, and the cost is merging carts.");
     await page.getByRole("radio").first().check();
     await answer(page, "That follows from the replicas.");
+    // A button that is narrower than the conversation would hide a part of a line.
+    const cue = await control(page, "button", "Show the choices").boundingBox();
+    assert.equal(cue.width, (await page.locator(".talk").boundingBox()).width);
     await press(page, "Show the choices");
     await control(page, "button", "Show the choices").waitFor({ state: "hidden" });
     const talk = await page.locator(".talk").boundingBox();
@@ -689,7 +692,7 @@ onPage(
     for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
     await press(page, "Run my design");
     await press(page, "Play the counterexample: read-your-writes");
-    await page.locator(".wb-playback", { hasText: "Counterexample: Read-your-writes" }).waitFor();
+    await page.locator(".wb-playback", { hasText: 'Counterexample to "Read-your-writes"' }).waitFor();
     await press(page, "Next step");
     await press(page, "Next step");
     await page.locator('.is-playing [data-box="queue"][data-state="active"]').waitFor();
@@ -780,21 +783,27 @@ onPage(
 );
 
 onPage(
-  "the run that explains a question isn't called a failed requirement",
+  "the run that explains a question has no verdict, and shows its slow links and the part that it turns off",
   `${STATIC}?scenario=cart&phase=deep-dive`,
   { ...PHONE, viewport: { width: 390, height: 664 } },
   async (page) => {
+    // The start time chooses the questions, and this one gets the question about a stale read.
+    await page.clock.setFixedTime(Date.UTC(2027, 0, 1));
     await start(page);
     await talkUntil(page, ".iv-board-question", "Two of three replicas acknowledge each write.");
     await chooseFirstOptions(page);
-    await page
-      .locator(".is-result", { hasText: /rules out|goes wrong/ })
-      .getByRole("button")
-      .first()
-      .click();
+    const result = page.locator(".is-result", { hasText: "only slowly" });
+    assert.match(await result.innerText(), /\. n1 can reach the other replicas only slowly/);
+    await result.getByRole("button").first().click();
     const run = page.locator(".iv-answer-run");
     await run.getByRole("button", { name: "Skip to the result" }).click();
-    assert.match(await run.locator(".wb-verdict").innerText(), /^This run isn't one of your checks/);
+    assert.equal(await run.locator(".wb-playback h2").innerText(), "Example for the question");
+    assert.equal(await run.locator(".wb-verdict").textContent(), "");
+    assert.deepEqual(await run.locator(".wb-badge").allTextContents(), ["slow links"]);
+    await control(run, "button", "Read repair: off").tap();
+    assert.match(await page.locator("dialog .os-idle").innerText(), /a read can't rely on it/);
+    await isAccessible(page);
+    await page.keyboard.press("Escape");
     await end(page);
   },
 );
@@ -943,7 +952,7 @@ db = { kind = "store", nodes = 57, read = "replica", parts = ["LSM tree", "write
       .first()
       .click();
     await page
-      .getByText(/^Counterexample: /)
+      .getByText(/^Counterexample to "/)
       .first()
       .waitFor();
     await isAccessible(page);

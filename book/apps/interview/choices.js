@@ -128,8 +128,8 @@
         const played = run.store_script ? { script: run.store_script } : { steps: run.store_steps ?? steps };
         const why = run.store_script ? (steps.at(-1)?.caption ?? "") : "";
         // The run may use other settings or faults than the candidate's checks, and it can follow a right answer.
-        const verdict = "This run isn't one of your checks.";
-        if (steps.length > 0) await board.play({ claim, held: false, why, verdict, ...played });
+        const title = "Example for the question";
+        if (steps.length > 0) await board.play({ claim, held: false, why, title, ...played });
         // A store with parts opens by itself, which would hide the load run.
         else board.openStore(undefined);
       });

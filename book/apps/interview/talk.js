@@ -15,7 +15,7 @@
       : app.outcome(status === "held", status === "held" ? "Holds" : "Fails");
   app.nameNodes = (text, storeSteps) => {
     const store = storeSteps?.[0].inside?.store;
-    return store ? text.replaceAll(`${store} #`, "n") : text;
+    return store ? text.replaceAll(`${store} node n`, "n") : text;
   };
   app.runs = ({ said }) => said.filter((line) => line?.who === "run");
 

@@ -5,7 +5,11 @@ import { CLIENT } from "./recording.js";
 /** @param {string} place @param {string} text @returns {StepBadge} */
 const badge = (place, text, tone = "neutral") => ({ place, text, tone, count: null });
 
-/** Marks the nodes that have lost their data, have no room, or stand in for a replica.
+/** Returns whether the script has slowed a node's links, and hasn't reset them. @param {Moment} moment @param {string} name */
+const hasSlowLinks = ({ past }, name) =>
+  past.findLast(({ step }) => step?.verb === "link" && step.subject === name)?.step.command.includes("delay=");
+
+/** Marks the nodes that have lost their data, have no room, have slow links, or stand in for a replica.
  * @param {StoreRecording} recording @param {StoreSight} sight */
 function nodeBadges({ settings }, { nodes, moment }) {
   const hasDisk = settings.wal !== "off" || settings.sstables !== "off";
@@ -16,6 +20,7 @@ function nodeBadges({ settings }, { nodes, moment }) {
         ? badge(place, hasDisk ? "new disk, refilled" : "refilled")
         : badge(place, hasDisk ? "its disk died" : "lost its data", "bad");
     if (isFull) return badge(place, "full", "bad");
+    if (hasSlowLinks(moment, place)) return badge(place, "slow links", "warning");
     return settings.sloppy === "on" && !isReplica && hints.length > 0 ? badge(place, "fallback node") : [];
   });
 }

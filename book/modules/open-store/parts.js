@@ -72,8 +72,8 @@ export function createPartEditor(options, root, described) {
     if ((await edit("add-part", wording)) && input.value === typed) input.value = "";
   };
 
-  /** @param {string} name */
-  const showCard = (name) => {
+  /** @param {string} name @param {string | null} [idle] Why the part does nothing, in the store or in the run that is shown. */
+  const showCard = (name, idle = partNamed(name)?.idle) => {
     if (name === ALL_PARTS) return showTray(true);
     const [part, { isEditable }] = [partNamed(name), options];
     if (!part) return;
@@ -113,7 +113,7 @@ export function createPartEditor(options, root, described) {
       part.title,
       element("p", {}, part.purpose),
       element("p", {}, element("b", {}, "Its price: "), part.price),
-      part.idle ? element("p", { className: "os-idle" }, sentence(part.idle)) : "",
+      idle ? element("p", { className: "os-idle" }, sentence(idle)) : "",
       rows.length > 0 ? element("fieldset", { disabled: !isEditable }, ...rows.map((it) => it.row), help) : "",
       problem,
       // A notebook's frame has no address, so it can't link to another page.

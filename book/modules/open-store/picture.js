@@ -27,6 +27,22 @@ const ZONE_REQUIREMENTS = ["zone", "writable"];
 const [WRITES_PIXELS, PADDING_PIXELS] = [18, 8];
 /** A narrow picture shrinks to this scale to make room for its parts. */
 const PARTS_SCALE_MIN = 0.92;
+/** The parts that a check can turn off although the store has them, each with its engine setting and the reason. */
+const SKIPPED_PARTS = [
+  ["read repair", "readrepair", "It works in the background, so a read can't rely on it."],
+  ["hinted handoff", "hints", "The run either has no failure, or has one that outlasts the hints."],
+];
+
+/** Returns a part as a run has it. @param {PartCard} part @param {StoreRecording} recording @returns {PartCard} */
+function asRun(part, { settings }) {
+  const [, setting, reason] = SKIPPED_PARTS.find(([name]) => name === part.name) ?? [];
+  if (!setting || settings[setting] !== "off" || part.idle) return part;
+  return {
+    ...part,
+    title: `${part.title}: off`,
+    idle: `Your store has this part, but this run turns it off. ${reason}`,
+  };
+}
 
 /**
  * Draws a step's messages.
@@ -70,11 +86,12 @@ function drawMessages({ plan, step, sight }, take) {
  * A still picture has no controls, and is as high as it needs to be. Without `hasZones`, only a store that places its
  * replicas by zone shows them, because a search gives any other store zones that its recording doesn't have.
  * @param {string} name
- * @param {{ onPart?(name: string): void, onNode?(node: number): void, onUpdate?(): void, scaleMax?: number, isStill?: boolean, isNarrow?: boolean, hasZones?: boolean }} options
+ * @param {{ onPart?(name: string, idle?: string | null): void, onNode?(node: number): void, onUpdate?(): void, scaleMax?: number, isStill?: boolean, isNarrow?: boolean, hasZones?: boolean }} options
  */
 export function createStorePicture(name, options) {
   const { onPart, onNode, onUpdate, scaleMax = 1.2, isStill, hasZones, isNarrow: isAlwaysNarrow } = options;
-  const svg = drawn("svg", { role: "group", "aria-label": `The store ${name}` });
+  const title = /\bstore$/i.test(name) ? name : `The store ${name}`;
+  const svg = drawn("svg", { role: "group", "aria-label": title });
   const box = div("os-picture", svg);
   /** @type {{ recording: StoreRecording, step: StoreStep, sight: StoreSight, store?: PicturedStore } | undefined} */
   let shown;
@@ -153,7 +170,9 @@ export function createStorePicture(name, options) {
       step,
       sight,
       plan,
-      parts: parts.filter((it) => plan.kind !== "slots" || !RING_PARTS.includes(it.name)),
+      parts: parts
+        .filter((it) => plan.kind !== "slots" || !RING_PARTS.includes(it.name))
+        .map((it) => asRun(it, recording)),
       designSettings: store?.settings ?? {},
       marks,
       spareHeight,
@@ -200,7 +219,8 @@ export function createStorePicture(name, options) {
     const [node, part] = ["seat", "part"].map((it) => closestData(event.target, it));
     if (event instanceof KeyboardEvent && event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
-    if (part) onPart?.(part);
+    const card = shown?.store?.parts.find((it) => it.name === part);
+    if (part) onPart?.(part, shown && card && asRun(card, shown.recording).idle);
     if (!node) return;
     chosen = Number(node);
     onNode?.(chosen);
@@ -251,13 +271,7 @@ export function createStorePicture(name, options) {
       const { width, height } = draw(true);
       const parts = shown?.store?.parts.filter((it) => it.is_present).map((it) => it.title);
       const area = { x: -12, y: -12, width: width + 24, height: height + 24 };
-      const text = svgDocument(
-        box,
-        [...svg.children],
-        area,
-        `The store ${name}`,
-        `Parts: ${parts?.join(", ") || "none"}.`,
-      );
+      const text = svgDocument(box, [...svg.children], area, title, `Parts: ${parts?.join(", ") || "none"}.`);
       draw();
       return text;
     },

@@ -250,9 +250,10 @@ export async function mountBoard(options) {
       const ran = script && (await record(script));
       const valuesAt = await readNodeValues(ran ? [] : (steps ?? []));
       if (turn !== plays) return;
+      const claim = capitalized(outcome.claim);
       const labels = {
-        title: `${outcome.held ? "A passing run" : "Counterexample"}: ${capitalized(outcome.claim)}`,
-        verdict: outcome.verdict ?? `The ${scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}.`,
+        title: outcome.title ?? (outcome.held ? `A passing run: ${claim}` : `Counterexample to "${claim}"`),
+        verdict: outcome.title ? "" : `The ${scenario ? "claim" : "requirement"} ${outcome.held ? "holds" : "fails"}.`,
         tone: outcome.held ? "good" : "bad",
         why: outcome.why,
         fix: outcome.fix ? createFix(board, outcome) : outcome.remedy,

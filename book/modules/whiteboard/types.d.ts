@@ -76,8 +76,8 @@ interface BoardOutcome extends BoardExample {
   claim: string;
   held: boolean;
   why: string;
-  /** Replaces the sentence that says whether the requirement holds. */
-  verdict?: string;
+  /** The heading of a run that isn't a check of the design. Such a run has no verdict. */
+  title?: string;
   /** What the last step shows in place of `fix`. */
   remedy?: HTMLElement;
   fix?: string;
