@@ -298,8 +298,8 @@ interface Narrator {
   event(event: RunEvent | ServiceStep | Step["action"]): string | undefined;
   /** Describes faults of one kind that happen together. Other frames get nothing. */
   faults(faults: Frame[]): string | undefined;
-  /** Describes messages of one kind that are sent together. */
-  round(sends: Frame[], lost: Frame[]): string;
+  /** Describes messages of one kind that are sent together. `summary` replaces the sentence about who sends them. */
+  round(sends: Frame[], lost: Frame[], summary?: string): string;
   /** A notable change also gets a headline for the timeline. */
   replica(
     frame: Frame,

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { addClaims, configure, fromMenu, source, typeFile } from "./boards.js";
+import { labelsOnZones } from "./labels.js";
 import { host, KVORUM, kvorum, showProvisionalResults, staticSite } from "./programs.js";
 import { folder, learn, open, record, violations } from "./served.js";
 import { deployments } from "./sweeps.js";
@@ -763,7 +764,15 @@ onPage(
     await press(page, "Run my design");
     await press(page, "Play: no add is refused");
     await page.locator(".wb-playback", { hasText: "A passing run" }).waitFor();
-    await press(page, "Skip to the result");
+    const captions = [];
+    while ((await page.locator(".is-at-end").count()) === 0) {
+      captions.push(await page.locator(".wb-caption").innerText());
+      assert.deepEqual(await page.evaluate(labelsOnZones), [], captions.at(-1));
+      await press(page, "Next step");
+    }
+    assert.match(captions.join(), /The request fails .*\. This check doesn't require every attempt to succeed/);
+    assert.match(captions.join(), /n\d sends the write to [^.]*\. The messages to [^.]* are lost/);
+    assert.doesNotMatch(captions.join(), /“(replay|hinted)”/);
     for (const part of [".os-picture", ".wb-playback-text"])
       assert.ok(
         await page.locator(`.iv-results ${part}`).evaluate((it) => it.scrollHeight <= it.clientHeight + 1),

@@ -73,3 +73,14 @@ export const unreadableStoreLabels = () => {
     ].flatMap((problem) => (problem ? `"${text.textContent}" ${problem}` : []));
   });
 };
+
+// Finds the ring's labels that reach into a zone.
+export const labelsOnZones = () => {
+  const zones = [...document.querySelectorAll(".os-zone")].map((it) => it.getBoundingClientRect());
+  return [...document.querySelectorAll(".os-ring text")].flatMap((text) => {
+    const { left, right, top, height } = text.getBoundingClientRect();
+    const [inkTop, inkBottom] = [top + height * 0.2, top + height * 0.85];
+    const isOnZone = zones.some((it) => it.left < right && left < it.right && it.top < inkBottom && inkTop < it.bottom);
+    return isOnZone ? text.textContent : [];
+  });
+};

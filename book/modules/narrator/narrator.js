@@ -241,10 +241,11 @@ const situation = (film) => {
 };
 
 /** @type {Narrator["round"]} */
-const round = (sends, lost) => {
+const round = (sends, lost, summary) => {
   const [senders, receivers] = [sends.map((it) => it.node), sends.map((it) => it.to)];
   const isBroadcast = new Set(senders).size === 1;
-  const sent = `${listAll(senders)} ${isBroadcast ? "sends" : "send"} “${sends[0].label}” to ${listAll(receivers)}`;
+  const sent =
+    summary || `${listAll(senders)} ${isBroadcast ? "sends" : "send"} “${sends[0].label}” to ${listAll(receivers)}`;
   if (lost.length === 0) return sent;
   const ends = isBroadcast ? `to ${listAll(lost.map((it) => it.to))}` : `from ${listAll(lost.map((it) => it.node))}`;
   return `${sent}. ${lost.length === 1 ? `The message ${ends} is` : `The messages ${ends} are`} lost`;

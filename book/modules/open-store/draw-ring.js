@@ -130,11 +130,13 @@ export function drawRing(drawing) {
     // In a narrow picture, the client and its route are to the left of the ring.
     const isCrowded = plan.isNarrow && textX < -radius / 2 && textY < radius / 2;
     const name = isCrowded
-      ? label(recording.keyName, textX + 6, Math.min(textY, -radius) - 4, "os-halo", 70)
+      ? label(recording.keyName, textX + 6, -radius - 2, "os-halo", 70)
       : label(recording.keyName, textX, textY + 4, `os-halo ${x < 0 ? "is-end" : "is-start"}`, 70);
+    // The zones leave no room for the name on the other three sides, and the middle of the ring has it anyway.
+    const facesZone = plan.isNarrow && !isCrowded && (textX > 0 || Math.abs(textY) > radius);
     if (ranges.length > 0 && !earlier && drawing.step.trips.length === 0)
       group.append(drawClockwise(home.position, plan.ring + 6));
-    group.append(drawn("path", { class: "os-key", d: `M${x} ${y - 7}l7 7-7 7-7-7z` }), name);
+    group.append(drawn("path", { class: "os-key", d: `M${x} ${y - 7}l7 7-7 7-7-7z` }), facesZone ? "" : name);
   }
   return group;
 }

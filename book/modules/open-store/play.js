@@ -34,12 +34,13 @@ export function playOnPicture(picture, store, run, onClose) {
   return createPlayback(labels && { ...labels, why: named(labels.why) }, steps.length, onClose, (index) => {
     const step = steps[index];
     const recording = step.recording ?? run.recording;
+    // The verdict gives the cause, so the last caption needn't.
+    const caption =
+      (labels?.why && index === steps.length - 1 && step.caption.replace(labels.why, "").trim()) || step.caption;
+    const isAllowedFailure = labels?.tone === "good" && step.trips.some((it) => it.tone === "error");
     return {
       move: picture.show(recording, step, store),
-      // The verdict gives the cause, so the last caption needn't.
-      caption: named(
-        (labels?.why && index === steps.length - 1 && step.caption.replace(labels.why, "").trim()) || step.caption,
-      ),
+      caption: named(isAllowedFailure ? `${caption} This check doesn't require every attempt to succeed.` : caption),
       // A chapter's time is scaled down, so its caption says how much passes.
       time: step.isChapter ? "" : kvorum.words.time(recording.film.momentAt(step.place).at),
       href: recording.linkTo(step.place),

@@ -23,6 +23,7 @@ const MESSAGE_LABELS = {
 const REPLIES = {
   ack: "an acknowledgment",
   appended: "an acknowledgment",
+  hinted: "an acknowledgment",
   value: "the stored value",
   digest: "a hash of the stored value",
   "stream page": "its share of the keys",
@@ -103,11 +104,13 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
     }
     const [call, shown] = [callOf(last), rounds];
     const lost = frames.filter(isLost);
-    const isPlain = lost.length === 0 && frames.every((it) => it.node === last.node && it.place === last.place);
+    const isPlain = frames.every((it) => it.node === last.node && it.place === last.place);
     const [senders, receivers] = [frames.map((it) => it.node), frames.map((it) => it.to)].map((it) => words.nodes(it));
+    const verb = frames.every((it) => it.to === last.to) ? "gets" : "get";
     const reply =
-      lost.length === 0 && REPLIES[last.label] && `${receivers} gets ${REPLIES[last.label]} from ${senders}`;
-    const caption = reply || (isPlain && summarize(last)) || narrator.round(frames, lost);
+      lost.length === 0 && REPLIES[last.label] && `${receivers} ${verb} ${REPLIES[last.label]} from ${senders}`;
+    const labeled = frames.map((it) => ({ ...it, label: messageLabel(it) }));
+    const caption = reply || narrator.round(labeled, lost, isPlain ? summarize(last) : undefined);
     if (shown >= (call ? REQUEST_ROUNDS_MAX : BACKGROUND_ROUNDS_MAX)) hasSkipped = true;
     else add(last.place, `${caption}.`, frames.map(tripOf));
     rounds = shown + 1;
