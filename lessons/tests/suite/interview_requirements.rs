@@ -528,6 +528,32 @@ fn only_a_replica_that_was_up_is_said_to_have_had_the_write() {
 }
 
 #[test]
+fn a_replica_that_acknowledged_a_delete_is_not_said_to_have_missed_it() {
+    let design = read(
+        "scenario = 'kv.1'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+         boxes.db = { nodes = 12, parts = ['wal', 'sstables', 'hash ring', 'replication', 'hinted handoff', 'read repair'] }",
+    );
+    let why = deciding_finding(&design, 0, "deletes").explanation();
+    assert!(why.contains("All nodes lose power"), "{why}");
+    assert!(why.contains("because a replica missed the delete"), "{why}");
+}
+
+#[test]
+fn a_write_that_fails_in_its_read_is_explained_by_the_read_quorum() {
+    let design = read(
+        "scenario = 'cart'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+         boxes.db = { nodes = 9, read = 2, write = 1, parts = ['wal', 'hash ring', 'replication', 'zones', 'quorums', \
+         'sloppy quorums', 'gossip', 'hinted handoff'] }",
+    );
+    let why = deciding_finding(&design, 0, "availability").explanation();
+    assert!(
+        why.contains("each add starts with a read, which needs 2 of the 3 replicas"),
+        "{why}"
+    );
+    assert!(why.contains("Fallback nodes only accept writes"), "{why}");
+}
+
+#[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
     assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");

@@ -263,6 +263,9 @@ fn find_first_that_holds(
             .options
             .push(option(&subject.fill(index, &each.say)?, false));
     }
+    // Each option promises more than the next, so a counterexample also rules out the earlier ones with the same settings.
+    let share_settings = options.iter().all(|it| it.set.is_empty());
+    let mut ruled_out = Vec::new();
     for (each, offered) in options.iter().zip(&mut question.options) {
         if let Some(claim) = &each.claim {
             let graph = subject.with_settings(Some(index), &each.set)?;
@@ -289,8 +292,12 @@ fn find_first_that_holds(
                     });
                     question.cause.clone_from(&offered.cause);
                 }
-                question.why =
-                    format!("Here is a run that rules out \"{}\". {story}", offered.text);
+                if !share_settings {
+                    ruled_out.clear();
+                }
+                ruled_out.push(format!("\"{}\"", offered.text));
+                let names = join_with_and(&ruled_out);
+                question.why = format!("Here is a run that rules out {names}. {story}");
                 offered.refutation =
                     Some((format!("Here is what goes wrong. {story}"), run.clone()));
                 question.run = Some(run);
@@ -306,12 +313,9 @@ fn find_first_that_holds(
         offered.is_right = true;
         break;
     }
-    // Each option promises more than the next, so the last counterexample rules them all out and shows the right answer.
+    // The last counterexample shows the right answer.
     let refuted = question.options.iter().rfind(|it| it.refutation.is_some());
-    if let Some(last) = refuted
-        .cloned()
-        .filter(|_| options.iter().all(|it| it.set.is_empty()))
-    {
+    if let Some(last) = refuted.cloned().filter(|_| share_settings) {
         for each in question
             .options
             .iter_mut()

@@ -210,6 +210,12 @@ fn a_zone_question_states_what_the_drawing_does_not_show() {
     let question = ask("kv", design, "two-zones", "db");
     assert!(question.given.concat().contains("replicas can share one"));
     assert!(question.why.contains("adds a load balancer"));
+
+    let question = ask("kv", design, "minority", "db");
+    assert!(question.given.concat().contains("replicas can share one"));
+    let both =
+        "rules out \"The clients on both sides\" and \"Only the clients on the larger side\".";
+    assert!(question.why.contains(both), "{}", question.why);
 }
 
 fn right_letters(question: &BoardQuestion) -> String {

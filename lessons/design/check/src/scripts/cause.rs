@@ -7,7 +7,7 @@ use kvorum_design::internal::{
 use kvorum_design_search::internal::FaultClass;
 
 use super::{ScriptCheck, ScriptedStore};
-use crate::finding::{ExampleRun, FaultFootprint};
+use crate::finding::ExampleRun;
 
 /// Returns a clause that can follow "because", or `None` if the run's footprint doesn't show the cause.
 pub(super) fn explain_script_run(
@@ -45,7 +45,7 @@ pub(super) fn explain_script_run(
     let read_count = check.read.and_then(|it| replicas_counted(store, it));
     Some(match (check.guarantee, read_count) {
         (Available(_), _) if copies == 1 => format!("{name} keeps only one copy"),
-        (Available(served), _) => return explain_outage(store, check, hit, served),
+        (Available(served), _) => return explain_outage(store, check, run, served),
         (Latency(_), _) if !operation.is_read() && operation.effect != OperationEffect::Put && merges && store.conflict() == "siblings" => {
             format!("{waits}, after a read of the versions that it replaces")
         }
@@ -56,11 +56,12 @@ pub(super) fn explain_script_run(
         (Latency(_), _) => return replicas_counted(store, check.operation).map(|_| waits),
         (MinorityRejects, _) if options.sloppy => "fallback nodes count toward a quorum".to_owned(),
         (MinorityRejects, _) => format!("{waits}, even on a minority side"),
+        // The fault can also strike the replicas that acknowledged the delete, so it doesn't show which ones missed it.
         (StaysDeleted, _) if merges && count > 0 && !options.has_tombstones => {
-            format!("{names} missed the delete, and {name} deletes without tombstones")
+            format!("a replica missed the delete, and {name} deletes without tombstones")
         }
         (StaysDeleted, _) if options.purges_by_age && count > 0 => format!(
-            "{names} missed the delete for longer than the grace period, and {name} purges tombstones by their age"
+            "a replica missed the delete for longer than the grace period, and {name} purges tombstones by their age"
         ),
         _ if uses_timestamps && fault == Some(Clock) => {
             format!("{name} orders writes by the clocks of different machines")
@@ -115,9 +116,10 @@ fn replicas_counted(store: &ScriptedStore<'_>, operation: usize) -> Option<usize
 fn explain_outage(
     store: &ScriptedStore<'_>,
     check: ScriptCheck,
-    hit: &FaultFootprint,
+    run: &ExampleRun,
     served: AvailableTo,
 ) -> Option<String> {
+    let hit = &run.hit;
     // A node that is cut off comes first in each of its links, and any other node that the fault hits is down.
     let is_cut_off = |node: &String| hit.links.iter().any(|it| it[0] == *node);
     let reach = |contact: &String| {
@@ -135,12 +137,20 @@ fn explain_outage(
         &store.operations[check.operation],
         store.options.replication,
     );
-    let counted = replicas_counted(store, check.operation);
+    let failed_line = run.step.and_then(|it| run.script.lines().nth(it - 1));
+    let fails_in_read = failed_line.is_some_and(|it| it.starts_with("get "));
+    // The read before a write has the level of the usual read.
+    let mut reads = store.operations.iter();
+    let first_read = reads
+        .position(|it| it.effect == OperationEffect::Read)
+        .filter(|_| fails_in_read && !operation.is_read());
+    let counted = replicas_counted(store, first_read.unwrap_or(check.operation));
+    let needs = first_read.map_or("needs", |_| "starts with a read, which needs");
     let rule = match (store.options.architecture, counted) {
         (StoreArchitecture::Primary, _) | (_, Some(_)) => counted,
         _ => Some(copies / 2 + 1),
     };
-    let caveat = match store.options.sloppy && operation.is_read() {
+    let caveat = match store.options.sloppy && (operation.is_read() || fails_in_read) {
         true => {
             ". Fallback nodes only accept writes here. Dynamo also reads from them, although they may not have the key"
         }
@@ -148,7 +158,7 @@ fn explain_outage(
     };
     match rule.filter(|it| reached < *it) {
         Some(needed) => Some(format!(
-            "each {} needs {needed} of the {copies} replicas, and {contact} can reach {}{caveat}",
+            "each {} {needs} {needed} of the {copies} replicas, and {contact} can reach {}{caveat}",
             operation.name,
             if reached == 0 {
                 "none".to_owned()

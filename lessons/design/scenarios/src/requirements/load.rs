@@ -236,7 +236,7 @@ fn run_load_case(
     });
     if result.status == ClaimStatus::Fell && graph.find_box(HEALTH_CHECKS_ID).is_some() {
         result.summary += &format!(
-            " In this run, the load balancer '{HEALTH_CHECKS_ID}' steers clients away from dead nodes."
+            " This run adds the load balancer '{HEALTH_CHECKS_ID}' to your design, to steer clients away from dead nodes."
         );
     }
     let has_services = graph.boxes.iter().any(|each| {
