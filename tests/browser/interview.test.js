@@ -817,6 +817,53 @@ onPage(
   },
 );
 
+onPage(
+  "a Raft log without fsync isn't drawn as if it had survived a power failure",
+  `${STATIC}?scenario=kv&phase=deep-dive`,
+  LAPTOP,
+  async (page) => {
+    await start(page);
+    await talkUntil(page, ".iv-board-question", "The leader commits once a majority has the entry.");
+    await control(page, "radio", "A majority of the replicas has it in memory").check();
+    await answer(page, "A majority is enough.");
+    await press(page, "Watch the run");
+    const run = page.locator(".iv-answer-run");
+    await run.getByRole("button", { name: "Next step" }).click();
+    assert.match(await run.locator(".wb-caption").innerText(), /Every machine loses power/);
+    assert.match(await run.locator(".os-inside").textContent(), /Its unsynced records are at risk/);
+    assert.doesNotMatch((await run.locator("[data-seat], .os-inside").allTextContents()).join(), /v2/);
+    await end(page);
+  },
+);
+
+const ONE_WRITE_CART = `scenario = "cart"
+arrows = ["users -> db"]
+boxes.users = {}
+boxes.db = { nodes = 9, write = 1, parts = ["wal", "hash ring", "replication", "zones", "sloppy quorums", "crdts", "gossip", "hinted handoff"] }
+`;
+
+onPage(
+  "the last write of a run is drawn when it's acknowledged",
+  `${SERVED}?scenario=cart&phase=failures`,
+  LAPTOP,
+  async (page) => {
+    await start(page);
+    await boardSettles(page);
+    await typeFile(page, ONE_WRITE_CART);
+    await press(page, "Submit design");
+    await answer(page, "One replica is enough.");
+    for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
+    await press(page, "Run my design");
+    await press(page, "Play: no add is refused");
+    await page.locator(".wb-playback", { hasText: "A passing run" }).waitFor();
+    await press(page, "Skip to the result");
+    await press(page, "Previous step");
+    assert.match(await page.locator(".wb-caption").innerText(), /acknowledges the write/);
+    assert.equal(await page.locator(".iv-results [data-seat]", { hasText: "tea" }).count(), 1);
+    await end(page);
+  },
+);
+
 const showsStep = (page, kind) =>
   page.locator(`[data-step="${kind}"][data-busy="false"]`).waitFor({ timeout: STEP_MS_MAX });
 const recordedRuns = (page) => page.getByText(/^Run \d in the simulator$/).count();

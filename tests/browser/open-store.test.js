@@ -59,6 +59,14 @@ inStore("without Merkle trees, the first design shows its stale replica", "white
   assert.equal(await seats(page, "cart = eggs"), 3);
 });
 
+inStore("a node's log lists the batch of hints that brought it up to date", "whiteboard.html", LAPTOP, async (page) => {
+  await page.locator('[data-requirement="minute"]').click();
+  await playToTheEnd(page, "A passing run: A node is gone for a minute");
+  const inside = await page.locator(".os-inside").textContent();
+  assert.match(inside, /cart = eggs.*batch of keys/);
+  assert.doesNotMatch(inside, /milk/);
+});
+
 inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(storeOf()), PHONE, async (page) => {
   await press(page, /^Requirements /);
   await page.locator('[data-requirement="power"]').tap();

@@ -26,11 +26,11 @@ const sectionBadge = (drawing, section) =>
   drawing.chosen === drawing.step.node ? badgeAt(drawing, section) : undefined;
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
-function logSection({ sight, recording }, { storage, node }, width) {
+function logSection({ sight, recording }, { storage, node, hasLostMemory }, width) {
   const { records = [], synced = 0, sequence = 0, flushed = 0 } = storage ?? {};
   const replica = sight.moment.view?.replicas.get(node);
-  // The membership is stored under binary keys.
-  const writes = records.filter((it) => it.key && !it.key.includes("\ufffd"));
+  // The membership is stored under binary keys. Hints and repairs arrive in batches, which name no key.
+  const writes = records.filter((it) => (it.key ? !it.key.includes("\ufffd") : it.action === "batch of keys"));
   // With a leader, the readable records are the entries of the partition's log.
   const rows = replica
     ? replica.entries.map(({ text, index }) => [
@@ -46,6 +46,8 @@ function logSection({ sight, recording }, { storage, node }, width) {
   const count = ((!replica && writes.at(-1)?.sequence) || sequence) - flushed;
   if (recording.settings.sstables === "off" && count >= LONG_LOG_RECORDS)
     shown.splice(0, shown.length - 1, [`${kvorum.words.counted(count, "record")} so far`, ""]);
+  // The recording doesn't say which of a partition's entries a crash has lost.
+  if (replica && hasLostMemory) shown.splice(0, shown.length, ["Its unsynced records are at risk", ""]);
   const shapes = shown.flatMap(([text, note], row) => [
     line(text, row, note ? width - widthOf(note) - 6 : width, ""),
     label(note, width, row * ROW_PIXELS + 12, `os-note is-end${note === "lost" ? " is-bad" : ""}`),

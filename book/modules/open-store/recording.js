@@ -115,9 +115,10 @@ export function readRecording(script, ran, keyName, wanted) {
       const isReplica = !!replica || !!home?.owners.includes(node);
       const plainRole = isReplica && settings.replication !== "1" ? "replica" : "";
       const role = replica ? words.role(replica, scene.leaders?.mode, moment.view) : plainRole;
-      // Only a restart shows what has survived such a crash. A Raft node loses no value, because it replays its log.
+      // Only a restart shows what has survived such a crash. A Raft node loses no value if it has fsynced its log.
       const hasLostWrite = settings.mode !== "raft" && !!storage?.records.some((it) => it.isLost);
-      const hasLostMemory = isDown && (settings.wal === "off" || hasLostWrite);
+      const skipsFsync = faults.some((it) => it.event?.kind === "FsyncIgnored");
+      const hasLostMemory = isDown && (settings.wal === "off" || skipsFsync || hasLostWrite);
       const held = (!hasLostMemory && moment.sights.get(node)?.holds[key]) || [];
       const values = held.length > 0 ? held.map((it) => it.value) : [null];
       const [, keyCount, memoryBytes] = (!isDown && layout.usage.find((it) => it[0] === node)) || [];

@@ -91,7 +91,8 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
     // A node's values are recorded just after its outputs, so a step includes the snapshots that follow it.
     const later = film.frames.filter((it) => it.place > place);
     const count = later.findIndex((it) => it.kind !== "sight" || it.at > film.momentAt(place).at + 1);
-    steps.push({ place: later[count - 1]?.place ?? place, caption: `${caption}${omission}`, trips });
+    const last = count < 0 ? later.at(-1) : later[count - 1];
+    steps.push({ place: last?.place ?? place, caption: `${caption}${omission}`, trips });
     [rounds, hasSkipped] = [0, false];
   };
   const endBatch = () => {
