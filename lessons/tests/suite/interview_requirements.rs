@@ -554,6 +554,21 @@ fn a_write_that_fails_in_its_read_is_explained_by_the_read_quorum() {
 }
 
 #[test]
+fn a_write_that_one_replica_acknowledged_is_not_said_to_have_used_a_fallback_node() {
+    let design = read(
+        "scenario = 'cart'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+         boxes.db = { nodes = 9, write = 1, parts = ['wal', 'hash ring', 'virtual nodes', 'replication', 'zones', \
+         'quorums', 'sloppy quorums', 'crdts', 'gossip', 'hinted handoff'] }",
+    );
+    let why = deciding_finding(&design, 0, "durability").explanation();
+    assert!(why.contains("A partition isolates one zone"), "{why}");
+    assert!(
+        why.contains("each add waits for 1 of the 3 replicas, and the fault destroys n6."),
+        "{why}"
+    );
+}
+
+#[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
     assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");

@@ -649,11 +649,12 @@ impl Storyteller<'_> {
                 )
             }
             Lost(write, Some((index, value))) => {
-                let (name, write) = (self.name(index), self.write(write));
-                let instead = match value == 0 || self.subject.counts {
-                    true => String::new(),
-                    false => format!(" It has {} instead.", self.value(value)),
+                let instead = match value {
+                    0 if self.rank(write.number) > 1 => " It has no value at all.".to_owned(),
+                    _ if value == 0 || self.subject.counts => String::new(),
+                    _ => format!(" It has {} instead.", self.value(value)),
                 };
+                let (name, write) = (self.name(index), self.write(write));
                 format!(
                     "In the end, {name} lacks {write}, although that write was acknowledged.{instead}"
                 )

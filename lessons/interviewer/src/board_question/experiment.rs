@@ -304,7 +304,7 @@ fn find_first_that_holds(
                 continue;
             }
             question.why = format!(
-                "That answer held in {} runs. {}",
+                "The right answer held in {} runs. {}",
                 finding.runs, question.why
             )
             .trim_end()

@@ -218,6 +218,15 @@ fn a_zone_question_states_what_the_drawing_does_not_show() {
     assert!(question.why.contains(both), "{}", question.why);
 }
 
+#[test]
+fn a_run_that_loses_the_whole_key_says_so() {
+    let design = "scenario = 'kv'\narrows = ['users -> db']\nboxes.users = 'client'\n\
+        boxes.db = { architecture = 'raft', nodes = 60 }";
+    let question = ask("kv", design, "acknowledge-leader", "db");
+    let (story, _) = question.options[1].refutation.as_ref().unwrap();
+    assert!(story.ends_with("It has no value at all."), "{story}");
+}
+
 fn right_letters(question: &BoardQuestion) -> String {
     ('A'..)
         .zip(&question.options)

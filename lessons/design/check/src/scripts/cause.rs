@@ -40,6 +40,10 @@ pub(super) fn explain_script_run(
         fault,
         Some(DiskLoss | ZoneDestroyed | IsolatedZoneDestroyed | RegionLoss)
     );
+    // A scenario's own fault has no class, and can destroy only some of the nodes that it strikes.
+    let wipes = || run.script.lines().filter(|it| it.starts_with("wipe "));
+    let is_wiped = |node: &&str| destroys || wipes().any(|it| it.split(' ').any(|it| it == *node));
+    let wiped = Vec::from_iter(struck().map(|it| it.node.as_str()).filter(is_wiped));
     let merges = !store.has_leaders() && !store.uses_leaderless_consensus();
     let uses_timestamps = merges && store.conflict().starts_with("lww");
     let read_count = check.read.and_then(|it| replicas_counted(store, it));
@@ -67,7 +71,7 @@ pub(super) fn explain_script_run(
             format!("{name} orders writes by the clocks of different machines")
         }
         _ if destroys && copies == 1 => format!("{name} keeps only one copy"),
-        (Durable, _) if destroys && count >= needed => format!("{waits}, and the fault destroys {names}"),
+        (Durable, _) if wiped.len() >= needed => format!("{waits}, and the fault destroys {}", join_with_and(&wiped)),
         (Durable, _) if destroys && !merges && copies - count < majority => format!(
             "{name} loses its majority for good when the fault destroys {names}, although another replica has the write"
         ),
@@ -84,7 +88,7 @@ pub(super) fn explain_script_run(
             }
             format!("{names} had the write only in memory")
         }
-        _ if options.sloppy && is_divided => {
+        _ if options.sloppy && is_divided && count.min(copies - count) < needed => {
             "fallback nodes stood in for the replicas on the other side of the network partition".to_owned()
         }
         (_, Some(_)) if options.sloppy && count > 0 && !destroys => {
