@@ -757,6 +757,8 @@ onPage(
     await boardSettles(page);
     const [talk, problem] = await Promise.all([".talk", ".iv-brief h2"].map((it) => page.locator(it).boundingBox()));
     assert.ok(problem.y >= talk.y - 1 && problem.y < talk.y + talk.height);
+    const prompt = await page.locator(".iv-brief p").first().boundingBox();
+    assert.ok(prompt.y + prompt.height <= talk.y + talk.height);
     await typeFile(page, LOSSY_CART);
     await press(page, "Submit design");
     await answer(page, "Two of three replicas are left.");
@@ -828,6 +830,7 @@ onPage(
     await answer(page, "A majority is enough.");
     await press(page, "Watch the run");
     const run = page.locator(".iv-answer-run");
+    await run.locator(".os-inside", { hasText: /Write-ahead log\s*no fsync/ }).waitFor();
     await run.getByRole("button", { name: "Next step" }).click();
     assert.match(await run.locator(".wb-caption").innerText(), /Every machine loses power/);
     assert.match(await run.locator(".os-inside").textContent(), /Its unsynced records are at risk/);

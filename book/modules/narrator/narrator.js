@@ -276,6 +276,9 @@ const describeResult = (step, response) => {
 const ending = ({ is_cut }, failed) => {
   if (!failed) return is_cut ? "The rest of this run is too long to show." : "The run is over.";
   const { source, expected, printed, result } = failed;
+  // A line about availability expects a typical result, which would hide that the error is what matters.
+  if (expected && words.errorOf(result) && !expected.startsWith("error"))
+    return `The claim needs “${source}” to succeed, but it gave “${printed}”.`;
   if (expected) return `The claim needs “${source}” to give “${expected}”, but it gave “${printed}”.`;
   const isUnknown = result?.kind === "Checked" && result.holds === null;
   return `The check “${source}” ${isUnknown ? "has no verdict" : "fails"}: ${printed}`;

@@ -15,7 +15,7 @@ const DAY_NS = 86_400e9;
 /** @type {Record<string, string>} */
 const MEDIUM_NAMES = { disk: "on disk", memory: "in memory", values: "with each value" };
 
-/** @typedef {{ part: string, title: string, medium: string, rows: number, shapes: Children }} NodeSection Its shapes start at the origin. */
+/** @typedef {{ part: string, title: string, medium: string, note?: string, rows: number, shapes: Children }} NodeSection Its shapes start at the origin. */
 
 /** @param {string} text @param {number} row @param {number} width */
 const line = (text, row, width, className = "os-note") =>
@@ -26,7 +26,7 @@ const sectionBadge = (drawing, section) =>
   drawing.chosen === drawing.step.node ? badgeAt(drawing, section) : undefined;
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
-function logSection({ sight, recording }, { storage, node, hasLostMemory }, width) {
+function logSection({ sight, recording }, { storage, node, hasLostMemory, skipsFsync }, width) {
   const { records = [], synced = 0, sequence = 0, flushed = 0 } = storage ?? {};
   const replica = sight.moment.view?.replicas.get(node);
   // The membership is stored under binary keys. Hints and repairs arrive in batches, which name no key.
@@ -56,7 +56,8 @@ function logSection({ sight, recording }, { storage, node, hasLostMemory }, widt
     shapes.push(
       line(records.length > 0 ? `No recent write to ${recording.keyName || "this partition"}` : "No records", 0, width),
     );
-  return { part: "write-ahead log", title: "Write-ahead log", medium: "disk", rows: RECORDS_MAX, shapes };
+  const note = skipsFsync ? "no fsync" : undefined;
+  return { part: "write-ahead log", title: "Write-ahead log", medium: "disk", note, rows: RECORDS_MAX, shapes };
 }
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
@@ -117,9 +118,7 @@ function tableSection(drawing, { storage }, width) {
     }),
   ]);
   const total = `${counted(tables.length, "file")}, ${size(bytesOf(tables))}`;
-  shapes.unshift(
-    tables.length > 0 ? line(total, 0, width, "") : line("No files until the memtable fills", 0, width + 12),
-  );
+  shapes.unshift(tables.length > 0 ? line(total, 0, width, "") : line("No files until the first flush", 0, width + 12));
   return { part: "sstables", title: "SSTables", medium: "disk", rows: 1 + Math.max(2, rows.length), shapes };
 }
 
@@ -152,7 +151,7 @@ export function drawNode(drawing, area) {
     ...(parts.some((it) => it.name === "ttls") ? [expirySection(drawing, look, width)] : []),
   ];
   let y = area.y + TITLE_PIXELS + 2;
-  const shapes = sections.flatMap(({ part, title, medium, rows, shapes }, at) => {
+  const shapes = sections.flatMap(({ part, title, medium, note = MEDIUM_NAMES[medium], rows, shapes }, at) => {
     const [top, height] = [y, TITLE_PIXELS + rows * ROW_PIXELS + 4];
     const own = parts.filter((it) => it.name === part);
     const badge = sectionBadge(drawing, part);
@@ -164,7 +163,7 @@ export function drawNode(drawing, area) {
       drawChips(drawing, own, { x: x + 5, y: top + 5 }).chips[0] ?? label(title, x + 10, top + 21, "os-bold is-start"),
       badge
         ? drawBadge(badge, area, ["within", "above", "below"])
-        : label(MEDIUM_NAMES[medium], x + outer - PADDING_PIXELS, top + 21, "os-note is-end"),
+        : label(note, x + outer - PADDING_PIXELS, top + 21, "os-note is-end"),
       drawn("g", { transform: `translate(${x + PADDING_PIXELS} ${top + TITLE_PIXELS})` }, ...shapes),
     ];
   });

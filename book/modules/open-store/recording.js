@@ -160,6 +160,7 @@ export function readRecording(script, ran, keyName, wanted) {
         keyCount,
         memoryBytes,
         hasLostMemory,
+        skipsFsync,
         isFull:
           settings.sstables === "off" &&
           !evicts &&

@@ -79,6 +79,7 @@ interface NodeLook {
   isFull: boolean;
   /** Whether it is down, and has lost writes that were only in its memory. */
   hasLostMemory: boolean;
+  skipsFsync: boolean;
   /** When its value expires, in nanoseconds of the run. */
   deadline?: number;
   storage?: StoreState;
