@@ -77,7 +77,7 @@
       if (unsized && !hasAskedForSize && room.interview.design === null) {
         hasAskedForSize = true;
         made.select(unsized.id, "nodes");
-        return room.notice("How many nodes does your store have? Set that, and submit again.");
+        return room.notice("How many nodes does your store have? Change the default or keep it, and submit again.");
       }
       await room.call("design", { text: state.text });
       made.closeSheets();

@@ -22,16 +22,14 @@ function drawWrites({ plan: { client, isNarrow, width }, step: { writes = [], ga
   if (writes.length === 0 || (isNarrow && gauge)) return [];
   if (isNarrow)
     return [label(`Last writes: ${writes.slice(-NARROW_WRITES_MAX).join(" → ")}`, 4, -5, "os-note is-start", width)];
-  const lines = [`Writes to ${recording.keyName}`, ...writes.map((it, at) => `${at + 1}. ${it}`).slice(-WRITES_MAX)];
-  return lines.map((it, row) =>
-    label(
-      it,
-      4,
-      client.y - (WRITES_MAX + 2 - row) * LINE_PIXELS,
-      `is-start ${row ? "os-note" : "os-bold"}`,
-      client.width + 30,
-    ),
-  );
+  // A story can start after the writes that set up its run.
+  const [title, room] = [`Last writes to ${recording.keyName}`, client.width + 30];
+  const top = client.y - (WRITES_MAX + 2) * LINE_PIXELS;
+  const lines = writes.map((it, at) => `${at + 1}. ${it}`).slice(-WRITES_MAX);
+  return [
+    fitted(title, 4, top, "os-bold is-start", room, "Last writes"),
+    ...lines.map((it, row) => label(it, 4, top + (row + 1) * LINE_PIXELS, "os-note is-start", room)),
+  ];
 }
 
 /** Lists the values that a read returns, or counts them if there is no room. @param {string[]} values @param {number} width */
