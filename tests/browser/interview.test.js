@@ -845,24 +845,49 @@ boxes.users = {}
 boxes.db = { nodes = 9, write = 1, parts = ["wal", "hash ring", "replication", "zones", "sloppy quorums", "crdts", "gossip", "hinted handoff"] }
 `;
 
+async function runOneWriteCart(page) {
+  await start(page);
+  await boardSettles(page);
+  await typeFile(page, ONE_WRITE_CART);
+  await press(page, "Submit design");
+  await answer(page, "One replica is enough.");
+  for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
+  await press(page, "Run my design");
+}
+
 onPage(
   "the last write of a run is drawn when it's acknowledged",
   `${SERVED}?scenario=cart&phase=failures`,
   LAPTOP,
   async (page) => {
-    await start(page);
-    await boardSettles(page);
-    await typeFile(page, ONE_WRITE_CART);
-    await press(page, "Submit design");
-    await answer(page, "One replica is enough.");
-    for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
-    await press(page, "Run my design");
+    await runOneWriteCart(page);
     await press(page, "Play: no add is refused");
     await page.locator(".wb-playback", { hasText: "A passing run" }).waitFor();
     await press(page, "Skip to the result");
     await press(page, "Previous step");
     assert.match(await page.locator(".wb-caption").innerText(), /acknowledges the write/);
     assert.equal(await page.locator(".iv-results [data-seat]", { hasText: "tea" }).count(), 1);
+    await end(page);
+  },
+);
+
+onPage(
+  "a lost write shows its lost messages, and a crashed node keeps its value until it loses its disk",
+  `${SERVED}?scenario=cart&phase=failures`,
+  LAPTOP,
+  async (page) => {
+    await runOneWriteCart(page);
+    await press(page, "Play: no acknowledged add is lost");
+    await page.locator(".wb-playback", { hasText: "No acknowledged add is lost" }).waitFor();
+    await press(page, "Skip to the result");
+    const caption = page.locator(".wb-caption");
+    while (!/the write to/.test(await caption.innerText())) await press(page, "Previous step");
+    assert.match(await caption.innerText(), /lost/);
+    while (!/crashes/.test(await caption.innerText())) await press(page, "Next step");
+    const crashed = page.locator(".iv-results [data-seat]", { hasText: "down" });
+    assert.match(await crashed.textContent(), /pen/);
+    await press(page, "Next step");
+    assert.match(await crashed.textContent(), /disk lost/);
     await end(page);
   },
 );

@@ -8,6 +8,8 @@ const [REQUEST_ROUNDS_MAX, BACKGROUND_ROUNDS_MAX] = [6, 4];
 /** A slow replica can respond this long after its coordinator has answered the client. */
 const STRAGGLER_NS = 200e6;
 const FAULTS = "kill restart pause partition cut oneway hold release heal disk clock wipe".split(" ");
+/** Any other fault can destroy only the messages that are sent to its node. */
+const LINK_FAULTS = ["partition", "cut", "oneway"];
 const REQUEST_VERBS = ["put", "get", "mget", "delete", "transact", "query", "blob"];
 
 /** The usual terms for the messages whose names in the engine differ. @type {Record<string, string>} */
@@ -42,8 +44,11 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
   const summarize = narrator.summarizer(film);
   const faults = film.frames.filter((it) => FAULTS.includes(it.kind));
   // A message that only a later fault destroys is shown on its way, because that fault isn't on the board yet.
-  const isLost = (/** @type {Frame} */ { place, end }) =>
-    end?.kind === "lose" && !faults.some((it) => place < it.place && it.place <= end.place);
+  const isLost = (/** @type {Frame} */ { place, to, end }) =>
+    end?.kind === "lose" &&
+    !faults.some(
+      (it) => place < it.place && it.place <= end.place && (it.node === to || LINK_FAULTS.includes(it.kind)),
+    );
 
   /** The client requests that may still have messages in flight. @type {Frame[]} */
   let calls = [];
@@ -89,8 +94,11 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
   const add = (place, caption, trips = []) => {
     const omission = hasSkipped ? " (Some earlier messages are not shown.)" : "";
     // A node's values are recorded just after its outputs, so a step includes the snapshots that follow it.
+    // The snapshot of a wiped node comes before its event instead.
     const later = film.frames.filter((it) => it.place > place);
-    const count = later.findIndex((it) => it.kind !== "sight" || it.at > film.momentAt(place).at + 1);
+    const count = later.findIndex(
+      (it, at) => it.kind !== "sight" || it.at > film.momentAt(place).at + 1 || later[at + 1]?.kind === "wipe",
+    );
     const last = count < 0 ? later.at(-1) : later[count - 1];
     steps.push({ place: last?.place ?? place, caption: `${caption}${omission}`, trips });
     [rounds, hasSkipped] = [0, false];
