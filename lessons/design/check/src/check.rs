@@ -84,13 +84,14 @@ pub fn check(
         [] => {}
         [row] => {
             result.summary += &format!(
-                " The fault '{}' is waived here: {}",
+                " This result doesn't cover the fault '{}', which is waived here: {}",
                 row.id, row.description
             )
         }
         ref rows => {
             let ids = Vec::from_iter(rows.iter().map(|it| it.id)).join(", ");
-            result.summary += &format!(" These faults are waived here: {ids}.");
+            result.summary +=
+                &format!(" This result doesn't cover these faults, which are waived here: {ids}.");
         }
     }
     if claim.guarantee == Linearizable

@@ -71,7 +71,10 @@ impl ClaimFinding {
                     .trim_end()
                     .to_owned()
             }
-            (Some(run), _) => format!("{} For example: {} {}", self.summary, run.title, run.why),
+            (Some(run), _) => format!(
+                "{} In one of the runs: {} {}",
+                self.summary, run.title, run.why
+            ),
             (None, _) => self.summary.clone(),
         }
     }
