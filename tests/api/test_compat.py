@@ -36,7 +36,7 @@ ENTRIES = {
     # A journal stores a question's text, which an earlier release may have worded differently.
     "lessons/interviewer/src/deep_dive.rs": "use crate::compat::wording::current_wording;",
     "lessons/interviewer/src/probe.rs": "use super::compat::wording::current_wording;",
-    # The lessons' load labs are written in that format.
+    # Another book's load labs are written in that format. Kvorum's own lessons have none.
     "book/src/load_lab.rs": "use kvorum_load_model::SystemDesign;",
 }
 
