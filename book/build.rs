@@ -9,8 +9,8 @@ use std::{env, fs, io};
 const SOURCES: [&str; 6] = [
     "book.toml",
     "predictions.toml",
-    "apps",
     "generated",
+    "modules",
     "text",
     "theme",
 ];

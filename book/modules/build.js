@@ -6,20 +6,20 @@ import { buildSync } from "esbuild";
 
 const BOOK = new URL("../", import.meta.url);
 const BUNDLES = {
-  challenge: "generated/site/apps/challenges/store-challenge.js",
-  "challenge-page": "generated/site/apps/challenges/main.js",
-  "challenge-progress": "generated/site/apps/challenges/progress.js",
-  "exercise-replay": "generated/site/apps/exercises/replay.js",
+  challenge: "generated/site/modules/challenge/main.js",
+  "pages/challenges": "generated/site/modules/pages/challenges/main.js",
+  "challenge-progress": "generated/site/modules/challenge-progress/main.js",
+  "pages/exercises/replay": "generated/site/modules/pages/exercises/replay/main.js",
   frame: "generated/frame.js",
   labs: "generated/labs.js",
-  narrator: "generated/narrator.js",
-  home: "generated/site/apps/home/main.js",
-  progress: "generated/site/apps/progress/main.js",
-  settings: "generated/site/apps/settings/main.js",
-  "store-kit": "generated/site/apps/whiteboard/store-kit.js",
-  whiteboard: "generated/site/apps/whiteboard/whiteboard.js",
-  "whiteboard-page": "generated/site/apps/whiteboard/main.js",
-  work: "generated/site/apps/work/main.js",
+  "picture/narrator": "generated/narrator.js",
+  "pages/home": "generated/site/modules/pages/home/main.js",
+  "pages/progress": "generated/site/modules/pages/progress/main.js",
+  "pages/settings": "generated/site/modules/pages/settings/main.js",
+  "store-kit": "generated/site/modules/store-kit/main.js",
+  whiteboard: "generated/site/modules/whiteboard/main.js",
+  "pages/whiteboard": "generated/site/modules/pages/whiteboard/main.js",
+  "core/work": "generated/site/modules/core/work/main.js",
 };
 
 const options = process.argv.slice(2);

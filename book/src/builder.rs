@@ -144,7 +144,11 @@ fn render_with_mdbook(
         "editor.js".into(),
         embedded_file("generated/site/editor.js").into(),
     );
-    for (folder, prefix) in [("apps", "apps/"), ("generated/site", "")] {
+    for (folder, prefix) in [
+        ("apps", "apps/"),
+        ("modules", "modules/"),
+        ("generated/site", ""),
+    ] {
         let folder = sources.book_dir.join(folder);
         if folder.is_dir() {
             collect_files(&folder, prefix, &mut files)?;

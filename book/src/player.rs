@@ -27,26 +27,26 @@ const STYLES: [&str; 5] = [
 
 /// The player's scripts in dependency order. They load after `page.js` and the engine.
 const SCRIPTS: [&str; 20] = [
-    "theme/engine.js",
-    "theme/fit.js",
-    "theme/player/film.js",
+    "modules/core/static/wasm.js",
+    "modules/core/fit.js",
+    "modules/picture/player/film.js",
     "generated/narrator.js",
-    "theme/player/replicas.js",
-    "theme/player/services.js",
-    "theme/player/service-board.js",
-    "theme/player/elections.js",
+    "modules/picture/player/replicas.js",
+    "modules/picture/player/services.js",
+    "modules/picture/player/service-board.js",
+    "modules/picture/player/elections.js",
     "theme/player/logs.js",
     "theme/player/stores.js",
     "theme/player/stage.js",
-    "theme/player/track.js",
-    "theme/player/diagram.js",
-    "theme/player/inspector.js",
-    "theme/player/fork.js",
-    "theme/player/playback.js",
-    "theme/player/screen.js",
-    "theme/player/player.js",
-    "theme/player/knobs.js",
-    "theme/player/bench.js",
+    "modules/picture/player/track.js",
+    "modules/picture/player/diagram.js",
+    "modules/picture/player/inspector.js",
+    "modules/picture/player/fork.js",
+    "modules/picture/player/playback.js",
+    "modules/picture/player/screen.js",
+    "modules/picture/player/player.js",
+    "modules/picture/player/knobs.js",
+    "modules/picture/player/bench.js",
 ];
 
 pub(crate) fn engine_wasm_script() -> String {
@@ -94,7 +94,7 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
 
 /// Returns a page that needs no other file. Its `scripts` run after `page.js`.
 fn single_file_page(title: &str, styles: &str, body: &str, scripts: &str) -> String {
-    let (title, page) = (escape(title), theme_file("page.js"));
+    let (title, page) = (escape(title), embedded_text("modules/core/elements.js"));
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -193,7 +193,11 @@ fn render_recording(title: &str, advice: &str, failure: Option<&str>, mut ran: V
         json_element("recorded-run", &ran),
     );
     let styles = STYLES.map(theme_file).concat() + theme_file("player/debugger.css");
-    let start = ["player/debugger.js", "player/recorded.js"].map(theme_file);
+    let start = [
+        "modules/picture/player/debugger.js",
+        "modules/single-file/recorded.js",
+    ]
+    .map(embedded_text);
     let scripts = SCRIPTS.map(embedded_text).concat() + &start.concat();
     single_file_page(title, &styles, &body, &scripts)
 }

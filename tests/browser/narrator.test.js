@@ -1,6 +1,6 @@
 // Recorded text is only for display. These tests run the player's scripts in Node.js, on recordings of the native engine.
 /// <reference path="../../book/modules/labs/types.d.ts" />
-/// <reference path="../../book/modules/open-store/types.d.ts" />
+/// <reference path="../../book/modules/picture/open-store/types.d.ts" />
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
@@ -17,11 +17,11 @@ const read = (/** @type {string} */ path) => readFileSync(new URL(path, ROOT), "
 /** @type {any} */
 const kvorum = { inWords: (/** @type {string[]} */ items) => items.join(", ") };
 Object.assign(globalThis, { window: { kvorum }, matchMedia: () => ({}) });
-await import("../../book/modules/narrator/main.js");
-for (const name of PLAYER) runInThisContext(read(`book/theme/player/${name}.js`));
-const { readRecording } = await import("../../book/modules/open-store/recording.js");
-const { chaptersOf } = await import("../../book/modules/open-store/chapters.js");
-const { wholeStoryOf } = await import("../../book/modules/open-store/story.js");
+await import("../../book/modules/picture/narrator/main.js");
+for (const name of PLAYER) runInThisContext(read(`book/${name === "stores" ? "theme" : "modules/picture"}/player/${name}.js`));
+const { readRecording } = await import("../../book/modules/picture/open-store/recording.js");
+const { chaptersOf } = await import("../../book/modules/picture/open-store/chapters.js");
+const { wholeStoryOf } = await import("../../book/modules/picture/open-store/story.js");
 const { stepsOf } = await import("../../book/modules/labs/steps.js");
 
 /** @param {string} script @returns {Promise<Ran>} */

@@ -509,7 +509,7 @@ test("an open page doesn't load the files of a newer build", async (context) => 
   server.files.set("/book/build.txt", Buffer.from("0123456789abcdef"));
   await assert.rejects(inPage(page, "summary", {}, "study"), /has been updated. Reload/);
   await assert.rejects(
-    page.evaluate(() => window.kvorum.load("apps/study/parts.js")),
+    page.evaluate(() => window.kvorum.load("modules/study/parts.js")),
     /has been updated. Reload/,
   );
   assert.deepEqual(

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import "../../book/apps/exercises/runner.js";
+import "../../book/modules/core/static/exercises/runner.js";
 import { staticSite } from "./programs.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 

@@ -63,7 +63,7 @@ test("the store of a learner who has passed nothing is drawn without WebAssembly
   for (const store of ["carts", "orders", "cache"]) {
     const picture = await page.evaluate(async (store) => {
       const parent = document.createElement("div");
-      await window.kvorum.load("apps/challenges/store-challenge.js");
+      await window.kvorum.load("modules/challenge/main.js");
       await /** @type {any} */ (window.kvorum).mountLearnerStore(parent, { store });
       return parent.textContent;
     }, store);

@@ -39,7 +39,7 @@ async function showNotice(search) {
   notice?.remove();
   notice = undefined;
   if (!search) return;
-  await kvorum.load("apps/challenges/notice.css");
+  await kvorum.load("modules/challenge-progress/notice.css");
   const link = element("a", { className: "kv-button", href: search.href }, "Watch it fail, and fix it");
   // The drill's page still has to read the counterexample, so it dismisses the notice itself.
   if (search.challenge)

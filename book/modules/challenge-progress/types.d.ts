@@ -1,4 +1,4 @@
-// What `apps/challenges/progress.js` provides.
+// What `modules/challenge-progress/main.js` provides.
 
 /** How a search in this page ended. After an `error`, the pass is still provisional. */
 interface SearchOutcome {

@@ -1,6 +1,6 @@
 // The calls that `book/study/src/quiz/challenge.rs` answers.
 import { kvorum } from "../kvorum.js";
-import { loadRecording, recordedOr } from "../recorded.js";
+import { loadRecording, recordedOr } from "../core/static/recorded.js";
 
 /** On a phone, the full search of a system challenge can take longer than `kvorum.study` allows. */
 const CALL_MS_MAX = 300_000;
@@ -30,7 +30,7 @@ export async function callChallenge(name, sent) {
 }
 
 /** Returns the searches behind provisional passes. */
-export const loadSearches = () => kvorum.load("apps/challenges/progress.js").then(() => kvorum.searches);
+export const loadSearches = () => kvorum.load("modules/challenge-progress/main.js").then(() => kvorum.searches);
 
 /** Starts the downloads that an answer needs. If one fails, the call that needs it tries again and reports it. */
 export function preloadJudge() {

@@ -1,5 +1,5 @@
 // Draws one of the learner's three stores, as far as it is built.
-import { stillStore } from "../open-store/kit.js";
+import { stillStore } from "../picture/open-store/kit.js";
 import { callChallenge, prepareRecording } from "./calls.js";
 
 /** The ID of the store's box in every main challenge. */

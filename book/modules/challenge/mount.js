@@ -46,7 +46,7 @@ export async function mountStoreChallenge(parent, options) {
     let session;
     try {
       await Promise.all([
-        kvorum.load("apps/challenges/parts.css", "apps/challenges/store.css"),
+        kvorum.load("modules/challenge/parts.css", "modules/challenge/store.css"),
         prepareRecording("first-challenge"),
       ]);
       session = await openSession(

@@ -1,4 +1,4 @@
-// The pieces of text that the main and the system challenges both show. `apps/challenges/parts.css` styles them.
+// The pieces of text that the main and the system challenges both show. `modules/challenge/parts.css` styles them.
 import { button, element } from "../kvorum.js";
 
 const STATUS_NAMES = { met: "Met", provisional: "Provisional", missed: "Missed", unknown: "Unknown", open: "Goal" };

@@ -6,7 +6,7 @@
 // The store is `edited` after a change that isn't a whole answer: one on a part's card, one from another tab, or one that
 // Kvorum asks about. A pass is provisional until its search has finished, and a refutation opens the challenge again.
 import { button, element, kvorum } from "../kvorum.js";
-import { mountStore } from "../open-store/kit.js";
+import { mountStore } from "../picture/open-store/kit.js";
 import { callBoard } from "../whiteboard/calls.js";
 import { createAnswerForm } from "./answer-form.js";
 import { loadSearches, preloadJudge } from "./calls.js";

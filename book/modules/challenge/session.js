@@ -6,7 +6,7 @@ import { callChallenge } from "./calls.js";
 export async function openSession(id, isReview, signal) {
   const [challenge] = await Promise.all([
     callChallenge("open", { id, review: isReview }),
-    kvorum.load("apps/work/main.js"),
+    kvorum.load("modules/core/work/main.js"),
   ]);
   const { work, drawings } = kvorum;
   const { round, design } = challenge;

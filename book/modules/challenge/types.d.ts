@@ -1,4 +1,4 @@
-// What `apps/challenges/store-challenge.js` provides, and the replies to the calls in `book/study/src/quiz/challenge.rs`.
+// What `modules/challenge/main.js` provides, and the replies to the calls in `book/study/src/quiz/challenge.rs`.
 
 type StoreBranch = "trunk" | "leaderless" | "leader" | "cache";
 type ChallengeStatus = "new" | "begun" | "seen" | "passed" | "due";

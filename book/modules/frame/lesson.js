@@ -5,7 +5,7 @@ import { createUnitPlayer } from "../unit/player.js";
 import { createLessonBar } from "./lesson-bar.js";
 import { createLessonEnd } from "./lesson-end.js";
 import { anchorTarget } from "./moved-anchors.js";
-import { readPreference } from "./preferences.js";
+import { readPreference } from "../core/preferences.js";
 
 /** If this is "page", the address of a heading opens the chapter. Earlier releases had a switch that set it. */
 const VIEW_KEY = "kvorum-lesson-view";

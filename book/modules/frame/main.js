@@ -28,5 +28,5 @@ if (kvorum.hasEngine && !isWholeBook)
   kvorum.ledger
     .read()
     .then((all) => kvorum.live || all.some(({ item }) => /^(challenge|drill)\//.test(item)))
-    .then((hasTried) => (hasTried ? kvorum.load("apps/challenges/progress.js") : undefined))
+    .then((hasTried) => (hasTried ? kvorum.load("modules/challenge-progress/main.js") : undefined))
     .catch(() => {});

@@ -1,5 +1,5 @@
 // The switch between the light and the dark theme. The script in index.hbs applies the saved choice before the first paint.
-import { writePreference } from "./preferences.js";
+import { writePreference } from "../core/preferences.js";
 
 const THEME_KEY = "mdbook-theme";
 

@@ -1,6 +1,6 @@
 // The pictures of a lab about a cluster or a storage engine. They are built from the views of the full player.
 import { element, kvorum } from "../kvorum.js";
-import { placeAfter } from "../replay.js";
+import { placeAfter } from "../picture/replay.js";
 import { stepsOf } from "./steps.js";
 
 /** Returns the index of the key that the nodes show. @param {Moment} moment */

@@ -1,6 +1,6 @@
 // The picture of a lab about key placement: sample keys on the hash ring, and each node's part of the keys or requests.
 import { div, drawn, element } from "../kvorum.js";
-import { drawRanges, POSITIONS, point } from "../ring.js";
+import { drawRanges, POSITIONS, point } from "../picture/ring.js";
 
 const BAND_RADIUS = 104;
 // Keys sit on several circles, so that neighbors don't hide each other.

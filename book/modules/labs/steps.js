@@ -7,7 +7,7 @@ const STEP_UNITS_MIN = 0.005;
 /**
  * @param {Film} film
  * @param {{place: number, line: number, result: string} | undefined} answer The line that the lab asks about.
- * @returns {import("../replay.js").ReplayStep[]}
+ * @returns {import("../picture/replay.js").ReplayStep[]}
  */
 export function stepsOf(film, answer) {
   const { narrator } = kvorum;

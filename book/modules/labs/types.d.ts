@@ -17,7 +17,7 @@ interface LabAnimation {
   length: number;
   start: number;
   answer: number;
-  steps: import("../replay.js").ReplayStep[];
+  steps: import("../picture/replay.js").ReplayStep[];
   /** The ways to look at the run, by name. The first is the default. */
   views: Record<string, (seek: (place: number) => void) => LabPicture>;
   /** Says how the reader can change the run. */

@@ -1,8 +1,8 @@
 // A puzzle's picture. It shows one move of a run at a time, and its nodes can be selected.
-import { record } from "../open-store/calls.js";
-import { summarizeLines } from "../open-store/chapters.js";
-import { createStorePicture } from "../open-store/picture.js";
-import { readRecording, withoutHintsOn } from "../open-store/recording.js";
+import { record } from "../picture/open-store/calls.js";
+import { summarizeLines } from "../picture/open-store/chapters.js";
+import { createStorePicture } from "../picture/open-store/picture.js";
+import { readRecording, withoutHintsOn } from "../picture/open-store/recording.js";
 import { div, loadStyles, prefersStill } from "../whiteboard/controls.js";
 
 const MOVE_MS = 900;

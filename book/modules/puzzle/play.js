@@ -194,7 +194,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       (hint.hidden ? main : hint).focus({ preventScroll: true });
   };
 
-  await kvorum.load("apps/challenges/parts.css", "apps/challenges/store.css", "apps/challenges/puzzle.css");
+  await kvorum.load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
   parent.replaceChildren(root);
   render();
   main.focus({ preventScroll: true });

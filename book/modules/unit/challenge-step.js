@@ -27,7 +27,7 @@ export function createChallengeStep({ kind, id, title, reading }, controls) {
     stage = own;
     section.replaceChildren(element("h2", { className: "unit-hidden-title" }, title), own);
     try {
-      await kvorum.load("apps/challenges/store-challenge.js");
+      await kvorum.load("modules/challenge/main.js");
       if (stage !== own) return;
       const teaching = controls.teaching(anchor);
       /** @type {(...given: Parameters<Kvorum["mountStoreChallenge"]>) => Promise<{ destroy(): void }>} */

@@ -1,10 +1,10 @@
 // The learner's place in each unit of a lesson. Under `kvorum learn`, a place is an item of their work, which the terminal
 // shares. The static site keeps one place per lesson in local storage. A place that can't be read or saved only makes a unit
 // start at its first step.
-import { readPosition, writePosition } from "../frame/preferences.js";
+import { readPosition, writePosition } from "../core/preferences.js";
 import { kvorum } from "../kvorum.js";
 
-/** @typedef {import("../frame/preferences.js").ReadingPosition} ReadingPosition */
+/** @typedef {import("../core/preferences.js").ReadingPosition} ReadingPosition */
 
 const PREFIX = "place/";
 

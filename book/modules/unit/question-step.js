@@ -74,7 +74,7 @@ function createAskingStep(identity, titleOf, fetchNext, controls) {
     title.textContent ||= titleOf(asked);
     box.prepend(mainAction("Loading…", () => {}));
     try {
-      const [step] = await Promise.all([fetchNext(asked), kvorum.load("apps/review/keys.js")]);
+      const [step] = await Promise.all([fetchNext(asked), kvorum.load("modules/study/keys.js")]);
       const question = step?.question;
       if (!question) {
         box.replaceChildren(...before);

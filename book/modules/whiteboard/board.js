@@ -4,9 +4,9 @@
 //                                           |                           |
 //                                           '--> picture, header, panels <--'
 import { element } from "../kvorum.js";
-import { record } from "../open-store/calls.js";
-import { asStoreRun } from "../open-store/chapters.js";
-import { createOpenStore } from "../open-store/store.js";
+import { record } from "../picture/open-store/calls.js";
+import { asStoreRun } from "../picture/open-store/chapters.js";
+import { createOpenStore } from "../picture/open-store/store.js";
 import { createActions } from "./actions.js";
 import { callBoard } from "./calls.js";
 import { createCanvas } from "./canvas.js";

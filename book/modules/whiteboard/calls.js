@@ -1,6 +1,6 @@
 // The board's calls. `kvorum learn` answers them natively, and the static site runs them in workers.
 import { kvorum } from "../kvorum.js";
-import { recordedOr } from "../recorded.js";
+import { recordedOr } from "../core/static/recorded.js";
 
 const BOARD_PATH = "interview/board";
 const CALL_MS_MAX = 300_000;

@@ -110,7 +110,7 @@ export const prefersStill = () => matchMedia("(prefers-reduced-motion: reduce)")
 export const closestData = (target, name) =>
   (target instanceof Element && target.closest(`[data-${name}]`)?.getAttribute(`data-${name}`)) || undefined;
 
-const STYLES = ["apps/whiteboard/whiteboard.css", "apps/whiteboard/canvas.css", "apps/whiteboard/open-store.css"];
+const STYLES = ["modules/whiteboard/whiteboard.css", "modules/whiteboard/canvas.css", "modules/picture/open-store/open-store.css"];
 
 /** Loads the styles, and the fonts that text is measured in. */
 export const loadStyles = () =>

@@ -87,7 +87,7 @@ export function createDrawer(board) {
   let charted = null;
 
   const showCharts = async () => {
-    await kvorum.load("apps/whiteboard/uplot.js", "apps/whiteboard/uplot.css");
+    await kvorum.load("uplot.js", "uplot.css");
     if (state.drawerTab !== "Charts" || charted === board.shownLoad()) return;
     charted = board.shownLoad();
     charts.show(charted);

@@ -1,6 +1,6 @@
 // Finds what each drawn node of a store holds during a counterexample, by replaying that store's script.
-import { record } from "../open-store/calls.js";
-import { readRecording, recordingAt } from "../open-store/recording.js";
+import { record } from "../picture/open-store/calls.js";
+import { readRecording, recordingAt } from "../picture/open-store/recording.js";
 
 /** Returns a function from a step to the value on each drawn node, by the ID of its box. @param {CounterexampleStep[]} steps */
 export async function readNodeValues(steps) {

@@ -1,7 +1,7 @@
 // The types of the whiteboard component. Those of its calls are generated, in `book/generated/calls.d.ts`.
 
 /// <reference path="../../generated/calls.d.ts" />
-/// <reference path="../store-kit/types.d.ts" />
+/// <reference path="../picture/open-store/kit-types.d.ts" />
 
 type BoardPoint = { x: number; y: number };
 type BoardRect = BoardPoint & { width: number; height: number };
@@ -233,6 +233,6 @@ interface Window {
 
 interface Kvorum {
   whiteboard(options: WhiteboardOptions): Promise<Whiteboard>;
-  /** The `uPlot` class, once `apps/whiteboard/uplot.js` has loaded. */
+  /** The `uPlot` class, once `uplot.js` has loaded. */
   Plot: any;
 }

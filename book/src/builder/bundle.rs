@@ -36,7 +36,7 @@ const BUNDLES: [AssetBundle; 3] = [
     AssetBundle {
         tag: SCRIPT,
         new_end: DEFERRED,
-        includes: |path| path.starts_with("theme/") || path.starts_with("generated/"),
+        includes: |path| path.contains('/'),
         name: ["theme/all", "js"],
     },
     AssetBundle {

@@ -111,7 +111,7 @@ pub(super) fn add_static_site_files(
         "files": super::pyodide::runtime_files(files),
     });
     let site = json!({ "version": version, "files": kept, "python": python });
-    let worker = format!("self.site = {site};\n{}", theme_file("site/offline.js"));
+    let worker = format!("self.site = {site};\n{}", include_str!("../../modules/core/static/offline.js"));
     files.insert("offline.js".into(), worker.into());
     Ok(())
 }

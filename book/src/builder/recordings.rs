@@ -1,5 +1,5 @@
 //! Records the calls behind a new learner's first pictures, so that the static site shows them before it has downloaded
-//! any WebAssembly. `book/modules/recorded.js` looks each request up, and sends one that isn't here to its module.
+//! any WebAssembly. `book/modules/core/static/recorded.js` looks each request up, and sends one that isn't here to its module.
 
 use kvorum::base::stop::Stop;
 use kvorum_lessons::interview::calls;

@@ -7,13 +7,13 @@ use kvorum_stage::handle_stateless_call;
 use serde_json::{Map, Value, json};
 
 use super::{SCRIPTS, json_element, single_file_page};
-use crate::source::{embedded_file, embedded_text, theme_file};
+use crate::source::{embedded_file, embedded_text};
 
 const STYLES: [&str; 6] = [
     "theme/css/variables.css",
-    "apps/whiteboard/whiteboard.css",
-    "apps/whiteboard/canvas.css",
-    "apps/whiteboard/open-store.css",
+    "modules/whiteboard/whiteboard.css",
+    "modules/whiteboard/canvas.css",
+    "modules/picture/open-store/open-store.css",
     // This has the colors of the nodes.
     "theme/toys/toys.css",
     "theme/site/design.css",
@@ -74,7 +74,7 @@ pub fn design_page(view: &Value, outcomes: &[Value]) -> Result<String, String> {
     let styles = [400, 600].map(font_face).concat() + &STYLES.map(embedded_text).concat();
     let body = format!("<body>{}", json_element("recorded-design", &data));
     let scripts = String::from_iter(player.iter().copied().map(embedded_text))
-        + embedded_text("generated/site/apps/whiteboard/whiteboard.js")
-        + theme_file("site/design.js");
+        + embedded_text("generated/site/modules/whiteboard/main.js")
+        + embedded_text("modules/single-file/design.js");
     Ok(single_file_page("Design", &styles, &body, &scripts))
 }

@@ -92,7 +92,7 @@ static COACH: LazyLock<StudyCoach> =
     LazyLock::new(|| StudyCoach::new(Bank::embedded().unwrap(), Vec::new(), Vec::new()));
 
 impl Browser {
-    /// Makes a call as `book/modules/work/transfer.js` does, and then reloads the page.
+    /// Makes a call as `book/modules/core/work/transfer.js` does, and then reloads the page.
     fn call(&mut self, call: &str, mut sent: Value) -> Value {
         sent["work"] = json!(self.items);
         let reply = COACH.call(call, &sent, &self.store, 0).unwrap();

@@ -1,0 +1,29 @@
+// Replies that the builder of the static site got from the real calls, so that a first picture needs no WebAssembly.
+// `book/src/builder/recordings.rs` writes them. A request that isn't recorded goes to its module as usual.
+import { kvorum } from "../../kvorum.js";
+
+/** @typedef {{ call: string, request: object, reply: unknown }} RecordedCall */
+
+/** @type {Map<string, unknown>} */
+const replies = new Map();
+
+/** The key doesn't depend on the order of the request's fields. @param {string} call @param {object} request */
+const keyOf = (call, request) => JSON.stringify([call, Object.entries(request).sort()]);
+
+/** Adds a recording's replies. If its file can't be loaded, the modules answer instead. @param {string} name */
+export async function loadRecording(name) {
+  const path = `recorded/${name}`;
+  await kvorum.load(`${path}.js`).catch(() => {});
+  const calls = /** @type {RecordedCall[] | undefined} */ (kvorum.files[path]);
+  for (const { call, request, reply } of calls ?? []) replies.set(keyOf(call, request), reply);
+}
+
+/**
+ * Returns the recorded reply to a request, or else that of `send`.
+ * @template Reply
+ * @param {string} call @param {object} request @param {() => Promise<Reply>} send @returns {Promise<Reply>}
+ */
+export function recordedOr(call, request, send) {
+  const reply = replies.size > 0 && replies.get(keyOf(call, request));
+  return reply ? Promise.resolve(/** @type {Reply} */ (structuredClone(reply))) : send();
+}

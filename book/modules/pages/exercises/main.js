@@ -1,0 +1,154 @@
+// The exercises page. It shows the list, or the workspace for the task in the address: `#2.1`, `#hunt-ID`,
+// `#playground` or `?exercise=ID`. `#store` runs the learner's parts together.
+"use strict";
+
+window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
+  const list = /** @type {HTMLElement} */ (document.querySelector('[data-app="exercises"]'));
+  // An exercise that is on both tracks has a second entry, without an id.
+  const entries = [...list.querySelectorAll(".exercises li[id]")];
+  const problem = refused();
+  const loading = element("p", { className: "note", role: "status" }, "Loading…");
+  const listTitle = document.title;
+  list.before(problem);
+
+  const exercises = /** @type {ExercisesApp} */ ({});
+  window.kvorum.exercises = exercises;
+  const scripts = (...names) => names.map((name) => `modules/pages/exercises/${name}.js`);
+  const loadBackend = () =>
+    load(...(live ? scripts("backend") : ["python.js", "modules/core/work/main.js", ...scripts("../../core/static/exercises/checker", "../../core/static/exercises/main")]));
+
+  /** @type {Set<string>} */
+  let passed = new Set();
+  const tally = element("p", { className: "tally", hidden: true });
+  list.querySelector("h2")?.before(tally);
+  const showMarks = () => {
+    for (const link of list.querySelectorAll(".exercises li a")) {
+      link.querySelector(".passed")?.remove();
+      const isPassed = passed.has(link.getAttribute("href")?.slice(1) ?? "");
+      if (isPassed) link.append(element("em", { className: "passed" }, "Passed"));
+    }
+    const done = entries.filter(({ id }) => passed.has(id)).length;
+    const meter = element("progress", { max: entries.length, value: done, ariaLabel: "Exercises and hunts passed" });
+    tally.replaceChildren(meter, `${done} of ${entries.length} passed`);
+    tally.hidden = false;
+  };
+  const refreshMarks = async () => {
+    await loadBackend();
+    passed = new Set(await exercises.backend.passed());
+    showMarks();
+  };
+
+  /** @param {string} anchor */
+  const nextAfter = (anchor) => {
+    const later = entries.slice(entries.findIndex(({ id }) => id === anchor) + 1);
+    const next = later.find(({ id }) => !passed.has(id));
+    const words = ["b", "span"].map((part) => next?.querySelector(part)?.textContent);
+    return next && { href: `#${next.id}`, title: words.join(next.id.startsWith("hunt-") ? ": " : " ") };
+  };
+
+  // Returns the task that the address names. Other fragments belong to the list and its headings.
+  const wanted = () => {
+    const anchor = location.hash.slice(1);
+    const isHeading = anchor === "all" || document.getElementById(anchor)?.matches("h1, h2, h3");
+    return isHeading ? "" : anchor;
+  };
+
+  /** @type {ReturnType<ExercisesApp["workspace"]> | undefined} */
+  let workspace;
+  let openAnchor = "";
+  /** @type {Language | undefined} */
+  let language;
+
+  /** @param {boolean} isShown */
+  const showList = (isShown) => {
+    list.hidden = !isShown;
+    document.body.classList.toggle("has-workspace", !isShown);
+  };
+
+  const createStorePage = async () => {
+    await load(...scripts("results", "replay/main"));
+    return window.kvorum.exerciseReplay.storePage({ run: exercises.backend.replayStore, describe: exercises.result });
+  };
+
+  /** @param {string} exercise */
+  const createWorkspace = async (exercise) => {
+    const [task] = await Promise.all([
+      exercises.backend.open({ exercise, language }),
+      load("editor.js", "modules/study/parts.js", ...scripts("draft", "levels", "results", "task", "workspace")),
+    ]);
+    if (wanted() !== exercise) return undefined;
+    history.replaceState(history.state, "", `#${task.exercise}`);
+    return exercises.workspace(task, {
+      isPlanned: history.state?.isPlanned === true,
+      hasPassed: () => passed.has(task.exercise),
+      onPass: () => passed.add(task.exercise),
+      get next() {
+        return nextAfter(task.exercise);
+      },
+      switchTo(other) {
+        language = other;
+        route();
+      },
+    });
+  };
+
+  /** @param {string} exercise */
+  const openWorkspace = async (exercise) => {
+    showList(false);
+    list.after(loading);
+    await loadBackend();
+    workspace = await (exercise === "store" ? createStorePage() : createWorkspace(exercise));
+    if (!workspace) return;
+    openAnchor = wanted();
+    loading.replaceWith(workspace.section);
+    document.title = listTitle.replace("Exercises", workspace.title);
+    scrollTo(0, 0);
+    workspace.open();
+  };
+
+  const route = window.kvorum.coalesced(async () => {
+    if (workspace && !(await workspace.settle()) && !confirm("Your latest changes are not saved. Discard them?")) {
+      history.replaceState(history.state, "", `#${openAnchor}`);
+      return;
+    }
+    workspace?.close();
+    workspace = undefined;
+    problem.textContent = "";
+    const exercise = wanted();
+    try {
+      if (exercise) await openWorkspace(exercise);
+    } catch (error) {
+      problem.textContent = `Could not open ${exercise}: ${error.message}`;
+    }
+    loading.remove();
+    if (workspace) return;
+    const wasHidden = list.hidden;
+    showList(true);
+    document.title = listTitle;
+    if (!wasHidden || problem.textContent) return;
+    showMarks();
+    const heading = document.getElementById(location.hash.slice(1));
+    if (heading) heading.scrollIntoView();
+    else document.getElementById(openAnchor)?.querySelector("a")?.focus();
+  });
+
+  const address = new URL(location.href);
+  if (address.searchParams.has("exercise")) {
+    address.hash ||= address.searchParams.get("exercise") ?? "";
+    address.searchParams.delete("exercise");
+    // Only the path links to a task in this way. The history entry remembers that across a reload.
+    history.replaceState({ isPlanned: true }, "", address);
+  }
+  addEventListener("hashchange", route);
+  // After a task failed to open, its link doesn't change the address, but must try again.
+  list.addEventListener("click", ({ target }) => {
+    if (/** @type {Element} */ (target).closest("a")?.href === location.href) route();
+  });
+  const reportMarks = () =>
+    refreshMarks().catch((error) => {
+      problem.textContent ||= `Could not load your results: ${error.message}`;
+    });
+  // A check may have passed in a terminal or in another tab.
+  document.addEventListener("visibilitychange", () => document.hidden || reportMarks());
+  await Promise.all([route(), reportMarks()]);
+})(window.kvorum);

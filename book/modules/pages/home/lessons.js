@@ -1,0 +1,106 @@
+// The ten lessons. Each has a dot for every unit, and the open one lists its units.
+import { button, div, element, kvorum, prose } from "../../kvorum.js";
+
+/** @type {Record<PathUnit["status"], string>} */
+const STATUSES = { new: "Not started", needs_review: "Done, needs review", ready: "Ready" };
+
+/** Returns whether the two-hour path has a unit left. After that, Continue opens the other units. @param {StudyPath} path */
+export const hasShortUnitsLeft = ({ units }) => units.some((unit) => unit.is_short && !unit.is_done);
+
+/** @param {StudyPath} path @param {PathUnit} unit */
+const isSkipped = (path, unit) => path.is_short && hasShortUnitsLeft(path) && !unit.is_short && unit.status === "new";
+
+/** @param {PathUnit["status"] | "next" | "skipped"} state */
+export function dot(state) {
+  const mark = element("i", { className: "path-dot", ariaHidden: "true" });
+  mark.dataset.state = state;
+  return mark;
+}
+
+/** @param {StudyPath} path @param {PathUnit} unit */
+function unitDot(path, unit) {
+  if (unit.id === path.next.unit && unit.status === "new") return dot("next");
+  return dot(isSkipped(path, unit) ? "skipped" : unit.status);
+}
+
+/** @param {StudyPath} path @param {PathUnit} unit */
+function describeUnit(path, unit) {
+  if (unit.status !== "new") return STATUSES[unit.status];
+  if (isSkipped(path, unit)) return "Skipped";
+  return `${unit.is_today ? "Today · " : ""}${unit.minutes} min`;
+}
+
+/** Returns the next task with the page's one Continue button. @param {StudyPath} path */
+export function nextCard(path) {
+  const { next } = path;
+  const unit = path.units.find(({ id }) => id === next.unit);
+  return div(
+    "path-next",
+    unit ? unitDot(path, unit) : dot("next"),
+    element(
+      "p",
+      {},
+      element("b", {}, ...prose(unit?.title ?? next.title)),
+      element("small", {}, kvorum.parts.describeNext(path)),
+    ),
+    kvorum.parts.link("Continue", next.href, "kv-button"),
+  );
+}
+
+/** @param {StudyPath} path @param {PathUnit} unit */
+function unitLink(path, unit) {
+  return element(
+    "a",
+    { className: "path-unit", href: unit.href },
+    unitDot(path, unit),
+    element("span", {}, unit.title),
+    " ",
+    element("small", {}, describeUnit(path, unit)),
+  );
+}
+
+/** @param {StudyPath} path @param {PathUnit[]} units */
+function dotRow(path, units) {
+  const counts = Object.entries(STATUSES).flatMap(([status, text]) => {
+    const count = units.filter((unit) => unit.status === status).length;
+    return count > 0 ? `${text}: ${count}.` : [];
+  });
+  const dots = units.map((unit) => Object.assign(unitDot(path, unit), { title: unit.title }));
+  return element("span", { className: "path-dots", role: "img", ariaLabel: counts.join(" ") }, ...dots);
+}
+
+/**
+ * @param {StudyPath} path
+ * @param {boolean} hasContinue Whether the next unit has the Continue button. It then shows even if its lesson is closed.
+ */
+export function lessonList(path, hasContinue) {
+  const current =
+    path.units.find(({ id }) => id === path.next.unit) ??
+    path.units.find((unit) => !unit.is_done && !isSkipped(path, unit));
+
+  const lessons = path.lessons.map(({ lesson, title, href }) => {
+    const units = path.units.filter((unit) => unit.lesson === lesson);
+    /** @param {PathUnit} unit */
+    const isPinned = (unit) => hasContinue && unit.id === path.next.unit;
+    const rows = units.map((unit) => element("li", {}, isPinned(unit) ? nextCard(path) : unitLink(path, unit)));
+    const toggle = button(`${lesson}. ${title}`, () => open(toggle.ariaExpanded === "true" ? undefined : lesson), {
+      className: "",
+    });
+    const chapter = kvorum.parts.link("Read as a chapter", href);
+    const dots = dotRow(path, units);
+    /** @param {boolean} isOpen */
+    const setOpen = (isOpen) => {
+      [toggle.ariaExpanded, chapter.hidden, dots.hidden] = [`${isOpen}`, !isOpen, isOpen];
+      for (const [at, row] of rows.entries()) row.hidden = !isOpen && !isPinned(units[at]);
+    };
+    const heading = div("path-lesson", toggle, dots, chapter);
+    return { lesson, setOpen, item: element("li", {}, heading, element("ol", {}, ...rows)) };
+  });
+
+  /** @param {number | undefined} chosen */
+  const open = (chosen) => {
+    for (const { lesson, setOpen } of lessons) setOpen(lesson === chosen);
+  };
+  open(current?.lesson);
+  return element("ol", { className: "path-lessons" }, ...lessons.map(({ item }) => item));
+}

@@ -1,0 +1,150 @@
+// The path beside the learner's store. It reads the path again after each change to the plan.
+import { button, div, element, kvorum } from "../../kvorum.js";
+import { hasShortUnitsLeft, lessonList, nextCard } from "./lessons.js";
+import { openPlanDialog } from "./plan-dialog.js";
+import { reviewStrip } from "./review-strip.js";
+import { createStorePanel } from "./store-panel.js";
+
+const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so the two-hour path's units come first.";
+/** Below this width the path is above the store, as in main.css. */
+const narrow = matchMedia("(width < 900px)");
+
+/** @param {StudyPath} path */
+function describeTimeLeft({ minutes_left: minutes, interview }) {
+  if (minutes === 0) return "No units left";
+  const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
+  // Beside "Interview today", "left" would read as a countdown.
+  const ending = interview?.days === 0 ? "of units to go" : "left";
+  return `${hours > 0 ? `${hours} h ` : ""}${rest > 0 ? `${rest} min ` : ""}${ending}`;
+}
+
+/** @param {StudyPath} path */
+function describeShortPath({ units }) {
+  const count = units.filter(({ is_short }) => is_short).length;
+  return `The two-hour path builds the Dynamo answer in ${count} of these units. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.`;
+}
+
+/** @param {StudyPath["interview"]} interview */
+function describeInterview(interview) {
+  if (!interview) return "Set your interview date";
+  return `Interview ${["today", "tomorrow"][interview.days] ?? `in ${interview.days} days`}`;
+}
+
+function afterShortPath() {
+  const { link, row } = kvorum.parts;
+  return [
+    element(
+      "div",
+      {},
+      element("h2", {}, "You have finished the two-hour path"),
+      element("p", {}, "Rehearse your answer now, or continue with the units that you skipped."),
+    ),
+    row(
+      link("Cheat sheet", "cheatsheet.html", "kv-button plain"),
+      link("Draw it from memory", "drill.html", "kv-button plain"),
+      link("Mock interview", "interview.html?scenario=cart", "kv-button"),
+    ),
+  ];
+}
+
+function pageLinks() {
+  const { link } = kvorum.parts;
+  const canGoOffline = kvorum.plain && location.protocol.startsWith("http") && "serviceWorker" in navigator;
+  return element(
+    "nav",
+    { className: "path-links", ariaLabel: "Your progress" },
+    link("History", "progress.html#history"),
+    link("Weak topics", "progress.html#weak-topics"),
+    link("Store summary", "progress.html#cheat-sheet"),
+    canGoOffline ? link("Study offline", "settings.html#study-offline") : "",
+  );
+}
+
+/** @param {StudyPath} path */
+export function createPathView(path) {
+  const { action, exportReminder, guarded, row } = kvorum.parts;
+  const refusal = element("div");
+  const title = element("h1", { tabIndex: -1 });
+  const timeLeft = element("span");
+  const note = element("p", { className: "path-note", role: "status" });
+  const [farewell, list, review, reminder] = ["path-farewell", "path-list", "path-review", "path-reminder"].map(
+    (className) => div(className),
+  );
+  const store = createStorePanel();
+
+  const reload = async () => {
+    const latest = await kvorum.study("path");
+    // Drawing the same path again would close the lesson that the learner has opened.
+    if (JSON.stringify(latest) === JSON.stringify(path)) return;
+    path = latest;
+    draw();
+  };
+  /** @param {object} change */
+  const changePlan = (change) => kvorum.study("plan", change).then(reload);
+  const editPlan = () => openPlanDialog(path, changePlan, () => dateButton.focus());
+  const dateButton = button("", editPlan, { className: "path-date", ariaHasPopup: "dialog" });
+  const shortButton = button(
+    "",
+    guarded(refusal, () => changePlan({ short: !path.is_short })),
+    { className: "path-short" },
+  );
+
+  /** @param {string} date */
+  const afterInterview = (date) => {
+    const keepStudying = guarded(refusal, () => changePlan({ date: null }).then(() => title.focus()));
+    return [
+      element(
+        "div",
+        {},
+        element("h2", {}, "How did your interview go?"),
+        element("p", {}, `It was on ${date}, and we hope that it went well. Your progress is saved either way.`),
+      ),
+      row(action("Plan for another interview", editPlan), action("Keep studying without a date", keepStudying)),
+    ];
+  };
+
+  const drawList = () => {
+    // A phone can't show all ten lessons at once, so Continue comes before them.
+    const isInList = path.next.unit !== null && !narrow.matches;
+    list.replaceChildren(isInList ? "" : nextCard(path), lessonList(path, isInList));
+  };
+  const draw = () => {
+    title.textContent = `Ready on ${path.ready} of ${path.units.length} units`;
+    dateButton.textContent = describeInterview(path.interview);
+    timeLeft.textContent = describeTimeLeft(path);
+    shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
+    note.textContent = path.is_short ? describeShortPath(path) : path.is_short_first ? SHORT_FIRST_NOTE : "";
+    shortButton.hidden = note.hidden = !hasShortUnitsLeft(path);
+    const hasEndedShortPath = path.is_short_first && !hasShortUnitsLeft(path) && path.minutes_left > 0;
+    if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
+    else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
+    review.replaceChildren(...reviewStrip(path));
+    drawList();
+    store.update(path);
+  };
+  draw();
+  narrow.addEventListener("change", drawList);
+
+  const header = element(
+    "header",
+    {},
+    title,
+    div("path-plan", element("span", {}, dateButton, " · ", timeLeft), shortButton),
+    note,
+    refusal,
+  );
+  return {
+    editPlan,
+    chooseShortPath: guarded(refusal, () => changePlan({ short: true })),
+    refresh: guarded(refusal, reload),
+    showStore: store.start,
+    async render() {
+      reminder.append(await exportReminder());
+      return [
+        farewell,
+        element("section", { className: "path", ariaLabel: "The path" }, header, list, pageLinks()),
+        div("path-side", store.box, review, reminder),
+      ];
+    },
+  };
+}

@@ -1,0 +1,28 @@
+// The misconceptions and the requests that the learner's recent wrong answers point to.
+import { element, kvorum, prose } from "../../kvorum.js";
+
+const SHOWN_MAX = 5;
+
+/** @param {ProgressReport["weak"]} weak @returns {Children} */
+export function weakTopics(weak) {
+  const { aside, fold, reread } = kvorum.parts;
+  if (weak.length === 0)
+    return [aside("Your recent answers show no misconceptions. The path marks the units that need review.")];
+  const items = weak.map((it) =>
+    element(
+      "li",
+      {},
+      element("b", {}, ...prose(it.is_misconception ? `“${it.name}”` : it.name)),
+      element("p", {}, ...prose(it.truth)),
+      reread(it),
+    ),
+  );
+  /** @param {HTMLElement[]} some */
+  const list = (some) => element("ul", { className: "progress-weak" }, ...some);
+  const rest = items.splice(SHOWN_MAX);
+  return [
+    aside("Your recent wrong answers point to these topics."),
+    list(items),
+    rest.length > 0 ? fold(`${rest.length} more`, list(rest)) : "",
+  ];
+}

@@ -1,0 +1,68 @@
+// Checks the store after each edit: the selected requirement first, then the others and the figures, and then each one in full.
+import { kvorum } from "../../kvorum.js";
+import { callBoard } from "../../whiteboard/calls.js";
+import { dollars } from "../../whiteboard/format.js";
+
+/** @typedef {RequirementResult & { isFinal: boolean, isRefuted: boolean }} CheckedRequirement */
+/** @typedef {{ results: Map<string, CheckedRequirement>, figures: StoreFigure[] }} StoreFindings */
+
+/** @param {string} store @param {{ selected(): string | undefined, onUpdate(): void, onError(error: Error): void }} host */
+export function createChecks(store, { selected, onUpdate, onError }) {
+  /** @returns {StoreFindings} */
+  const nothing = () => ({ results: new Map(), figures: [] });
+  let [now, before, running, isRunning] = [nothing(), nothing(), new AbortController(), false];
+
+  /** @param {string} text @param {string[]} ids @param {StoreFindings} found @param {AbortSignal} signal */
+  const work = async (text, ids, found, signal) => {
+    // Aborting a call ends its worker, and starting another takes longer than a quick check does.
+    const patient = kvorum.live ? signal : new AbortController().signal;
+    /** @param {string} name @param {boolean} provisional @param {AbortSignal} [lane] */
+    const check = async (name, provisional, lane) => {
+      const result = await callBoard("check-requirement", { text, store, name, provisional }, lane);
+      signal.throwIfAborted();
+      const isRefuted = found.results.get(name)?.status === "held" && result.status === "fell";
+      found.results.set(name, { ...result, isFinal: !provisional || result.status === "fell", isRefuted });
+      onUpdate();
+    };
+    /** @param {string[]} waiting */
+    const takeNext = (waiting) => waiting.splice(Math.max(0, waiting.indexOf(selected() ?? "")), 1)[0];
+    const waiting = [...ids];
+    // The editor's worker is free, whereas the other one may still be busy with the previous design.
+    await check(takeNext(waiting), true);
+    while (waiting.length > 0) await check(takeNext(waiting), true, patient);
+    const { figures } = await callBoard("store-figures", { text, store }, patient);
+    signal.throwIfAborted();
+    found.figures = figures;
+    onUpdate();
+    const { load } = await callBoard("load", { text }, signal);
+    const usd = load.cost.total_usd;
+    found.figures = [...figures, { id: "cost", title: "Cost per month", value: usd, unit: "USD", text: dollars(usd) }];
+    onUpdate();
+    const open = ids.filter((it) => !found.results.get(it)?.isFinal);
+    while (open.length > 0) await check(takeNext(open), false, signal);
+  };
+
+  return {
+    now: () => now,
+    /** The latest findings from before the last edit. */
+    before: () => before,
+    isRunning: () => isRunning,
+    /** Stops the work, and sets its findings aside. */
+    stop() {
+      running.abort();
+      const figures = now.figures.length > 0 ? now.figures : before.figures;
+      before = { results: new Map([...before.results, ...now.results]), figures };
+      [now, isRunning] = [nothing(), false];
+    },
+    /** @param {string} text @param {string[]} ids */
+    async start(text, ids) {
+      if (ids.length === 0) return;
+      [running, isRunning] = [new AbortController(), true];
+      const { signal } = running;
+      await work(text, ids, now, signal).catch((error) => signal.aborted || onError(error));
+      if (signal.aborted) return;
+      isRunning = false;
+      onUpdate();
+    },
+  };
+}

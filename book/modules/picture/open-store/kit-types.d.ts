@@ -1,0 +1,64 @@
+// What `modules/store-kit/main.js` provides.
+
+/** The looks of some parts, by their names. */
+type PartMarks = Record<string, "good" | "warning" | "bad" | "active">;
+
+/** A reply that has either edits or the whole new design. */
+type HostedPartEdit = Omit<PartEdit, "edits"> & { edits?: SettingEdit[]; text?: string };
+type PartEditCall = (
+  call: "add-part" | "remove-part" | "set-store-setting",
+  request: { text: string; store: string; name: string; value?: string },
+) => Promise<HostedPartEdit>;
+
+interface PartEditorOptions {
+  hasTray?: boolean;
+  /** The names of the parts in the tray, if it doesn't have them all. */
+  tray?: string[];
+  placeholder?: string;
+  /** Replaces the open store's own calls. */
+  edit?: PartEditCall;
+}
+
+/** A design file, the ID of a store in it, and the title of its picture. */
+type StoreSource = { text: string; store: string; name?: string };
+
+interface MountedStore {
+  /** The field for a part's name, which the host places. */
+  editor: HTMLElement;
+  /** Waits for the edits so far, and returns the design. */
+  text(): Promise<string>;
+  setText(text: string): Promise<void>;
+  canUndo(): boolean;
+  undo(): Promise<void>;
+  parts(): PartCard[];
+  setEditable(isEditable: boolean): void;
+  /** Lists all parts, or only the store's own. */
+  showTray(isOwn?: boolean): void;
+  clearReply(): void;
+  /** `text` is the design that the run is from, if that is another one. */
+  play(result: RequirementResult, requirement: { id: string; title: string }, text?: string): Promise<void>;
+  /** Ends the run that is playing. */
+  rest(): void;
+  highlight(names: string[]): void;
+  destroy(): void;
+}
+
+interface StoreKit {
+  callBoard: PartEditCall;
+  /** The picture fills the parent's height. */
+  mountStore(
+    options: StoreSource & PartEditorOptions & { parent: HTMLElement; onChange?(text: string): void },
+  ): Promise<MountedStore>;
+  /** Returns the whole picture. A narrow one has the inside of a node below the cluster. By default, its width decides. */
+  stillStore(options: StoreSource & { marks?: PartMarks; isNarrow?: boolean }): Promise<HTMLElement>;
+  createTrace<Id>(options: { prompt: string; steps: { id: Id; text: string }[]; onChange?(ids: Id[]): void }): {
+    box: HTMLElement;
+    chosen(): Id[];
+    /** Shows the right steps, and how the answer differs. */
+    reveal(right: { id: Id; text: string }[]): void;
+  };
+}
+
+interface Kvorum {
+  storeKit: StoreKit;
+}

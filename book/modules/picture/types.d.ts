@@ -1,0 +1,694 @@
+// What the scripts in theme/ share, for `tsc`, which checks them.
+
+/// <reference path="../../events.d.ts" />
+/// <reference path="../core/work/types.d.ts" />
+
+type Children = (Node | string)[];
+
+/** What `book/wasm/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
+interface Ran {
+  passed: boolean;
+  trace_hash: string;
+  html: string;
+  steps: Step[];
+  scenes: Scene[];
+  /** If the request named a mode: the rewritten script, and the settings that were removed from it. */
+  script?: string;
+  ignored?: string[];
+  /** If the request named a label: that line, its output in one line, and the placement that it measures. */
+  focus?: { line: number; result: string; placement: KeyPlacement | null };
+}
+
+/** Tokens and sample keys as a position from 0 to 10,000 and a node, and each node's fraction of the keys or requests. */
+interface KeyLayout {
+  nodes: number[];
+  tokens: [position: number, node: number][];
+  keys: [position: number, node: number][];
+  shares?: [node: number, fraction: number][];
+}
+
+/** What `book/wasm/src/placement.rs` answers. `node` is the node that joins or leaves. */
+interface KeyPlacement {
+  measure: "join" | "leave" | "balance" | "requests";
+  node?: number;
+  hot?: [position: number, node: number];
+  before: KeyLayout;
+  after?: Partial<KeyLayout>;
+}
+
+/** A function for each kind of event. */
+type EventHandlers<Event extends { kind: string }, Result> = {
+  [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => Result;
+};
+
+/** A script line. Its text is only for display: `verb` and the fields after it say what the line does. */
+interface Step {
+  line: number;
+  label: string | null;
+  source: string;
+  printed: string;
+  expected: string | null;
+  detail: string | null;
+  ok: boolean;
+  /** The source without its `start NAME:` prefix. */
+  command: string;
+  verb: string;
+  /** The first argument, and the key whose replicas the line names, as in `kill leader(cart)`. */
+  subject?: string | null;
+  named_key?: string | null;
+  action?: LineAction | null;
+  service?: ServiceLine | null;
+  result?: StepOutcome | null;
+}
+
+interface Scene {
+  nodes: number[];
+  keys: Key[];
+  frames: Frame[];
+  end: number;
+  is_cut: boolean;
+  settings: { nodes: string; replication: string; [name: string]: string };
+  /** Only in the leader-based modes. `homes` lists the partitions that each key can be in, newest first. */
+  leaders?: {
+    mode: string;
+    election: number;
+    partitions: string[];
+    homes: string[][];
+    timers?: [at: number, node: number, partition: string, deadline: number | null][];
+    is_exercise?: boolean;
+  };
+  /** The region of each of `nodes`, if there are several regions. */
+  regions?: string[];
+  /** What a lab calls a zone, such as "Region". */
+  sites?: string;
+  /** The one-way delays that a lab is about. One without `ends` applies to every link. */
+  delays?: { delay: string; ends?: [number, number] }[];
+  stores: StoreSnapshot[];
+  are_stores_cut: boolean;
+  /** Set for a run of a learner's code, which the page can't repeat with changes. */
+  is_read_only?: boolean;
+  /** Set if the scene doesn't say what each node stores. */
+  hides_values?: boolean;
+  /** Set if a learner wrote the nodes. It says how a node can log a line. */
+  output_hint?: string;
+}
+
+/** A node's storage engine at one moment. If the store can't be opened, `tables` and the sizes are missing. */
+interface StoreSnapshot {
+  at: number;
+  frames_before: number;
+  node: number;
+  cause: "work" | "crash" | "restart" | "wipe";
+  /** The highest sequence numbers that are applied, fsynced and in an SSTable. */
+  sequence: number;
+  synced: number;
+  flushed: number;
+  flushes: number;
+  memtable_bytes: number;
+  memtable_bytes_max: number;
+  is_poisoned: boolean;
+  /** The newest WAL records since the previous snapshot. */
+  records: [number: number, sequence: number, action: string, key: string, value: string][];
+  /** Three numbers for each SSTable: its level, file number and size in bytes. */
+  tables?: number[];
+}
+
+type StoredRecord = { number: number; sequence: number; action: string; key: string; value: string; isLost?: boolean };
+type StoredTable = { level: number; id: number; bytes: number };
+
+/** What `stores.js` makes of a snapshot and the ones before it. */
+interface StoreState extends Omit<StoreSnapshot, "records" | "tables"> {
+  status: "up" | "down" | "wiped" | "damaged";
+  records: StoredRecord[];
+  tables: StoredTable[];
+  /** The number of records appended so far, and the highest sequence number whose record may be missing here. */
+  appended: number;
+  omittedThrough: number;
+  /** The number of WAL records that a crash has just lost. */
+  lost: number;
+  /** A caption for the change, its summary, and a label for the timeline. Each can be empty. */
+  text: string;
+  summary: string;
+  label: string;
+  // What `film.js` adds.
+  place: number;
+  frame?: Frame;
+}
+
+type StoreChange = {
+  was: StoreState;
+  is: StoreState;
+  appended: StoredRecord[];
+  added: StoredTable[];
+  removed: StoredTable[];
+};
+
+interface LogCell {
+  index: number;
+  term: number;
+  text: string;
+  // What `replicas.js` adds: the first node that had the entry, and the number of the change that copied it.
+  origin: number;
+  copiedAt?: number;
+}
+
+/** A replica of a partition. In a frame, `entries` has only those that its previous frame didn't have. */
+interface ReplicaState {
+  role: string;
+  term: number;
+  vote: number | null;
+  voters: number;
+  /** The part of Raft that the node implements, if a learner wrote it. */
+  exercise?: "election" | "replication";
+  commit: number;
+  /** The indexes of the last compacted entry, the first recorded entry and the last entry. */
+  base: number;
+  first: number;
+  last: number;
+  entries: LogCell[];
+  // What `replicas.js` adds.
+  discarded: LogCell[];
+  votes: number[];
+  refusals: number[];
+}
+
+/** The partition that the player shows at one moment. `key` is -1 if none of the script's keys is in it. */
+interface PartitionView {
+  key: number;
+  partition: string;
+  replicas: Map<number, ReplicaState>;
+  /** The highest term that has had a leader. */
+  leaderTerm: number;
+  /** The number of changes to the replicas so far. */
+  changes: number;
+}
+
+type Pinned = { key?: number; partition?: string };
+
+interface Key {
+  name: string;
+  /** The name as events have it, which shorten a long key. */
+  short_name?: string;
+  table: string | null;
+  is_register: boolean;
+  owners: number[];
+}
+
+interface Version {
+  value: string | null;
+  name: string;
+  deadline: number | null;
+}
+
+/** Its kind says which of the other fields it has. `text` and `phrase` are only for display. */
+interface Frame {
+  event?: RunEvent;
+  /** What a crash did to the files of a learner's store. */
+  damage?: string;
+  /** Set for a line of output that says what a learner's node does, and that the node didn't print. */
+  is_activity?: boolean;
+  /** The fields of its state that a learner's node reports. */
+  report?: [name: string, value: string | number | null][];
+  /** The type and the fields of a request to a learner's store, or of its reply, on separate lines. */
+  fields?: string;
+  kind: string;
+  at: number;
+  id: number;
+  node: number;
+  to: number;
+  text: string;
+  label: string;
+  line: number;
+  count: number;
+  key: number | null;
+  span?: number;
+  groups?: number[][];
+  versions: Version[];
+  is_routine: boolean;
+  repairs: boolean;
+  holds: Version[][];
+  hints: [number, number][];
+  doubts: [number, string][];
+  partition: string;
+  phrase?: string;
+  ballot?: number | null;
+  state?: ReplicaState;
+  /** Set if a data service makes this call: the name of the service's own record, or else empty. */
+  record?: string;
+  // What `services.js` adds: a sentence, which is empty for bookkeeping, and the new state if it has changed.
+  story?: string;
+  services?: ServiceState;
+  // What `replicas.js` adds.
+  view?: PartitionView;
+  headline?: string;
+  summary?: string;
+  /** Why a vote is refused. */
+  reason?: string;
+  // What `film.js` adds.
+  index: number;
+  place: number;
+  step: Step;
+  start: Frame;
+  end?: Frame;
+  mark?: string;
+}
+
+interface ServiceCard {
+  service?: "transactions" | "stream" | "index" | "blobs" | "migration";
+  /** Whether the card shows stored data. */
+  isStore?: boolean;
+  status?: string;
+  isDown?: boolean;
+  /** The part that is down, such as a cluster's nodes or an index's worker. */
+  down?: string;
+  items?: Record<string, { text: string; tone: string; note?: string }>;
+}
+
+/** The data services at one moment. Cards are listed by title, and locks by `#` and the key. */
+interface ServiceState {
+  cards: Record<string, ServiceCard>;
+  locks: Record<string, number>;
+  active: string;
+  request?: string;
+  result?: string;
+  isRefused?: boolean;
+  storeStatus?: string;
+  hasDualWrites?: boolean;
+  /** Set once the recording has left out some of the services' events. */
+  isPartial?: boolean;
+}
+
+/** What `services.js` concludes from an event and the state before it. */
+type ServiceFinding =
+  | { kind: "Voted"; key: string; error?: string }
+  | { kind: "ReadRepeated"; key: string }
+  | { kind: "ReadBlocked"; key: string; transaction: number }
+  | { kind: "ChangeRepeated"; worker: WorkerName; key: string; value: string | null }
+  | { kind: "IndexUpdated"; worker: WorkerName; entry: string; is_live: boolean }
+  | { kind: "IndexUpdateIgnored"; entry: string }
+  | { kind: "LineRejected" };
+type RecordedServiceStep = DataServiceEvent | RecorderEvent | ServiceRequest;
+type ServiceStep = RecordedServiceStep | ServiceLine | ServiceFinding;
+
+interface Narrator {
+  /** Gives every detail of a frame. `key` is the index of the key that the nodes show. */
+  describe(frame: Frame, key?: number): string;
+  /** Returns a function that summarizes a frame, unless a first-time reader can skip it. */
+  summarizer(film: Film): (frame: Frame) => string | undefined;
+  event(event: RunEvent | ServiceStep | Step["action"]): string | undefined;
+  /** Describes faults of one kind that happen together. Other frames get nothing. */
+  faults(faults: Frame[]): string | undefined;
+  /** Describes messages of one kind that are sent together. `summary` replaces the sentence about who sends them. */
+  round(sends: Frame[], lost: Frame[], summary?: string): string;
+  /** A notable change also gets a headline for the timeline. */
+  replica(
+    frame: Frame,
+    was: ReplicaState | undefined,
+    is: ReplicaState | undefined,
+    dropped: LogCell[],
+    mode: string,
+  ): { text: string; summary: string; headline?: string };
+  refusal(voter: ReplicaState, candidate: ReplicaState): string | undefined;
+  otherElection(frame: Frame, mode: string): string;
+  store(change: StoreChange): { text: string; summary: string; label: string };
+  start(scene: Scene): string;
+  /** Describes the state at the end of a film, which is a lab's opening. */
+  situation(film: Film): string;
+  command(step: Step): string;
+  output(printed: string): string;
+  /** Describes a request's result, unless the node's `response` has already told it. */
+  result(step: Step, response: Frame | undefined): string;
+  tellsResult(frame: Frame): boolean;
+  /** Returns the last caption of a counterexample, with its punctuation. */
+  ending(scene: Scene, failed: Step | undefined): string;
+  /** Names the services' own records by their kind in a frame's text, so that they don't look like a user's keys. */
+  hideRecordKeys(frame: Frame): void;
+  isGatewayEvent(event: Frame["event"]): boolean;
+  isServiceEvent(event: Frame["event"]): event is RecordedServiceStep;
+}
+
+type Fault = Frame & { until: number };
+type Chosen = { node?: number; message?: Frame; mark?: Frame };
+type Change = { at: number; line: string };
+type ChangePast = (lines: string[], at?: number) => void;
+
+interface Film {
+  scene: Scene;
+  frames: Frame[];
+  faults: Fault[];
+  stores: Map<number, StoreState[]>;
+  /** In a storage lab, the node whose inside is shown from the start. */
+  featured?: number;
+  /** The initial state of the data services, if the run uses any. */
+  services?: ServiceState;
+  length: number;
+  /** Whether `frames` includes heartbeats and other background messages. */
+  hasRoutine: boolean;
+  elections: {
+    /** Returns the fraction that is left of each running election timer, by node. */
+    timersAt(moment: Moment, isEnd: boolean): Map<number, number>;
+    heartbeatsAt(moment: Moment): Frame[];
+    /** Returns the highest pace, in units per second, at which a reader can follow the timers. */
+    paceLimitAt(place: number): number;
+  };
+  placeOf(at: number): number;
+  momentAt(place: number): Moment;
+}
+
+interface Moment {
+  place: number;
+  at: number;
+  past: Frame[];
+  view?: PartitionView;
+  sights: Map<number, Frame>;
+  faults: Fault[];
+  flights: Frame[];
+  calls: Frame[];
+  /** The requests and responses between the client and a node, with the fraction of the way that each has gone. */
+  trips: { frame: Frame; gone: number }[];
+}
+
+interface View {
+  box: HTMLElement;
+  show(moment: Moment, key: number, chosen?: Chosen): void;
+}
+
+interface Playback {
+  seek(place: number): void;
+  play(until?: number): void;
+  pause(): void;
+  /** Plays up to a place, or jumps there if the reader prefers reduced motion. */
+  start(until?: number): void;
+  forth(): void;
+  back(): void;
+  place(): number;
+  isPlaying(): boolean;
+}
+
+interface PlayerParts {
+  playback(run: {
+    length: number;
+    /** The places that stepping stops at, in order. */
+    stops: number[];
+    /** Returns the pace in units per second. */
+    paceAt(place: number): number;
+    draw(place: number, isPlaying: boolean): void;
+    isActive(): boolean;
+  }): Playback;
+  elections(scene: Scene, placeOf: (at: number) => number, timeAt: (place: number) => number): Film["elections"];
+  film(scene: Scene, steps: Step[], hasRoutine: boolean, pinned?: Pinned): Film;
+  replicas: {
+    follow(
+      scene: Scene,
+      frames: Frame[],
+      pinned: Pinned,
+    ): { frames: Frame[]; first?: PartitionView; last?: PartitionView };
+    leaderOf(view: PartitionView | undefined): number | undefined;
+  };
+  stores: {
+    follow(scene: Scene): Map<number, StoreState[]>;
+    featured(scene: Scene): number | undefined;
+    view(film: Film, node: number, close?: () => void): View;
+  };
+  services: {
+    follow(scene: Scene, frames: Frame[], steps: Map<number, Step>): { frames: Frame[]; first?: ServiceState };
+    initialState(lines: Step["service"][]): ServiceState | undefined;
+  };
+  narrator: Narrator;
+  serviceBoard(film: Film, choose?: (chosen: Chosen) => void): View;
+  logs(film: Film, picker?: HTMLElement): View;
+  words: {
+    time(ns: number): string;
+    result(printed: string): string;
+    values(held: Version[] | undefined, at: number): string;
+    versions(held: Version[] | undefined, at: number): string;
+    beliefs(sight: Frame): string[];
+    term(of: { term: number }, mode: string | undefined): string;
+    role(of: { role: string; term: number }, mode: string | undefined, view?: PartitionView): string;
+    vote(replica: ReplicaState, scene: Scene): string;
+    isGenerated(key?: Key): boolean;
+    isRefusal(message: Frame): boolean;
+    isStale(replica: { role: string; term: number } | undefined, view?: PartitionView): boolean;
+    /** Returns the error code of a response or of a line's result. */
+    errorOf(outcome: RunEvent | Step["result"]): string | undefined;
+    counted(count: number, noun: string): string;
+    size(bytes: number): string;
+    duration(ns: number): string;
+    /** Lists nodes, or counts them if there are more than `countMax`. */
+    nodes(ids: number[], countMax?: number): string;
+    record(record: StoredRecord): string;
+    key(key: Key): string;
+  };
+  stage(film: Film, choose: (chosen: Chosen) => void): View;
+  track(film: Film, seek: (place: number) => void, choose: (chosen: Chosen) => void): View;
+  diagram: PlayerParts["track"];
+  inspect(chosen: Chosen | undefined, film: Film, moment: Moment, key: number, change: ChangePast): Children;
+  fork: {
+    rounded(scene: Scene, at: number): number;
+    unstated(script: string, steps: Step[]): string;
+    run(
+      script: string,
+      was: Ran,
+      scene: number,
+      changes: Change[],
+      focus?: string,
+    ): Promise<{ script: string; ran: Ran; changes: Change[]; table: HTMLElement }>;
+  };
+  screen(
+    film: Film,
+    before: Film | undefined,
+    change: ChangePast,
+    picker?: HTMLElement,
+  ): {
+    box: HTMLElement;
+    seek(place: number): void;
+    choose(chosen: Chosen): void;
+    lookInside(node: number | undefined): void;
+    insideOf(): number | undefined;
+    place(): number;
+    start(): void;
+  };
+  debugPanel?(film: Film, seek: (place: number) => void): View | undefined;
+  player(): { box: HTMLElement; open(script: string, ran: Ran, link?: URLSearchParams): Promise<void> };
+  knobs(turned: (script: string) => void): { box: HTMLElement; show(script: string, ran: Ran, isNew: boolean): void };
+  /** The form in which a script is edited. `extras` follow its buttons. */
+  scriptForm(
+    original: string,
+    open: (script: string) => unknown,
+    ...extras: Children
+  ): { box: HTMLElement; text: HTMLTextAreaElement; bar: HTMLElement };
+  bench(script: string): { box: HTMLElement; open(script: string, link?: URLSearchParams): Promise<void> };
+}
+
+/** A graded answer. `line` is the answer as the form sent it. Only the study module adds `href` and `heading`. */
+interface Verdict {
+  attempt: number;
+  line: string;
+  right: boolean;
+  by_magnitude: boolean;
+  is_proposed: boolean;
+  is_regraded?: boolean;
+  partial: { hit: number; of: number } | null;
+  answer: string;
+  key: string;
+  way: string | null;
+  notes: { about: string; right: boolean; text: string }[];
+  misconceptions: { name: string; truth: string }[];
+  explanation: string;
+  interview: string;
+  source: string;
+  href: string;
+  heading: string | null;
+}
+
+interface QuestionParts {
+  kind: string;
+  accepts: string;
+  options: Children[];
+}
+
+/** The inputs of a question. An answer is one line of text, which is empty until the answer is complete. */
+interface AnswerInputs {
+  box: HTMLElement;
+  missing: string;
+  read(): string;
+  write(line: string): void;
+  reveal?(verdict: Verdict): void;
+}
+
+interface AnswerHandlers {
+  hint?: () => Promise<Children>;
+  answer(sent: { answer: string; hints: number; elapsed_ms: number }): Promise<Verdict>;
+  mark(sent: { attempt: number; had?: number[] }): Promise<Verdict>;
+  /** Called after each change of the verdict. `isNew` is false for a restored answer. */
+  answered(verdict: Verdict, isNew: boolean): void;
+  /** Whether the form hides the feedback, as in an exam. */
+  isWithheld?: boolean;
+}
+
+type KvorumModuleName = "engine" | "plan" | "study";
+
+/** A WebAssembly module of the static site, which runs in a worker. */
+interface KvorumModule {
+  /** Sends one request. If `bankCall` is given, that call first gives a new worker the question bank. */
+  exchange(request: object, options?: { timeoutMs?: number; bankCall?: string; signal?: AbortSignal }): Promise<any>;
+  /** Sends a request with the answer log, and saves what it adds. It is repeated if another tab wrote meanwhile. */
+  record(request: object, options?: { timeoutMs?: number; bankCall?: string }): Promise<any>;
+  /** Starts the worker with its data files, and with the question bank if `bankCall` is given. */
+  preload(bankCall?: string): Promise<unknown>;
+}
+
+type StorageRead = <Result>(request: IDBRequest<Result>) => Promise<Result>;
+
+/** If the browser can't store a value, it lasts as long as the page, and `problem` says why. */
+interface KvorumStorage {
+  get(key: string): Promise<any>;
+  keys(prefix?: string): Promise<string[]>;
+  /** Returns whether the value was stored. */
+  set(key: string, value: unknown): Promise<boolean>;
+  remove(key: string): Promise<boolean>;
+  /** Changes a value atomically across tabs, and returns the new value. */
+  update(key: string, change: (old: any) => unknown): Promise<any>;
+  /** Like `update`, but for the learner's work: until the value is stored, the page warns before it closes. */
+  keep(key: string, change: (old: any) => unknown): Promise<any>;
+  problem(): { kind: "full" | "blocked" | "newer"; message: string } | null;
+  /** Asks the browser not to evict this site's data. */
+  persist(): void;
+  isPersistent(): Promise<boolean>;
+  onChange(listener: (key: string) => void): void;
+  /** Runs a transaction that writes `key`, or only reads if `key` is null. Returns whether it committed. */
+  transact(
+    store: "values" | "log",
+    key: string | null,
+    work: (store: IDBObjectStore, read: StorageRead) => Promise<void>,
+  ): Promise<boolean>;
+  /** Tells the listeners in every tab that `key` changed. */
+  changed(key: string): void;
+}
+
+interface SavedAttempt {
+  revision?: string;
+  at_ms: number;
+  kind: "quiz" | "exercise" | "poll" | "mock";
+  item: string;
+  lesson: number;
+  seed: number;
+  answer: string;
+  right: boolean;
+  hints: number;
+  elapsed_ms: number;
+}
+
+interface KvorumLedger {
+  /** Returns whether the log has no answer, interview date or read mark. */
+  isEmpty(): Promise<boolean>;
+  read(): Promise<SavedAttempt[]>;
+  add(attempts: object[]): Promise<void>;
+  /** Says where the latest answer was saved. */
+  kept(): string;
+  /** Runs `work` on the log and appends the lines that it adds. It is repeated if another tab wrote meanwhile. */
+  transact(
+    work: (lines: string[], attempts: () => SavedAttempt[]) => Promise<{ told: any; added: string[] }>,
+  ): Promise<any>;
+  reminder(): Promise<{
+    is_due: boolean;
+    answers: number;
+    has_work: boolean;
+    exported_ms: number | null;
+    message: string;
+  }>;
+  /** Notes that the browser has work that no export has. */
+  noteWork(): void;
+  /**
+   * Downloads an export, and returns it with the counts of its work, the reasons for any work that it lacks, and the names
+   * of the things that it can't have. With `before_reset`, it is that reset's backup. By default, `onIncomplete` alerts.
+   */
+  download(
+    file?: string,
+    options?: { before_reset?: { lesson: number | null; at_ms: number }; onIncomplete?(message: string): void },
+  ): Promise<{ text: string; summary?: string; omitted: string[]; left_out: string[] }>;
+  upload(file: Blob, options?: { skip_bad?: boolean }): Promise<any>;
+}
+
+interface Kvorum extends PlayerParts {
+  /** Loads scripts and style sheets once each. The scripts run in order. */
+  load(...paths: string[]): Promise<void>;
+  live: boolean;
+  plain: boolean;
+  hasEngine: boolean;
+  /** Resolves after the page's load event. Downloads that the text doesn't need wait for it. */
+  pageLoaded: Promise<void>;
+  files: Record<string, unknown>;
+  ask(call: "run", sent: object): Promise<Ran>;
+  ask(call: string, sent: object): Promise<any>;
+  examine(call: string, sent: object): Promise<any>;
+  coalesced(work: () => Promise<void>): () => Promise<void>;
+  /** Makes one of the calls that `book/study/src/quiz.rs` lists. */
+  study<Call extends keyof StudyReplies>(call: Call, sent?: object): Promise<StudyReplies[Call]>;
+  study(call: string, sent?: object): Promise<any>;
+  finishedLessons(): Promise<number[]>;
+  module(name: KvorumModuleName): KvorumModule;
+  /** Returns the URL of a gzipped module on a hosted site. */
+  moduleAddress(name: KvorumModuleName): Promise<string>;
+  /** Returns another instance with its own worker, for long work that must not delay the shared one. */
+  newModule(name: KvorumModuleName): KvorumModule;
+  /** Returns a function that runs its jobs one at a time. */
+  queue(): <Result>(work: () => Promise<Result>) => Promise<Result>;
+  storage: KvorumStorage;
+  ledger: KvorumLedger;
+  fit(part: ParentNode): void;
+  /** Returns the query that requests a file of this page's build. It rejects if the host now has another build. */
+  buildQuery(): Promise<string>;
+  /** Makes the study call "read" or "finished", without the study module if possible. */
+  finish(call: "read" | "finished", sent?: object): Promise<{ finished: number[] }>;
+  wheel(
+    grab: () => void,
+    move: (node: number, index: number | undefined, by: number) => void,
+  ): { box: SVGElement; show(told: any, moved: string): void };
+  drawn(name: keyof SVGElementTagNameMap, attributes: object, ...children: Children): SVGElement;
+  button(text: string, onclick: () => unknown, properties?: Partial<HTMLButtonElement>): HTMLButtonElement;
+  div(className: string, ...children: Children): HTMLDivElement;
+  fold(title: string, ...children: Children): HTMLDetailsElement;
+  listItems(contents: Children): HTMLLIElement[];
+  /** Returns an error message that screen readers announce. */
+  refused(...children: Children): HTMLParagraphElement;
+  /** Makes the browser download `text` as a file. */
+  saveFile(name: string, type: string, text: string): void;
+  slider(label: string): {
+    box: HTMLElement;
+    set<Value>(values: Value[], value: Value, turned: (value: Value) => void): void;
+  };
+  element<Name extends keyof HTMLElementTagNameMap>(
+    name: Name,
+    properties?: Partial<HTMLElementTagNameMap[Name]>,
+    ...children: Children
+  ): HTMLElementTagNameMap[Name];
+  post(path: string, body: object, signal?: AbortSignal, read?: (response: Response) => Promise<any>): Promise<any>;
+  prose(text: string): Children;
+  inWords(items: string[]): string;
+  hadThat(attempt: number, save?: () => Promise<unknown>): HTMLButtonElement;
+  /** Lays out a question's stem, with its picture and its steps. */
+  stemParts(stem: string): HTMLElement[];
+  answerForm(
+    question: QuestionParts,
+    handlers: AnswerHandlers,
+  ): {
+    form: HTMLFormElement;
+    bar: HTMLElement;
+    outcome: HTMLElement;
+    /** Runs `work` unless the form is busy, and shows its error in the form. */
+    attempt(work: () => Promise<unknown>): Promise<void>;
+    restore(verdict: Verdict): void;
+  };
+  /** `regrade` handles the button "Count as correct". */
+  feedback(question: { kind: string; options: string[] }, verdict: Verdict, regrade: () => Promise<void>): HTMLElement;
+  makeReachable(part: ParentNode): void;
+  /** Hides the page's content while `work` rearranges it, so that nothing moves under the reader's pointer. */
+  showWhenReady(work: Promise<unknown>): Promise<void>;
+  /** An app sets this to a promise that settles when its first screen is complete. */
+  appStarted?: Promise<unknown>;
+}
+
+interface Window {
+  kvorum: Kvorum;
+}
