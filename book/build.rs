@@ -6,11 +6,10 @@ use std::path::Path;
 use std::{env, fs, io};
 
 /// The files and folders that are needed to build the site.
-const SOURCES: [&str; 6] = [
+const SOURCES: [&str; 5] = [
     "book.toml",
     "predictions.toml",
     "generated",
-    "modules",
     "text",
     "theme",
 ];
@@ -45,6 +44,10 @@ fn main() -> io::Result<()> {
         println!("cargo::rerun-if-changed={source}");
         collect(source.to_owned(), &[], &mut paths)?;
     }
+    // The modules' scripts reach the site as bundles, and their style sheets as they are.
+    println!("cargo::rerun-if-changed=modules");
+    collect("modules".to_owned(), &[], &mut paths)?;
+    paths.retain(|path| !path.starts_with("modules/") || path.ends_with(".css"));
     paths.sort();
     println!("cargo::rustc-env=KVORUM_SOURCES_HASH={}", hash_inputs()?);
     let out_dir = env::var_os("OUT_DIR").ok_or_else(|| io::Error::other("OUT_DIR is not set"))?;

@@ -1,22 +1,151 @@
-// Generated from the Rust types by 'npm run types'. Don't edit this file.
+// Generated from the Rust table of calls by 'npm run types'. Don't edit this file.
 
+type Calls = {
+  "run": { request: RunRequest; reply: Ran };
+  "ring": { request: RingRequest; reply: RingReply };
+  "tree": { request: TreeRequest; reply: TreeReply };
+  "curve": { request: CurveRequest; reply: CurveReply };
+  "compare": { request: CompareRequest; reply: CompareReply };
+  "output": { request: ScriptQuery; reply: StepOutput | null };
+  "answer": { request: PageAnswerRequest; reply: RecordedVerdict };
+  "mark": { request: PageMarkRequest; reply: AnswerVerdict | null };
+  "vote": { request: VoteRequest; reply: VoteReply };
+  "predict": { request: PredictRequest; reply: GradedPrediction };
+  "recall": { request: RecallRequest; reply: RecallReply };
+  "read": { request: LessonMarkRequest; reply: MarkedLessons };
+  "finished": { request: Record<never, never>; reply: MarkedLessons };
+  "study/path": { request: Record<never, never>; reply: StudyPath };
+  "study/summary": { request: Record<never, never>; reply: StudySummary };
+  "study/progress": { request: Record<never, never>; reply: ProgressReply };
+  "study/plan": { request: PlanRequest; reply: StudySummary };
+  "study/read": { request: ReadMarkRequest; reply: FinishedLessons };
+  "study/finished": { request: Record<never, never>; reply: FinishedLessons };
+  "study/next": { request: NextRequest; reply: ReviewStep };
+  "study/hint": { request: HintRequest; reply: SectionLinked<QuestionHint> };
+  "study/answer": { request: GradeRequest; reply: SectionLinked<RecordedVerdict> };
+  "study/mark": { request: RegradeRequest; reply: RegradeReply };
+  "study/prompts": { request: PromptsRequest; reply: SpeakingSession };
+  "study/spoken": { request: SpokenRequest; reply: SpokenScore };
+  "study/export": { request: ExportRequest; reply: ExportReply };
+  "study/import": { request: ProgressImportRequest; reply: ProgressImportReply };
+  "study/reset": { request: ResetRequest; reply: ResetReply };
+  "study/designs": { request: Record<never, never>; reply: SavedDesigns };
+  "study/save-design": { request: SaveRequest; reply: ChangedDesign };
+  "study/rename-design": { request: RenameRequest; reply: ChangedDesign };
+  "study/delete-design": { request: DeleteRequest; reply: SavedDesigns };
+  "study/challenges": { request: Record<never, never>; reply: AttemptedChallenges };
+  "study/record-challenge": { request: ChallengeAttempt; reply: AttemptedChallenges };
+  "study/challenge-list": { request: Record<never, never>; reply: ChallengeList };
+  "study/challenge-open": { request: ChallengeOpenRequest; reply: OpenedChallenge };
+  "study/challenge-answer": { request: ChallengeRequest; reply: ChallengeAnswer };
+  "study/challenge-hints": { request: ChallengeRequest; reply: ChallengeHints };
+  "study/challenge-question": { request: ChallengeRequest; reply: ChallengePrediction };
+  "study/challenge-solution": { request: ChallengeRequest; reply: ChallengeSolution };
+  "study/challenge-check": { request: ChallengeCheckRequest; reply: ChallengeCheck };
+  "study/puzzle": { request: PuzzleRequest; reply: PuzzleView };
+  "study/drill-open": { request: DrillOpenRequest; reply: OpenedDrill };
+  "study/drill-edit": { request: DrillEditRequest; reply: AnswerEdit };
+  "study/drill-questions": { request: DrillQuestionsRequest; reply: DrillQuestions };
+  "study/drill-check": { request: DrillCheckRequest; reply: DrillResult };
+  "study/drill-store": { request: Record<never, never>; reply: StoreSheets };
+  "study/searches": { request: SearchesRequest; reply: OpenSearches };
+  "internal/search": { request: GoalRequest; reply: GoalResult };
+  "board/edit": { request: EditRequest; reply: BoardView };
+  "board/load": { request: TextMessage; reply: LoadReply };
+  "board/check": { request: ClaimRequest; reply: ClaimReply };
+  "board/import": { request: TextMessage; reply: ImportReply };
+  "board/mermaid": { request: TextMessage; reply: TextMessage };
+  "board/guess": { request: TextMessage; reply: KindGuess };
+  "board/gallery": { request: Record<never, never>; reply: ExampleDesigns };
+  "board/questions": { request: ReviewRequest; reply: QuestionsReply };
+  "board/review": { request: ReviewRequest; reply: DesignReview };
+  "board/describe-store": { request: StoreRequest; reply: StoreDescription };
+  "board/add-part": { request: StoreRequest; reply: PartEdit };
+  "board/remove-part": { request: StoreRequest; reply: PartEdit };
+  "board/set-store-setting": { request: StoreRequest; reply: PartEdit };
+  "board/check-requirement": { request: RequirementRequest; reply: RequirementResult };
+  "board/experiment": { request: ExperimentRequest; reply: ExperimentReply };
+  "board/store-figures": { request: StoreRequest; reply: StoreFigures };
+  "interview/look": { request: LobbyRequest; reply: InterviewLobby };
+  "interview/list": { request: InterviewRequest; reply: PastInterviews };
+  "interview/begin": { request: BeginRequest; reply: InterviewState };
+  "interview/open": { request: ReopenRequest; reply: InterviewState };
+  "interview/say": { request: SayRequest; reply: SayReply };
+  "interview/ask": { request: AskRequest; reply: InterviewState };
+  "interview/topic": { request: TopicRequest; reply: InterviewState };
+  "interview/estimate": { request: EstimatesRequest; reply: InterviewState };
+  "interview/next": { request: InterviewRequest; reply: InterviewState };
+  "interview/pause": { request: InterviewRequest; reply: InterviewState };
+  "interview/resume": { request: InterviewRequest; reply: InterviewState };
+  "interview/end": { request: InterviewRequest; reply: InterviewState };
+  "interview/check": { request: ValidationRequest; reply: DesignValidation };
+  "interview/design": { request: SubmitRequest; reply: InterviewState };
+  "interview/run": { request: InterviewRunRequest; reply: InterviewRunReply };
+  "interview/assess": { request: AssessRequest; reply: InterviewState };
+  "interview/mark": { request: ScoresRequest; reply: InterviewState };
+  "interview/limit": { request: LimitationRequest; reply: InterviewState };
+  "interview/prompt": { request: AssistantRequest; reply: AssistantReply };
+  "interview/model-line": { request: ModelLineRequest; reply: InterviewState };
+  "interview/model-score": { request: ModelScoreRequest; reply: InterviewState };
+  "interview/model-turn": { request: ModelTurnRequest; reply: ModelTurnReply };
+  "interview/model-setup": { request: ModelSetupRequest; reply: ModelSetupReply };
+  "interview/model-read": { request: ModelReadRequest; reply: ModelReadReply };
+  "exercise/open": { request: TaskRequest; reply: OpenedTask };
+  "exercise/hint": { request: TaskRequest; reply: RevealedHints };
+  "exercise/solution": { request: TaskRequest; reply: TaskSolution };
+  "exercise/levels": { request: LevelsRequest; reply: LevelsState };
+  "exercise/incident": { request: TaskRequest; reply: IncidentDiagram };
+  "exercise/passed": { request: Record<never, never>; reply: PassedTasks };
+  "exercise/parts": { request: Record<never, never>; reply: WritableParts };
+  "exercise/check": { request: CodeRequest; reply: CheckReport };
+  "exercise/run": { request: CodeRequest; reply: ProgramOutput };
+  "exercise/replay": { request: CodeRequest; reply: CodeReplay };
+  "exercise/look": { request: DraftRequest; reply: DraftReply };
+  "exercise/save": { request: DraftRequest; reply: DraftReply };
+  "exercise/doing": { request: Record<never, never>; reply: CheckProgress };
+  "exercise/replay-store": { request: Record<never, never>; reply: CodeReplay };
+  "exercise/record": { request: RecordCheckRequest; reply: RecordedCheck };
+  "exercise/setup": { request: Record<never, never>; reply: HarnessSetup };
+  "exercise/lint": { request: ExerciseLintRequest; reply: ExerciseLint };
+  "work/read": { request: WorkReadRequest; reply: WorkListing };
+  "work/swap": { request: WorkSwapRequest; reply: WorkSwap };
+  "work/reset": { request: WorkResetRequest; reply: WorkResetReply };
+  "model/defaults": { request: Record<never, never>; reply: ModelDefaults };
+  "model/send": { request: ModelRelayRequest; reply: ChatOutcome };
+};
+
+/** The whiteboard's calls, by their actions. */
 type BoardCalls = {
-  "edit": { request: EditRequest; reply: BoardView };
-  "load": { request: TextMessage; reply: LoadReply };
-  "check": { request: ClaimRequest; reply: ClaimReply };
-  "import": { request: TextMessage; reply: ImportReply };
-  "mermaid": { request: TextMessage; reply: TextMessage };
-  "guess": { request: TextMessage; reply: KindGuess };
-  "gallery": { request: object; reply: ExampleDesigns };
-  "questions": { request: ReviewRequest; reply: QuestionsReply };
-  "review": { request: ReviewRequest; reply: DesignReview };
-  "describe-store": { request: StoreRequest; reply: StoreDescription };
-  "add-part": { request: StoreRequest; reply: PartEdit };
-  "remove-part": { request: StoreRequest; reply: PartEdit };
-  "set-store-setting": { request: StoreRequest; reply: PartEdit };
-  "check-requirement": { request: StoreRequest; reply: RequirementResult };
-  "experiment": { request: ExperimentRequest; reply: ExperimentReply };
-  "store-figures": { request: StoreRequest; reply: StoreFigures };
+  "edit": Calls["board/edit"];
+  "load": Calls["board/load"];
+  "check": Calls["board/check"];
+  "import": Calls["board/import"];
+  "mermaid": Calls["board/mermaid"];
+  "guess": Calls["board/guess"];
+  "gallery": Calls["board/gallery"];
+  "questions": Calls["board/questions"];
+  "review": Calls["board/review"];
+  "describe-store": Calls["board/describe-store"];
+  "add-part": Calls["board/add-part"];
+  "remove-part": Calls["board/remove-part"];
+  "set-store-setting": Calls["board/set-store-setting"];
+  "check-requirement": Calls["board/check-requirement"];
+  "experiment": Calls["board/experiment"];
+  "store-figures": Calls["board/store-figures"];
+};
+
+/** How to send a call. `lessons/page-calls/src/internal.rs` explains the values. */
+type CallTransport = {
+  /** The path under `kvorum learn`, unless only the static site makes the call. */
+  route: string | null;
+  /** The WebAssembly module, unless the call needs the server. */
+  module: "engine" | "plan" | "study" | "python" | null;
+  envelope: "attempts" | "check" | "flat" | "journals" | "log" | "program" | "settings" | "told";
+  timeoutMs: number;
+  /** The name that the module knows the call by, if that is another. */
+  call?: string;
+  /** A field to add to the request, in both deployments. */
+  action?: string;
 };
 
 /** The outcome of the search for a counterexample to a claim. */
@@ -112,308 +241,370 @@ type ClaimFinding = {
   cure: VerifiedCure | null;
 };
 
-/** A few words on one thing in the picture. */
-type StepBadge = {
-  /** `client`, a node such as `n4`, or a section of the node that the picture looks inside, such as `sstables`. */
-  place: string;
-  text: string;
-  /** `good`, `bad` or `neutral`. */
-  tone: string;
-  /** How many of the place's items it is about, such as the files that a read searched. */
-  count: number | null;
+type RunRequest = {
+  script: string;
+  /** Whether to ignore the script's assertions. */
+  edited?: boolean | null;
+  /** Whether to draw `trace_svg`. The default is true. */
+  still?: boolean | null;
+  /** The replication mode to rewrite the script for. */
+  mode?: string | null;
+  /** The label of the line to describe for a lab's picture. */
+  focus?: string | null;
+  /** Whether each step that changes the cluster's layout has the new one. */
+  open?: boolean | null;
 };
 
-/** A measured value, which has to stay within a limit. */
-type StepGauge = {
-  title: string;
+type DemoMember = {
+  node: number;
+  zone: number;
+  weight: number;
+  /** The positions of the node's tokens, as fractions of the ring from 0 to 1. */
+  tokens: Array<number>;
+};
+
+type DemoRing = {
+  /** The number of virtual nodes per unit of weight. */
+  each: number;
+  members: Array<DemoMember>;
+};
+
+type RingRequest = {
+  before: DemoRing;
+  after: DemoRing;
+  copies: number;
+};
+
+type RingKey = {
+  name: string;
+  turn: number;
+  owners: Array<number>;
+  has_moved: boolean;
+};
+
+type KeyMovement = {
+  name: string;
+  moved: number;
+  copies_moved: number;
+  fullest: number;
+};
+
+type RingReply = {
+  /** The request's `after`, with all of its tokens. */
+  ring: DemoRing;
+  keys: Array<RingKey>;
+  /** Each node's fraction of the keys and of the replicas. */
+  shares: Record<string, [number, number]>;
+  /** What the change moves on this ring, and then with each other algorithm. */
+  figures: Array<KeyMovement>;
+  /** The number of keys behind the figures. */
+  counted: number;
+};
+
+type TreePolicy = "leveled" | "tiered" | "lazy";
+
+type TreeAction = { "pour": [number, number] } | { "put": number } | { "delete": number } | { "get": number } | "compact" | "kill";
+
+type TreeRequest = {
+  policy: TreePolicy;
+  /** The number of Bloom filter bits per key, or 0 for no filter. */
+  bits: number;
+  deeds: Array<TreeAction>;
+};
+
+type TreeReply = {
+  /** What the last action did. */
+  told: string;
+  html: string;
+};
+
+type CurveRequest = {
+  name: string;
+  knob?: number | null;
+};
+
+type CurveKnob = {
+  label: string;
+  least: number;
+  most: number;
   value: number;
-  limit: number;
-  unit: string;
-  /** The value with its unit. */
-  text: string;
 };
 
-type RequirementStep = {
-  /** The step's lines in the script, counted from 1. */
-  first_line: number;
-  last_line: number;
-  /** `step`, `fault` or `violation`. */
-  kind: string;
-  caption: string;
-  /** The node to look inside. */
-  node: string | null;
-  /** The device that sends the step's requests, if the story has several. */
-  client: string | null;
-  /** A counterexample that an earlier release stored has neither badges nor a gauge. */
-  badges?: Array<StepBadge>;
-  gauge?: StepGauge | null;
+type CurveReply = {
+  html: string;
+  /** Each line's name and values. */
+  lines: Array<[string, Array<number>]>;
+  knob: CurveKnob;
 };
 
-type RequirementResult = {
-  status: ClaimStatus;
-  summary: string;
-  runs: number;
-  /** The failing run or else a passing one, for `kvorum run` and the player. */
-  script: string;
-  /** The line, from 1, whose assertion fails. There is none if the violation is a measurement. */
-  failing_line: number | null;
-  /** The key that the story follows. */
-  key: string;
-  steps: Array<RequirementStep>;
+type CompareRequest = {
+  fault?: string;
+  seed?: number;
+  /** R and W of the leaderless cluster. */
+  read?: number;
+  write?: number;
+  /** The read consistency of the Raft cluster: `strong` or `eventual`. */
+  consistency?: string;
+  /** The number of replicas that the primary waits for. */
+  wait?: number;
 };
 
-/** The progress log stores a counterexample in this form, so a new field needs a default. */
-type GoalResult = {
-  id: string;
-  text: string;
-  /** Whether this challenge introduces the goal. */
-  is_new: boolean;
-  status: "met" | "missed" | "unknown";
-  /** What the run showed. */
-  detail: string;
-  /** The result of the search, if the goal is a claim. */
-  finding: ClaimReply["finding"] | null;
-  /** The run inside the store, in a main challenge. */
-  run: RequirementResult | null;
-};
-
-/** What a learner should remember about a part. */
-type PartNote = {
+type ComparedMetrics = {
   name: string;
-  title: string;
-  /** What happens without it. */
-  failure: string;
-  purpose: string;
-  price: string;
-  /** The lesson step that teaches it. */
-  href: string;
-};
-
-type TraceStep = {
-  id: string;
-  text: string;
-};
-
-type GradedTrace = {
-  title: string;
-  is_right: boolean;
-  explanation: string;
-  steps: Array<TraceStep>;
-};
-
-type GradedExplanation = {
-  part: PartNote;
-  is_right: boolean;
-  /** Says which part a wrongly chosen failure belongs to. */
-  correction: string;
-};
-
-type DrillResult = {
-  /** Whether the store meets every goal. Only the runs decide this. */
-  is_passed: boolean;
-  /** Whether only the stories have run, so that the search can still refute a goal that is met. */
-  is_provisional: boolean;
-  headline: string;
-  scores: string;
-  goals: Array<GoalResult>;
-  /** The model's design, and the main choice behind it. */
-  model: string;
-  decision: string;
-  /** The model's parts that the learner drew, and those that their store needed but lacked. */
-  recalled: Array<PartNote>;
-  forgotten: Array<PartNote>;
-  /** The learner's parts that the model doesn't have. */
-  extra: Array<PartNote>;
-  traces: Array<GradedTrace>;
-  explanations: Array<GradedExplanation>;
-};
-
-/** The kind that a box was given, and why. */
-type BoxGuess = {
-  id: string;
-  label: string;
-  /** The name of a preset. */
-  kind: string;
-  /** A clause that can follow "because". */
-  reason: string;
-  confident: boolean;
-};
-
-type ImportProblem = {
-  message: string;
-  box: string | null;
-};
-
-/** One of the diagrams in a file. */
-type DiagramChoice = {
-  title: string;
-  /** The names of its connected boxes. */
-  boxes: Array<string>;
-};
-
-/** An import, as its JSON has it. */
-type ImportedDrawing = {
-  format: string;
-  /** The design file. */
-  text: string;
-  guesses: Array<BoxGuess>;
-  remarks: Array<string>;
-  problem: ImportProblem | null;
-  diagrams: Array<DiagramChoice>;
-  /** The position of the imported diagram. */
-  diagram: number;
-  /** This is always empty. It remains for programs that read it. */
-  figures: Array<string>;
-};
-
-/** A provisional pass whose search is unfinished, or has a refutation that the learner hasn't seen. */
-type OpenSearch = {
-  /** The item and the time of the attempt, which identify it. */
-  item: string;
-  at_ms: number;
-  /** The ID of the challenge. A drill has none. */
-  challenge: string | null;
-  title: string;
-  /** The design, and the IDs of the goals to search. */
-  text: string;
-  goals: Array<string>;
-  /** The goal that the search has refuted, and the sentences that tell the learner. */
-  unmet: GoalResult | null;
-  message: string | null;
-  /** The page and the command that lead back. */
-  href: string;
-};
-
-/** The state of one attempt at a puzzle. */
-type PuzzleRequest = {
-  id: string;
-  /** The moves so far, such as "cut A". */
-  moves?: Array<string>;
-  /** Whether to play one more move of a solution. */
-  wants_hint?: boolean;
-  /** The number of earlier hints. */
-  hints?: number;
-  /** The nodes that answer a pointing question. */
-  picked?: Array<string> | null;
-};
-
-type PuzzleStatus = "open" | "won" | "missed";
-
-/** A move, and what came of it. */
-type PlayedMove = {
-  /** The move in a few words. */
-  label: string;
-  /** What the client got, if it sent a request. */
-  reply: string | null;
-  /** What happened and why, or why the move is impossible. */
-  caption: string;
-  /** An impossible move changes nothing. */
-  is_impossible: boolean;
-  /** The key of the latest request. */
-  key: string;
-  /** The move's lines in the script, starting at 1. */
-  first_line: number;
-  last_line: number;
-  /** The numbers of the nodes that still store hints, all of which have expired. */
-  expired_hints: Array<number>;
-};
-
-/** A script, and the moves that its lines play. */
-type ExperimentRun = {
   script: string;
-  moves: Array<PlayedMove>;
+  /** The p50 and the p99 of the acknowledged writes. */
+  latency_ms: [number, number] | null;
+  unavailable_ms: [number, number];
+  failed: number;
+  stale: number;
+  lost: number;
 };
 
-/** A run on a puzzle's store. */
-type PuzzleRun = {
-  /** The names of the nodes, starting with n1. */
-  node_names: Array<string>;
-  run: ExperimentRun;
-};
+type ControlValue = string | number;
 
-/** What a move does. */
-type MoveKind = "put" | "get" | "delete" | "edit" | "cut" | "link" | "zone" | "heal" | "crash" | "restart" | "wipe" | "skew" | "wait" | "day" | "join" | "load";
-
-/** A kind of move that the puzzle allows. */
-type MoveOffer = {
-  kind: MoveKind;
+/** An input of the page. It has either a list of values with their labels, or a maximum. */
+type CompareControl = {
+  name: string;
   label: string;
+  value: ControlValue;
+  choices?: Array<[ControlValue, ControlValue]>;
+  most?: number;
+};
+
+type CompareReply = {
+  html: string;
+  runs: Array<ComparedMetrics>;
+  controls: Array<CompareControl>;
+};
+
+/** Asks for the output of one step of a script. */
+type ScriptQuery = {
+  /** The whole script. */
+  script: string;
+  /** The step's label. */
+  label: string;
+};
+
+/** What a prediction is graded against. */
+type StepOutput = {
+  printed: string;
+  /** The step's measurement, with its unit. */
+  figure: [number, string] | null;
+};
+
+type PageAnswerRequest = {
+  id: string;
+  answer: string;
+  hints?: number | null;
+  elapsed_ms?: number | null;
+};
+
+/** A partial score for an answer that has several parts. */
+type PartialCredit = {
+  /** The number of correct parts. */
+  hit: number;
+  /** The total number of parts. */
+  of: number;
+};
+
+/** Feedback on one part of an answer. */
+type VerdictNote = {
+  /** The part that the feedback refers to, such as an option's text or a key point. */
   about: string;
-  has_node: boolean;
-  /** The moves of this kind that are possible now. */
-  possible: Array<string>;
+  /** Whether the learner got this part right. */
+  right: boolean;
+  /** The feedback text. */
+  text: string;
 };
 
-/** The winning moves on a store that has the fix. */
-type PuzzleFix = {
-  played: PuzzleRun;
-  /** The index of the first move that goes differently. */
-  changed: number | null;
-  /** What the fix changes. */
-  sentence: string;
-  stops_the_moves: boolean;
-};
-
-/** Everything that the page or the terminal shows of a puzzle. */
-type PuzzleView = {
+/** A misconception, with the reason that it is tempting and its correction. */
+type Misconception = {
+  /** The misconception's id, in kebab case. */
   id: string;
-  title: string;
-  ask: string;
-  /** How the store is configured. */
-  setup: string;
-  status: PuzzleStatus;
-  /** The moves that were played, to send with the next request. */
-  moves: Array<string>;
-  moves_max: number;
+  /** A one-line statement of the misconception, in the words of someone who believes it. */
+  name: string;
+  /** The reason that people believe the misconception. */
+  tempting: string;
+  /** The correction. */
+  truth: string;
+  /** A link to the lesson that covers the misconception, as `NN-name` or `NN-name#heading`. */
+  where: string;
+};
+
+/** The verdict for an answer that has been saved. */
+type RecordedVerdict = {
+  /** The id of the saved attempt, to pass to [`save_self_assessment()`] or [`regrade_as_correct()`]. */
+  attempt: number;
+  /** Whether the answer counts as correct. */
+  right: boolean;
+  /** Whether the answer was accepted only because it is an estimate within a factor of two. */
+  by_magnitude: boolean;
+  /** Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::grade_self_assessment`]. Until then, it isn't right, and `notes` lists the key points with none ticked. */
+  is_proposed: boolean;
+  /** The partial score, for an answer that has several parts. */
+  partial: PartialCredit | null;
+  /** The learner's answer as text, in the form that the progress database stores. */
+  answer: string;
+  /** The correct answer as text. */
+  key: string;
+  /** The worked calculation for a numeric answer, using this variant's values. */
+  way: string | null;
+  /** The feedback on each part of the answer. */
+  notes: Array<VerdictNote>;
+  /** The misconceptions that the answer reveals. */
+  misconceptions: Array<Misconception>;
+  /** The explanation of the correct answer. */
+  explanation: string;
+  /** A model answer to say aloud in an interview. */
+  interview: string;
+  /** The citation for the facts in the question. */
+  source: string;
+  /** The lesson number, starting at 1. */
+  lesson: number;
+  /** A link to the lesson section that covers this topic. */
+  anchor: string;
+};
+
+/** Without `id` and `had`, the answer counts as correct. */
+type PageMarkRequest = {
+  attempt: number;
+  id?: string | null;
+  /** The 1-based numbers of the key points that the answer had. */
+  had?: Array<number> | null;
+};
+
+/** The complete result of grading one answer. A terminal or web page can display it without access to the question. */
+type AnswerVerdict = {
+  /** Whether the answer counts as correct. */
+  right: boolean;
+  /** Whether the answer was accepted only because it is an estimate within a factor of two. */
+  by_magnitude: boolean;
+  /** Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::grade_self_assessment`]. Until then, it isn't right, and `notes` lists the key points with none ticked. */
+  is_proposed: boolean;
+  /** The partial score, for an answer that has several parts. */
+  partial: PartialCredit | null;
+  /** The learner's answer as text, in the form that the progress database stores. */
+  answer: string;
+  /** The correct answer as text. */
+  key: string;
+  /** The worked calculation for a numeric answer, using this variant's values. */
+  way: string | null;
+  /** The feedback on each part of the answer. */
+  notes: Array<VerdictNote>;
+  /** The misconceptions that the answer reveals. */
+  misconceptions: Array<Misconception>;
+  /** The explanation of the correct answer. */
+  explanation: string;
+  /** A model answer to say aloud in an interview. */
+  interview: string;
+  /** The citation for the facts in the question. */
+  source: string;
+  /** The lesson number, starting at 1. */
+  lesson: number;
+  /** A link to the lesson section that covers this topic. */
+  anchor: string;
+};
+
+/** Identifies the opening or the closing question of a lesson's poll. */
+type PollRound = "opening" | "closing";
+
+type VoteRequest = {
+  lesson: number;
+  vote: PollRound;
+  /** 1 or 2. */
+  side: number;
+  elapsed_ms?: number | null;
+};
+
+/** One of the two options of a poll question. */
+type PollSide = {
+  /** The text of the option. */
+  text: string;
+  /** Whether this option is correct. */
+  holds: boolean;
+};
+
+type VoteReply = {
+  chosen: string;
+  /** The reader's opening vote, if this is the closing one. */
+  opening: PollSide | null;
+};
+
+type PredictRequest = {
+  lab: string;
+  step: string;
+  prediction: string;
+  hints?: number | null;
+  elapsed_ms?: number | null;
+};
+
+type GradedPrediction = {
+  prediction: string;
+  right: boolean;
+  attempt: number;
+  printed: string;
+  /** How far off a number may be, if the output has one. */
+  tolerance: string | null;
+  feedback: string | null;
+  misconception: Misconception | null;
+};
+
+type RecallRequest = {
+  labs: Array<string>;
+  questions?: Array<string> | null;
+};
+
+/** A saved answer with its current grade. */
+type RecalledAnswer = {
+  /** The id of the saved attempt, to pass to [`save_self_assessment()`] or [`regrade_as_correct()`]. */
+  attempt: number;
+  /** Whether the answer counts as correct. */
+  right: boolean;
+  /** Whether the answer was accepted only because it is an estimate within a factor of two. */
+  by_magnitude: boolean;
+  /** Whether this is a short answer that the learner has yet to grade with [`crate::DrawnQuestion::grade_self_assessment`]. Until then, it isn't right, and `notes` lists the key points with none ticked. */
+  is_proposed: boolean;
+  /** The partial score, for an answer that has several parts. */
+  partial: PartialCredit | null;
+  /** The learner's answer as text, in the form that the progress database stores. */
+  answer: string;
+  /** The correct answer as text. */
+  key: string;
+  /** The worked calculation for a numeric answer, using this variant's values. */
+  way: string | null;
+  /** The feedback on each part of the answer. */
+  notes: Array<VerdictNote>;
+  /** The misconceptions that the answer reveals. */
+  misconceptions: Array<Misconception>;
+  /** The explanation of the correct answer. */
+  explanation: string;
+  /** A model answer to say aloud in an interview. */
+  interview: string;
+  /** The citation for the facts in the question. */
+  source: string;
+  /** The lesson number, starting at 1. */
+  lesson: number;
+  /** A link to the lesson section that covers this topic. */
+  anchor: string;
+  /** The answer as [`DrawnQuestion::parse`] accepts it, such as `1 3`. */
+  line: string;
+  /** The number of hints used. */
   hints: number;
-  played: PuzzleRun;
-  offers: Array<MoveOffer>;
-  /** The nodes that a pointing question offers. A puzzle with moves has none. */
-  choices: Array<string>;
-  /** Why the last move was impossible, what a hint did, or the grade of a pointing question. */
-  message: string;
-  fix: PuzzleFix | null;
-  /** The sentence for the interview, once the puzzle is over. */
-  say: string | null;
+  /** Whether the answer counts as correct only because the learner said so. */
+  is_regraded: boolean;
 };
 
-/** The current version of a saved design. */
-type SavedDesign = {
-  /** The design's name, which no other design has. */
-  name: string;
-  /** The text that was saved. */
-  text: string;
-  /** Identifies this version, for [`SaveMode::Edit`]. */
-  version: string;
-  /** The time of the latest change, in milliseconds since the Unix epoch. */
-  saved_ms: number;
+type RecallReply = Record<string, GradedPrediction> & {
+  /** The saved answers by ID, if the request lists `questions`. */
+  questions?: Record<string, RecalledAnswer>;
 };
 
-/** How well the learner knows a part. A drill asks in this order. */
-type PartStanding = "missed" | "untested" | "due" | "known";
-
-type SheetPart = {
-  name: string;
-  title: string;
-  /** What happens without it. */
-  failure: string;
-  purpose: string;
-  price: string;
-  /** The lesson step that teaches it. */
-  href: string;
-  recall: PartStanding;
-  explain: PartStanding;
+type LessonMarkRequest = {
+  lesson: number;
 };
 
-type StoreSheet = {
-  title: string;
-  /** The design, and the ID of its store. */
-  text: string;
-  store: string;
-  parts: Array<SheetPart>;
-  /** The steps of each request. */
-  write: Array<string>;
-  read: Array<string>;
+type MarkedLessons = {
+  finished: Array<number>;
 };
 
 /** What the path shows for a unit. */
@@ -522,6 +713,1347 @@ type StudyPath = {
   next: PathTask;
   today: Array<PathTask>;
   ahead: Array<PathDay>;
+};
+
+/** One kind of work in the plan. */
+type CoursePart = {
+  /** What is counted, such as `units done`. */
+  name: string;
+  /** The number done, which is at most `total`. */
+  done: number;
+  /** The number that completes this part. */
+  total: number;
+  /** This part's approximate percentage of the time. */
+  weight: number;
+};
+
+type PlanCompletion = {
+  percent: number;
+  percent_today: number;
+  parts: Array<CoursePart>;
+  is_of_plan: boolean;
+};
+
+/** An expected exam score from 0 to 1, with its 90% interval. */
+type Readiness = {
+  /** The expected fraction of correct answers. */
+  share: number;
+  /** The lower bound of the 90% interval. */
+  low: number;
+  /** The upper bound of the 90% interval. */
+  high: number;
+};
+
+type PlannedInterview = {
+  date: string | null;
+  text: string;
+  days: number;
+};
+
+/** The kind of a study activity. */
+type StudyKind = "placement" | "reading" | "questions" | "review" | "exercise" | "speaking" | "exam" | "sheet" | "model_answer" | "drill" | "interview";
+
+/** The released form of a task. */
+type LinkedBlock = {
+  /** The kind of activity. */
+  work: StudyKind;
+  /** The lesson number, if the activity is about a single lesson. */
+  lesson: number | null;
+  /** The number of questions, or 0 if the activity has none. */
+  count: number;
+  /** The planned duration, in minutes. */
+  minutes: number;
+  /** A description of the activity. */
+  what: string;
+  /** The reason that the activity is scheduled. */
+  why: string;
+  /** The command that starts the activity. */
+  command: string;
+  /** Whether today's saved answers show that the activity is complete. */
+  is_done: boolean;
+  activity: string;
+  /** The page that starts it. */
+  href: string;
+};
+
+/** A summary of the plan for one upcoming day. */
+type DayAhead = {
+  /** The date, such as `Tue 22 Dec`. */
+  day: string;
+  /** A short description of each activity. */
+  work: Array<string>;
+};
+
+type SummaryLesson = {
+  lesson: number;
+  title: string | null;
+  href: string;
+  is_finished: boolean;
+};
+
+/** The plan's completion, the interview date, today's plan and the finished lessons. */
+type StudySummary = {
+  is_new: boolean;
+  needs_placement: boolean;
+  completion: PlanCompletion;
+  answers: number;
+  due: number;
+  streak_days: number;
+  readiness: Readiness;
+  measured: number;
+  today: string;
+  minutes: number;
+  coding_round: boolean;
+  project: boolean;
+  staff_level: boolean;
+  level: string;
+  short: boolean;
+  interview: PlannedInterview | null;
+  past_interview: string | null;
+  blocks: Array<LinkedBlock>;
+  ahead: Array<DayAhead>;
+  is_day_done: boolean;
+  next: LinkedBlock;
+  finished: Array<number>;
+  lessons: Array<SummaryLesson>;
+};
+
+type ProgressLesson = {
+  /** The lesson number. */
+  lesson: number;
+  /** The lesson's title. */
+  title: string;
+  href: string;
+  is_finished: boolean;
+  /** The learner's expected score right now on unseen exam questions about this lesson. */
+  readiness: Readiness;
+  /** The number of questions that are due for review. */
+  due: number;
+  /** The number of practice questions in the lesson, which excludes exam questions. */
+  questions: number;
+  /** The number of practice questions answered at least once. */
+  seen: number;
+  /** The number of practice questions whose latest answer was correct. */
+  known: number;
+  /** The total number of quiz answers, including repeats. */
+  asked: number;
+  /** The total number of correct quiz answers. */
+  right: number;
+  /** The number of exercises attempted. */
+  exercises_tried: number;
+  /** The number of exercises passed. */
+  exercises_passed: number;
+  /** The time spent on the lesson's exercises, in minutes. */
+  exercise_minutes: number;
+  /** The time of the latest answer or exercise check, in milliseconds since the Unix epoch. */
+  last_ms: number | null;
+  forecast: number | null;
+  practice_href: string;
+};
+
+/** What the learner has done in all, besides answering questions. */
+type StudyTotals = {
+  /** The number of different challenges passed. */
+  challenges: number;
+  /** The number of stores drawn from memory. */
+  drawings: number;
+  /** The number of mock interviews finished, including the short ones about one phase. */
+  interviews: number;
+};
+
+type ProgressForecast = {
+  now: number;
+  without_study: number;
+  with_plan: number;
+  days: number;
+};
+
+type HistoryDay = {
+  date: string | null;
+  answers: number;
+  right: number;
+  challenges: number;
+  drawings: number;
+};
+
+/** A value with the link to the section that explains it. */
+type SectionLinked<T> = T & {
+  href: string;
+  heading: string | null;
+};
+
+/** A misconception, or a request whose steps the learner got wrong in the latest drill. */
+type WeakTopic = {
+  /** The misconception's id. */
+  id: string;
+  /** A one-line statement of the misconception. */
+  name: string;
+  /** The correction. */
+  truth: string;
+  /** A link to the lesson section that covers the misconception. */
+  anchor: string;
+  /** The number of items whose latest answer reveals the misconception. */
+  open: number;
+  /** The total number of answers that have revealed the misconception. */
+  shown: number;
+  /** Whether the name states a wrong belief, rather than naming a topic. */
+  is_misconception: boolean;
+};
+
+/** One calibration bucket, which compares predicted and actual results. Each bucket covers 20 percentage points of predicted probability. */
+type Calibration = {
+  /** The mean predicted probability of a correct answer, from 0 to 1. */
+  foretold: number;
+  /** The fraction of the answers that were actually correct. */
+  right: number;
+  /** The number of answers in this bucket. */
+  answers: number;
+};
+
+/** The scores that one source gave an interview. */
+type SourceMarks = {
+  /** The source in words, such as `self-assessed`. Version 0.1.0 stored none. */
+  label: string;
+  /** Each rubric dimension's ID and latest score. */
+  marks: Array<[string, number]>;
+};
+
+type ProgressInterview = {
+  begun_ms: number;
+  scenario: string;
+  /** Each dimension's latest score, whoever gave it. */
+  marks: Array<[string, number]>;
+  sources: Array<SourceMarks>;
+};
+
+type ProgressReply = {
+  is_new: boolean;
+  needs_placement: boolean;
+  completion: PlanCompletion;
+  answers: number;
+  due: number;
+  streak_days: number;
+  readiness: Readiness;
+  measured: number;
+  today: string;
+  minutes: number;
+  coding_round: boolean;
+  project: boolean;
+  staff_level: boolean;
+  level: string;
+  short: boolean;
+  interview: PlannedInterview | null;
+  past_interview: string | null;
+  blocks: Array<LinkedBlock>;
+  ahead: Array<DayAhead>;
+  is_day_done: boolean;
+  next: LinkedBlock;
+  finished: Array<number>;
+  /** These rows replace those of the summary. */
+  lessons: Array<ProgressLesson>;
+  /** Whether the learner has built a store, in a challenge or a drill. */
+  has_store: boolean;
+  /** The number of units on which the learner is ready. */
+  ready: number;
+  unit_count: number;
+  totals: StudyTotals;
+  forecast: ProgressForecast;
+  history: Array<HistoryDay>;
+  weak: Array<SectionLinked<WeakTopic>>;
+  calibration: Array<Calibration>;
+  interviews: Array<ProgressInterview>;
+};
+
+/** The settings to change. */
+type PlanRequest = {
+  /** The interview's date. Null clears it. */
+  date?: string | null;
+  minutes?: number | null;
+  /** `mid`, `senior` or `staff`. */
+  level?: string | null;
+  short?: boolean | null;
+  coding_round?: boolean | null;
+  project?: boolean | null;
+  staff_level?: boolean | null;
+  /** The ID of a task to put off until tomorrow. */
+  put_off?: string | null;
+};
+
+/** What to mark as read. */
+type ReadMarkRequest = {
+  lesson?: number | null;
+  /** `overview`, `sheet`, `essentials`, `model-answer` or `deep-dive`. Without it, the whole lesson is marked. */
+  task?: string | null;
+  /** The deep dive's name. */
+  section?: string | null;
+};
+
+type FinishedLessons = {
+  finished: Array<number>;
+};
+
+type RoundMode = "practice" | "review" | "exam" | "placement" | "unit";
+
+/** A question that the session has asked. `right` is `None` if it was skipped. A unit needs only the ID. */
+type RoundEntry = string | {
+  id: string;
+  right?: boolean | null;
+};
+
+type NextRequest = {
+  mode?: RoundMode;
+  lesson?: number | null;
+  seed?: number | null;
+  asked?: Array<RoundEntry>;
+  unit?: string | null;
+  /** One of the unit's questions, to ask between its steps. */
+  question?: string | null;
+};
+
+/** A question without its hint and its answer key. */
+type QuizQuestion = {
+  id: string;
+  revision: string;
+  seed: number;
+  lesson: number;
+  lesson_title: string | null;
+  kind: string;
+  difficulty: number;
+  tags: Array<string>;
+  stem: string;
+  script: string | null;
+  options: Array<string>;
+  unit: string | null;
+  input: string;
+  accepts: string;
+};
+
+type PlacementStart = {
+  lesson: number;
+  title: string;
+  href: string;
+};
+
+type PlacementResult = {
+  /** The lessons, and the titles of the units, that are done. */
+  known: Array<number>;
+  units: Array<string>;
+  start: PlacementStart | null;
+};
+
+/** The next question of a session or a unit. There is none at the end. */
+type ReviewStep = {
+  seed: number;
+  number: number;
+  of: number;
+  question: QuizQuestion | null;
+  reason: string | null;
+  /** In a unit: its status, and the number of units on which the learner is ready. */
+  status?: UnitStatus;
+  ready?: number;
+  /** In the placement test: the lowest number of questions, and the result at the end. */
+  at_least?: number;
+  placed?: PlacementResult;
+};
+
+type HintRequest = {
+  id: string;
+  seed: number;
+};
+
+type QuestionHint = {
+  hint: string;
+};
+
+type GradeRequest = {
+  id: string;
+  seed: number;
+  /** `null` means "I don't know". The field itself is required, so that a typo in its name saves nothing. */
+  answer: string | null;
+  hints?: number;
+  elapsed_ms?: number;
+};
+
+type RegradeRequest = {
+  attempt: number;
+  had?: Array<number> | null;
+};
+
+type RegradeReply = ({
+  attempt: number;
+  right: boolean;
+} & { anchor?: undefined; answer?: undefined; by_magnitude?: undefined; explanation?: undefined; heading?: undefined; href?: undefined; interview?: undefined; is_proposed?: undefined; key?: undefined; lesson?: undefined; misconceptions?: undefined; notes?: undefined; partial?: undefined; source?: undefined; way?: undefined }) | SectionLinked<RecordedVerdict>;
+
+type PromptsRequest = {
+  lesson?: number | null;
+  count?: number | null;
+};
+
+/** A question to answer aloud. */
+type Prompt = {
+  /** The prompt's permanent id, which saved answers refer to. */
+  id: string;
+  /** A hash that changes whenever the question or its key points are edited. */
+  revision: string;
+  /** The lesson number, starting at 1. */
+  lesson: number;
+  /** The question, as an interviewer would ask it. */
+  ask: string;
+  /** The three to five key points of a strong answer. */
+  points: Array<string>;
+  /** An example of a weak answer. */
+  weak: string;
+  /** A link to the lesson section that covers this topic. */
+  anchor: string;
+};
+
+type SpeakingPrompt = SectionLinked<Prompt> & {
+  lesson_title: string | null;
+  reason: string;
+};
+
+type SpeakingSession = {
+  /** The time for one answer. */
+  seconds: number;
+  prompts: Array<SpeakingPrompt>;
+};
+
+type SpokenRequest = {
+  id: string;
+  /** The 1-based numbers of the key points that the learner made. */
+  had: Array<number>;
+  elapsed_ms?: number;
+};
+
+/** The learner's own score for a spoken answer. */
+type SpokenMark = "again" | "hard" | "good";
+
+type SpokenScore = {
+  mark: SpokenMark;
+  hit: number;
+  of: number;
+  /** The number of days until the prompt is due again. */
+  due_days: number;
+};
+
+type ResetRequest = {
+  /** The lesson to reset. It must be null to reset the whole course. */
+  lesson?: number | null;
+  at_ms?: number | null;
+  work?: Record<string, unknown> | null;
+};
+
+type ExportRequest = {
+  /** Whether to export the plan as a calendar file, with links to `home`. */
+  calendar?: boolean | null;
+  home?: string | null;
+  /** The learner's items, which only the static site sends. */
+  work?: Record<string, unknown> | null;
+  /** The reset that this export is the backup for. */
+  before_reset?: ResetRequest | null;
+};
+
+/** The text of `kvorum progress export`. */
+type ProgressExport = {
+  text: string;
+  lines: number;
+  /** The counts of the work in it. */
+  summary: string | null;
+  /** The reasons for any work that it lacks. */
+  omitted: Array<string>;
+  /** The names of the learner's things that an export can't have. */
+  left_out: Array<string>;
+  /** The items that the static site has to store. */
+  changes?: Record<string, unknown>;
+};
+
+type ExportReply = ProgressExport | ({
+  text: string;
+} & { changes?: undefined; left_out?: undefined; lines?: undefined; omitted?: undefined; summary?: undefined });
+
+type ProgressImportRequest = {
+  text: string;
+  /** Whether to import the valid lines of a damaged file. */
+  skip_bad?: boolean | null;
+  /** The learner's items, which only the static site sends. */
+  work?: Record<string, unknown> | null;
+};
+
+/** A line of an export that can't be imported. */
+type BadExportLine = {
+  /** The line's number, starting at 1. */
+  line: number;
+  /** A description of the problem, which starts with the line's number. */
+  error: string;
+};
+
+type ProgressImportReply = {
+  /** The number of answers added. */
+  answers: number;
+  /** The number of answers skipped because they were already in the database. */
+  known: number;
+  /** The number of plans and resets added. */
+  marks: number;
+  /** The lessons whose reset was undone by the import, so that their earlier answers count again. */
+  restored: Array<number>;
+  /** Sentences about the learner's work. */
+  notes: Array<string>;
+  is_cut: boolean;
+  /** The number of designs that changed. */
+  designs: number;
+  is_imported: boolean;
+  /** The number of lines that can't be imported, and the first of them. */
+  bad_count: number;
+  bad: Array<BadExportLine>;
+  /** The items that the static site has to store. */
+  changes?: Record<string, unknown>;
+};
+
+type ResetReply = {
+  removed: string | null;
+  /** The items that the static site has to store. */
+  changes: Record<string, unknown>;
+};
+
+/** The current version of a saved design. */
+type SavedDesign = {
+  /** The design's name, which no other design has. */
+  name: string;
+  /** The text that was saved. */
+  text: string;
+  /** Identifies this version, for [`SaveMode::Edit`]. */
+  version: string;
+  /** The time of the latest change, in milliseconds since the Unix epoch. */
+  saved_ms: number;
+};
+
+type SavedDesigns = {
+  /** The most recent one is first. */
+  designs: Array<SavedDesign>;
+};
+
+type SaveRequest = {
+  name: string;
+  text: string;
+  version?: string | null;
+  is_new?: boolean;
+};
+
+type ChangedDesign = {
+  design: SavedDesign;
+  designs: Array<SavedDesign>;
+};
+
+type RenameRequest = {
+  name: string;
+  to: string;
+};
+
+type DeleteRequest = {
+  name: string;
+};
+
+/** The learner's progress in one challenge. */
+type ChallengeState = {
+  /** Whether any attempt has passed, other than in the sitting in which the solution was shown. */
+  is_passed: boolean;
+  /** Whether the solution was shown, and the learner hasn't passed without it yet. */
+  is_seen: boolean;
+  /** Whether it is time to retry a seen challenge, or to review a system challenge. The drill reviews the others. */
+  is_due: boolean;
+  /** The round to offer next, which follows the highest one that was passed. */
+  round: number;
+  /** The number of attempts. */
+  attempts: number;
+  /** The time of the latest pass, in milliseconds since the Unix epoch. */
+  passed_ms: number | null;
+  /** The summary of the latest pass of round 0. A review has other numbers, so its design isn't carried forward. */
+  summary: string;
+};
+
+type AttemptedChallenges = {
+  challenges: Record<string, ChallengeState>;
+};
+
+/** One check of a design against a challenge's goal. */
+type ChallengeAttempt = {
+  /** The challenge's id. */
+  id: string;
+  /** The challenge's lesson. Resetting the lesson also resets the challenge. */
+  lesson: number;
+  /** Whether the design met the goal. */
+  passed: boolean;
+  /** Which numbers the challenge had: 0 the first time, and 1 or more in a review. */
+  round?: number;
+  /** The number of hints that the learner has seen. */
+  hints?: number;
+  /** The time since the challenge was opened, in milliseconds. */
+  elapsed_ms?: number;
+  /** What to remember about the design. It is truncated like any other answer. */
+  summary?: string;
+};
+
+type ChallengeStatus = "new" | "begun" | "seen" | "passed" | "due";
+
+/** The part of the course's story that a challenge belongs to. */
+type ChallengeTrack = "trunk" | "leaderless" | "leader" | "next";
+
+/** What the study plan needs to know about a challenge. */
+type ChallengeOutline = {
+  /** The name in commands and addresses. */
+  id: string;
+  /** What happens to the design. */
+  title: string;
+  /** The lesson to read first, starting at 1. */
+  lesson: number;
+  /** The part of the story. */
+  track: ChallengeTrack;
+  /** The challenge whose design this one continues. A learner who skipped it gets a starting design. */
+  after: string | null;
+};
+
+/** The store that a challenge adds to. */
+type StoreBranch = "trunk" | "leaderless" | "leader" | "cache";
+
+/** One of the three stores, as far as the learner has built it. */
+type BuiltStore = {
+  branch: StoreBranch;
+  title: string;
+  /** The learner's latest design, and the course's finished one. */
+  text: string;
+  model: string;
+  /** The numbers of passed challenges and of all challenges, including the trunk's. */
+  done: number;
+  total: number;
+  /** The challenge that `text` passed. */
+  last: string | null;
+};
+
+type ChallengeList = {
+  statuses: Record<string, ChallengeStatus>;
+  next: ChallengeOutline | null;
+  branch: StoreBranch | null;
+  stores: Array<BuiltStore>;
+  /** For each of those stores, the ID of the challenge that adds each part, by the part's name. */
+  origins: Array<Record<string, string>>;
+};
+
+type ChallengeOpenRequest = {
+  id: string;
+  review?: boolean;
+};
+
+type LessonLink = {
+  lesson: number;
+  title: string | null;
+  href: string;
+};
+
+type ChallengeOffer = {
+  /** The kinds of box that the learner may add. */
+  kinds: Array<string>;
+  /** The allowed values of each setting, by its owner and its name. The owner is a behavior such as `store`, or `arrow`, `table` or `regions`. An empty list allows every value. */
+  settings: Record<string, Record<string, Array<string>>>;
+};
+
+/** A goal before any run. */
+type ListedGoal = {
+  id: string;
+  text: string;
+  is_new: boolean;
+};
+
+type TrayPart = {
+  name: string;
+  title: string;
+};
+
+type DesignOrigin = "start" | "carried" | "solved" | "refuted";
+
+/** The design that a challenge opens with. */
+type OpeningDesign = {
+  text: string;
+  origin: DesignOrigin;
+  /** Sentences that say how it differs from what the learner built. */
+  changes: Array<string>;
+};
+
+type OpenedChallenge = {
+  id: string;
+  title: string;
+  /** 0 the first time, and from 1 for the reviews. */
+  round: number;
+  lesson: LessonLink;
+  track: ChallengeTrack;
+  after: ChallengeOutline | null;
+  next: ChallengeOutline | null;
+  story: string;
+  goals: Array<string>;
+  offer: ChallengeOffer;
+  branch: StoreBranch | null;
+  /** The ID of the store's box. A system challenge has none. */
+  store: string | null;
+  /** The question, or what prevents the failure if it `is_already_met`. */
+  ask: string;
+  requirements: Array<ListedGoal>;
+  given_up: Array<string>;
+  tray: Array<TrayPart>;
+  is_already_met: boolean;
+  /** The design whose failure to play. */
+  failing: string;
+  hint_count: number;
+  design: OpeningDesign;
+  start: string;
+  /** Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new. */
+  new_settings: Array<string>;
+  fork: unknown;
+  hints: Array<string>;
+  solution: string;
+};
+
+/** The question that a challenge has asked. Callers only store it and send it back. */
+type PendingQuestion = {
+  challenge?: string;
+  question?: string;
+  /** The names of the parts that are nearest to an unreadable answer, which follow the question's own choices. */
+  nearest?: Array<string>;
+  /** The answer that the question confirms. */
+  answer?: string;
+  /** The question that was open when the learner gave that answer. */
+  earlier?: PendingQuestion | null;
+  /** Whether the learner needed the challenge's own choices to get here. */
+  is_prompted?: boolean;
+};
+
+/** A call about the design that the learner is working on. */
+type ChallengeRequest = {
+  id: string;
+  round?: number;
+  text: string;
+  /** The learner's answer. */
+  words?: string;
+  /** The open question, as the previous reply returned it. */
+  pending?: PendingQuestion | null;
+  /** Whether to apply the model answer, in place of any words. */
+  wants_model?: boolean;
+};
+
+/** The help that a learner can choose instead of answering. */
+type HelpRequest = "hint" | "teach";
+
+type ChallengeAnswer = {
+  /** The design after the answer. */
+  text: string;
+  is_changed: boolean;
+  /** What changed, or why nothing did. */
+  message: string;
+  /** The names of the parts that the learner may have meant. */
+  suggestions: Array<string>;
+  /** The choices for the question that the message ends with, if it does. */
+  choices: Array<string>;
+  pending: PendingQuestion | null;
+  /** The help that the learner chose, in which case nothing changes. */
+  wants_help: HelpRequest | null;
+  /** Whether the words picked a change that Kvorum had suggested, which counts as a hint. */
+  is_picked: boolean;
+  /** The model answer, if the request `wants_model`. */
+  words?: string;
+};
+
+type ChallengeHints = {
+  hints: Array<string>;
+};
+
+type ChallengePrediction = {
+  question: unknown | null;
+};
+
+type ChallengeSolution = {
+  text: string;
+};
+
+type ChallengeCheckRequest = {
+  id: string;
+  round: number;
+  text: string;
+  /** Whether this is the run that shows the opening design, which isn't the learner's attempt. */
+  is_preview?: boolean;
+  /** Whether to run only the short sweep. */
+  provisional?: boolean;
+  /** Whether a store passes by its stories alone, until the page's search refutes it. */
+  defers_search?: boolean;
+  hints?: number;
+  elapsed_ms?: number;
+  /** The options that a released program chose in the question before the run. */
+  guess?: Array<string> | null;
+};
+
+/** A few words on one thing in the picture. */
+type StepBadge = {
+  /** `client`, a node such as `n4`, or a section of the node that the picture looks inside, such as `sstables`. */
+  place: string;
+  text: string;
+  /** `good`, `bad` or `neutral`. */
+  tone: string;
+  /** How many of the place's items it is about, such as the files that a read searched. */
+  count: number | null;
+};
+
+/** A measured value, which has to stay within a limit. */
+type StepGauge = {
+  title: string;
+  value: number;
+  limit: number;
+  unit: string;
+  /** The value with its unit. */
+  text: string;
+};
+
+type RequirementStep = {
+  /** The step's lines in the script, counted from 1. */
+  first_line: number;
+  last_line: number;
+  /** `step`, `fault` or `violation`. */
+  kind: string;
+  caption: string;
+  /** The node to look inside. */
+  node: string | null;
+  /** The device that sends the step's requests, if the story has several. */
+  client: string | null;
+  /** A counterexample that an earlier release stored has neither badges nor a gauge. */
+  badges?: Array<StepBadge>;
+  gauge?: StepGauge | null;
+};
+
+type RequirementResult = {
+  status: ClaimStatus;
+  summary: string;
+  runs: number;
+  /** The failing run or else a passing one, for `kvorum run` and the player. */
+  script: string;
+  /** The line, from 1, whose assertion fails. There is none if the violation is a measurement. */
+  failing_line: number | null;
+  /** The key that the story follows. */
+  key: string;
+  steps: Array<RequirementStep>;
+};
+
+/** The progress log stores a counterexample in this form, so a new field needs a default. */
+type GoalResult = {
+  id: string;
+  text: string;
+  /** Whether this challenge introduces the goal. */
+  is_new: boolean;
+  status: "met" | "missed" | "unknown";
+  /** What the run showed. */
+  detail: string;
+  /** The result of the search, if the goal is a claim. */
+  finding: ClaimReply["finding"] | null;
+  /** The run inside the store, in a main challenge. */
+  run: RequirementResult | null;
+};
+
+/** What clients experienced during some period. A latency includes all retries. Requests that timed out are counted, and those that were rejected at once are not. It is `None` if that leaves no requests. */
+type LoadMetrics = {
+  /** The end of the period, in seconds from the start of the run. */
+  end_seconds: number;
+  /** New requests per second. */
+  offered: number;
+  /** Successful requests per second. */
+  throughput: number;
+  /** Retries per second. */
+  retries: number;
+  /** The fraction of the finished requests that failed. */
+  error_ratio: number;
+  /** The part of that fraction that a limiter rejected. */
+  limited_ratio: number;
+  /** The fraction of the finished reads that failed. */
+  read_error_ratio: number;
+  /** The fraction of the finished writes that failed. */
+  write_error_ratio: number;
+  /** The mean latency, in milliseconds. */
+  mean_ms: number | null;
+  /** The median latency, in milliseconds. */
+  p50_ms: number | null;
+  /** The 99th percentile of the latency, in milliseconds. */
+  p99_ms: number | null;
+  /** The 99th percentile of the reads alone, in milliseconds. */
+  read_p99_ms: number | null;
+  /** The 99th percentile of the writes alone, in milliseconds. */
+  write_p99_ms: number | null;
+  /** The fraction of reads that the cache served, if there is a cache. */
+  hit_ratio: number | null;
+};
+
+/** What the clients of one operation experienced. An operation without any traffic still has latencies and error ratios. */
+type OperationLoad = {
+  /** The operation's name. */
+  name: string;
+  /** The figures of the whole run. */
+  overall: LoadMetrics;
+  /** The figures of the last sixth of the run. */
+  settled: LoadMetrics;
+};
+
+/** An event, for marking on a chart. */
+type TimelineEvent = {
+  /** What happens, such as `fail zone 1`. */
+  text: string;
+  /** The time at which it starts. */
+  start_seconds: number;
+  /** The time at which it ends, or the end of the run. */
+  end_seconds: number;
+};
+
+/** A set of machines with the same job. */
+type MachineTier = "coordinator" | "cache" | "store" | "service" | "limiter" | "queue" | "worker" | "balancer";
+
+/** The load on some machines, with one value per window. Utilization is demand over capacity, so it can exceed 1. */
+type BoxLoad = {
+  /** The box's ID. */
+  id: string;
+  /** The machines' job. */
+  tier: MachineTier;
+  /** The region, counted from 1. */
+  region: number;
+  /** The zone, counted from 1, or `None` for the whole region. */
+  zone: number | null;
+  /** The number of machines when the run ends. It is 0 for a managed service or an in-process cache. */
+  machines: number;
+  /** The requests or messages that the box accepts per second. */
+  throughput: Array<number>;
+  /** The utilization of the busiest machine's busiest resource. */
+  utilization: Array<number>;
+  /** The average of that figure over all the machines. */
+  mean_utilization: Array<number>;
+  /** The number of requests in the longest queue, or of messages in the box's longest backlog. */
+  queue: Array<number>;
+};
+
+/** The messages that a queue, a change stream or a write-behind cache holds for one consumer. */
+type BacklogLoad = {
+  /** The ID of the box that holds the messages. */
+  id: string;
+  /** The ID of the box that gets them. */
+  consumer: string;
+  /** The most messages that waited. */
+  peak: number;
+  /** The messages that wait when the run ends. */
+  last: number;
+  /** Whether the backlog grows during the last sixth of the run. */
+  is_growing: boolean;
+  /** The time by which the backlog is gone, if there was one and it drained. */
+  drained_seconds: number | null;
+  /** The acknowledged messages that will never be processed. */
+  lost: number;
+};
+
+/** The resource with the highest utilization at any time in a run. */
+type Bottleneck = {
+  /** The ID of the box that has the resource. */
+  id: string;
+  /** The machines that have the resource. */
+  tier: MachineTier;
+  /** `CPU`, `disk`, `network`, `space`, `concurrency`, a product's `quota`, `key` for the throughput of one key or partition, or `order` for that of one key's messages. */
+  resource: string;
+  /** Demand over capacity. */
+  utilization: number;
+  /** A description for the user. */
+  sentence: string;
+};
+
+/** One line of the bill. */
+type CostItem = {
+  /** What is paid for. */
+  name: string;
+  /** The ID of the box, or `None` for the traffic of all boxes. */
+  id: string | null;
+  /** The price per month. */
+  usd: number;
+};
+
+/** Prices per month, in US dollars. They don't include staff, backups or discounts. */
+type MonthlyCost = {
+  /** The parts of the design that cost something. */
+  items: Array<CostItem>;
+  /** The sum of the items. */
+  total_usd: number;
+  /** The price with on-demand DynamoDB in place of each key-value store. It includes the other boxes and their traffic. */
+  dynamodb_on_demand_usd: number;
+  /** The same, with capacity that is provisioned for the peak. */
+  dynamodb_provisioned_usd: number;
+  /** The region and date of the prices. */
+  prices: string;
+};
+
+/** What a load run measured. */
+type LoadResult = {
+  /** The averages and percentiles of the whole run. */
+  overall: LoadMetrics;
+  /** The same figures for the last sixth of the run, which shows the state that the system settles in after its events. */
+  settled: LoadMetrics;
+  /** The same figures for consecutive windows of equal length. */
+  timeline: Array<LoadMetrics>;
+  /** The figures of each operation that some client can send. */
+  operations: Array<OperationLoad>;
+  /** The faults and spikes. */
+  events: Array<TimelineEvent>;
+  /** The load on each box in each region, followed by that box's zones. Clients have no entry. */
+  boxes: Array<BoxLoad>;
+  /** The messages that wait for each consumer. */
+  backlogs: Array<BacklogLoad>;
+  /** The resource that runs out first. */
+  bottleneck: Bottleneck;
+  /** The time from the first event until the errors stop. It is 0 without errors, and `None` if they never stop. */
+  recovery_seconds: number | null;
+  /** If a region with asynchronous replication failed, the acknowledged writes that no other region had received. */
+  unreplicated_writes: number | null;
+  /** The average number of messages to and from replicas, before any event. */
+  messages_per_request: number;
+  /** The monthly cost. */
+  cost: MonthlyCost;
+  /** Further findings, and what the figures leave out. */
+  notes: Array<string>;
+};
+
+type ChallengeDebrief = {
+  /** The cost of the learner's design. */
+  cost_usd: number | null;
+  /** The cost of the cheapest known solution. */
+  best_usd: number | null;
+  /** The sentence to say in an interview. */
+  say: string;
+  /** A remark if that sentence describes another design than the learner's. */
+  note: string | null;
+  /** Why each known solution works. */
+  solutions: Array<string>;
+  /** Why each tempting mistake doesn't. */
+  mistakes: Array<string>;
+};
+
+type DecidedChallenge = {
+  is_passed: boolean;
+  /** The reasons why the design can't run. If there are any, the other fields are empty. */
+  problems: Array<string>;
+  /** The results, in the order of the challenge's goals. */
+  goals: Array<GoalResult>;
+  load: LoadResult | null;
+  /** What the learner gets to see after a pass. */
+  debrief: ChallengeDebrief | null;
+  guess: unknown | null;
+  /** Whether the search has yet to run, if the request `defers_search`. */
+  provisional?: boolean;
+  /** How a store differs from the one that its challenge opened with. */
+  changes: Array<string>;
+  status: ChallengeStatus;
+};
+
+type ChallengeCheck = ({
+  provisional: boolean;
+  goals: Array<GoalResult>;
+  load: LoadResult | null;
+} & { changes?: undefined; debrief?: undefined; guess?: undefined; is_passed?: undefined; problems?: undefined; status?: undefined }) | DecidedChallenge;
+
+/** The state of one attempt at a puzzle. */
+type PuzzleRequest = {
+  id: string;
+  /** The moves so far, such as "cut A". */
+  moves?: Array<string>;
+  /** Whether to play one more move of a solution. */
+  wants_hint?: boolean;
+  /** The number of earlier hints. */
+  hints?: number;
+  /** The nodes that answer a pointing question. */
+  picked?: Array<string> | null;
+};
+
+type PuzzleStatus = "open" | "won" | "missed";
+
+/** A move, and what came of it. */
+type PlayedMove = {
+  /** The move in a few words. */
+  label: string;
+  /** What the client got, if it sent a request. */
+  reply: string | null;
+  /** What happened and why, or why the move is impossible. */
+  caption: string;
+  /** An impossible move changes nothing. */
+  is_impossible: boolean;
+  /** The key of the latest request. */
+  key: string;
+  /** The move's lines in the script, starting at 1. */
+  first_line: number;
+  last_line: number;
+  /** The numbers of the nodes that still store hints, all of which have expired. */
+  expired_hints: Array<number>;
+};
+
+/** A script, and the moves that its lines play. */
+type ExperimentRun = {
+  script: string;
+  moves: Array<PlayedMove>;
+};
+
+/** A run on a puzzle's store. */
+type PuzzleRun = {
+  /** The names of the nodes, starting with n1. */
+  node_names: Array<string>;
+  run: ExperimentRun;
+};
+
+/** What a move does. */
+type MoveKind = "put" | "get" | "delete" | "edit" | "cut" | "link" | "zone" | "heal" | "crash" | "restart" | "wipe" | "skew" | "wait" | "day" | "join" | "load";
+
+/** A kind of move that the puzzle allows. */
+type MoveOffer = {
+  kind: MoveKind;
+  label: string;
+  about: string;
+  has_node: boolean;
+  /** The moves of this kind that are possible now. */
+  possible: Array<string>;
+};
+
+/** The winning moves on a store that has the fix. */
+type PuzzleFix = {
+  played: PuzzleRun;
+  /** The index of the first move that goes differently. */
+  changed: number | null;
+  /** What the fix changes. */
+  sentence: string;
+  stops_the_moves: boolean;
+};
+
+/** Everything that the page or the terminal shows of a puzzle. */
+type PuzzleView = {
+  id: string;
+  title: string;
+  ask: string;
+  /** How the store is configured. */
+  setup: string;
+  status: PuzzleStatus;
+  /** The moves that were played, to send with the next request. */
+  moves: Array<string>;
+  moves_max: number;
+  hints: number;
+  played: PuzzleRun;
+  offers: Array<MoveOffer>;
+  /** The nodes that a pointing question offers. A puzzle with moves has none. */
+  choices: Array<string>;
+  /** Why the last move was impossible, what a hint did, or the grade of a pointing question. */
+  message: string;
+  fix: PuzzleFix | null;
+  /** The sentence for the interview, once the puzzle is over. */
+  say: string | null;
+};
+
+type DrillOpenRequest = {
+  brief?: string | null;
+  lesson?: number | null;
+};
+
+/** Everything that determines a drill. */
+type DrillId = {
+  brief: string;
+  /** The last lesson that the drill covers. */
+  lesson: number;
+  /** The number of earlier drills, which seeds the order of the needs and of the options. */
+  round: number;
+};
+
+type OpenedDrill = {
+  id: DrillId;
+  title: string;
+  story: string;
+  /** What the product needs, in its own terms, and not in the order of the lessons. */
+  needs: Array<string>;
+  /** The IDs of each need's goals. */
+  need_goals: Array<Array<string>>;
+  /** The ID of the store's box. */
+  store: string;
+  /** The empty store's design. */
+  text: string;
+  lesson_count: number;
+};
+
+type DrillEditRequest = {
+  text: string;
+  words: string;
+  lesson: number;
+};
+
+type AnswerEdit = {
+  /** The design after the answer. */
+  text: string;
+  is_changed: boolean;
+  /** What changed, or why nothing did. */
+  message: string;
+  /** The names of the parts that the learner may have meant. */
+  suggestions: Array<string>;
+};
+
+type DrillQuestionsRequest = {
+  id: DrillId;
+  text: string;
+};
+
+type TraceStep = {
+  id: string;
+  text: string;
+};
+
+type RequestTrace = {
+  prompt: string;
+  /** The steps and one decoy, shuffled. */
+  options: Array<TraceStep>;
+};
+
+type PartQuestion = {
+  name: string;
+  prompt: string;
+  /** Failures, each with the name of its part as the ID. */
+  options: Array<TraceStep>;
+};
+
+type DrillQuestions = {
+  /** A write and a read. */
+  traces: [RequestTrace, RequestTrace];
+  parts: Array<PartQuestion>;
+};
+
+type DrillCheckRequest = {
+  id: DrillId;
+  /** The drawn design. */
+  text: string;
+  /** The IDs of the chosen steps of the write and of the read. */
+  traces: [Array<string>, Array<string>];
+  /** The name of each part that was asked about, and the ID of the chosen option, which is empty after a skip. */
+  failures: Array<[string, string]>;
+  elapsed_ms: number;
+  /** Whether the store passes by its stories alone, until the page's search refutes it. */
+  defers_search?: boolean;
+};
+
+/** What a learner should remember about a part. */
+type PartNote = {
+  name: string;
+  title: string;
+  /** What happens without it. */
+  failure: string;
+  purpose: string;
+  price: string;
+  /** The lesson step that teaches it. */
+  href: string;
+};
+
+type GradedTrace = {
+  title: string;
+  is_right: boolean;
+  explanation: string;
+  steps: Array<TraceStep>;
+};
+
+type GradedExplanation = {
+  part: PartNote;
+  is_right: boolean;
+  /** Says which part a wrongly chosen failure belongs to. */
+  correction: string;
+};
+
+type DrillResult = {
+  /** Whether the store meets every goal. Only the runs decide this. */
+  is_passed: boolean;
+  /** Whether only the stories have run, so that the search can still refute a goal that is met. */
+  is_provisional: boolean;
+  headline: string;
+  scores: string;
+  goals: Array<GoalResult>;
+  /** The model's design, and the main choice behind it. */
+  model: string;
+  decision: string;
+  /** The model's parts that the learner drew, and those that their store needed but lacked. */
+  recalled: Array<PartNote>;
+  forgotten: Array<PartNote>;
+  /** The learner's parts that the model doesn't have. */
+  extra: Array<PartNote>;
+  traces: Array<GradedTrace>;
+  explanations: Array<GradedExplanation>;
+};
+
+/** How well the learner knows a part. A drill asks in this order. */
+type PartStanding = "missed" | "untested" | "due" | "known";
+
+type SheetPart = {
+  name: string;
+  title: string;
+  /** What happens without it. */
+  failure: string;
+  purpose: string;
+  price: string;
+  /** The lesson step that teaches it. */
+  href: string;
+  recall: PartStanding;
+  explain: PartStanding;
+};
+
+type StoreSheet = {
+  title: string;
+  /** The design, and the ID of its store. */
+  text: string;
+  store: string;
+  parts: Array<SheetPart>;
+  /** The steps of each request. */
+  write: Array<string>;
+  read: Array<string>;
+};
+
+/** The learner's stores, with their memory of each part. */
+type StoreSheets = {
+  sheets: Array<StoreSheet>;
+};
+
+type SearchEvent = {
+  event: "finished";
+  unmet?: GoalResult | null;
+} | {
+  event: "dismissed";
+};
+
+type SearchUpdate = SearchEvent & {
+  item: string;
+  at_ms: number;
+};
+
+type SearchesRequest = {
+  update?: SearchUpdate | null;
+};
+
+/** A provisional pass whose search is unfinished, or has a refutation that the learner hasn't seen. */
+type OpenSearch = {
+  /** The item and the time of the attempt, which identify it. */
+  item: string;
+  at_ms: number;
+  /** The ID of the challenge. A drill has none. */
+  challenge: string | null;
+  title: string;
+  /** The design, and the IDs of the goals to search. */
+  text: string;
+  goals: Array<string>;
+  /** The goal that the search has refuted, and the sentences that tell the learner. */
+  unmet: GoalResult | null;
+  message: string | null;
+  /** The page and the command that lead back. */
+  href: string;
+};
+
+/** The provisional passes that await their search, or that it has refuted. */
+type OpenSearches = {
+  searches: Array<OpenSearch>;
+};
+
+type GoalRequest = {
+  text: string;
+  goal: string;
 };
 
 type SketchBox = {
@@ -741,169 +2273,6 @@ type TextMessage = {
   text: string;
 };
 
-/** What clients experienced during some period. A latency includes all retries. Requests that timed out are counted, and those that were rejected at once are not. It is `None` if that leaves no requests. */
-type LoadMetrics = {
-  /** The end of the period, in seconds from the start of the run. */
-  end_seconds: number;
-  /** New requests per second. */
-  offered: number;
-  /** Successful requests per second. */
-  throughput: number;
-  /** Retries per second. */
-  retries: number;
-  /** The fraction of the finished requests that failed. */
-  error_ratio: number;
-  /** The part of that fraction that a limiter rejected. */
-  limited_ratio: number;
-  /** The fraction of the finished reads that failed. */
-  read_error_ratio: number;
-  /** The fraction of the finished writes that failed. */
-  write_error_ratio: number;
-  /** The mean latency, in milliseconds. */
-  mean_ms: number | null;
-  /** The median latency, in milliseconds. */
-  p50_ms: number | null;
-  /** The 99th percentile of the latency, in milliseconds. */
-  p99_ms: number | null;
-  /** The 99th percentile of the reads alone, in milliseconds. */
-  read_p99_ms: number | null;
-  /** The 99th percentile of the writes alone, in milliseconds. */
-  write_p99_ms: number | null;
-  /** The fraction of reads that the cache served, if there is a cache. */
-  hit_ratio: number | null;
-};
-
-/** What the clients of one operation experienced. An operation without any traffic still has latencies and error ratios. */
-type OperationLoad = {
-  /** The operation's name. */
-  name: string;
-  /** The figures of the whole run. */
-  overall: LoadMetrics;
-  /** The figures of the last sixth of the run. */
-  settled: LoadMetrics;
-};
-
-/** An event, for marking on a chart. */
-type TimelineEvent = {
-  /** What happens, such as `fail zone 1`. */
-  text: string;
-  /** The time at which it starts. */
-  start_seconds: number;
-  /** The time at which it ends, or the end of the run. */
-  end_seconds: number;
-};
-
-/** A set of machines with the same job. */
-type MachineTier = "coordinator" | "cache" | "store" | "service" | "limiter" | "queue" | "worker" | "balancer";
-
-/** The load on some machines, with one value per window. Utilization is demand over capacity, so it can exceed 1. */
-type BoxLoad = {
-  /** The box's ID. */
-  id: string;
-  /** The machines' job. */
-  tier: MachineTier;
-  /** The region, counted from 1. */
-  region: number;
-  /** The zone, counted from 1, or `None` for the whole region. */
-  zone: number | null;
-  /** The number of machines when the run ends. It is 0 for a managed service or an in-process cache. */
-  machines: number;
-  /** The requests or messages that the box accepts per second. */
-  throughput: Array<number>;
-  /** The utilization of the busiest machine's busiest resource. */
-  utilization: Array<number>;
-  /** The average of that figure over all the machines. */
-  mean_utilization: Array<number>;
-  /** The number of requests in the longest queue, or of messages in the box's longest backlog. */
-  queue: Array<number>;
-};
-
-/** The messages that a queue, a change stream or a write-behind cache holds for one consumer. */
-type BacklogLoad = {
-  /** The ID of the box that holds the messages. */
-  id: string;
-  /** The ID of the box that gets them. */
-  consumer: string;
-  /** The most messages that waited. */
-  peak: number;
-  /** The messages that wait when the run ends. */
-  last: number;
-  /** Whether the backlog grows during the last sixth of the run. */
-  is_growing: boolean;
-  /** The time by which the backlog is gone, if there was one and it drained. */
-  drained_seconds: number | null;
-  /** The acknowledged messages that will never be processed. */
-  lost: number;
-};
-
-/** The resource with the highest utilization at any time in a run. */
-type Bottleneck = {
-  /** The ID of the box that has the resource. */
-  id: string;
-  /** The machines that have the resource. */
-  tier: MachineTier;
-  /** `CPU`, `disk`, `network`, `space`, `concurrency`, a product's `quota`, `key` for the throughput of one key or partition, or `order` for that of one key's messages. */
-  resource: string;
-  /** Demand over capacity. */
-  utilization: number;
-  /** A description for the user. */
-  sentence: string;
-};
-
-/** One line of the bill. */
-type CostItem = {
-  /** What is paid for. */
-  name: string;
-  /** The ID of the box, or `None` for the traffic of all boxes. */
-  id: string | null;
-  /** The price per month. */
-  usd: number;
-};
-
-/** Prices per month, in US dollars. They don't include staff, backups or discounts. */
-type MonthlyCost = {
-  /** The parts of the design that cost something. */
-  items: Array<CostItem>;
-  /** The sum of the items. */
-  total_usd: number;
-  /** The price with on-demand DynamoDB in place of each key-value store. It includes the other boxes and their traffic. */
-  dynamodb_on_demand_usd: number;
-  /** The same, with capacity that is provisioned for the peak. */
-  dynamodb_provisioned_usd: number;
-  /** The region and date of the prices. */
-  prices: string;
-};
-
-/** What a load run measured. */
-type LoadResult = {
-  /** The averages and percentiles of the whole run. */
-  overall: LoadMetrics;
-  /** The same figures for the last sixth of the run, which shows the state that the system settles in after its events. */
-  settled: LoadMetrics;
-  /** The same figures for consecutive windows of equal length. */
-  timeline: Array<LoadMetrics>;
-  /** The figures of each operation that some client can send. */
-  operations: Array<OperationLoad>;
-  /** The faults and spikes. */
-  events: Array<TimelineEvent>;
-  /** The load on each box in each region, followed by that box's zones. Clients have no entry. */
-  boxes: Array<BoxLoad>;
-  /** The messages that wait for each consumer. */
-  backlogs: Array<BacklogLoad>;
-  /** The resource that runs out first. */
-  bottleneck: Bottleneck;
-  /** The time from the first event until the errors stop. It is 0 without errors, and `None` if they never stop. */
-  recovery_seconds: number | null;
-  /** If a region with asynchronous replication failed, the acknowledged writes that no other region had received. */
-  unreplicated_writes: number | null;
-  /** The average number of messages to and from replicas, before any event. */
-  messages_per_request: number;
-  /** The monthly cost. */
-  cost: MonthlyCost;
-  /** Further findings, and what the figures leave out. */
-  notes: Array<string>;
-};
-
 type LoadReply = {
   /** The run in sentences. */
   summary: Array<string>;
@@ -916,11 +2285,51 @@ type ClaimRequest = {
   text: string;
   /** One of the file's claims, as it is written there. */
   claim?: string;
+  /** Whether to leave out the random runs, and to look for no fix. */
+  provisional?: boolean | null;
 };
 
 type ClaimReply = {
   why: string;
   finding: ClaimFinding & { example: { steps?: Array<CounterexampleStep> } | null };
+};
+
+/** The kind that a box was given, and why. */
+type BoxGuess = {
+  id: string;
+  label: string;
+  /** The name of a preset. */
+  kind: string;
+  /** A clause that can follow "because". */
+  reason: string;
+  confident: boolean;
+};
+
+type ImportProblem = {
+  message: string;
+  box: string | null;
+};
+
+/** One of the diagrams in a file. */
+type DiagramChoice = {
+  title: string;
+  /** The names of its connected boxes. */
+  boxes: Array<string>;
+};
+
+/** An import, as its JSON has it. */
+type ImportedDrawing = {
+  format: string;
+  /** The design file. */
+  text: string;
+  guesses: Array<BoxGuess>;
+  remarks: Array<string>;
+  problem: ImportProblem | null;
+  diagrams: Array<DiagramChoice>;
+  /** The position of the imported diagram. */
+  diagram: number;
+  /** This is always empty. It remains for programs that read it. */
+  figures: Array<string>;
 };
 
 type ImportReply = {
@@ -1103,7 +2512,7 @@ type StoreRequest = {
   text: string;
   /** The ID of the store, or of one of its drawn nodes. */
   store: string;
-  /** A part in any wording, a setting, or the ID of a requirement. */
+  /** A part in any wording, or a setting. */
   name?: string;
   /** The setting's new value. */
   value?: string;
@@ -1177,6 +2586,16 @@ type PartEdit = {
   suggestions: Array<string>;
 };
 
+/** Asks whether a store meets one requirement. */
+type RequirementRequest = {
+  text: string;
+  store: string;
+  /** The requirement's ID. */
+  name?: string;
+  /** Whether to leave out the random runs. */
+  provisional?: boolean | null;
+};
+
 /** One request or fault. */
 type StoreMove = {
   kind: MoveKind;
@@ -1218,4 +2637,1394 @@ type StoreFigure = {
 
 type StoreFigures = {
   figures: Array<StoreFigure>;
+};
+
+type LobbyRequest = {
+  id?: string | null;
+  lobby_only?: boolean | null;
+};
+
+type LobbyScenario = {
+  id: string;
+  title: string;
+  designs_store: boolean;
+};
+
+type InterviewNamed = {
+  id: string;
+  title: string;
+};
+
+type CurrentPhase = {
+  id: string;
+  title: string;
+  /** What the whiteboard should show by the end of the phase. */
+  board: string;
+};
+
+type PhaseState = "done" | "current" | "ahead";
+
+type TimedPhase = {
+  id: string;
+  title: string;
+  minutes: number;
+  spent_ms: number;
+  state: PhaseState;
+};
+
+type InterviewTopic = {
+  id: string;
+  topic: string;
+};
+
+/** A run to watch: a counterexample if it has steps, and otherwise the design's load run. */
+type QuestionRun = {
+  /** A file for the whiteboard or `kvorum design`. */
+  design: string;
+  claim: string;
+  steps: Array<CounterexampleStep>;
+  /** The steps as the open store plays them, if only one store takes part. */
+  store_steps?: Array<CounterexampleStep> | null;
+  /** The script that the open store plays, if the run is one of the store alone. */
+  store_script?: string | null;
+};
+
+type InterviewerLine = {
+  text: string;
+  /** The language model that said it. */
+  model?: string;
+  /** The question about the board that it asks. */
+  question?: string;
+  /** The result of such a question: the answer's credit, and the run that shows it. */
+  credit?: number | null;
+  run?: QuestionRun | null;
+};
+
+/** An estimate and the result of checking it. */
+type CheckedEstimate = {
+  /** The id of the field. */
+  id: string;
+  /** What was estimated. */
+  label: string;
+  /** The candidate's number, in requests per second, bytes or nodes. */
+  value: number | null;
+  /** The candidate's number with its unit. */
+  given: string | null;
+  /** The computed number with its unit. */
+  expected: string;
+  /** Whether the candidate's number is close enough. */
+  right: boolean;
+  /** How the computed number was obtained. */
+  working: string;
+};
+
+type InterviewClaim = {
+  claim: string;
+  held: boolean;
+  status: "held" | "fell" | "untested";
+  required: boolean;
+  /** Whether the design makes this claim. Requirements are checked even if it doesn't. */
+  claimed: boolean;
+  /** Whether the result comes from the load model, in which case `script` is a design file. */
+  load: boolean;
+  why: string;
+  script: string;
+  steps?: Array<CounterexampleStep>;
+  /** The same run as the open store plays it, if only one store takes part. */
+  store_steps: Array<CounterexampleStep> | null;
+  step: number | null;
+  runs: number | null;
+  fault: string | null;
+  instead: string | null;
+  cure_edits: Array<SettingEdit> | null;
+  cure_hidden: boolean;
+  hit: FaultFootprint | null;
+};
+
+/** A claim result or cost metric that changed when the design was revised. */
+type RunChange = {
+  /** The name of the claim or cost metric being compared. */
+  what: string;
+  /** The value before the revision. */
+  before: string;
+  /** The value after the revision. */
+  after: string;
+};
+
+/** A prediction, compared with the simulator's answer. */
+type CheckedPrediction = {
+  /** The id that the answer is given under. */
+  id: string;
+  /** The question. */
+  question: string;
+  /** The possible answers. */
+  options: Array<string>;
+  /** The index of the option that the simulator showed. */
+  actual: number;
+  /** An explanation of what happened. */
+  why: string;
+  /** A script that shows it. */
+  script: string;
+  /** The index of the option that the candidate chose, unless they skipped the question. */
+  given: number | null;
+  /** Whether the candidate chose the simulator's answer. */
+  right: boolean;
+};
+
+/** One cost of a design. */
+type CostRow = {
+  /** The name of the metric. */
+  what: string;
+  /** The value with its unit. */
+  value: string;
+};
+
+type InterviewRun = {
+  who: "run";
+  claims: Array<InterviewClaim>;
+  changes: Array<RunChange>;
+  unclaimed: Array<string>;
+  predictions: Array<CheckedPrediction>;
+  costs: Array<CostRow>;
+  design: string | null;
+  /** The requests per second that were required, if the run is recorded. */
+  peak_rate?: number;
+};
+
+type InterviewLine = {
+  who: "phase";
+  text: string;
+} | {
+  who: "you";
+  text: string;
+} | InterviewerLine & {
+  who: "interviewer";
+} | {
+  who: "estimates";
+  text: string;
+  estimates: Array<CheckedEstimate>;
+} | InterviewRun;
+
+type TranscriptLine = InterviewLine & {
+  /** The index of its entry in the journal. */
+  entry: number;
+  /** In practice, the points of a strong answer. */
+  strong?: Array<string>;
+};
+
+type OfferedOption = {
+  text: string;
+  boxes: Array<string>;
+};
+
+type InterviewBoardQuestion = {
+  question: string;
+  given: Array<string>;
+  options: Array<OfferedOption>;
+  wants_rate: boolean;
+};
+
+/** The open "Show me" puzzle, with the moves so far. */
+type InterviewPuzzle = {
+  id: string;
+  moves: Array<string>;
+};
+
+/** A quantity for the candidate to estimate. */
+type EstimateQuestion = {
+  /** The quantity's id, such as `peak_reads`. */
+  id: string;
+  /** The name to display. */
+  label: string;
+  /** The unit: `/s`, `B` or `nodes`. */
+  unit: string;
+  /** How to type the answer, and what to assume. */
+  hint: string;
+};
+
+type InterviewEstimateForm = {
+  given: Array<string>;
+  fields: Array<EstimateQuestion>;
+};
+
+type AskingStep = {
+  say: string;
+  topics: Array<InterviewTopic>;
+  board?: InterviewBoardQuestion;
+  puzzle?: InterviewPuzzle;
+  /** Whether the candidate chooses between moving on and saying more. */
+  closing?: boolean;
+  /** Whether the interviewer reads back the request paths. */
+  confirm?: boolean;
+  estimate?: InterviewEstimateForm;
+};
+
+type DrawingStep = {
+  say: string;
+  text: string;
+  required: Array<string>;
+  titles: Array<string>;
+};
+
+/** A question about the design's behavior, without its answer. */
+type OpenPrediction = {
+  /** The id that the answer is given under. */
+  id: string;
+  /** The question. */
+  question: string;
+  /** The possible answers. */
+  options: Array<string>;
+};
+
+/** A phase of the interview. Lesson 10 explains the purpose of each. */
+type InterviewPhase = "requirements" | "estimation" | "api" | "high-level" | "deep-dive" | "failures" | "wrap-up";
+
+/** A question, with the candidate's answer and a strong one. */
+type ReviewedAnswer = {
+  /** The interviewer's question. */
+  ask: string;
+  /** The candidate's messages while the question was open, one per line. */
+  text: string;
+  /** A strong answer, unless a language model or an earlier release asked the question. */
+  strong: string | null;
+};
+
+/** A key point of a model answer. */
+type ReviewPoint = {
+  /** The id that the tick is recorded under. */
+  id: string;
+  /** The point, as the candidate would confirm it. */
+  text: string;
+};
+
+/** Where a score came from. */
+type ScoreSource = "checked" | "self" | "model" | "keywords";
+
+/** A finding that a score rests on. */
+type ScoreEvidence = {
+  /** The finding, as a sentence. */
+  text: string;
+  /** Whether it is in the candidate's favor. */
+  good: boolean;
+};
+
+/** The score for one rubric dimension. */
+type DimensionScore = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The dimension's display name. */
+  name: string;
+  /** The score from 1 to 4, or `None` if the dimension is unscored. */
+  score: number | null;
+  /** Where the score came from. */
+  source: ScoreSource | null;
+  /** The source in words, such as `self-assessed`. */
+  source_label: string;
+  /** The reason for the score. */
+  summary: string;
+  /** The key points of a self-assessment, and otherwise what Kvorum checked in this dimension. */
+  evidence: Array<ScoreEvidence>;
+  /** The candidate's words that a language model cited. */
+  quote: string | null;
+};
+
+type InterviewReview = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The dimension's display name. */
+  name: string;
+  /** The phase that the answers come from. */
+  phase: InterviewPhase;
+  /** What the candidate said in that phase, by question. */
+  answers: Array<ReviewedAnswer>;
+  /** The model answer for the whole phase. */
+  model_answer: string;
+  /** The key points to tick. */
+  points: Array<ReviewPoint>;
+  /** The ids of the ticked points, or `None` until the candidate has used the checklist. */
+  covered: Array<string> | null;
+  /** Whether the ticks decide the score. */
+  counts: boolean;
+  /** An explanation of what the ticks do. */
+  note: string;
+  /** The score so far, if there is one. */
+  score: DimensionScore | null;
+  /** Whether the phase had no answer, so that nothing can be ticked. */
+  unanswered: boolean;
+};
+
+type ScoreGround = {
+  what: string;
+  quote: string;
+};
+
+/** A dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects. */
+type ProposedScore = {
+  dimension: string;
+  name: string;
+  levels: Array<string>;
+  mark: number;
+  range: [number, number];
+  grounds: Array<ScoreGround>;
+  slips: Array<string>;
+  missing: Array<string>;
+};
+
+/** Everything that the candidate sees in order to assess one rubric dimension. */
+type PhaseReview = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The dimension's display name. */
+  name: string;
+  /** The phase that the answers come from. */
+  phase: InterviewPhase;
+  /** What the candidate said in that phase, by question. */
+  answers: Array<ReviewedAnswer>;
+  /** The model answer for the whole phase. */
+  model_answer: string;
+  /** The key points to tick. */
+  points: Array<ReviewPoint>;
+  /** The ids of the ticked points, or `None` until the candidate has used the checklist. */
+  covered: Array<string> | null;
+  /** Whether the ticks decide the score. */
+  counts: boolean;
+  /** An explanation of what the ticks do. */
+  note: string;
+  /** The score so far, if there is one. */
+  score: DimensionScore | null;
+};
+
+/** A key point that the candidate didn't cover. */
+type MissedPoint = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The key point. */
+  text: string;
+};
+
+/** A phase that took longer than planned. */
+type PhaseOverrun = {
+  /** The title of the phase. */
+  phase: string;
+  /** The extra time, in milliseconds. */
+  over_ms: number;
+};
+
+/** A lesson section and an exercise that would improve one dimension. */
+type StudyPointer = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The dimension's display name. */
+  name: string;
+  /** The number of the lesson. */
+  lesson: number;
+  /** The section's URL, relative to the book's root. */
+  read: string;
+  /** The section's heading. */
+  section: string;
+  /** The number of the exercise, such as `2.1`. */
+  exercise: string;
+  /** The exercise's URL, relative to the book's root. */
+  exercise_url: string;
+};
+
+/** A unit of the path. */
+type FixUnit = {
+  /** Its ID. */
+  id: string;
+  /** Its position on the path. */
+  number: number;
+  /** Its title. */
+  title: string;
+  /** Its URL, relative to the book's root. */
+  href: string;
+};
+
+/** Something to work on after an interview. */
+type NextFix = {
+  /** What to learn. */
+  title: string;
+  /** What happened in the interview. */
+  evidence: string;
+  /** The mistakes that share the cause which `evidence` names. */
+  mistakes: Array<string>;
+  /** The index of the transcript's entry for that moment. */
+  entry: number;
+  /** The interview's clock at that moment, such as `12:05`. It is empty if the journal has no such moment. */
+  time: string;
+  /** The number of the lesson to read. */
+  lesson: number;
+  /** The step's URL, relative to the book's root. */
+  read: string;
+  /** The step's heading. */
+  section: string;
+  /** The unit of the path that teaches it. The report of an earlier release has none. */
+  unit: FixUnit | null;
+  /** The ID of the challenge to solve, or nothing. */
+  challenge: string;
+  /** The challenge's title. */
+  challenge_title: string;
+};
+
+/** One statement. */
+type ReportItem = {
+  /** The statement. */
+  text: string;
+  /** Its particulars. */
+  details: Array<string>;
+};
+
+/** A titled list of statements. */
+type ReportSection = {
+  /** The heading. */
+  title: string;
+  /** A paragraph that precedes the items, or nothing. */
+  summary: string;
+  /** The statements. */
+  items: Array<ReportItem>;
+};
+
+/** Someone who read the answers. A report lists readers in this order. */
+type InterviewReader = "assistant" | "friend" | "candidate";
+
+/** A score as a sheet shows it. */
+type SheetScore = {
+  /** The id of the rubric dimension. */
+  dimension: string;
+  /** The dimension's display name. */
+  name: string;
+  /** The score from 1 to 4, or `None` if the dimension is unscored. */
+  score: number | null;
+  /** Where the score came from. */
+  source: ScoreSource | null;
+  /** The source in words, such as `self-assessed`. */
+  source_label: string;
+  /** The reason for the score. */
+  summary: string;
+  /** The key points of a self-assessment, and otherwise what Kvorum checked in this dimension. */
+  evidence: Array<ScoreEvidence>;
+  /** The candidate's words that a language model cited. */
+  quote: string | null;
+  /** The number to show, which can have a fraction. */
+  points: number | null;
+};
+
+/** One reader's scores. */
+type ScoreSheet = {
+  /** Who gave the scores. The report of an earlier release names the source of each score instead. */
+  reader: InterviewReader | null;
+  /** The heading, which names the reader. */
+  title: string;
+  /** The verdict that follows from the scores, if they cover the whole rubric. */
+  verdict: string | null;
+  /** The verdict and the average, as a phrase. */
+  headline: string | null;
+  /** The required checks that the design didn't pass, as sentences. */
+  unmet: Array<string>;
+  /** What the verdict rests on, or why there is none. */
+  note: string;
+  /** The scores, in rubric order. */
+  scores: Array<SheetScore>;
+  /** What the reader suggests practicing. */
+  advice: Array<string>;
+};
+
+/** The parts of a report, in their order. */
+type ReportOutline = {
+  /** The candidate's last design, in words. */
+  store: ReportSection | null;
+  /** The heading above the `fixes`. */
+  fixes_title: string;
+  /** The things to practice. */
+  fixes: Array<NextFix>;
+  /** A sentence that follows the `fixes`, or nothing. */
+  fixes_note: string;
+  /** What Kvorum observed. */
+  facts: Array<ReportSection>;
+  /** The scores, with one sheet for each reader. */
+  sheets: Array<ScoreSheet>;
+  /** What follows the scores in the report of an earlier release. */
+  remarks: Array<ReportSection>;
+  /** The lessons and exercises that the report of an earlier release suggests. */
+  study: Array<StudyPointer>;
+  /** Whether [`crate::internal::record_reader_scores`] takes any reader's scores. */
+  takes_readers: boolean;
+};
+
+type RubricDimension = {
+  id: string;
+  name: string;
+  levels: Array<string>;
+};
+
+/** A comment that changes no score. */
+type ModelComment = {
+  /** What the comment is about. */
+  title: string;
+  /** The model's words. */
+  text: string;
+  /** The candidate's words that it cited. */
+  quote: string | null;
+};
+
+/** A hint that the candidate received. */
+type GivenHint = {
+  /** The title of the phase. */
+  phase: string;
+  /** The question that was open. */
+  question: string;
+  /** The hint, starting with its step, as in `Hint 1 of 3:`. */
+  text: string;
+};
+
+type PageReport = {
+  /** The score for each dimension of the interview, in rubric order. */
+  scores: Array<DimensionScore>;
+  /** The verdict, which exists only if every dimension of the rubric has a score that isn't a checklist. */
+  verdict: string | null;
+  /** Why there is no verdict, or what it rests on. */
+  verdict_note: string;
+  /** The average score, if every dimension of the interview has one that isn't a checklist. */
+  average: number | null;
+  /** Whether the scores come from the keyword matching of version 0.1.0. */
+  legacy: boolean;
+  /** Whether the candidate ended the interview before its last phase was over. */
+  ended_early: boolean;
+  /** The requirement that drives the design. */
+  deciding: string;
+  /** These replace the reviews of the plain report. */
+  reviews: Array<InterviewReview>;
+  /** The key points that the candidate didn't tick, weakest dimension first. */
+  missed: Array<MissedPoint>;
+  /** The phases that took longer than planned. */
+  over_time: Array<PhaseOverrun>;
+  /** The lessons and exercises that would help, weakest dimension first. */
+  study: Array<StudyPointer>;
+  fixes: Array<NextFix>;
+  outline: ReportOutline;
+  rubric: Array<RubricDimension>;
+  /** The design that the model answer describes. */
+  reference?: string;
+  comments: Array<ModelComment>;
+  hints: Array<GivenHint>;
+  replay: InterviewNamed;
+  markdown: string;
+};
+
+type FinalMark = {
+  name: string;
+  mark: number;
+  source: ScoreSource | null;
+};
+
+type FinalPractice = {
+  lesson: number;
+  read: string;
+  exercise: string;
+};
+
+type FinalStep = {
+  report: PageReport;
+  /** The path of the report, which only the server adds. */
+  file?: string;
+  /** This field and the rest are those that the page of version 0.1.0 expects. */
+  verdict: string | null;
+  marks: Array<FinalMark>;
+  sayings: Array<string>;
+  practise: Array<FinalPractice>;
+  replay: InterviewNamed;
+  scenario: string;
+  level: string;
+};
+
+type InterviewStep = {
+  kind: "wait";
+} | AskingStep & {
+  kind: "ask";
+} | DrawingStep & {
+  kind: "design";
+} | {
+  kind: "mend";
+  say: string;
+  text: string;
+  required: Array<string>;
+  titles: Array<string>;
+  twist: boolean;
+} | {
+  kind: "run";
+  say: string;
+  predictions: Array<OpenPrediction>;
+  checks: Array<string>;
+} | {
+  kind: "mark";
+  review: InterviewReview | null;
+  proposal: ProposedScore | null;
+} | {
+  kind: "limit";
+  say: string;
+  quote: string | null;
+} | FinalStep & {
+  kind: "over";
+};
+
+/** An interview's transcript, clock and next step. */
+type InterviewState = {
+  id: string;
+  scenario: string;
+  title: string;
+  prompt: string;
+  /** Whether the candidate builds the store from parts. */
+  builds_store: boolean;
+  /** The design file of an empty board. */
+  blank: string;
+  /** The requests per second that are now required. */
+  peak_rate: number;
+  settled: string;
+  level: string;
+  length: string;
+  /** Whether the candidate's own assistant holds the interview. */
+  assistant: boolean;
+  drill: boolean;
+  practice: boolean;
+  /** Whether self-assessments are checklists, as opposed to the scores of an older interview. */
+  checklists: boolean;
+  phase: CurrentPhase | null;
+  phases: Array<TimedPhase>;
+  left_ms: number;
+  spent_ms: number;
+  total_ms: number;
+  paused: boolean;
+  clock_runs: boolean;
+  topics: Array<InterviewTopic>;
+  /** The topics closest to a question that the interviewer didn't understand. */
+  offered: Array<InterviewTopic>;
+  /** The phases that the candidate can go back to. */
+  earlier: Array<InterviewNamed>;
+  design: string | null;
+  said: Array<TranscriptLine>;
+  step: InterviewStep;
+};
+
+type InterviewSummary = {
+  id: string;
+  scenario: string;
+  title: string;
+  level: string;
+  length: string;
+  begun_ms: number;
+  finished: boolean;
+  ended_early: boolean;
+  verdict: string | null;
+  scored: number;
+  dimensions: number;
+  legacy: boolean;
+  /** The last run and each reader's verdict, unless an earlier version scored the interview. */
+  outcome: string | null;
+};
+
+/** What the page needs before an interview begins. */
+type InterviewLobby = {
+  scenarios: Array<LobbyScenario>;
+  default: string;
+  phases: Array<InterviewNamed>;
+  levels: Array<string>;
+  interview: InterviewState | null;
+  /** The newest one is first. */
+  past: Array<InterviewSummary>;
+};
+
+/** Without an `id`, a request means the newest interview, unless that has ended. */
+type InterviewRequest = {
+  id?: string | null;
+};
+
+type PastInterviews = {
+  /** The newest one is first. */
+  past: Array<InterviewSummary>;
+};
+
+type BeginRequest = {
+  scenario?: string | null;
+  level?: string | null;
+  minutes?: number | null;
+  phase?: string | null;
+  practice?: boolean | null;
+};
+
+type ReopenRequest = {
+  id?: string | null;
+  away_ms?: number | null;
+};
+
+type SayRequest = {
+  id?: string | null;
+  text?: string | null;
+  puzzle?: PuzzleRequest | null;
+  hold?: boolean | null;
+};
+
+type SayReply = {
+  id: string;
+  scenario: string;
+  title: string;
+  prompt: string;
+  /** Whether the candidate builds the store from parts. */
+  builds_store: boolean;
+  /** The design file of an empty board. */
+  blank: string;
+  /** The requests per second that are now required. */
+  peak_rate: number;
+  settled: string;
+  level: string;
+  length: string;
+  /** Whether the candidate's own assistant holds the interview. */
+  assistant: boolean;
+  drill: boolean;
+  practice: boolean;
+  /** Whether self-assessments are checklists, as opposed to the scores of an older interview. */
+  checklists: boolean;
+  phase: CurrentPhase | null;
+  phases: Array<TimedPhase>;
+  left_ms: number;
+  spent_ms: number;
+  total_ms: number;
+  paused: boolean;
+  clock_runs: boolean;
+  topics: Array<InterviewTopic>;
+  /** The topics closest to a question that the interviewer didn't understand. */
+  offered: Array<InterviewTopic>;
+  /** The phases that the candidate can go back to. */
+  earlier: Array<InterviewNamed>;
+  design: string | null;
+  said: Array<TranscriptLine>;
+  step: InterviewStep;
+  /** The view after the request's moves, if it has a `puzzle`. */
+  puzzle?: PuzzleView;
+};
+
+type AskRequest = {
+  id?: string | null;
+  text: string;
+  hold?: boolean | null;
+};
+
+type TopicRequest = {
+  id?: string | null;
+  topic?: string | null;
+  phase?: string | null;
+};
+
+type EstimatesRequest = {
+  id?: string | null;
+  values: Record<string, string | null>;
+};
+
+type ValidationRequest = {
+  text: string;
+};
+
+type DesignValidation = {
+  problems: Array<string>;
+  /** The design as SVG, if it has no problems. */
+  drawing?: string;
+};
+
+type SubmitRequest = {
+  id?: string | null;
+  text?: string | null;
+};
+
+type InterviewRunRequest = {
+  id?: string | null;
+  predictions?: Record<string, number> | null;
+  prepare?: boolean | null;
+  check?: number | null;
+  provisional?: boolean | null;
+  full?: boolean | null;
+  meanwhile?: boolean | null;
+};
+
+type InterviewRunReply = (InterviewState & { run?: undefined }) | ({
+  run: InterviewRun | null;
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (Record<never, never> & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; run?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined });
+
+type AssessRequest = {
+  id?: string | null;
+  dimension: string;
+  covered?: Array<string> | null;
+  skip?: boolean | null;
+};
+
+/** A reader's score for one dimension. */
+type ReaderScore = {
+  /** The ID of the rubric dimension. */
+  dimension: string;
+  /** From 1 to 4. Fields that hold whole numbers round it down. */
+  score: number;
+  /** The candidate's words that support the score, or nothing. */
+  quote?: string;
+  /** The reason for the score, or nothing. */
+  comment?: string;
+};
+
+type ScoresRequest = {
+  id?: string | null;
+  dimension?: string | null;
+  mark?: number | null;
+  reader?: InterviewReader | null;
+  scores?: Array<ReaderScore> | null;
+};
+
+type LimitationRequest = {
+  id?: string | null;
+  named: boolean;
+};
+
+type AssistantRequest = {
+  id?: string | null;
+  reply?: string | null;
+};
+
+type AssistantReply = ({
+  text: string;
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; message?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (InterviewState & {
+  message: string;
+} & { text?: undefined });
+
+type ModelLineRequest = {
+  id?: string | null;
+  model: string;
+  text: string;
+  asks?: boolean | null;
+  hold?: boolean | null;
+};
+
+type ModelScoreRequest = {
+  id?: string | null;
+  model: string;
+  dimension: string;
+  score: number;
+  quote: string;
+  reason: string;
+};
+
+/** How to send a request next. Each adjustment is made at most once, and none removes the token limit. */
+type ChatAttempt = {
+  /** Whether to leave out the schema and the other optional parameters, because the server rejected them. */
+  is_plain?: boolean;
+  /** Whether a `Retry-After` has been waited for. */
+  has_waited?: boolean;
+  /** Whether the limit has to be named `max_completion_tokens`. That isn't the default, because a server that doesn't know the name ignores it, and then there is no limit. */
+  rejects_max_tokens?: boolean;
+  rejects_temperature?: boolean;
+  rejects_stream?: boolean;
+};
+
+/** How far a task has come. */
+type ModelExchange = {
+  /** The index of the part that is sent next. */
+  part?: number;
+  /** The number of parts, once a request has been built. */
+  parts?: number;
+  /** The fields of the model's reply to the previous part. */
+  notes?: Array<[string, string]>;
+};
+
+/** The result of one HTTP request. It never contains the API key. */
+type ChatOutcome = {
+  kind: "reply";
+  /** The reply, without the model's reasoning. */
+  text: string;
+} | {
+  kind: "status";
+  /** The HTTP status code. */
+  code: number;
+  /** The wait that the `Retry-After` header or the body asks for, in seconds. */
+  retry_seconds: number | null;
+  /** The server's message, which may be empty. */
+  detail: string;
+} | {
+  kind: "timeout";
+  /** The timeout. */
+  seconds: number;
+} | {
+  kind: "unreachable";
+  /** The cause and what to check, as sentences. */
+  detail: string;
+} | {
+  kind: "too-large";
+} | {
+  kind: "malformed";
+};
+
+type ModelTurnRequest = {
+  id?: string | null;
+  model: string;
+  dimension?: string | null;
+  tokens_max?: number | null;
+  context_tokens?: number | null;
+  stream?: boolean | null;
+  tries?: ChatAttempt | null;
+  exchange?: ModelExchange | null;
+  outcome?: ChatOutcome | null;
+};
+
+type TurnRequest = {
+  body: string;
+  wait_seconds: number;
+  tries: ChatAttempt;
+  /** The limit for the response, if it is streamed. */
+  stream_bytes_max: number | null;
+  exchange: ModelExchange;
+  progress: string;
+};
+
+type TurnResult = {
+  used: boolean;
+  /** Why the model wasn't used, if it was asked. */
+  failure?: string | null;
+};
+
+type ModelTurnReply = ({
+  send: TurnRequest;
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined; turn?: undefined }) | (InterviewState & {
+  turn: TurnResult;
+} & { send?: undefined });
+
+type ModelSetupRequest = {
+  providers?: boolean | null;
+  url?: string | null;
+  model?: string | null;
+  key?: string | null;
+  has_key?: boolean | null;
+  timeout_seconds?: number | null;
+  tokens_max?: number | null;
+  context_tokens?: number | null;
+  test?: boolean | null;
+  tries?: ChatAttempt | null;
+  outcome?: ChatOutcome | null;
+};
+
+/** A preset from `providers.toml`. */
+type ModelProvider = {
+  /** The name on the command line, such as `ollama`. */
+  id: string;
+  /** The base URL of the endpoint. */
+  url: string;
+  name: string;
+  advice: string;
+  browser_headers?: Record<string, string>;
+};
+
+type ValidModelSettings = {
+  url: string;
+  model: string;
+  /** The extra headers that this endpoint requires of a browser. */
+  headers: Record<string, string> | null;
+  /** What the candidate must agree to. */
+  disclosure: string;
+  timeout_seconds: number;
+  tokens_max: number;
+  context_tokens: number;
+  response_bytes_max: number;
+  failures_max: number;
+};
+
+/** A request that the page has to send after a wait. The next call passes `tries` back, with the outcome. */
+type ModelSend = {
+  body: string;
+  wait_seconds: number;
+  tries: ChatAttempt;
+};
+
+type ModelSetupReply = ({
+  providers: Array<ModelProvider>;
+} & { context_tokens?: undefined; disclosure?: undefined; failures_max?: undefined; headers?: undefined; message?: undefined; model?: undefined; ok?: undefined; response_bytes_max?: undefined; send?: undefined; timeout_seconds?: undefined; tokens_max?: undefined; url?: undefined }) | (ValidModelSettings & { message?: undefined; ok?: undefined; providers?: undefined; send?: undefined }) | ({
+  send: ModelSend;
+} & { context_tokens?: undefined; disclosure?: undefined; failures_max?: undefined; headers?: undefined; message?: undefined; model?: undefined; ok?: undefined; providers?: undefined; response_bytes_max?: undefined; timeout_seconds?: undefined; tokens_max?: undefined; url?: undefined }) | ({
+  ok: boolean;
+  message: string;
+} & { context_tokens?: undefined; disclosure?: undefined; failures_max?: undefined; headers?: undefined; model?: undefined; providers?: undefined; response_bytes_max?: undefined; send?: undefined; timeout_seconds?: undefined; tokens_max?: undefined; url?: undefined });
+
+type ModelReadRequest = {
+  status: number;
+  body: string;
+  retry_after?: string | null;
+  key?: string | null;
+  partial?: boolean | null;
+};
+
+type ModelReadReply = ({
+  preview: string;
+} & { code?: undefined; detail?: undefined; kind?: undefined; retry_seconds?: undefined; seconds?: undefined; text?: undefined }) | (ChatOutcome & { preview?: undefined });
+
+/** A language that exercises are solved in. */
+type Language = "python" | "java";
+
+type TaskRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
+  exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
+  language?: Language | null;
+};
+
+type TaskKindName = "exercise" | "hunt" | "playground";
+
+/** The hints that have been shown, and the number of others. */
+type RevealedHints = {
+  hints: Array<string>;
+  left: number;
+};
+
+type RevealedLevel = {
+  title: string;
+  /** HTML. */
+  task: string;
+};
+
+type LevelsClockState = {
+  minutes: number;
+  status: string | null;
+  left_ms: number | null;
+};
+
+type LevelsState = {
+  count: number;
+  passed: number;
+  shown: Array<RevealedLevel>;
+  /** The current level's hints. */
+  revealed: RevealedHints;
+  clock: LevelsClockState;
+};
+
+/** An open exercise, hunt or playground. */
+type OpenedTask = {
+  kind: TaskKindName;
+  /** The fragment that opens it. */
+  exercise: string;
+  /** Its ID in the answer log. The playground has none, and no number, title, task or hints. */
+  item?: string;
+  number?: string;
+  title: string | null;
+  /** HTML. */
+  task: string | null;
+  revealed?: RevealedHints;
+  language: Language;
+  file: string;
+  starter: string;
+  /** Only an exercise has this field and the next two. */
+  needs_threads?: boolean;
+  /** The title of its replay, if it has one. */
+  story?: string | null;
+  levels?: LevelsState | null;
+  /** The learner's file, which only the server adds. */
+  text?: string;
+  version?: string;
+};
+
+type TaskSolution = {
+  solution: string;
+};
+
+type LevelsRequest = {
+  exercise: string;
+  language?: Language | null;
+  /** `start` or `stop`. */
+  clock?: string | null;
+};
+
+type IncidentDiagram = {
+  picture: string;
+};
+
+type PassedTasks = {
+  passed: Array<string>;
+};
+
+/** A part of the store that the learner can write. */
+type WritablePart = {
+  /** The part's name, as in the picture. The other fields belong to its exercise. */
+  name: string;
+  id: string;
+  number: string;
+  title: string;
+  is_passed: boolean;
+};
+
+type WritableParts = {
+  parts: Array<WritablePart>;
+};
+
+type CodeRequest = {
+  exercise: string;
+  language?: Language | null;
+  /** The learner's code, which the static site needs. The server runs the saved file. */
+  text?: string | null;
+  /** The code by exercise ID, for the static site's replay of the exercise `store`. */
+  texts?: Record<string, string> | null;
+};
+
+type PassedTest = {
+  name: string;
+  cases: number;
+};
+
+type FurtherNote = {
+  title: string;
+  text: string;
+};
+
+type FailedLine = {
+  line: number;
+  source: string;
+  expected: string | null;
+  result: string;
+};
+
+type PossibleCause = {
+  text: string;
+  /** Why it isn't the cause, unless it is. */
+  but: string | null;
+};
+
+/** What the page shows after a check. */
+type CheckReport = {
+  passed: boolean;
+  headline: string;
+  /** After a pass: an exercise's tests, the first lines that its code printed, and further notes. */
+  held?: Array<PassedTest>;
+  output?: Array<string>;
+  beyond?: Array<FurtherNote>;
+  /** After a failure: the test, the number of tests before it, its report and any diagram. */
+  test?: string;
+  passed_count?: number;
+  details?: Array<string>;
+  picture?: string | null;
+  /** In a bug hunt: the lines that failed, what to try next and the last events. */
+  failed?: Array<FailedLine>;
+  advice?: string;
+  events?: string;
+  /** Once a hunt's bug is found: its possible causes, and the real one. */
+  causes?: Array<PossibleCause>;
+  bug?: string;
+  /** In an exercise with levels: the title of the level that this check revealed, and the levels after it. */
+  unlocked?: string;
+  levels?: LevelsState;
+};
+
+type TestAdvice = {
+  text: string;
+  code: string;
+};
+
+type ProgramOutput = {
+  printed: string;
+  /** How much more the program printed. */
+  more: number;
+  failure: string | null;
+  advice: string | null;
+  /** How to add a test to an exercise's file, if it printed nothing. */
+  how_to_test?: TestAdvice;
+};
+
+/** How a step of a replay went. */
+type ReplayStepKind = "step" | "fault" | "violation";
+
+/** A call to the learner's code, in their language. */
+type ShownCall = {
+  /** The call as an expression, or as an assignment if it creates an object. */
+  code: string;
+  /** What it returned, or why it didn't. It is empty if the call returned nothing. */
+  result: string;
+  /** Whether it stopped the run. */
+  is_wrong: boolean;
+};
+
+/** What the learner's code did during one step. */
+type StepCalls = {
+  /** A sentence that counts the calls of each method. */
+  summary: string;
+  /** Some of the calls. Those to the same part are in their order. */
+  shown: Array<ShownCall>;
+  /** The first lines that the code printed. */
+  printed: Array<string>;
+};
+
+/** One step of a replay. */
+type ReplayStep = {
+  /** Its first line in the script, counted from 1. */
+  first_line: number;
+  /** Its last line. */
+  last_line: number;
+  /** How it went. */
+  kind: ReplayStepKind;
+  /** What happened. */
+  caption: string;
+  /** The node to look inside. */
+  node: string | null;
+  /** A few words on that node. */
+  badge: string | null;
+  /** The device that sent its requests. */
+  client: string | null;
+  /** The number of SSTables that the node searched, if the step measures that. */
+  searched: number | null;
+  /** What the learner's code did. */
+  calls: StepCalls;
+};
+
+/** A story that has run with the learner's code. */
+type CodeReplay = {
+  title: string;
+  key: string;
+  /** The names of the parts that the picture shows, and of those that are the learner's. */
+  parts: Array<string>;
+  own_parts: Array<string>;
+  script: string;
+  replay: Array<ReplayStep>;
+  /** There is no recording if the cluster didn't start. */
+  ran: Ran | null;
+  ends_well: boolean;
+  conclusion: string;
+  remark: string | null;
+  /** The report of the failure that stopped the run, if one did. */
+  headline: string | null;
+  details: Array<string>;
+};
+
+type DraftRequest = {
+  exercise: string;
+  language?: Language | null;
+  /** The version that the page has. */
+  version?: string | null;
+  /** The text that `save` writes, if the file still has that version. */
+  text?: string | null;
+};
+
+/** A file that differs from the page's version. Both fields are null if it was deleted. */
+type FoundDraft = {
+  text: string | null;
+  version: string | null;
+};
+
+type DraftReply = ({
+  version: string | null;
+} & { found?: undefined }) | ({
+  found: FoundDraft;
+} & { version?: undefined });
+
+/** The progress of the running check. */
+type CheckProgress = {
+  /** The number of tests that have passed. */
+  hold: number;
+  /** The name of the running test. */
+  test: string;
+};
+
+type RecordCheckRequest = {
+  /** The module's response to `exercise/check`. */
+  check: unknown;
+  settings: unknown;
+};
+
+/** Tracks the learner's working time and latest check result for one exercise. The time accumulates until a check is saved as an attempt in the progress database, and then restarts from zero. */
+type ExerciseWork = {
+  /** The time of the learner's last activity, in milliseconds since the Unix epoch. */
+  last_ms?: number;
+  /** The working time so far, in milliseconds. */
+  spent_ms?: number;
+  /** The outcome of the latest check: the name of the failed test, or `passed`. */
+  outcome?: string | null;
+};
+
+/** The learner's latest choices and work in progress, which persist between commands. */
+type ExerciseSettings = {
+  /** The most recently used language. */
+  language?: Language;
+  /** The seed for this learner's random test cases. */
+  seed?: number;
+  /** The id of the exercise that was started last. */
+  exercise?: string | null;
+  /** The number of hints shown since the last pass, keyed by exercise id. */
+  hints?: Record<string, number>;
+  /** Work that is not yet in the progress database, keyed by exercise id. */
+  work?: Record<string, ExerciseWork>;
+};
+
+type RecordedCheck = {
+  told: CheckReport;
+  settings: ExerciseSettings;
+};
+
+type HarnessSetup = {
+  /** The source of each Python module, by its file's name. */
+  modules: Record<string, string>;
+  call_seconds_max: number;
+  program_seconds_max: number;
+  memory_mib_max: number;
+};
+
+type ExerciseLintRequest = {
+  exercise: string;
+  /** A number that selects one mutant. Without it, all of them run. */
+  mutant?: number | null;
+};
+
+/** What `kvorum exercise lint` finds with Pyodide. */
+type ExerciseLint = {
+  findings: Array<string>;
+  mutants: number;
+  caught: number;
+};
+
+type WorkReadRequest = {
+  prefix: string;
+};
+
+type WorkListing = {
+  items: Record<string, unknown>;
+  /** Identifies this database. */
+  home: string;
+};
+
+/** Stores `value` if the item is still `expected`. Null stands for no item. */
+type WorkSwapRequest = {
+  key: string;
+  expected?: unknown;
+  value?: unknown;
+};
+
+type WorkSwap = {
+  is_saved: boolean;
+  /** The item's value, unless the new one is saved. */
+  found: unknown | null;
+};
+
+type WorkResetRequest = {
+  /** The lesson to reset. It must be null to reset the whole course. */
+  lesson?: number | null;
+};
+
+type WorkResetReply = {
+  removed: string | null;
+  has_code: boolean;
+  /** The path of the export that was made first. */
+  backup: string;
+};
+
+/** The environment's endpoint and model, which the page offers as its defaults. Without an endpoint, it has no fields. */
+type ModelDefaults = {
+  url?: string;
+  model?: string | null;
+  /** The URL that the environment's key is for. */
+  key_url?: string | null;
+};
+
+type ModelRelayRequest = {
+  url: string;
+  model: string;
+  key?: string | null;
+  body: string;
+  timeout_seconds?: number | null;
+  /** Whether to respond with a line for each `preview`, before the line with the outcome. */
+  stream?: boolean | null;
 };

@@ -144,11 +144,15 @@ fn render_with_mdbook(
         "editor.js".into(),
         embedded_file("generated/site/editor.js").into(),
     );
-    for (folder, prefix) in [
-        ("apps", "apps/"),
-        ("modules", "modules/"),
-        ("generated/site", ""),
-    ] {
+    let modules = sources.book_dir.join("modules");
+    if modules.is_dir() {
+        let mut styles = Files::new();
+        collect_files(&modules, "modules/", &mut styles)?;
+        styles.retain(|path, _| path.ends_with(".css") && !path.contains("node_modules"));
+        files.extend(styles);
+    }
+    // The books of earlier releases have the folder `apps`.
+    for (folder, prefix) in [("apps", "apps/"), ("generated/site", "")] {
         let folder = sources.book_dir.join(folder);
         if folder.is_dir() {
             collect_files(&folder, prefix, &mut files)?;

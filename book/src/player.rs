@@ -25,30 +25,6 @@ const STYLES: [&str; 5] = [
     "player/player.css",
 ];
 
-/// The player's scripts in dependency order. They load after `page.js` and the engine.
-const SCRIPTS: [&str; 20] = [
-    "modules/core/static/wasm.js",
-    "modules/core/fit.js",
-    "modules/picture/player/film.js",
-    "generated/narrator.js",
-    "modules/picture/player/replicas.js",
-    "modules/picture/player/services.js",
-    "modules/picture/player/service-board.js",
-    "modules/picture/player/elections.js",
-    "theme/player/logs.js",
-    "theme/player/stores.js",
-    "theme/player/stage.js",
-    "modules/picture/player/track.js",
-    "modules/picture/player/diagram.js",
-    "modules/picture/player/inspector.js",
-    "modules/picture/player/fork.js",
-    "modules/picture/player/playback.js",
-    "modules/picture/player/screen.js",
-    "modules/picture/player/player.js",
-    "modules/picture/player/knobs.js",
-    "modules/picture/player/bench.js",
-];
-
 pub(crate) fn engine_wasm_script() -> String {
     wrap_wasm_in_script("engine", ENGINE)
 }
@@ -87,14 +63,18 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
         escape(&comments.concat()),
         escape(&script),
     );
-    let scripts = engine_wasm_script() + &SCRIPTS.map(embedded_text).concat();
     let styles = STYLES.map(theme_file).concat();
-    Ok(single_file_page(title, &styles, &body, &scripts))
+    Ok(single_file_page(
+        title,
+        &styles,
+        &body,
+        &engine_wasm_script(),
+    ))
 }
 
-/// Returns a page that needs no other file. Its `scripts` run after `page.js`.
+/// Returns a page that needs no other file. Its `scripts` add a module or a bundle to the page's own.
 fn single_file_page(title: &str, styles: &str, body: &str, scripts: &str) -> String {
-    let (title, page) = (escape(title), embedded_text("modules/core/elements.js"));
+    let (title, page) = (escape(title), embedded_text("generated/single-file.js"));
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -193,11 +173,5 @@ fn render_recording(title: &str, advice: &str, failure: Option<&str>, mut ran: V
         json_element("recorded-run", &ran),
     );
     let styles = STYLES.map(theme_file).concat() + theme_file("player/debugger.css");
-    let start = [
-        "modules/picture/player/debugger.js",
-        "modules/single-file/recorded.js",
-    ]
-    .map(embedded_text);
-    let scripts = SCRIPTS.map(embedded_text).concat() + &start.concat();
-    single_file_page(title, &styles, &body, &scripts)
+    single_file_page(title, &styles, &body, "")
 }

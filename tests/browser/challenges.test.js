@@ -63,7 +63,8 @@ for (const isStatic of deployments("served"))
     const field = () => control(page, "textbox", "Your answer");
     const main = () => page.locator(".store-challenge [data-main]");
     const hasFocus = (locator) => locator.evaluate((it) => it === document.activeElement);
-    const statuses = async () => (await page.evaluate(() => window.kvorum.study("challenge-list"))).statuses;
+    const statuses = async () =>
+      (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list"))).statuses;
     const choose = async (id, name, value) => {
       await openSettings(page, id);
       await page.locator(`[data-setting="${name}"]`).selectOption(value);
@@ -111,9 +112,19 @@ for (const isStatic of deployments("served"))
 
     test("a provisional pass isn't recorded", async () => {
       const verdict = await page.evaluate(async (id) => {
-        const { start } = await window.kvorum.study("challenge-open", { id });
-        const { text } = await window.kvorum.study("challenge-answer", { id, round: 0, text: start, words: "WAL" });
-        return window.kvorum.study("challenge-check", { id, round: 0, text, provisional: true });
+        const { start } = await window.kvorum.modules["core/call.js"].call("study/challenge-open", { id });
+        const { text } = await window.kvorum.modules["core/call.js"].call("study/challenge-answer", {
+          id,
+          round: 0,
+          text: start,
+          words: "WAL",
+        });
+        return window.kvorum.modules["core/call.js"].call("study/challenge-check", {
+          id,
+          round: 0,
+          text,
+          provisional: true,
+        });
       }, "power-failure");
       assert.ok(verdict.provisional && verdict.goals.every(({ status }) => status === "met"));
       assert.equal((await statuses())["power-failure"], "begun");
@@ -175,7 +186,10 @@ for (const isStatic of deployments("served"))
       await shows(".wb-verdict", "fails");
       await openStep("power-failure&review=1");
       assert.equal(await page.locator('[data-part="checksums"]').count(), 0);
-      assert.deepEqual(await page.evaluate(() => window.kvorum.drawings.list()), []);
+      assert.deepEqual(
+        await page.evaluate(async () => (await window.kvorum.import("core/work/main.js")).drawings.list()),
+        [],
+      );
     });
 
     test("one machine fills up, and hash mod N is drawn as a table", async () => {
@@ -209,7 +223,7 @@ for (const isStatic of deployments("served"))
       const draw = (store) =>
         page.evaluate(async (store) => {
           const parent = document.createElement("div");
-          await /** @type {any} */ (window.kvorum).mountLearnerStore(parent, { store });
+          await (await window.kvorum.import("challenge/main.js")).mountLearnerStore(parent, { store });
           return parent.textContent;
         }, store);
       assert.match(await draw("carts"), /W=1.*Checksums/);

@@ -48,7 +48,7 @@ const onInterview = (name, availability, colorScheme, body) =>
     const { page, wrong, close } = await open("interview.html", { ...PHONE, colorScheme });
     await page.getByRole("button", { name: "Start", exact: true }).waitFor();
     await page.evaluate(installFake, availability);
-    await page.evaluate("kvorum.interview.begin({ scenario: 'kv', phase: 'api' })");
+    await page.evaluate("kvorum.modules['pages/interview/main.js'].begin({ scenario: 'kv', phase: 'api' })");
     const idle = () => page.locator('[data-app="interview"][data-busy="false"]').waitFor();
     await body({
       page,

@@ -43,11 +43,11 @@ export const readLesson = async (browser, server, name) => {
     // One long jump would time out a call that the engine is still answering, and the page would then load a new engine.
     // Each step is shorter than that timeout, and `preload` waits for the calls that are already queued.
     for (let step = 0; step < 12; step += 1) {
-      await page.evaluate(() => window.kvorum.module("engine").preload().then(Boolean));
+      await page.evaluate(() => window.kvorum.modules["core/static/wasm.js"].modules.engine.preload().then(Boolean));
       await page.clock.fastForward(5_000);
     }
     await page.evaluate(async () => {
-      await Promise.all([document.fonts.ready, window.kvorum.finishedLessons()]);
+      await Promise.all([document.fonts.ready, window.kvorum.modules["core/progress.js"].progress.finishedLessons()]);
       if (await navigator.serviceWorker.getRegistration()) await navigator.serviceWorker.ready;
     });
     return new Map(server.sent);
@@ -62,12 +62,13 @@ export const totalBytes = (sent) => [...sent.values()].reduce((sum, bytes) => su
 /** Answers the first question of a kind, and returns how often that answer was saved. */
 export const answerFirst = (page, kind) =>
   page.evaluate(async (kind) => {
-    const { study, ledger } = window.kvorum;
+    const { call } = window.kvorum.modules["core/call.js"];
+    const { ledger } = window.kvorum.modules["core/ledger.js"];
     for (const asked = []; ; ) {
-      const { question } = await study("next", { lesson: 3, seed: 1, asked });
+      const { question } = await call("study/next", { lesson: 3, seed: 1, asked });
       asked.push({ id: question.id, right: null });
       if (question.kind !== kind) continue;
-      await study("answer", { id: question.id, seed: question.seed, answer: "1" });
+      await call("study/answer", { id: question.id, seed: question.seed, answer: "1" });
       return (await ledger.read()).filter(({ item }) => item === question.id).length;
     }
   }, kind);

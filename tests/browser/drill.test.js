@@ -27,7 +27,10 @@ for (const isStatic of deployments("served"))
     const press = (name) => page.getByRole("button", { name, exact: true }).click();
     const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
     const study = (call, sent = {}) =>
-      page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
+      page.evaluate(({ call, sent }) => window.kvorum.modules["core/call.js"].call(`study/${call}`, sent), {
+        call,
+        sent,
+      });
     const isUsable = async () => {
       assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
       // Both modes have the same markup.

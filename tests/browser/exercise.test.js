@@ -51,7 +51,7 @@ const go = async (page, anchor, title) => {
 
 // Returns the attempts at an item as [is right, hints], from the export of either mode.
 const attemptsAt = async (page, item) => {
-  const { text } = await page.evaluate(() => window.kvorum.study("export"));
+  const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"));
   const attempts = text.split("\n").flatMap((line) => (line ? (JSON.parse(line).attempt ?? []) : []));
   return attempts.filter((attempt) => attempt.item === item).map(({ right, hints }) => [right, hints]);
 };
@@ -70,7 +70,7 @@ onPage("a hidden tab saves its draft in a timer, which a frozen page never runs"
     const { held, kvorum } = /** @type {any} */ (window);
     let saves = 0;
     // This reports a failure, so the draft stays unsaved.
-    kvorum.exercises.backend.save = () => Promise.reject(new Error(`Save ${++saves}`));
+    kvorum.modules["pages/exercises/main.js"].backend.save = () => Promise.reject(new Error(`Save ${++saves}`));
     const settle = async () => {
       for (let turn = 0; turn < 20; turn += 1) await undefined;
       return saves;

@@ -270,7 +270,9 @@ onPage(
     await isAccessible(page);
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Download")]);
     assert.match(readFileSync(await download.path(), "utf8"), /A follower can lag/);
-    const items = await page.evaluate(async () => (await window.kvorum.ledger.read()).map(({ item }) => item));
+    const items = await page.evaluate(async () =>
+      (await window.kvorum.modules["core/ledger.js"].ledger.read()).map(({ item }) => item),
+    );
     assert.ok(items.includes("interview/kv/api"), "the scores must reach the progress page");
     assert.ok(items.filter((it) => it.startsWith("assigned/")).length >= 3);
     assert.ok(items.filter((it) => /^unit\/.*\/assigned$/.test(it)).length >= 3, "the units must reach Review");
@@ -545,13 +547,14 @@ onPage(
     await control(page, "button", "Start").waitFor();
     await page.evaluate(() => {
       const model = "test-model";
-      window.kvorum.interview.hooks.isActive = () => true;
-      window.kvorum.interview.hooks.afterSpeech = async (context, { text }) => {
+      const { hooks } = window.kvorum.modules["pages/interview/main.js"];
+      hooks.isActive = () => true;
+      hooks.afterSpeech = async (context, { text }) => {
         if (text === "Fail?") throw new Error("the model is down");
         if (text === "Hang?") await new Promise(() => {});
         await context.call("model-line", { model, text: "Why versions?", asks: true });
       };
-      window.kvorum.interview.hooks.beforeAssessment = (context, { dimension }) =>
+      hooks.beforeAssessment = (context, { dimension }) =>
         context.call("model-score", { model, dimension, score: 2, quote: "put with versions", reason: "No errors." });
     });
     await start(page);
@@ -1042,7 +1045,7 @@ db = { kind = "store", nodes = 57, read = "replica", parts = ["LSM tree", "write
     await page.locator('[data-box="db"]').waitFor();
     interview("--assistant", "read");
     await typeFile(page, design.replace("57", "60"));
-    await page.evaluate(() => window.kvorum.work.settled());
+    await page.evaluate(async () => (await window.kvorum.import("core/work/main.js")).settled());
     assert.match(interview("--assistant", "read"), /Before: db: .*57 nodes.*\n(.*\n)*- Now: db: .*60 nodes/);
 
     interview("--assistant", "run");

@@ -220,8 +220,8 @@ for (const { name, start, isStatic } of [
         // WebKit's WebDriver can't save a download.
         const text = await driver.evaluate(async () => {
           HTMLAnchorElement.prototype.click = () => {};
-          await window.kvorum.ledger.download();
-          return (await window.kvorum.study("export")).text;
+          await window.kvorum.modules["core/ledger.js"].ledger.download();
+          return (await window.kvorum.modules["core/call.js"].call("study/export")).text;
         });
         writeFileSync(join(downloadsPath, "progress.jsonl"), text);
       }

@@ -13,9 +13,12 @@ const server = await host(site);
 after(server.close);
 
 // A page that loads too slowly is shown unfinished. These tests raise those limits, so the machine's load doesn't matter.
-for (const [path, text] of server.files)
+const LIMIT = /\b(START_MS_MAX = |holdMsMax:[\w$]+=)\w+/;
+for (const [path, text] of server.files) {
+  if (/theme\/.*\.js$/.test(path)) assert.match(text.toString(), LIMIT);
   if (/\.html$|theme\/.*\.js$/.test(path))
-    server.files.set(path, Buffer.from(text.toString().replace(/\b((START|HOLD)_MS_MAX = )\d+/, "$1 600_000")));
+    server.files.set(path, Buffer.from(text.toString().replace(LIMIT, "$1 600_000")));
+}
 
 /** Each page, with the part of it that appears last. */
 const FIRST_VISIT = {

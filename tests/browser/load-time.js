@@ -19,9 +19,10 @@ try {
   const call = (request) =>
     page.evaluate(async (request) => {
       const start = performance.now();
-      const { text, workload, count } = await window.kvorum
-        .module("study")
-        .exchange({ call: "interview/board", ...request });
+      const { text, workload, count } = await window.kvorum.modules["core/static/wasm.js"].modules.study.exchange({
+        call: "interview/board",
+        ...request,
+      });
       return { text, count, rate: workload?.rate, ms: Math.round(performance.now() - start) };
     }, request);
   const usual = await call({ sandbox: "edit", text: design });
@@ -41,7 +42,7 @@ try {
   const interview = async (name, sent) => {
     const journals = journal.entries.length > 0 ? [journal] : [];
     const { store } = await page.evaluate(
-      (request) => window.kvorum.module("study").exchange(request, { timeoutMs: 600_000 }),
+      (request) => window.kvorum.modules["core/static/wasm.js"].modules.study.exchange(request, { timeoutMs: 600_000 }),
       { call: `interview/${name}`, journals, now_ms: Date.now(), ...sent },
     );
     journal.entries.push(...store.append);

@@ -152,7 +152,7 @@ for (const [mode, home, device] of /** @type {const} */ ([
     const preview = page.locator(".iv-model-preview p");
     /** Starts a new drill, answers, and returns the model's response once half of a question is on screen. */
     const halfway = async (...rejections) => {
-      await page.evaluate("kvorum.interview.begin({ scenario: 'kv', phase: 'api' })");
+      await page.evaluate("kvorum.modules['pages/interview/main.js'].begin({ scenario: 'kv', phase: 'api' })");
       await step(page);
       const opened = new Promise((onOpen) => {
         mock.responses = [...rejections, { onOpen }];

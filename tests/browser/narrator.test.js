@@ -1,24 +1,18 @@
 // Recorded text is only for display. These tests run the player's scripts in Node.js, on recordings of the native engine.
-/// <reference path="../../book/modules/labs/types.d.ts" />
-/// <reference path="../../book/modules/picture/open-store/types.d.ts" />
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { runInThisContext } from "node:vm";
 import { served } from "./served.js";
 import { everyKind } from "./sweeps.js";
 
 const ROOT = new URL("../../", import.meta.url);
-const PLAYER = ["film", "replicas", "services", "elections", "stores"];
 const RECORDED_TEXT = ["text", "phrase", "source", "command", "printed", "expected", "detail"];
 
 const read = (/** @type {string} */ path) => readFileSync(new URL(path, ROOT), "utf8");
-/** @type {any} */
-const kvorum = { inWords: (/** @type {string[]} */ items) => items.join(", ") };
-Object.assign(globalThis, { window: { kvorum }, matchMedia: () => ({}) });
-await import("../../book/modules/picture/narrator/main.js");
-for (const name of PLAYER) runInThisContext(read(`book/${name === "stores" ? "theme" : "modules/picture"}/player/${name}.js`));
+Object.assign(globalThis, { window: { kvorum: {} }, document: { readyState: "complete" }, matchMedia: () => ({}) });
+const { narrator } = await import("../../book/modules/picture/narrator/narrator.js");
+const { createFilm } = await import("../../book/modules/picture/player/film.js");
 const { readRecording } = await import("../../book/modules/picture/open-store/recording.js");
 const { chaptersOf } = await import("../../book/modules/picture/open-store/chapters.js");
 const { wholeStoryOf } = await import("../../book/modules/picture/open-store/story.js");
@@ -39,7 +33,7 @@ function picturesOf(ran) {
     JSON.stringify(state, (name, value) => (name === "text" ? undefined : value instanceof Map ? [...value] : value));
   return ran.scenes.map((scene) => {
     /** @type {Film} */
-    const film = kvorum.film(scene, ran.steps, false);
+    const film = createFilm(scene, ran.steps, false);
     const story = wholeStoryOf(readRecording("", { ...ran, scenes: [scene] }));
     return {
       frames: film.frames.map(({ kind, index, place, mark, story }) => [kind, index, place, mark, story && "told"]),
@@ -72,13 +66,13 @@ for (const path of everyKind(paths, (path) => read(path).match(FEATURES) ?? []))
 test("a value that looks like a message is shown as a value", async () => {
   const ran = await run('cluster nodes=3\nput a "error conflict"\nput b ok\nget a via n1\nget b via n1');
   /** @type {Film} */
-  const film = kvorum.film(ran.scenes[0], ran.steps, false);
+  const film = createFilm(ran.scenes[0], ran.steps, false);
   const reads = film.frames.filter((it) => it.kind === "answer").slice(2);
   assert.deepEqual(
     reads.map((it) => it.mark),
     ["acknowledged", "acknowledged"],
   );
-  assert.deepEqual(reads.map(kvorum.narrator.summarizer(film)), ["n1 returns error conflict", "n1 returns ok"]);
+  assert.deepEqual(reads.map(narrator.summarizer(film)), ["n1 returns error conflict", "n1 returns ok"]);
 });
 
 test("an index entry keeps its key and term, whatever words they have", async () => {

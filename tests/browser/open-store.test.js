@@ -233,7 +233,11 @@ inStore("a replay draws no zones for a store that ignores them", linkTo(storeOf(
       });
       document.body.append(parent);
       parent.showModal();
-      const board = await /** @type {any} */ (window.kvorum).whiteboard({ parent, text, readOnly: true });
+      const board = await (await window.kvorum.import("whiteboard/main.js")).mountBoard({
+        parent,
+        text,
+        readOnly: true,
+      });
       const script = "cluster nodes=3 zones=3\nput key v1\nkill n1\nkill n2\nkill n3\nget key -> v1";
       await board.play({ claim: "no acknowledged put is lost", why: "Those replicas share a zone.", script });
     },

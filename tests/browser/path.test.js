@@ -26,7 +26,7 @@ const onPage = (title, name, settings, body) =>
     assert.deepEqual(wrong, []);
   });
 
-const readPath = (page) => page.evaluate(() => window.kvorum.study("path"));
+const readPath = (page) => page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
 const shows = (page, selector, hasText) =>
   page.locator(selector, { hasText }).filter({ visible: true }).first().waitFor();
 const anchorOf = (page) => new URL(page.url()).hash.slice(1);
@@ -130,7 +130,7 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
   await page.getByRole("link", { name: "I only have two hours" }).click();
   await shows(page, ".path-unit", "Skipped");
   await page.evaluate(async () => {
-    const { study } = window.kvorum;
+    const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
     for (const { id: unit } of (await study("path")).units.filter(({ is_short }) => is_short)) {
       const { id, seed } = (await study("next", { mode: "unit", unit })).question;
       await study("answer", { id, seed, answer: null });

@@ -50,8 +50,8 @@ const natively = (script, ...flags) =>
   JSON.parse(
     spawnSync(KVORUM, ["run", "-", "--json", ...flags], { input: script, encoding: "utf8", maxBuffer: 1 << 26 }).stdout,
   );
-const inPage = (page, call, sent, way = "ask") =>
-  page.evaluate(([way, call, sent]) => window.kvorum[way](call, sent), [way, call, sent]);
+const inPage = (page, call, sent) =>
+  page.evaluate(([call, sent]) => window.kvorum.modules["core/call.js"].call(call, sent), [call, sent]);
 const inAllPages = (page, selector) =>
   page.evaluate(
     ([pages, selector]) =>
@@ -73,11 +73,15 @@ onPage("a lab has the native trace hash in the page, the native film, and can be
   const checked = everyKind(scripts, ({ script }) => script.match(/^[a-z]+(?= |$)|\b(mode|conflict)=\w+/gm) ?? []);
   for (const { name, script } of checked) {
     const json = await page.evaluate(async (script) => {
-      const { ask, film, screen, knobs } = window.kvorum;
-      const ran = await ask("run", { script, still: false });
+      const { modules } = window.kvorum;
+      const { call } = modules["core/call.js"];
+      const { createFilm } = modules["picture/player/film.js"];
+      const { screen } = modules["picture/player/screen.js"];
+      const { knobs } = modules["picture/player/knobs.js"];
+      const ran = await call("run", { script, still: false });
       knobs(() => {}).show(script, ran, true);
       for (const scene of ran.scenes) {
-        const whole = film(scene, ran.steps, true);
+        const whole = createFilm(scene, ran.steps, true);
         const { seek, choose } = screen(whole, undefined, () => {});
         choose({ node: 1 });
         for (let tenth = 0; tenth <= 10; tenth += 1) seek((whole.length * tenth) / 10);
@@ -109,7 +113,7 @@ onPage("toys, curves and every question of the pages answer as the native engine
     const questions = page.locator('.question:not([data-kind="ordering"])');
     for (const id of await questions.evaluateAll((all) => all.map((question) => question.dataset.id))) {
       const sent = { id, answer: "2" };
-      assert.deepEqual(await inPage(page, "answer", sent, "examine"), await served("answer", sent), `${id} ${STALE}`);
+      assert.deepEqual(await inPage(page, "answer", sent), await served("answer", sent), `${id} ${STALE}`);
       judged += 1;
     }
   }
@@ -223,7 +227,7 @@ onPage("the tree compacts, and lives through a kill", "tree.html", async (page) 
   for (let batch = 0; !(await page.locator(".caption").innerText()).includes("Compaction is done"); batch += 1) {
     assert.ok(batch < 100, "no compaction finished");
     await page.clock.runFor(350);
-    await page.evaluate(() => window.kvorum.module("engine").preload().then(Boolean));
+    await page.evaluate(() => window.kvorum.modules["core/static/wasm.js"].modules.engine.preload().then(Boolean));
   }
   await press(page, "Crash");
   await page.clock.resume();
@@ -507,9 +511,9 @@ test("an open page doesn't load the files of a newer build", async (context) => 
   const { page, close } = await open(`${server.home}latency.html`);
   context.after(close);
   server.files.set("/book/build.txt", Buffer.from("0123456789abcdef"));
-  await assert.rejects(inPage(page, "summary", {}, "study"), /has been updated. Reload/);
+  await assert.rejects(inPage(page, "study/summary", {}), /has been updated. Reload/);
   await assert.rejects(
-    page.evaluate(() => window.kvorum.load("modules/study/parts.js")),
+    page.evaluate(() => window.kvorum.import("study/keys.js")),
     /has been updated. Reload/,
   );
   assert.deepEqual(

@@ -30,7 +30,7 @@ const onPage = (title, name, body, settings = {}) =>
 /** Opens a script in the sandbox, paused at its start. */
 const load = (page, script) =>
   page.evaluate(async (script) => {
-    const { box, open } = window.kvorum.bench(script);
+    const { box, open } = window.kvorum.modules["picture/player/bench.js"].bench(script);
     document.querySelector(".sandbox")?.replaceChildren(box);
     await open(script, new URLSearchParams());
   }, script);

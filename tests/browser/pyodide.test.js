@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import "../../book/modules/core/static/exercises/runner.js";
+import { startRunner } from "../../book/modules/core/static/exercises/runner.js";
 import { staticSite } from "./programs.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 

@@ -63,8 +63,8 @@ test("the store of a learner who has passed nothing is drawn without WebAssembly
   for (const store of ["carts", "orders", "cache"]) {
     const picture = await page.evaluate(async (store) => {
       const parent = document.createElement("div");
-      await window.kvorum.load("modules/challenge/main.js");
-      await /** @type {any} */ (window.kvorum).mountLearnerStore(parent, { store });
+      const { mountLearnerStore } = await window.kvorum.import("challenge/main.js");
+      await mountLearnerStore(parent, { store });
       return parent.textContent;
     }, store);
     assert.match(picture, /Hash map/);
@@ -78,15 +78,10 @@ test("every recorded reply equals the reply of the page's own module", async (co
   assert.equal(names.length, 2);
   for (const name of names) {
     const calls = await page.evaluate(async (name) => {
-      const { kvorum } = window;
-      await kvorum.load(`${name}.js`);
-      const send = (call, request) =>
-        call.startsWith("study/")
-          ? kvorum.study(call.replace("study/", ""), request)
-          : call.includes("/")
-            ? kvorum.module("study").exchange({ ...request, call })
-            : kvorum.ask(call, request);
-      const recorded = /** @type {any[]} */ (kvorum.files[name]);
+      const { modules } = window.kvorum;
+      const send = (name, { action, ...request }) =>
+        modules["core/call.js"].call(action ? `board/${action}` : name, request);
+      const recorded = await modules["core/files.js"].file(name);
       return Promise.all(recorded.map(async (it) => ({ ...it, live: await send(it.call, it.request) })));
     }, name);
     assert.ok(calls.length > 0);

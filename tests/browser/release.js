@@ -22,7 +22,10 @@ try {
 
   // The site's WebAssembly engine is a committed file, so it can be older than the command.
   const script = (await lab.getAttribute("data-script")) ?? "";
-  const inPage = await page.evaluate((script) => window.kvorum.ask("run", { script, still: false }), script);
+  const inPage = await page.evaluate(
+    (script) => window.kvorum.modules["core/call.js"].call("run", { script, still: false }),
+    script,
+  );
   const native = JSON.parse(execFileSync(KVORUM, ["run", "-", "--json"], { input: script, encoding: "utf8" }));
   assert.equal(inPage.trace_hash, native.trace_hash, "the site's engine is out of date; run book/wasm/build");
 

@@ -77,7 +77,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     await press(page, "Close the replay");
     await press(page, "Run");
     await shows(page, ".outcome pre", /^\[0\]\s*$/);
-    const { text } = await page.evaluate(() => window.kvorum.study("export"));
+    const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"));
     assert.doesNotMatch(text, /"item":"merkle"/);
   });
 
@@ -97,11 +97,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
       // A challenge gives the store the parts of all earlier ones.
       await page.goto(new URL("index.html?path", page.url()).href);
       await page.evaluate(async () => {
-        const { kvorum } = window;
-        const call = (name, sent) =>
-          kvorum.live
-            ? kvorum.study(`challenge-${name}`, sent)
-            : kvorum.module("study").record({ call: `study/challenge-${name}`, sent }, { bankCall: "study/bank" });
+        const call = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/challenge-${name}`, sent);
         const id = "hinted-handoff";
         const { text } = await call("answer", {
           id,

@@ -20,7 +20,12 @@ for (const name of ["load-model/benches/design.toml", "10-mock-interview/intervi
     await page.locator(".wb-figure").first().click();
     assert.ok((await page.locator(".wb-summary").innerText()).startsWith(summary[0]));
     const inBrowser = await page.evaluate(
-      (text) => window.kvorum.module("study").exchange({ call: "interview/board", sandbox: "load", text }),
+      (text) =>
+        window.kvorum.modules["core/static/wasm.js"].modules.study.exchange({
+          call: "interview/board",
+          sandbox: "load",
+          text,
+        }),
       file.toString(),
     );
     assert.deepEqual(inBrowser, { load, summary, notes, design });

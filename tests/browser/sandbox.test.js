@@ -491,7 +491,9 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   await control(page, "textbox", "Note").fill("The last edit");
   await press(page, "Close settings");
   await settle(page);
-  await page.waitForFunction(async () => (await window.kvorum.drawings.list()).at(-1)?.text.includes("The last edit"));
+  await page.waitForFunction(async () =>
+    (await (await window.kvorum.import("core/work/main.js")).drawings.list()).at(-1)?.text.includes("The last edit"),
+  );
   await page.reload();
   await settle(page);
   const own = await source(page);
@@ -513,7 +515,10 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   await box(page, "events").waitFor();
   await settle(page);
   assert.equal(await source(page), own);
-  assert.match((await page.evaluate(() => window.kvorum.study("export"))).text, /an hour of work/);
+  assert.match(
+    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"))).text,
+    /an hour of work/,
+  );
 });
 
 const MERMAID = `flowchart LR

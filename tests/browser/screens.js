@@ -17,7 +17,7 @@ for (const width of [360, 768, 1440]) {
         part.setAttribute("open", "");
         await new Promise((later) => setTimeout(later, 50));
         // Calls are answered in turn.
-        await window.kvorum.ask("run", { script: "" });
+        await window.kvorum.modules["core/call.js"].call("run", { script: "" });
         scrollBy(0, part.getBoundingClientRect().top - 120);
       });
       await page.screenshot({ path: join(folder, `${width}-${colorScheme}-${name.replace(".html", ".png")}`) });

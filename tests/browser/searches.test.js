@@ -44,7 +44,10 @@ for (const isStatic of deployments("static"))
     const hold = () => page.evaluate((key) => localStorage.setItem(key, "yes"), HOLD_KEY);
     const release = () => page.evaluate((key) => localStorage.removeItem(key), HOLD_KEY);
     const study = (call, sent = {}) =>
-      page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
+      page.evaluate(({ call, sent }) => window.kvorum.modules["core/call.js"].call(`study/${call}`, sent), {
+        call,
+        sent,
+      });
     const status = async (id) => (await study("challenge-list")).statuses[id];
     const isFinal = async (item) =>
       (await study("export")).text

@@ -95,9 +95,12 @@ onPage("each example passes, and its cards end in the state that its reads retur
 
 /** Runs in the page. Returns a script's keys, all the text of its films, and what its last line shows. */
 async function describeFilms(/** @type {string} */ script) {
-  const { ask, film, narrator } = window.kvorum;
-  const { scenes, steps } = await ask("run", { script, still: false });
-  const frames = scenes.flatMap((scene) => film(scene, steps, false).frames);
+  const { modules } = window.kvorum;
+  const { call } = modules["core/call.js"];
+  const { createFilm } = modules["picture/player/film.js"];
+  const { narrator } = modules["picture/narrator/narrator.js"];
+  const { scenes, steps } = await call("run", { script, still: false });
+  const frames = scenes.flatMap((scene) => createFilm(scene, steps, false).frames);
   return {
     keys: scenes.flatMap((scene) => scene.keys.map((it) => it.name)),
     isCut: scenes.some((scene) => scene.is_cut),

@@ -29,11 +29,11 @@ const onPage = (title, body, address = LESSON) =>
 
 /** @param {Page} page @param {string} call */
 const study = (page, call, sent = {}) =>
-  page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
+  page.evaluate(({ call, sent }) => window.kvorum.modules["core/call.js"].call(`study/${call}`, sent), { call, sent });
 /** @param {Page} page */
-const saved = (page) => page.evaluate(() => window.kvorum.ledger.read());
+const saved = (page) => page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.read());
 /** @param {Page} page */
-const reminder = (page) => page.evaluate(() => window.kvorum.ledger.reminder());
+const reminder = (page) => page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.reminder());
 /** @param {Page} page */
 const secondTab = async (page) => {
   const tab = await page.context().newPage();
@@ -62,7 +62,10 @@ const afterHeader = (text) => {
 /** @param {Page} page @param {Buffer} bytes */
 const upload = (page, bytes) =>
   page.evaluate(
-    (base64) => window.kvorum.ledger.upload(new Blob([Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))])),
+    (base64) =>
+      window.kvorum.modules["core/ledger.js"].ledger.upload(
+        new Blob([Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))]),
+      ),
     bytes.toString("base64"),
   );
 /** Answers the lesson's first poll, and waits for the note on where it was saved. @param {Page} page */
@@ -96,7 +99,8 @@ onPage("two tabs that answer at once keep every answer, and each corrects its ow
   const work = tabs.map((tab, number) =>
     tab.evaluate(
       async ({ number, count }) => {
-        const { study, storage } = window.kvorum;
+        const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
+        const { storage } = window.kvorum.modules["core/storage.js"];
         const id = document.querySelectorAll(".quiz .question[data-kind=single]")[0].getAttribute("data-id");
         const answers = [];
         for (let at = 0; at < count; at += 1) {
@@ -119,7 +123,7 @@ onPage("two tabs that answer at once keep every answer, and each corrects its ow
     assert.equal(log.filter((line) => line.seed === seed).at(-1)?.right, true);
   }
   assert.equal((await study(page, "summary")).answers, 2 * EACH);
-  assert.equal(await page.evaluate(() => window.kvorum.storage.get("test/count")), 2 * EACH);
+  assert.equal(await page.evaluate(() => window.kvorum.modules["core/storage.js"].storage.get("test/count")), 2 * EACH);
 });
 
 onPage("an answer is graded again if another tab saves one while it is being graded", async (page) => {
@@ -127,7 +131,7 @@ onPage("an answer is graded again if another tab saves one while it is being gra
   await page.exposeFunction("interrupt", () => vote(tab));
   const seen = await page.evaluate(async () => {
     const lengths = [];
-    await window.kvorum.ledger.transact(async (lines) => {
+    await window.kvorum.modules["core/ledger.js"].ledger.transact(async (lines) => {
       lengths.push(lines.length);
       if (lengths.length === 1) await /** @type {any} */ (window).interrupt();
       return { told: null, added: [JSON.stringify({ attempt: { item: `after ${lines.length}` } })] };
@@ -177,7 +181,7 @@ onPage("everything that the site of f963d352 stored is still there", async (page
 
   await page.goto(`${site.home}interview.html`);
   await page.getByText("Language model: mock").waitFor();
-  await page.evaluate(() => window.kvorum.storage.remove("interview/model"));
+  await page.evaluate(() => window.kvorum.modules["core/storage.js"].storage.remove("interview/model"));
   await page.goto(`${site.home}interview.html?id=kv-1`);
   await shows(".talk", /How many users are there[\s\S]*No acknowledged write may be lost/);
   await page.locator('[data-box="store"]').waitFor();
@@ -236,7 +240,7 @@ for (const release of ["3c2402d7", "39ab512e"]) {
         // The challenge now builds a store from parts, so the earlier drawing becomes a saved design.
         await shows(".store-challenge .refused", "Your earlier draft started from a different design");
         await shows(".os-chip", "Write-ahead log");
-        await page.evaluate(() => window.kvorum.ledger.download());
+        await page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.download());
         assert.ok((await study(page, "designs")).designs.some(({ text }) => text === released.challenge.text));
         assert.equal((await study(page, "challenge-list")).statuses["power-failure"], "passed");
       }
@@ -367,7 +371,7 @@ onPage("when storage is blocked, the page says so, and studying and exporting st
   const lines = afterHeader(readFileSync(await exported(page, "Export now"), "utf8")).split("\n");
   assert.equal(lines.length, OLD_ANSWERS.split("\n").length + 2, "the date and today's plan were added");
   const values = await page.evaluate(async () => {
-    const { set, get, keys } = window.kvorum.storage;
+    const { set, get, keys } = window.kvorum.modules["core/storage.js"].storage;
     return [await set("test/draft", "text"), await get("test/draft"), await keys("test/")];
   });
   assert.deepEqual(values, [false, "text", ["test/draft"]]);
@@ -389,7 +393,7 @@ onPage("the reminder counts the answers since the last export", async (page) => 
   assert.deepEqual([first.is_due, first.answers, first.exported_ms], [false, 1, null]);
   await page.clock.setFixedTime(Date.now() + 4 * 86_400_000);
   assert.equal((await reminder(page)).is_due, true);
-  await page.evaluate(() => window.kvorum.ledger.download());
+  await page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.download());
   await page.reload();
   const second = await reminder(page);
   assert.deepEqual([second.is_due, second.answers], [false, 0]);
@@ -398,7 +402,7 @@ onPage("the reminder counts the answers since the last export", async (page) => 
 
 onPage("a lesson knows the finished lessons without downloading the study module again", async (page) => {
   await study(page, "read", { lesson: 2 });
-  const finished = () => page.evaluate(() => window.kvorum.finishedLessons());
+  const finished = () => page.evaluate(() => window.kvorum.modules["core/progress.js"].progress.finishedLessons());
   assert.deepEqual(await finished(), [2]);
   await page.reload();
   await vote(page);

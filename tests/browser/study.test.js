@@ -53,7 +53,10 @@ for (const isStatic of deployments("static"))
     // axe-core is slow and both modes have the same markup, so only EXHAUSTIVE=1 checks both.
     const isAccessible = async () => (isStatic || EXHAUSTIVE) && assert.deepEqual(await violations(page), []);
     const study = (call, sent = {}) =>
-      page.evaluate(({ call, sent }) => window.kvorum.study(call, sent), { call, sent });
+      page.evaluate(({ call, sent }) => window.kvorum.modules["core/call.js"].call(`study/${call}`, sent), {
+        call,
+        sent,
+      });
     const attempts = async () =>
       (await study("export")).text
         .trim()
@@ -427,7 +430,7 @@ for (const isStatic of deployments("static"))
       // An answer that has waited for days makes an export due.
       const first = (await attempts()).find(({ kind }) => kind === "quiz");
       const old = JSON.stringify({ attempt: { ...first, at_ms: first.at_ms - 5 * DAY_MS } });
-      await page.evaluate((text) => window.kvorum.study("import", { text }), old);
+      await page.evaluate((text) => window.kvorum.modules["core/call.js"].call("study/import", { text }), old);
       await go("index.html");
       const figure = await page.locator(".path h1").textContent();
       assert.equal(await page.locator(".study-notice").count(), Number(isStatic), "the export reminder");
@@ -437,7 +440,10 @@ for (const isStatic of deployments("static"))
       await isAccessible();
       const [download] = await Promise.all([page.waitForEvent("download"), press("Export progress")]);
       await shows("[role=status]", "Your progress was exported.");
-      assert.equal(await page.evaluate(async () => (await window.kvorum.ledger.reminder()).is_due), false);
+      assert.equal(
+        await page.evaluate(async () => (await window.kvorum.modules["core/ledger.js"].ledger.reminder()).is_due),
+        false,
+      );
       const database = ["--db", join(folder, `imported-${isStatic}.sqlite`)];
       kvorum("progress", "import", await download.path(), ...database);
       assert.ok(kvorum("progress", ...database).includes(figure), figure);

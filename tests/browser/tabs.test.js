@@ -38,8 +38,8 @@ const staleTab = async (page, address = page.url()) => {
 
 /** Exports the progress, and returns the designs whose names match, each with its edit. */
 const exportedDesigns = async (page, pattern) => {
-  await page.evaluate(() => window.kvorum.ledger.download());
-  const { designs } = await page.evaluate(() => window.kvorum.study("designs"));
+  await page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.download());
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
   return designs.flatMap(({ name, text }) => (pattern.test(name) ? `${name}: ${text.match(/Edit \w+/)}` : [])).sort();
 };
 
@@ -114,8 +114,8 @@ onPage(
 
     // A new release can change the design that a challenge opens with.
     await page.evaluate(async (key) => {
-      const draft = (await window.kvorum.work.read(key))[key];
-      await window.kvorum.work.swap(key, draft, { ...draft, opening: "" });
+      const draft = (await (await window.kvorum.import("core/work/main.js")).read(key))[key];
+      await (await window.kvorum.import("core/work/main.js")).swap(key, draft, { ...draft, opening: "" });
     }, "challenge/retry-storm/0");
     await page.reload();
     await page.getByText("Your earlier draft started from a different design").waitFor();

@@ -27,7 +27,7 @@ const assertRejected = async (text) => {
 
 const savedAnswer = async () => {
   await card.locator(".verdict").waitFor();
-  const { text } = await page.evaluate(() => window.kvorum.study("export", {}));
+  const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export", {}));
   const lines = text.trim().split("\n");
   return lines.map((line) => JSON.parse(line).attempt).findLast((it) => it?.kind === "quiz").answer;
 };

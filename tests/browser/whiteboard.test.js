@@ -41,8 +41,8 @@ const onBoard = (title, { device = DESKTOP, media = {}, ...options }, body) =>
       parent.replaceChildren();
       parent.style.cssText = "max-width: none; height: 80dvh; margin-block: 0 50dvh";
       scrollTo(0, 0);
-      await window.kvorum.load("modules/whiteboard/main.js");
-      Object.assign(window, { board: await window.kvorum.whiteboard({ parent, scenario: "cart", ...options }) });
+      const { mountBoard } = await window.kvorum.import("whiteboard/main.js");
+      Object.assign(window, { board: await mountBoard({ parent, scenario: "cart", ...options }) });
     }, options);
     await body(page);
     assert.deepEqual(wrong.splice(0), []);

@@ -17,7 +17,7 @@ const RELEASED = fixture("storage-0db0bad0");
 
 const go = (page, address) => page.goto(new URL(address, page.url()).href);
 const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-const settled = (page) => page.evaluate(() => window.kvorum.work.settled());
+const settled = (page) => page.evaluate(async () => (await window.kvorum.import("core/work/main.js")).settled());
 const answerField = (page) => control(page, "textbox", "Your answer");
 
 /** Splits an export into its answers and designs, and its work by key. Visiting a page adds the day's plan. */
@@ -82,7 +82,10 @@ onPage(
     await upload(page, sent.replace("Marmalade", "Marmelade"), /Nothing was imported[\s\S]*incomplete or was changed/);
     await upload(page, sent.replace(/.*\n$/, ""), "Nothing was imported, because a.jsonl is incomplete");
     await assert.rejects(
-      page.evaluate((text) => window.kvorum.ledger.upload(new Blob([text, "\n".repeat(32 << 20)])), sent),
+      page.evaluate(
+        (text) => window.kvorum.modules["core/ledger.js"].ledger.upload(new Blob([text, "\n".repeat(32 << 20)])),
+        sent,
+      ),
       /larger than 32 MB/,
     );
     assert.deepEqual(await readStorage(page), empty);
@@ -134,11 +137,13 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await page.reload();
   await shows(page, ".drill-task", /So far: .*ring/i);
   await go(page, "settings.html");
-  await page.evaluate(() => window.kvorum.storage.set("interview/model", { key: "a secret" }));
+  await page.evaluate(() =>
+    window.kvorum.modules["core/storage.js"].storage.set("interview/model", { key: "a secret" }),
+  );
   await page.getByLabel("What to reset").selectOption("2");
   const backup = await download(page, "Reset");
   assert.doesNotMatch(backup, /a secret/);
-  await page.evaluate(() => window.kvorum.storage.remove("interview/model"));
+  await page.evaluate(() => window.kvorum.modules["core/storage.js"].storage.remove("interview/model"));
   await press(page, "Reset lesson 2");
   await shows(
     page,
@@ -150,7 +155,9 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await press(page, "Reset the whole course");
   await shows(page, ".work-reset [role=status]", "You reset the whole course");
   const status = async () =>
-    (await page.evaluate(() => window.kvorum.study("challenge-list"))).statuses["power-failure"];
+    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list"))).statuses[
+      "power-failure"
+    ];
   assert.equal(await status(), "new");
   assert.deepEqual(Object.keys(contents(await download(page)).work), [
     "exercise/draft/playground",
@@ -163,7 +170,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await upload(page, backup, /Imported .*1 unfinished drawing/);
   assert.deepEqual(contents(await download(page)), contents(backup));
   assert.equal(await status(), "passed");
-  const { designs } = await page.evaluate(() => window.kvorum.study("designs"));
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
   assert.deepEqual(designs.map((it) => it.text).sort(), [RELEASED.designs[0].text, RELEASED.whiteboard.text].sort());
   for (const [anchor, { text, hints }] of Object.entries(RELEASED.exercises)) {
     await go(page, `exercises.html#${anchor}`);
@@ -227,7 +234,7 @@ onPage("the terminal and the browser share the place in a unit", "reference.html
   const play = (input) => execFileSync(KVORUM, ["--db", record], { cwd: folder, input, encoding: "utf8" });
   // An empty answer to the challenge chooses Teach me, which moves the challenge behind its explanation.
   assert.match(play("8\n\nq\n"), /Fix the failure[\s\S]*Why replicate data/);
-  const { units } = await page.evaluate(() => window.kvorum.study("path"));
+  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
   await go(page, units[7].href);
   await page.getByRole("heading", { name: /Why replicate data/ }).waitFor();
   await Promise.all([page.waitForResponse("**/work/swap"), page.keyboard.press("ArrowRight")]);
@@ -247,7 +254,7 @@ onPage("kvorum learn moves the drafts that 0db0bad0 kept in the browser", "refer
   const key = "challenge/double-charge/0";
   assert.deepEqual(work[key], Object.fromEntries(RELEASED.stores.values)[key]);
   assert.equal(work["interview/draft/kv-1/answer"], RELEASED.interview.answer);
-  const { designs } = await page.evaluate(() => window.kvorum.study("designs"));
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
   assert.ok(designs.some((it) => it.text === RELEASED.whiteboard.text));
   assert.doesNotMatch(
     JSON.stringify(await readStorage(page)),

@@ -1,13 +1,16 @@
 // Shows the learner's progress in every list of challenges.
-import { element, kvorum } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { element } from "../core/elements.js";
+import { progress } from "../core/progress.js";
 
 /** @type {Record<string, string>} */
 const LABELS = { begun: "Started", seen: "Solution seen", passed: "Passed", due: "Due for review" };
 
 async function addMarks() {
   // The static site would have to download the study module to learn that nothing was tried.
-  if (!kvorum.live && !(await kvorum.ledger.read()).some(({ item }) => item.startsWith("challenge/"))) return;
-  const { statuses } = await kvorum.study("challenge-list");
+  if (!(await progress.mayHave((all) => all.some(({ item }) => item.startsWith("challenge/"))))) return;
+  const { statuses } = await call("study/challenge-list");
   for (const item of document.querySelectorAll("[data-challenge]")) {
     const status = statuses[item.getAttribute("data-challenge") ?? ""];
     if (!Object.hasOwn(LABELS, status)) continue;

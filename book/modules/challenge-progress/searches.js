@@ -1,7 +1,11 @@
 // Runs the searches behind provisional passes, one goal at a time, and shows a notice if one refutes its pass. Leaving the
 // page ends a search, but the progress log still has it, so the next page starts it again.
-import { button, element, kvorum } from "../kvorum.js";
-import { callRunner } from "../whiteboard/calls.js";
+
+import { call } from "../core/call.js";
+import { button, element } from "../core/elements.js";
+import { load } from "../core/files.js";
+import { progress } from "../core/progress.js";
+import { coalesced, queue } from "../core/turns.js";
 
 /** @type {OpenSearch[]} */
 let open = [];
@@ -9,12 +13,11 @@ let open = [];
 let notice;
 /** @type {Set<(outcome: SearchOutcome) => void>} */
 const listeners = new Set();
-const inTurn = kvorum.queue();
+const inTurn = queue();
 
-/** Reads the log as `quizzes/src/internal/provisional.rs` writes it, to save the download of the study module. */
-async function mayHaveSearches() {
-  if (kvorum.live) return true;
-  const latest = new Map((await kvorum.ledger.read()).map((it) => [`${it.at_ms} ${it.item}`, it]));
+/** Reads the log as `quizzes/src/internal/provisional.rs` writes it, to save the download of the study module. @param {SavedAttempt[]} attempts */
+function hasSearches(attempts) {
+  const latest = new Map(attempts.map((it) => [`${it.at_ms} ${it.item}`, it]));
   return [...latest.values()].some(
     ({ at_ms, item, revision }) => revision?.startsWith("provisional ") && !latest.has(`${at_ms} dismissed/${item}`),
   );
@@ -24,8 +27,7 @@ async function mayHaveSearches() {
 const update = (search, event) =>
   inTurn(async () => {
     const sent = { update: search && { item: search.item, at_ms: search.at_ms, ...event } };
-    const reply = kvorum.live ? kvorum.post("/api/internal/study/searches", sent) : kvorum.study("searches", sent);
-    open = (await reply).searches;
+    open = (await call("study/searches", sent)).searches;
     await showNotice(open.find((it) => it.unmet));
   });
 
@@ -39,7 +41,7 @@ async function showNotice(search) {
   notice?.remove();
   notice = undefined;
   if (!search) return;
-  await kvorum.load("modules/challenge-progress/notice.css");
+  await load("modules/challenge-progress/notice.css");
   const link = element("a", { className: "kv-button", href: search.href }, "Watch it fail, and fix it");
   // The drill's page still has to read the counterexample, so it dismisses the notice itself.
   if (search.challenge)
@@ -57,9 +59,9 @@ async function showNotice(search) {
 /** @param {OpenSearch} search @returns {Promise<OpenSearch["unmet"]>} */
 async function findUnmet({ text, goals }) {
   for (const goal of goals) {
-    // This bundle has its own runner, so no call that the learner waits for is behind it.
+    // This call has its own worker, so no call that the learner waits for is behind it.
     /** @type {GoalResult} */
-    const result = await callRunner("internal/search", { text, goal }, new AbortController().signal);
+    const result = await call("search", { text, goal }, new AbortController().signal);
     if (result.status !== "met") return result;
   }
   return null;
@@ -67,7 +69,7 @@ async function findUnmet({ text, goals }) {
 
 /** The searches that this page has run. One that ended in an error waits for the next page. @type {Set<string>} */
 const tried = new Set();
-const searchAll = kvorum.coalesced(async () => {
+const searchAll = coalesced(async () => {
   for (const search of open.filter((it) => !it.unmet && !tried.has(`${it.at_ms} ${it.item}`))) {
     tried.add(`${search.at_ms} ${search.item}`);
     /** @type {SearchOutcome} */
@@ -83,17 +85,19 @@ const searchAll = kvorum.coalesced(async () => {
   }
 });
 
-/** @type {Kvorum["searches"]} */
 export const searches = {
+  /** Continues the unfinished searches in the background, and returns all open ones. */
   async resume() {
-    if (!(await mayHaveSearches())) return [];
+    if (!(await progress.mayHave(hasSearches))) return [];
     await update();
     searchAll();
     return open;
   },
+  /** @param {(outcome: SearchOutcome) => void} listener @param {AbortSignal} [signal] */
   onOutcome(listener, signal) {
     listeners.add(listener);
     signal?.addEventListener("abort", () => listeners.delete(listener));
   },
+  /** Removes the notice about a refutation for good. */
   dismiss,
 };

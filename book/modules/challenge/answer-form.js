@@ -1,5 +1,5 @@
 // The question of a main challenge, Kvorum's reply with its choices, and the field for the learner's own words.
-import { button, element } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 
 const isTouchScreen = () => matchMedia("(pointer: coarse)").matches;
 

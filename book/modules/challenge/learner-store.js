@@ -1,6 +1,6 @@
 // Draws one of the learner's three stores, as far as it is built.
+import { call, prepare } from "../core/call.js";
 import { stillStore } from "../picture/open-store/kit.js";
-import { callChallenge, prepareRecording } from "./calls.js";
 
 /** The ID of the store's box in every main challenge. */
 const STORE_ID = "db";
@@ -10,11 +10,16 @@ const BRANCHES = { carts: "leaderless", orders: "leader", cache: "cache" };
 /** The latest request for each place, so that a slow picture can't replace a newer one. @type {WeakMap<HTMLElement, object>} */
 const wanted = new WeakMap();
 
-/** @type {Kvorum["mountLearnerStore"]} */
+/**
+ * Replaces the children of `parent` with a picture of the learner's store at rest. The last call wins. `challengeMarks`
+ * colors the parts by the IDs of the challenges that add them.
+ * @type {(parent: HTMLElement, options: { store: "carts" | "orders" | "cache"; challengeMarks?: PartMarks; isNarrow?:
+ * boolean }) => Promise<void>}
+ */
 export async function mountLearnerStore(parent, options) {
   wanted.set(parent, options);
-  await prepareRecording("first-store");
-  const { stores, origins } = await callChallenge("list", {});
+  await prepare("first-store");
+  const { stores, origins } = await call("study/challenge-list", {});
   const built = stores.find(({ branch }) => branch === BRANCHES[options.store]);
   if (!built) throw new Error(`There is no store '${options.store}'. Use ${Object.keys(BRANCHES).join(", ")}.`);
   const parts = Object.entries(origins?.[stores.indexOf(built)] ?? {});

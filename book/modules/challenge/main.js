@@ -1,7 +1,4 @@
 // Gives a unit its main challenge and its puzzle, and the home page the learner's store. See types.d.ts.
-import { kvorum } from "../kvorum.js";
-import { mountPuzzle } from "../puzzle/play.js";
-import { mountLearnerStore } from "./learner-store.js";
-import { mountStoreChallenge } from "./mount.js";
-
-Object.assign(kvorum, { mountStoreChallenge, mountLearnerStore, mountPuzzle });
+export { mountPuzzle } from "../puzzle/play.js";
+export { mountLearnerStore } from "./learner-store.js";
+export { mountStoreChallenge } from "./mount.js";

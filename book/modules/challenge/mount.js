@@ -1,6 +1,7 @@
 // Opens a main challenge in a unit's step, and keeps the path open if the challenge can't start.
-import { button, element, kvorum } from "../kvorum.js";
-import { prepareRecording } from "./calls.js";
+import { prepare } from "../core/call.js";
+import { button, element } from "../core/elements.js";
+import { load } from "../core/files.js";
 import { action, brokenDraft, refusal, storyOf, waiting } from "./parts.js";
 import { playStoreChallenge } from "./play.js";
 import { openSession } from "./session.js";
@@ -18,7 +19,10 @@ function createScreen() {
   return { root, lead, notes, dock, stage };
 }
 
-/** @type {Kvorum["mountStoreChallenge"]} */
+/**
+ * Fills `parent`, which needs a definite height. The challenge shows its own progress and errors.
+ * @type {(parent: HTMLElement, options: StoreChallengeOptions) => Promise<StoreChallenge>}
+ */
 export async function mountStoreChallenge(parent, options) {
   const screen = createScreen();
   const { root, lead, notes, dock, stage } = screen;
@@ -46,8 +50,8 @@ export async function mountStoreChallenge(parent, options) {
     let session;
     try {
       await Promise.all([
-        kvorum.load("modules/challenge/parts.css", "modules/challenge/store.css"),
-        prepareRecording("first-challenge"),
+        load("modules/challenge/parts.css", "modules/challenge/store.css"),
+        prepare("first-challenge"),
       ]);
       session = await openSession(
         options.id,

@@ -1,5 +1,5 @@
 // The pieces of text that the main and the system challenges both show. `modules/challenge/parts.css` styles them.
-import { button, element } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 
 const STATUS_NAMES = { met: "Met", provisional: "Provisional", missed: "Missed", unknown: "Unknown", open: "Goal" };
 

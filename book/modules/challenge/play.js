@@ -5,11 +5,11 @@
 //
 // The store is `edited` after a change that isn't a whole answer: one on a part's card, one from another tab, or one that
 // Kvorum asks about. A pass is provisional until its search has finished, and a refutation opens the challenge again.
-import { button, element, kvorum } from "../kvorum.js";
+import { call, prepare } from "../core/call.js";
+import { button, element } from "../core/elements.js";
+import { queue } from "../core/turns.js";
 import { mountStore } from "../picture/open-store/kit.js";
-import { callBoard } from "../whiteboard/calls.js";
 import { createAnswerForm } from "./answer-form.js";
-import { loadSearches, preloadJudge } from "./calls.js";
 import { createWarning, headline, hintCards, note, otherAnswers, refusal, sentenceToSay, storyOf } from "./parts.js";
 import { createRequirements } from "./requirements.js";
 
@@ -42,7 +42,7 @@ function withoutChanges(reply, changes) {
  * @param {StoreChallengeOptions & { reopen(): void }} options @param {AbortSignal} signal
  */
 export async function playStoreChallenge({ root, lead, notes, dock, stage }, session, options, signal) {
-  const { challenge, draft, call } = session;
+  const { challenge, draft } = session;
   const { design, failing } = challenge;
   const isSolved = design.origin === "solved" && [design.text, draft.passed].includes(draft.text);
   /** Whether the store opens without the failure, so that there is nothing to answer. */
@@ -76,7 +76,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
         answer(request.name);
         return { message: "", suggestions: [] };
       }
-      const reply = await callBoard(kind, request);
+      const reply = await call(`board/${kind}`, request);
       form.reply(reply.message);
       return reply;
     },
@@ -91,7 +91,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   signal.addEventListener("abort", store.destroy);
   stage.querySelector(":scope > .challenge-prompt")?.remove();
 
-  const inTurn = kvorum.queue();
+  const inTurn = queue();
   /** Runs `work` after the earlier tasks, and shows `label` meanwhile. @param {string} label @param {() => Promise<unknown>} work */
   const task = (label, work) =>
     inTurn(async () => {
@@ -118,7 +118,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
 
   /** Plays a design's failure, which isn't an attempt. @param {string} text */
   const preview = async (text) => {
-    const verdict = await call("check", { text, is_preview: true, provisional: true });
+    const verdict = await session.call("check", { text, is_preview: true, provisional: true });
     const goal = firstUnmet(verdict);
     if (text === failing) failure = goal && { goal, text };
     if (text !== draft.text) return isSettled && !isSolved ? watch(failure) : undefined;
@@ -183,7 +183,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   /** Continues the searches, and returns whether one of this challenge is unfinished. */
   const resumeSearches = async () => {
     try {
-      const searches = await loadSearches();
+      const { searches } = await import("../challenge-progress/main.js");
       searches.onOutcome(showOutcome, signal);
       const own = (await searches.resume()).filter((it) => it.challenge === challenge.id);
       awaitedMs = own.at(-1)?.at_ms ?? 0;
@@ -212,7 +212,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     return task(READING, async () => {
       // A second Enter may have been waiting behind the answer that passed.
       if (state === "passed") return;
-      const reply = await call("answer", { text: await store.text(), words, pending });
+      const reply = await session.call("answer", { text: await store.text(), words, pending });
       [wantsHelp, modelWords] = [!!reply.wants_help, ""];
       hasSeenParts ||= reply.is_picked;
       if (reply.is_changed || reply.wants_help || words !== typed.trim()) form.clear(typed);
@@ -228,7 +228,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   };
   const showModelAnswer = () =>
     task(READING, async () => {
-      const reply = await call("answer", { text: await store.text(), wants_model: true });
+      const reply = await session.call("answer", { text: await store.text(), wants_model: true });
       [wantsHelp, modelWords] = [false, reply.words ?? ""];
       await apply(reply);
     });
@@ -424,6 +424,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   task("Running your store…", async () => {
     await preview(isSettled ? failing : draft.text);
     if (isSettled) await run();
-  }).then(preloadJudge);
+  }).then(() => void prepare("judge"));
   return () => void watch(playing);
 }

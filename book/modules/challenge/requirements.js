@@ -1,12 +1,13 @@
 // A main challenge's requirements. Those that need work are listed, and the others fold into one line.
-import { element, kvorum } from "../kvorum.js";
+import { element } from "../core/elements.js";
+import { words } from "../picture/narrator/words.js";
 import { goalList, isMet, titledList } from "./parts.js";
 
 /** @param {ListedGoal[]} goals @param {number} foldedCount */
 function describeFold(goals, foldedCount) {
-  if (goals.some((it) => !it.status)) return kvorum.words.counted(foldedCount, "earlier requirement");
+  if (goals.some((it) => !it.status)) return words.counted(foldedCount, "earlier requirement");
   const soFar = goals.some((it) => it.status === "provisional") ? " so far" : "";
-  return `${foldedCount} of ${kvorum.words.counted(goals.length, "requirement")} met${soFar}`;
+  return `${foldedCount} of ${words.counted(goals.length, "requirement")} met${soFar}`;
 }
 
 /** @param {OpenedChallenge} challenge @param {(goal: ListedGoal) => (() => void) | undefined} watcherOf */

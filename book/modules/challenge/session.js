@@ -1,14 +1,14 @@
 // What the main and the system challenges share: the saved draft, the edits of other tabs, the judge and the hints.
-import { kvorum } from "../kvorum.js";
-import { callChallenge } from "./calls.js";
+import { call } from "../core/call.js";
+import { coalesced } from "../core/turns.js";
 
 /** @param {string} id @param {boolean} isReview @param {AbortSignal} [signal] Stops the session's listeners. */
 export async function openSession(id, isReview, signal) {
-  const [challenge] = await Promise.all([
-    callChallenge("open", { id, review: isReview }),
-    kvorum.load("modules/core/work/main.js"),
+  const [challenge, work] = await Promise.all([
+    call("study/challenge-open", { id, review: isReview }),
+    import("../core/work/main.js"),
   ]);
-  const { work, drawings } = kvorum;
+  const { drawings } = work;
   const { round, design } = challenge;
 
   const [drafts, name] = [work.drafts(`challenge/${challenge.id}/`), `${round}`];
@@ -56,7 +56,7 @@ export async function openSession(id, isReview, signal) {
   }
 
   /** @template {keyof ChallengeReplies} Name @param {Name} name @param {object} request */
-  const call = (name, request) => callChallenge(name, { id: challenge.id, round, ...request });
+  const callAbout = (name, request) => call(`study/challenge-${name}`, { id: challenge.id, round, ...request });
 
   let startedMs = Date.now();
   /** The hints, and the design that they are about. @type {{ text: string, hints: string[] }} */
@@ -67,13 +67,13 @@ export async function openSession(id, isReview, signal) {
   /** Updates the hints that were taken, so that they are about the current design. */
   const loadHints = async () => {
     const { text } = draft;
-    if (draft.hints > 0 && advice.text !== text) advice = { text, ...(await call("hints", { text })) };
+    if (draft.hints > 0 && advice.text !== text) advice = { text, ...(await callAbout("hints", { text })) };
   };
 
   return {
     challenge,
     draft,
-    call,
+    call: callAbout,
     loadHints,
     hints: () => advice.hints.slice(0, draft.hints),
     /** Says that the work isn't being saved, or that another version was set aside. */
@@ -93,7 +93,7 @@ export async function openSession(id, isReview, signal) {
       await saveDraft();
     },
     /**
-     * Runs a design, and records the attempt unless it is a preview. A store's search is left to `kvorum.searches`.
+     * Runs a design, and records the attempt unless it is a preview. A store's search is left to `challenge-progress`.
      * @param {{ text: string, is_preview?: boolean, hints?: number }} request
      * @param {(verdict: ChallengeVerdict) => void} [onProvisional] Gets the early results of a system challenge.
      */
@@ -101,12 +101,12 @@ export async function openSession(id, isReview, signal) {
       const sent = { hints: draft.hints, elapsed_ms: Date.now() - startedMs, ...request };
       if (!request.is_preview) replaced = "";
       const effort = challenge.store ? "defers_search" : "provisional";
-      let verdict = await call("check", { ...sent, [effort]: !window.kvorumSkipsProvisional });
+      let verdict = await callAbout("check", { ...sent, [effort]: !window.kvorumSkipsProvisional });
       if (verdict.provisional && !challenge.store) {
         for (const goal of verdict.goals.filter((it) => it.status === "met" && (it.finding || it.run)))
           [goal.status, goal.detail] = ["provisional", "No counterexample so far. Still searching…"];
         onProvisional?.(verdict);
-        verdict = await call("check", sent);
+        verdict = await callAbout("check", sent);
       }
       if (!request.is_preview) startedMs = Date.now();
       if (verdict.is_passed && !request.is_preview) {
@@ -117,7 +117,7 @@ export async function openSession(id, isReview, signal) {
     },
     /** Returns a solution. A pass in the same sitting then counts only as seen. */
     async takeSolution() {
-      const { text } = await call("solution", { text: draft.text });
+      const { text } = await callAbout("solution", { text: draft.text });
       draft.solution = text;
       return text;
     },
@@ -128,7 +128,7 @@ export async function openSession(id, isReview, signal) {
     },
     /** @param {() => Promise<unknown>} settle Waits for the board's edits. @param {(text: string) => Promise<void>} setText */
     followOtherTabs(settle, setText) {
-      const follow = kvorum.coalesced(async () => {
+      const follow = coalesced(async () => {
         await settle();
         /** @type {ChallengeDraft | undefined} */
         const stored = drafts.get(name);

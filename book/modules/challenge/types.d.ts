@@ -1,4 +1,4 @@
-// What `modules/challenge/main.js` provides, and the replies to the calls in `book/study/src/quiz/challenge.rs`.
+// The options of a challenge, and the replies to the calls in `book/study/src/quiz/challenge.rs`.
 
 type StoreBranch = "trunk" | "leaderless" | "leader" | "cache";
 type ChallengeStatus = "new" | "begun" | "seen" | "passed" | "due";
@@ -121,15 +121,4 @@ interface StoreChallenge {
   /** Plays the latest run again. */
   replay(): void;
   destroy(): void;
-}
-
-interface Kvorum {
-  /** Fills `parent`, which needs a definite height. The challenge shows its own progress and errors. */
-  mountStoreChallenge(parent: HTMLElement, options: StoreChallengeOptions): Promise<StoreChallenge>;
-  /** Replaces the children of `parent` with a picture of the learner's store at rest. The last call wins.
-   * `challengeMarks` colors the parts by the IDs of the challenges that add them. */
-  mountLearnerStore(
-    parent: HTMLElement,
-    options: { store: "carts" | "orders" | "cache"; challengeMarks?: PartMarks; isNarrow?: boolean },
-  ): Promise<void>;
 }

@@ -1,259 +1,244 @@
 // The static site's answer log: one line of JSON per entry, in the format of `kvorum progress export`. Lines stay text,
 // because JavaScript numbers would round a 63-bit seed. Under `kvorum learn`, the server saves the answers instead.
-"use strict";
 
-(({ live, plain, element, button, prose, storage, queue }) => {
-  const CHANGE_KEY = "answers";
-  const EXPORTED_KEY = "answers/exported";
-  const WORK_SINCE_KEY = "answers/work-since";
-  const FINISHED_KEY = "answers/finished";
-  // Earlier releases kept the log under this key in local storage.
-  const OLD_KEY = "kvorum-answers";
-  // The log also holds the plan's settings, the marks of the units that were reached, and notes about resets. Those aren't answers.
-  const MARK_ITEMS = /^(plan|unit|reset)\//;
-  // The entries of the saved designs start with this. They aren't answers either.
-  const DESIGN_ITEMS = "design/";
-  const FILE = "kvorum-answers.jsonl";
-  // `quizzes/src/store/header.rs` defines the first line of an export.
-  const EXPORT_VERSION = 2;
-  const IMPORT_BYTES_MAX = 32 * 1024 * 1024;
-  // An export is due after this many answers, or when one has waited this long. Safari deletes data after seven days.
-  const REMIND_ANSWERS = 50;
-  const REMIND_MS = 3 * 24 * 60 * 60 * 1000;
+import { live, plain } from "./deployment.js";
+import { button, element, prose, saveFile } from "./elements.js";
+import { storage } from "./storage.js";
+import { queue } from "./turns.js";
 
-  /** This tab's copy of the log. It only grows, because an attempt's id is its position. @type {string[]} */
-  const lines = [];
-  /** The database key of the last line that was copied. */
-  let lastKey = 0;
-  /** The lines of the copy that the browser hasn't stored yet. @type {string[]} */
-  let unsaved = [];
-  let hasUnexported = false;
-  const inTurn = queue();
+const CHANGE_KEY = "answers";
+const EXPORTED_KEY = "answers/exported";
+const WORK_SINCE_KEY = "answers/work-since";
+// Earlier releases kept the log under this key in local storage.
+const OLD_KEY = "kvorum-answers";
+// The log also holds the plan's settings, the marks of the units that were reached, and notes about resets. Those aren't answers.
+const MARK_ITEMS = /^(plan|unit|reset)\//;
+// The entries of the saved designs start with this. They aren't answers either.
+const DESIGN_ITEMS = "design/";
+const FILE = "kvorum-answers.jsonl";
+// `quizzes/src/store/header.rs` defines the first line of an export.
+const EXPORT_VERSION = 2;
+const IMPORT_BYTES_MAX = 32 * 1024 * 1024;
+// An export is due after this many answers, or when one has waited this long. Safari deletes data after seven days.
+const REMIND_ANSWERS = 50;
+const REMIND_MS = 3 * 24 * 60 * 60 * 1000;
 
-  /** @param {string[]} some @returns {SavedAttempt[]} */
-  const attemptsIn = (some) => some.flatMap((line) => JSON.parse(line).attempt ?? []);
-  /** @param {string[]} list @param {string[]} more */
-  const extend = (list, more) => {
-    for (const line of more) list.push(line);
-  };
+/** This tab's copy of the log. It only grows, because an attempt's id is its position. @type {string[]} */
+const lines = [];
+/** The database key of the last line that was copied. */
+let lastKey = 0;
+/** The lines of the copy that the browser hasn't stored yet. @type {string[]} */
+let unsaved = [];
+let hasUnexported = false;
+const inTurn = queue();
 
-  /** Reads the lines that other tabs have added. @param {IDBObjectStore} store @param {StorageRead} read */
-  const newer = async (store, read) => {
-    const range = IDBKeyRange.lowerBound(lastKey, true);
-    const [found, keys] = await Promise.all([read(store.getAll(range)), read(store.getAllKeys(range))]);
-    return { found, key: Number(keys.at(-1) ?? lastKey) };
-  };
+/** @param {string[]} some @returns {SavedAttempt[]} */
+const attemptsIn = (some) => some.flatMap((line) => JSON.parse(line).attempt ?? []);
+/** @param {string[]} list @param {string[]} more */
+const extend = (list, more) => {
+  for (const line of more) list.push(line);
+};
 
-  /**
-   * Appends `added`. If `isConditional` and another tab has written since the last read, it appends nothing and returns
-   * false. Lines that can't be stored stay in this tab, and the next append tries them again.
-   * @param {string[]} added @param {boolean} isConditional
-   */
-  const append = async (added, isConditional) => {
-    let seen = { found: /** @type {string[]} */ ([]), key: lastKey };
-    let isStale = false;
-    const isSaved = await storage.transact("log", CHANGE_KEY, async (store, read) => {
-      seen = await newer(store, read);
-      isStale = isConditional && seen.found.length > 0;
-      if (isStale) return;
-      const last = [...unsaved, ...added].map((line) => store.add(line)).at(-1);
-      if (last) seen.key = Number(await read(last));
-    });
-    if (isStale) return false;
-    if (isSaved) {
-      extend(lines, seen.found);
-      [lastKey, unsaved] = [seen.key, []];
-      storage.persist();
-    } else extend(unsaved, added);
-    extend(lines, added);
-    hasUnexported = !isSaved;
-    storage.changed(CHANGE_KEY);
-    return true;
-  };
+/** Reads the lines that other tabs have added. @param {IDBObjectStore} store @param {StorageRead} read */
+const newer = async (store, read) => {
+  const range = IDBKeyRange.lowerBound(lastKey, true);
+  const [found, keys] = await Promise.all([read(store.getAll(range)), read(store.getAllKeys(range))]);
+  return { found, key: Number(keys.at(-1) ?? lastKey) };
+};
 
-  const catchUp = () =>
-    storage.transact("log", null, async (store, read) => {
-      const { found, key } = await newer(store, read);
-      extend(lines, found);
-      lastKey = key;
-    });
-
-  const oldText = () => {
-    try {
-      return localStorage.getItem(OLD_KEY);
-    } catch {
-      return null;
-    }
-  };
-
-  /** @param {string} line */
-  const isAttempt = (line) => {
-    try {
-      return typeof JSON.parse(line).attempt.item === "string";
-    } catch {
-      return false;
-    }
-  };
-
-  // Moves the answers of an earlier release into the log. Two tabs may do this at once, so it skips lines that are there.
-  const carryOver = async () => {
-    const text = oldText();
-    if (!text) return;
-    const old = text.split("\n").filter(Boolean);
-    const readable = old.filter(isAttempt);
-    for (let isDone = false; !isDone; ) {
-      await catchUp();
-      const there = new Set(lines);
-      const missing = readable.filter((line) => !there.has(line));
-      isDone = missing.length === 0 || (await append(missing, true));
-    }
-    // The old copy is still there if these lines weren't stored, so leaving the page loses nothing.
-    hasUnexported = false;
-    const isComplete = unsaved.length === 0 && readable.length === old.length;
-    if (isComplete && oldText() === text) localStorage.removeItem(OLD_KEY);
-  };
-
-  /** Returns the whole log. */
-  const current = () =>
-    inTurn(async () => {
-      if (plain) await catchUp();
-      return lines;
-    });
-
-  /** @type {KvorumLedger["transact"]} */
-  const transact = (work) =>
-    inTurn(async () => {
-      // Each repeat means that another tab's write succeeded, so the tabs can't block each other.
-      for (;;) {
-        await catchUp();
-        const { told, added } = await work(lines, () => attemptsIn(lines));
-        if (added.length === 0 || (await append(added, true))) return told;
-      }
-    });
-
-  /** Notes that some file has everything. @param {number | null} at_ms When this browser last exported, if it ever has. */
-  const noteBackup = (at_ms) =>
-    Promise.all([storage.set(EXPORTED_KEY, { at_ms, lines: lines.length }), storage.remove(WORK_SINCE_KEY)]);
-
-  let isWorkNoted = false;
-  storage.onChange((key) => {
-    if (key === EXPORTED_KEY) isWorkNoted = false;
+/**
+ * Appends `added`. If `isConditional` and another tab has written since the last read, it appends nothing and returns
+ * false. Lines that can't be stored stay in this tab, and the next append tries them again.
+ * @param {string[]} added @param {boolean} isConditional
+ */
+const append = async (added, isConditional) => {
+  let seen = { found: /** @type {string[]} */ ([]), key: lastKey };
+  let isStale = false;
+  const isSaved = await storage.transact("log", CHANGE_KEY, async (store, read) => {
+    seen = await newer(store, read);
+    isStale = isConditional && seen.found.length > 0;
+    if (isStale) return;
+    const last = [...unsaved, ...added].map((line) => store.add(line)).at(-1);
+    if (last) seen.key = Number(await read(last));
   });
-  const noteWork = () => {
-    if (isWorkNoted || storage.problem()) return;
-    isWorkNoted = true;
+  if (isStale) return false;
+  if (isSaved) {
+    extend(lines, seen.found);
+    [lastKey, unsaved] = [seen.key, []];
     storage.persist();
-    storage.update(WORK_SINCE_KEY, (old) => old ?? Date.now());
-  };
+  } else extend(unsaved, added);
+  extend(lines, added);
+  hasUnexported = !isSaved;
+  storage.changed(CHANGE_KEY);
+  return true;
+};
 
-  const reminder = async () => {
-    const stored = live ? [] : [EXPORTED_KEY, WORK_SINCE_KEY].map(storage.get);
-    const [all, exported, workMs] = await Promise.all([current(), ...stored]);
-    const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => !MARK_ITEMS.test(item));
-    // A corrected grade is a second line for the same answer.
-    const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
-    const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
-    const has_work = answered.length < since.length || !!workMs;
-    const times = [workMs, ...since.map(({ at_ms }) => at_ms)];
-    const is_due = answers >= REMIND_ANSWERS || times.some((ms) => Date.now() - ms >= REMIND_MS);
-    const date =
-      exported?.at_ms && new Date(exported.at_ms).toLocaleDateString("en-US", { month: "long", day: "numeric" });
-    const count = answers === 1 ? "1 answer is" : `${answers} answers are`;
-    const last = date ? `Your last export was on ${date}.` : "You haven't exported your progress yet.";
-    const unexported = answers > 0 ? count : has_work && "Your latest work is";
-    const message = unexported ? `${unexported} saved only in this browser. ${last}` : last;
-    return { is_due, answers, has_work, exported_ms: exported?.at_ms ?? null, message };
-  };
+const catchUp = () =>
+  storage.transact("log", null, async (store, read) => {
+    const { found, key } = await newer(store, read);
+    extend(lines, found);
+    lastKey = key;
+  });
 
-  const loadWork = () => window.kvorum.load("modules/core/work/main.js").then(() => window.kvorum.work);
+const oldText = () => {
+  try {
+    return localStorage.getItem(OLD_KEY);
+  } catch {
+    return null;
+  }
+};
 
-  /** @type {KvorumLedger["download"]} */
-  const download = async (file = FILE, { before_reset, onIncomplete = (message) => alert(message) } = {}) => {
-    let exported;
-    try {
-      exported = await (await loadWork()).transfer("export", { before_reset });
-    } catch (error) {
-      // This file couldn't undo a reset.
-      if (live || before_reset) throw error;
-      // Everything must get out even if the study module can't be loaded. Only that module knows which resets apply.
-      const answers = (await current()).filter((line) => /^\{"(attempt|plan)":/.test(line));
-      const work = await window.kvorum.work?.exportLines();
-      const omitted = work ? [] : ["it has no code, interviews or drafts; reload the page, and export again"];
-      const all = [...answers, ...(work ?? [])];
-      const header = JSON.stringify({ export: { version: EXPORT_VERSION, lines: all.length, omitted } });
-      exported = { text: [header, ...all, ""].join("\n"), omitted, left_out: [] };
+/** @param {string} line */
+const isAttempt = (line) => {
+  try {
+    return typeof JSON.parse(line).attempt.item === "string";
+  } catch {
+    return false;
+  }
+};
+
+// Moves the answers of an earlier release into the log. Two tabs may do this at once, so it skips lines that are there.
+const carryOver = async () => {
+  const text = oldText();
+  if (!text) return;
+  const old = text.split("\n").filter(Boolean);
+  const readable = old.filter(isAttempt);
+  for (let isDone = false; !isDone; ) {
+    await catchUp();
+    const there = new Set(lines);
+    const missing = readable.filter((line) => !there.has(line));
+    isDone = missing.length === 0 || (await append(missing, true));
+  }
+  // The old copy is still there if these lines weren't stored, so leaving the page loses nothing.
+  hasUnexported = false;
+  const isComplete = unsaved.length === 0 && readable.length === old.length;
+  if (isComplete && oldText() === text) localStorage.removeItem(OLD_KEY);
+};
+
+/** Returns the whole log. */
+const current = () =>
+  inTurn(async () => {
+    if (plain) await catchUp();
+    return lines;
+  });
+
+/** @type {KvorumLedger["transact"]} */
+const transact = (work) =>
+  inTurn(async () => {
+    // Each repeat means that another tab's write succeeded, so the tabs can't block each other.
+    for (;;) {
+      await catchUp();
+      const { told, added } = await work(lines, () => attemptsIn(lines));
+      if (added.length === 0 || (await append(added, true))) return told;
     }
-    window.kvorum.saveFile(file, "application/jsonl", exported.text);
-    hasUnexported = false;
-    if (exported.omitted.length > 0) onIncomplete(`The export is incomplete: ${exported.omitted.join("; ")}.`);
-    else if (!live) await noteBackup(Date.now());
-    return exported;
-  };
+  });
 
-  /** @type {KvorumLedger["upload"]} */
-  const upload = async (file, options = {}) => {
-    if (file.size > IMPORT_BYTES_MAX) {
-      throw new Error(
-        `This file is larger than ${IMPORT_BYTES_MAX >> 20} MB. Delete its first line, split it, and import each part.`,
-      );
-    }
-    const bytes = new Uint8Array(await file.arrayBuffer());
-    // Windows PowerShell writes UTF-16 when it redirects `kvorum progress export` to a file.
-    const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.slice(0, 2).join()] ?? "utf-8";
-    let text;
-    try {
-      text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    } catch {
-      throw new Error("This is not a text file. Choose a .jsonl file that Kvorum exported.");
-    }
-    const before = await reminder();
-    const imported = await (await loadWork()).transfer("import", { ...options, text });
-    // The imported answers are in a file already, so they don't call for an export.
-    const hasNew = imported.answers + imported.designs + imported.notes.length > 0;
-    if (!live && before.answers === 0 && !before.has_work && hasNew) await noteBackup(before.exported_ms);
-    return imported;
-  };
+/** Notes that some file has everything. @param {number | null} at_ms When this browser last exported, if it ever has. */
+const noteBackup = (at_ms) =>
+  Promise.all([storage.set(EXPORTED_KEY, { at_ms, lines: lines.length }), storage.remove(WORK_SINCE_KEY)]);
 
-  // Only the study module knows which answers a reset discards. Without resets, the engine that a lesson already has
-  // gives the same result.
-  window.kvorum.finish = async (call, sent = {}) => {
-    const needsStudy = live || (await current()).some((line) => line.startsWith('{"reset"'));
-    return needsStudy ? window.kvorum.study(call, sent) : window.kvorum.examine(call, sent);
-  };
+let isWorkNoted = false;
+storage.onChange((key) => {
+  if (key === EXPORTED_KEY) isWorkNoted = false;
+});
+const noteWork = () => {
+  if (isWorkNoted || storage.problem()) return;
+  isWorkNoted = true;
+  storage.persist();
+  storage.update(WORK_SINCE_KEY, (old) => old ?? Date.now());
+};
 
-  // A page avoids loading either module by reusing the last result until the log gains a line that could change it.
-  const finishingLines = () => lines.filter((line) => /\/(read|closing)"|^\{"(reset|merged)"/.test(line)).length;
-  window.kvorum.finishedLessons = async () => {
-    if (live) return (await window.kvorum.study("finished")).finished;
-    await current();
-    const count = finishingLines();
-    if (count === 0) return [];
-    const cached = await storage.get(FINISHED_KEY);
-    if (cached?.count === count) return cached.finished;
-    const { finished } = await window.kvorum.finish("finished");
-    await storage.set(FINISHED_KEY, { count, finished });
-    return finished;
-  };
+const reminder = async () => {
+  const stored = live ? [] : [EXPORTED_KEY, WORK_SINCE_KEY].map(storage.get);
+  const [all, exported, workMs] = await Promise.all([current(), ...stored]);
+  const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => !MARK_ITEMS.test(item));
+  // A corrected grade is a second line for the same answer.
+  const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
+  const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
+  const has_work = answered.length < since.length || !!workMs;
+  const times = [workMs, ...since.map(({ at_ms }) => at_ms)];
+  const is_due = answers >= REMIND_ANSWERS || times.some((ms) => Date.now() - ms >= REMIND_MS);
+  const date =
+    exported?.at_ms && new Date(exported.at_ms).toLocaleDateString("en-US", { month: "long", day: "numeric" });
+  const count = answers === 1 ? "1 answer is" : `${answers} answers are`;
+  const last = date ? `Your last export was on ${date}.` : "You haven't exported your progress yet.";
+  const unexported = answers > 0 ? count : has_work && "Your latest work is";
+  const message = unexported ? `${unexported} saved only in this browser. ${last}` : last;
+  return { is_due, answers, has_work, exported_ms: exported?.at_ms ?? null, message };
+};
 
-  window.kvorum.ledger = {
-    isEmpty: async () => (await current()).length === 0,
-    read: async () => attemptsIn(await current()),
-    async add(attempts) {
-      const added = attempts.map((attempt) => JSON.stringify({ attempt }));
-      if (added.length > 0) await inTurn(() => append(added, false));
-    },
-    kept() {
-      if (live) return "Saved to your progress";
-      return unsaved.length > 0 ? "Not saved: export your answers before you leave this page" : "Saved in this browser";
-    },
-    transact,
-    reminder,
-    noteWork,
-    download,
-    upload,
-  };
+const loadWork = () => import("./work/main.js");
 
+/** @type {KvorumLedger["download"]} */
+const download = async (file = FILE, { before_reset, onIncomplete = (message) => alert(message) } = {}) => {
+  let exported;
+  try {
+    exported = await (await loadWork()).transfer("export", { before_reset });
+  } catch (error) {
+    // This file couldn't undo a reset.
+    if (live || before_reset) throw error;
+    // Everything must get out even if the study module can't be loaded. Only that module knows which resets apply.
+    const answers = (await current()).filter((line) => /^\{"(attempt|plan)":/.test(line));
+    const work = await loadWork().then(
+      (loaded) => loaded.exportLines(),
+      () => undefined,
+    );
+    const omitted = work ? [] : ["it has no code, interviews or drafts; reload the page, and export again"];
+    const all = [...answers, ...(work ?? [])];
+    const header = JSON.stringify({ export: { version: EXPORT_VERSION, lines: all.length, omitted } });
+    exported = { text: [header, ...all, ""].join("\n"), omitted, left_out: [] };
+  }
+  saveFile(file, "application/jsonl", exported.text);
+  hasUnexported = false;
+  if (exported.omitted.length > 0) onIncomplete(`The export is incomplete: ${exported.omitted.join("; ")}.`);
+  else if (!live) await noteBackup(Date.now());
+  return exported;
+};
+
+/** @type {KvorumLedger["upload"]} */
+const upload = async (file, options = {}) => {
+  if (file.size > IMPORT_BYTES_MAX) {
+    throw new Error(
+      `This file is larger than ${IMPORT_BYTES_MAX >> 20} MB. Delete its first line, split it, and import each part.`,
+    );
+  }
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  // Windows PowerShell writes UTF-16 when it redirects `kvorum progress export` to a file.
+  const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.slice(0, 2).join()] ?? "utf-8";
+  let text;
+  try {
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new Error("This is not a text file. Choose a .jsonl file that Kvorum exported.");
+  }
+  const before = await reminder();
+  const imported = await (await loadWork()).transfer("import", { ...options, text });
+  // The imported answers are in a file already, so they don't call for an export.
+  const hasNew = imported.answers + imported.designs + imported.notes.length > 0;
+  if (!live && before.answers === 0 && !before.has_work && hasNew) await noteBackup(before.exported_ms);
+  return imported;
+};
+
+/** @type {KvorumLedger} */
+export const ledger = {
+  read: async () => attemptsIn(await current()),
+  async add(attempts) {
+    const added = attempts.map((attempt) => JSON.stringify({ attempt }));
+    if (added.length > 0) await inTurn(() => append(added, false));
+  },
+  lines: current,
+  hasUnsaved: () => unsaved.length > 0,
+  transact,
+  reminder,
+  noteWork,
+  download,
+  upload,
+};
+
+/** Opens the static site's log, and offers its export. */
+export function startLedger() {
   if (!plain) return;
+  storage.offerExport(() => download());
   inTurn(carryOver);
   addEventListener("beforeunload", (event) => hasUnexported && event.preventDefault());
 
@@ -274,4 +259,4 @@
   };
   storage.onChange((key) => key === CHANGE_KEY && showOffer());
   showOffer();
-})(window.kvorum);
+}

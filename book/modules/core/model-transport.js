@@ -1,119 +1,119 @@
 // Carries one request to the language model: through `kvorum learn`, or with fetch in the static site.
-"use strict";
 
-(({ interview: app, live, post }) => {
-  /** The shortest time between two previews in the static site, where each one parses the whole response so far. */
-  const PREVIEW_INTERVAL_MS = 100;
+import { call } from "./call.js";
+import { live } from "./deployment.js";
+import { post } from "./served/post.js";
 
-  /**
-   * Reads a body until it is over `bytesMax`, and passes each piece to `onText`.
-   * @param {Response} response @param {number} bytesMax @param {(text: string) => void} onText
-   */
-  const readPieces = async (response, bytesMax, onText) => {
-    const [reader, decoder] = [response.body?.getReader(), new TextDecoder()];
-    for (let bytes = 0; reader && bytes <= bytesMax; ) {
-      const { done, value } = await reader.read();
-      onText(decoder.decode(value, { stream: !done }));
-      if (done) break;
-      bytes += value.length;
+/** The shortest time between two previews in the static site, where each one parses the whole response so far. */
+const PREVIEW_INTERVAL_MS = 100;
+
+/**
+ * Reads a body until it is over `bytesMax`, and passes each piece to `onText`.
+ * @param {Response} response @param {number} bytesMax @param {(text: string) => void} onText
+ */
+const readPieces = async (response, bytesMax, onText) => {
+  const [reader, decoder] = [response.body?.getReader(), new TextDecoder()];
+  for (let bytes = 0; reader && bytes <= bytesMax; ) {
+    const { done, value } = await reader.read();
+    onText(decoder.decode(value, { stream: !done }));
+    if (done) break;
+    bytes += value.length;
+  }
+  await reader?.cancel();
+};
+
+/**
+ * Reads the JSON lines from `kvorum learn`: any number of previews, and then the outcome.
+ * @param {Response} response @param {(text: string) => void} onPreview
+ */
+const readRelayed = async (response, onPreview) => {
+  let unfinished = "";
+  /** @type {ModelOutcome} */
+  let outcome = { kind: "unreachable", detail: "Check that kvorum learn is still running." };
+  await readPieces(response, Infinity, (text) => {
+    const lines = (unfinished + text).split("\n");
+    unfinished = lines.pop() ?? "";
+    for (const line of lines.map((json) => JSON.parse(json))) {
+      if (line.kind) outcome = line;
+      else onPreview(line.preview);
     }
-    await reader?.cancel();
-  };
+    // A broken connection leaves the outcome above.
+  }).catch(() => {});
+  return outcome;
+};
 
-  /**
-   * Reads the JSON lines from `kvorum learn`: any number of previews, and then the outcome.
-   * @param {Response} response @param {(text: string) => void} onPreview
-   */
-  const readRelayed = async (response, onPreview) => {
-    let unfinished = "";
-    /** @type {ModelOutcome} */
-    let outcome = { kind: "unreachable", detail: "Check that kvorum learn is still running." };
-    await readPieces(response, Infinity, (text) => {
-      const lines = (unfinished + text).split("\n");
-      unfinished = lines.pop() ?? "";
-      for (const line of lines.map((json) => JSON.parse(json))) {
-        if (line.kind) outcome = line;
-        else onPreview(line.preview);
-      }
-      // A broken connection leaves the outcome above.
-    }).catch(() => {});
-    return outcome;
-  };
+/**
+ * Returns `Retry-After`, with a date converted to seconds. They count from the server's `Date` if CORS exposes it.
+ * @param {Headers} headers
+ */
+const retryAfterInSeconds = (headers) => {
+  const value = headers.get("Retry-After");
+  if (!value?.endsWith("GMT")) return value;
+  const nowMs = Date.parse(headers.get("Date") ?? "") || Date.now();
+  return String(Math.max(0, Date.parse(value) - nowMs) / 1000);
+};
 
-  /**
-   * Returns `Retry-After`, with a date converted to seconds. They count from the server's `Date` if CORS exposes it.
-   * @param {Headers} headers
-   */
-  const retryAfterInSeconds = (headers) => {
-    const value = headers.get("Retry-After");
-    if (!value?.endsWith("GMT")) return value;
-    const nowMs = Date.parse(headers.get("Date") ?? "") || Date.now();
-    return String(Math.max(0, Date.parse(value) - nowMs) / 1000);
-  };
+/** A browser doesn't say why a request failed, so this lists the usual causes. @param {string} url */
+const unreachable = (url) =>
+  [
+    `Check that it's running at ${url}, and that it allows requests from ${location.origin} (CORS).`,
+    "For Ollama, add that address to OLLAMA_ORIGINS.",
+    location.protocol === "https:" && url.startsWith("http:") ? "Browsers can also block http from an https page." : "",
+    "With kvorum learn, CORS doesn't apply.",
+  ]
+    .filter(Boolean)
+    .join(" ");
 
-  /** A browser doesn't say why a request failed, so this lists the usual causes. @param {string} url */
-  const unreachable = (url) =>
-    [
-      `Check that it's running at ${url}, and that it allows requests from ${location.origin} (CORS).`,
-      "For Ollama, add that address to OLLAMA_ORIGINS.",
-      location.protocol === "https:" && url.startsWith("http:")
-        ? "Browsers can also block http from an https page."
-        : "",
-      "With kvorum learn, CORS doesn't apply.",
-    ]
-      .filter(Boolean)
-      .join(" ");
-
-  /** @type {InterviewModel["send"]} */
-  const send = async (
-    { url, model, key, headers, timeout_seconds, response_bytes_max },
-    request,
-    signal,
-    onPreview,
-  ) => {
-    const { body, stream_bytes_max } = request;
-    if (live) {
-      const sent = { url, model, key, timeout_seconds, body, stream: true };
-      return post("/api/model/send", sent, signal, (response) => readRelayed(response, onPreview));
+/** @type {InterviewModel["send"]} */
+export const send = async (
+  { url, model, key, headers, timeout_seconds, response_bytes_max },
+  request,
+  signal,
+  onPreview,
+) => {
+  const { body, stream_bytes_max } = request;
+  if (live) {
+    const sent = { url, model, key, timeout_seconds, body, stream: true };
+    return post("/api/model/send", sent, signal, (response) => readRelayed(response, onPreview));
+  }
+  const timeout = AbortSignal.timeout(timeout_seconds * 1000);
+  let response;
+  let [text, isReading] = ["", true];
+  const showPreviews = async () => {
+    for (let shown = ""; isReading; await new Promise((resolve) => setTimeout(resolve, PREVIEW_INTERVAL_MS))) {
+      if (text === shown) continue;
+      shown = text;
+      const { preview } = await call("interview/model-read", { status: 200, body: text, key, partial: true });
+      if (isReading) onPreview(preview);
     }
-    const timeout = AbortSignal.timeout(timeout_seconds * 1000);
-    let response;
-    let [text, isReading] = ["", true];
-    const showPreviews = async () => {
-      for (let shown = ""; isReading; await new Promise((resolve) => setTimeout(resolve, PREVIEW_INTERVAL_MS))) {
-        if (text === shown) continue;
-        shown = text;
-        const { preview } = await app.call("model-read", { status: 200, body: text, key, partial: true });
-        if (isReading) onPreview(preview);
-      }
-    };
-    try {
-      response = await fetch(url, {
-        method: "POST",
-        headers: { ...headers, "Content-Type": "application/json", ...(key ? { Authorization: `Bearer ${key}` } : {}) },
-        body,
-        redirect: "manual",
-        credentials: "omit",
-        cache: "no-store",
-        referrerPolicy: "no-referrer",
-        signal: AbortSignal.any([signal, timeout]),
-      });
-      // If a preview fails, the final read below reports the problem.
-      if (stream_bytes_max && response.ok) showPreviews().catch(() => {});
-      await readPieces(response, stream_bytes_max ?? response_bytes_max, (piece) => {
-        text += piece;
-      });
-    } catch {
-      signal.throwIfAborted();
-      if (timeout.aborted) return { kind: "timeout", seconds: timeout_seconds };
-      return { kind: "unreachable", detail: unreachable(url) };
-    } finally {
-      isReading = false;
-    }
-    // The browser hides a redirect's status code.
-    const status = response.type === "opaqueredirect" ? 300 : response.status;
-    return app.call("model-read", { status, retry_after: retryAfterInSeconds(response.headers), body: text, key });
   };
+  try {
+    response = await fetch(url, {
+      method: "POST",
+      headers: { ...headers, "Content-Type": "application/json", ...(key ? { Authorization: `Bearer ${key}` } : {}) },
+      body,
+      redirect: "manual",
+      credentials: "omit",
+      cache: "no-store",
+      referrerPolicy: "no-referrer",
+      signal: AbortSignal.any([signal, timeout]),
+    });
+    // If a preview fails, the final read below reports the problem.
+    if (stream_bytes_max && response.ok) showPreviews().catch(() => {});
+    await readPieces(response, stream_bytes_max ?? response_bytes_max, (piece) => {
+      text += piece;
+    });
+  } catch {
+    signal.throwIfAborted();
+    if (timeout.aborted) return { kind: "timeout", seconds: timeout_seconds };
+    return { kind: "unreachable", detail: unreachable(url) };
+  } finally {
+    isReading = false;
+  }
+  // The browser hides a redirect's status code.
+  const status = response.type === "opaqueredirect" ? 300 : response.status;
+  return call("interview/model-read", { status, retry_after: retryAfterInSeconds(response.headers), body: text, key });
+};
 
-  app.model = /** @type {InterviewModel} */ ({ key: "", failures: 0, accepted: {}, send });
-})(window.kvorum);
+/** Returns the settings in the environment of `kvorum learn`. The static site has none. */
+export const readDefaults = async () => (live ? call("model/defaults") : {});

@@ -1,5 +1,5 @@
 // Highlights the code blocks of a page, and gives each a Copy button.
-import { button, element } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 
 const NOTICE_MS = 2000;
 

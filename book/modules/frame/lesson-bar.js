@@ -1,5 +1,5 @@
 // The bar above a chapter, with its title and its contents.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 
 /** @param {HTMLElement} section */
 function linkTo(section) {

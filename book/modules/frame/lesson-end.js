@@ -1,9 +1,13 @@
 // The box at the end of a chapter, which records that the chapter is read and leads back to the path.
-import { button, element, kvorum } from "../kvorum.js";
+
+import { hasEngine } from "../core/capabilities.js";
+import { button, element } from "../core/elements.js";
+import { progress } from "../core/progress.js";
+import { storage } from "../core/storage.js";
 
 /** @param {HTMLElement} box @param {number} lesson */
 export function createLessonEnd(box, lesson) {
-  if (!kvorum.hasEngine) return;
+  if (!hasEngine) return;
   const title = element("h2", { tabIndex: -1 });
   const status = element("p", { ariaLive: "polite" });
   const onward = element("a", { className: "kv-button", href: "index.html?path" }, "Back to the path");
@@ -25,7 +29,7 @@ export function createLessonEnd(box, lesson) {
     if (box.ariaBusy === "true") return;
     box.ariaBusy = "true";
     try {
-      await kvorum.finish("read", { lesson });
+      await progress.finish(lesson);
       const hadFocus = document.activeElement === markRead;
       render(true);
       if (hadFocus) title.focus();
@@ -40,12 +44,12 @@ export function createLessonEnd(box, lesson) {
 
   // A vote in the closing poll, or another tab, can also finish the lesson.
   const refresh = async () => {
-    const finished = await kvorum.finishedLessons().catch(() => undefined);
+    const finished = await progress.finishedLessons().catch(() => undefined);
     if (!finished || box.ariaBusy === "true") return;
     if (finished.includes(lesson) !== box.classList.contains("is-finished")) render(finished.includes(lesson));
   };
   refresh();
-  kvorum.storage.onChange((key) => key === "answers" && refresh());
+  storage.onChange((key) => key === "answers" && refresh());
   document.addEventListener("voted", refresh);
   addEventListener("pageshow", (event) => event.persisted && refresh());
 }

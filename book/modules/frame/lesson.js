@@ -1,11 +1,12 @@
 // A lesson's page has two views. The address of a unit or of one of its steps plays that unit of the path. Any other address
 // shows the whole chapter, as the page does without JavaScript.
-import { kvorum } from "../kvorum.js";
+import { hasEngine } from "../core/capabilities.js";
+import { fit } from "../core/fit.js";
+import { readPreference } from "../core/preferences.js";
 import { createUnitPlayer } from "../unit/player.js";
 import { createLessonBar } from "./lesson-bar.js";
 import { createLessonEnd } from "./lesson-end.js";
 import { anchorTarget } from "./moved-anchors.js";
-import { readPreference } from "../core/preferences.js";
 
 /** If this is "page", the address of a heading opens the chapter. Earlier releases had a switch that set it. */
 const VIEW_KEY = "kvorum-lesson-view";
@@ -35,7 +36,7 @@ export function startLesson(sections) {
     history.replaceState({ view }, "");
     player?.close();
     for (const section of sections) section.hidden = false;
-    kvorum.fit(document);
+    fit(document);
     if (wasStepped) target ? target.scrollIntoView() : scrollTo(0, 0);
   };
 
@@ -45,14 +46,14 @@ export function startLesson(sections) {
     showAddress();
   };
   // The path grades answers and runs the store, which a book from the standard mdBook can't do.
-  const player = kvorum.hasEngine ? createUnitPlayer(lesson, sections, showChapter) : undefined;
+  const player = hasEngine ? createUnitPlayer(lesson, sections, showChapter) : undefined;
   const openAddress = async () => {
     // A unit's address opens the step at which the learner left it, perhaps in the terminal.
-    if (kvorum.live && location.hash.startsWith("#unit-")) await player?.loadPlaces();
+    if (location.hash.startsWith("#unit-")) await player?.loadPlaces();
     document.body.classList.add("has-steps");
     showAddress();
   };
-  if (kvorum.live && !location.hash.startsWith("#unit-")) player?.loadPlaces();
+  if (!location.hash.startsWith("#unit-")) player?.loadPlaces();
   openAddress();
   // A link within the page also causes this event.
   addEventListener("popstate", openAddress);

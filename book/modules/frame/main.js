@@ -1,12 +1,40 @@
-// The frame of every page. It runs after the classic scripts, so a page's labs, polls and questions already exist.
-import { kvorum } from "../kvorum.js";
+// The script that every page of the book loads. The frame comes last, so a page's labs, polls and questions already exist.
+
+import { hasEngine } from "../core/capabilities.js";
+import { fit } from "../core/fit.js";
+import { progress } from "../core/progress.js";
+import { startCore } from "../core/start.js";
+import { startLabs } from "../labs/main.js";
+import { startDiagrams } from "../lesson/diagrams.js";
+import { startPolls } from "../lesson/polls.js";
+import { startQuestions } from "../lesson/questions.js";
+import { startTabs } from "../lesson/tabs.js";
+import { startComparisons } from "../lesson/toys/compare.js";
+import { startCurves } from "../lesson/toys/curve.js";
+import { startRings } from "../lesson/toys/ring.js";
+import { startTrees } from "../lesson/toys/tree.js";
+import { startSandbox } from "../picture/player/bench.js";
 import { enhanceCodeBlocks } from "./code-blocks.js";
 import { markDestination } from "./destinations.js";
 import { startLesson } from "./lesson.js";
 import { followMovedAnchors } from "./moved-anchors.js";
+import { startPages } from "./pages.js";
 import { enableSearch } from "./search.js";
 import { checkOffReading } from "./task-end.js";
 import { enableThemeSwitch } from "./theme.js";
+
+startCore();
+startSandbox();
+startRings();
+startTrees();
+startCurves();
+startComparisons();
+startTabs();
+startDiagrams();
+startLabs();
+startPolls();
+startQuestions();
+startPages();
 
 followMovedAnchors();
 markDestination();
@@ -21,12 +49,11 @@ const steps = /** @type {HTMLElement[]} */ ([...document.querySelectorAll(".less
 if (steps.length > 0 && !isWholeBook) startLesson(steps);
 else {
   document.documentElement.classList.remove("is-stepped");
-  addEventListener("load", () => kvorum.fit(document));
+  addEventListener("load", () => fit(document));
 }
 // A page works without the challenges' marks and searches, so it ignores a failed download.
-if (kvorum.hasEngine && !isWholeBook)
-  kvorum.ledger
-    .read()
-    .then((all) => kvorum.live || all.some(({ item }) => /^(challenge|drill)\//.test(item)))
-    .then((hasTried) => (hasTried ? kvorum.load("modules/challenge-progress/main.js") : undefined))
+if (hasEngine && !isWholeBook)
+  progress
+    .mayHave((all) => all.some(({ item }) => /^(challenge|drill)\//.test(item)))
+    .then((hasTried) => (hasTried ? import("../challenge-progress/main.js") : undefined))
     .catch(() => {});

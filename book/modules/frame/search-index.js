@@ -1,5 +1,5 @@
 // Loads mdBook's search index on first use, and ranks its results so that a term's definition comes first.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 
 /** @typedef {{ title: string, body: string, breadcrumbs: string }} IndexedSection */
 /** @typedef {{ href: string, title: string, place: string, excerpt: string }} SearchResult */

@@ -1,5 +1,5 @@
 // The search dialog. It opens with its button, the / key, or `?search=WORDS` in the address.
-import { button, element } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 import { loadSearchIndex } from "./search-index.js";
 
 /** @param {import("./search-index.js").SearchResult} result */

@@ -1,5 +1,8 @@
 // Checks off the plan's reading tasks, and leads to the next task.
-import { button, element, kvorum } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { hasEngine } from "../core/capabilities.js";
+import { button, element } from "../core/elements.js";
 
 /** The pages that are one task each, by the `task` in their address. @type {Record<string, string>} */
 const PAGE_QUESTIONS = {
@@ -18,8 +21,8 @@ function showPageEnd(task) {
     if (box.ariaBusy === "true") return;
     box.ariaBusy = "true";
     try {
-      await kvorum.study("read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
-      const { next, is_day_done } = await kvorum.study("path");
+      await call("study/read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
+      const { next, is_day_done } = await call("study/path");
       // The path's page says that the day's plan, or the two-hour path, has ended.
       location.assign(is_day_done ? "index.html?path" : next.href);
     } catch (error) {
@@ -41,5 +44,5 @@ function showPageEnd(task) {
 
 export function checkOffReading() {
   const task = new URLSearchParams(location.search).get("task") ?? "";
-  if (kvorum.hasEngine && Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
+  if (hasEngine && Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
 }

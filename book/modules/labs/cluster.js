@@ -1,5 +1,12 @@
 // The pictures of a lab about a cluster or a storage engine. They are built from the views of the full player.
-import { element, kvorum } from "../kvorum.js";
+import { element } from "../core/elements.js";
+import { logs, stage, stores } from "../picture/cluster-drawings.js";
+import { narrator } from "../picture/narrator/narrator.js";
+import { words } from "../picture/narrator/words.js";
+import { diagram } from "../picture/player/diagram.js";
+import { createFilm } from "../picture/player/film.js";
+import { serviceBoard } from "../picture/player/service-board.js";
+import { dataServices } from "../picture/player/services.js";
 import { placeAfter } from "../picture/replay.js";
 import { stepsOf } from "./steps.js";
 
@@ -20,7 +27,7 @@ function pictureOf(film, ...views) {
 /** @param {Film} film @param {boolean} hasStorage @param {(chosen: Chosen) => void} choose */
 function clusterPicture(film, hasStorage, choose) {
   const node = hasStorage && film.scene.nodes.length === 1 && film.featured;
-  return pictureOf(film, kvorum.stage(film, choose), ...(node ? [kvorum.stores.view(film, node)] : []));
+  return pictureOf(film, stage(film, choose), ...(node ? [stores.view(film, node)] : []));
 }
 
 /** Returns what a picture adds to the engine's scene. @param {LabOpening} opening @returns {Partial<Scene>} */
@@ -33,16 +40,16 @@ export const settingOf = (opening) =>
  */
 export function clusterStill(opening) {
   const { scene, subject, services } = opening;
-  const film = kvorum.film({ ...scene, ...settingOf(opening) }, [], false);
-  film.services = kvorum.services.initialState(services);
+  const film = createFilm({ ...scene, ...settingOf(opening) }, [], false);
+  film.services = dataServices.initialState(services);
   const { box, draw } = film.services
     ? pictureOf(
         film,
-        kvorum.serviceBoard(film, () => {}),
+        serviceBoard(film, () => {}),
       )
     : clusterPicture(film, subject === "storage", () => {});
   for (const card of box.querySelectorAll("button")) card.disabled = true;
-  return { box, caption: `${kvorum.narrator.situation(film)}.`, draw: () => draw(film.length) };
+  return { box, caption: `${narrator.situation(film)}.`, draw: () => draw(film.length) };
 }
 
 /**
@@ -53,7 +60,7 @@ export function clusterStill(opening) {
  * @returns {LabAnimation}
  */
 export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer, result, setting }, injectFault) {
-  const film = kvorum.film({ ...ran.scenes[scene], ...setting }, ran.steps, false);
+  const film = createFilm({ ...ran.scenes[scene], ...setting }, ran.steps, false);
   const answer = hasAnswer && ran.focus ? placeAfter(film, ran.focus.line) : film.length;
   const start = startLine === undefined ? 0 : Math.min(placeAfter(film, startLine - 1), answer);
   let shownPlace = 0;
@@ -67,7 +74,7 @@ export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer,
       const { at, faults } = film.momentAt(shownPlace);
       const isDown = faults.some((fault) => fault.kind === "kill" && fault.node === node);
       const [command, done] = isDown ? ["restart", "restarted"] : ["kill", "crashed"];
-      injectFault(`${command} n${node}`, at, `You ${done} n${node} at ${kvorum.words.time(at)}.`);
+      injectFault(`${command} n${node}`, at, `You ${done} n${node} at ${words.time(at)}.`);
     }
   };
 
@@ -84,16 +91,16 @@ export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer,
   };
   /** @type {LabAnimation["views"]} */
   const views = {};
-  if (film.services) views.Services = () => clickable(pictureOf(film, kvorum.serviceBoard(film, choose)));
+  if (film.services) views.Services = () => clickable(pictureOf(film, serviceBoard(film, choose)));
   views.Cluster = () => clickable(clusterPicture(film, hasStorage, choose));
   const { featured } = film;
-  if (film.scene.leaders) views.Logs = () => pictureOf(film, kvorum.logs(film));
+  if (film.scene.leaders) views.Logs = () => pictureOf(film, logs(film));
   if (featured && !(hasStorage && film.scene.nodes.length === 1))
-    views.Storage = () => pictureOf(film, kvorum.stores.view(film, featured));
+    views.Storage = () => pictureOf(film, stores.view(film, featured));
   views.Timeline = (seek) =>
     pictureOf(
       film,
-      kvorum.diagram(film, seek, () => {}),
+      diagram(film, seek, () => {}),
     );
 
   const verb = matchMedia("(pointer: coarse)").matches ? "Tap" : "Click";

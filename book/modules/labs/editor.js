@@ -1,5 +1,12 @@
 // The fold in which a reader changes a lab: its settings as sliders, and its script.
-import { div, element, kvorum } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { div, element } from "../core/elements.js";
+import { fit } from "../core/fit.js";
+import { coalesced } from "../core/turns.js";
+import { scriptForm } from "../picture/player/bench.js";
+import { fork } from "../picture/player/fork.js";
+import { knobs } from "../picture/player/knobs.js";
 
 /**
  * @param {string} original
@@ -11,12 +18,12 @@ export function createEditor(original, focus, transcript, onRun) {
   const result = element("p", { className: "result", ariaLive: "polite" });
   const [note, problem] = [element("span", { className: "note" }), element("div", { role: "alert" })];
   const link = element("a", {}, "Open in the full player");
-  const { box: form, text, bar } = kvorum.scriptForm(original, (script) => open(script, false), link, note);
+  const { box: form, text, bar } = scriptForm(original, (script) => open(script, false), link, note);
   let isFromSlider = false;
 
   /** Shows a run everywhere but in the picture. @param {string} script @param {Ran} ran */
   const show = (script, ran) => {
-    const unstated = kvorum.fork.unstated(script, ran.steps);
+    const unstated = fork.unstated(script, ran.steps);
     if (script === text.value) sliders.show(unstated, ran, !isFromSlider);
     const step = focus && ran.steps.find((it) => it.line === ran.focus?.line);
     result.replaceChildren(...(step ? [`${step.source} → `, element("b", {}, ran.focus?.result ?? "")] : []));
@@ -26,14 +33,14 @@ export function createEditor(original, focus, transcript, onRun) {
     // The engine has escaped every text in this HTML. A diagram of the original run doesn't describe a changed one.
     /** @type {HTMLElement} */ (transcript.querySelector(".steps")).outerHTML = ran.html;
     transcript.classList.toggle("is-changed", script !== original);
-    kvorum.fit(transcript);
+    fit(transcript);
   };
 
-  const run = kvorum.coalesced(async () => {
+  const run = coalesced(async () => {
     const script = text.value;
     note.textContent = "Running…";
     try {
-      const ran = await kvorum.ask("run", { script, edited: script !== original, still: false, focus });
+      const ran = await call("run", { script, edited: script !== original, still: false, focus });
       show(script, ran);
       onRun(script, ran);
     } catch (error) {
@@ -48,7 +55,7 @@ export function createEditor(original, focus, transcript, onRun) {
     run();
   };
   const reset = () => open(original, false);
-  const sliders = kvorum.knobs((script) => open(script, true));
+  const sliders = knobs((script) => open(script, true));
   return {
     box: div("bench", sliders.box, result, form),
     reset,

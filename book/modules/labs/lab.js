@@ -1,5 +1,11 @@
 // One lab. The reader chooses an answer under a still picture, watches the run in the same place, and then reads why.
-import { button, element, kvorum } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { hasEngine } from "../core/capabilities.js";
+import { button, element, pageLoaded } from "../core/elements.js";
+import { fit } from "../core/fit.js";
+import { words } from "../picture/narrator/words.js";
+import { fork } from "../picture/player/fork.js";
 import { clusterAnimation, clusterStill, settingOf } from "./cluster.js";
 import { createEditor } from "./editor.js";
 import { placementAnimation, placementStill } from "./placement.js";
@@ -42,7 +48,7 @@ export function createLab(lab, number) {
   let action = 0;
 
   const runOriginal = () => {
-    originalRun ??= kvorum.ask("run", { script: original, still: false, focus });
+    originalRun ??= call("run", { script: original, still: false, focus });
     originalRun.catch(() => {
       originalRun = undefined;
     });
@@ -83,7 +89,7 @@ export function createLab(lab, number) {
   const injectFault = async (line, at, summary) => {
     if (!current) return;
     const [base, own] = [current, ++action];
-    const rounded = kvorum.fork.rounded(base.ran.scenes[base.scene], at);
+    const rounded = fork.rounded(base.ran.scenes[base.scene], at);
     // A later fault belongs to a future that this one replaces.
     const faults = [...base.faults.filter((it) => it.at <= rounded), { at: rounded, line }];
     const undo = button("Undo", () => {
@@ -92,14 +98,14 @@ export function createLab(lab, number) {
       player.focus();
     });
     try {
-      const { ran, table } = await kvorum.fork.run(base.script, base.ran, base.scene, faults, focus);
+      const { ran, table } = await fork.run(base.script, base.ran, base.scene, faults, focus);
       if (own !== action) return;
       base.faults = faults;
       player.open(animationOf(ran, base.scene), { at });
       const [before, after] = [base.ran, ran].map((it) => it.focus?.result);
       const outcome = [
         ` The result is ${after === before ? "still" : "now"} `,
-        element("samp", {}, kvorum.words.result(after ?? "")),
+        element("samp", {}, words.result(after ?? "")),
         ".",
       ];
       const differences = element("details", {}, element("summary", {}, "Compare with the original run"), table);
@@ -151,14 +157,14 @@ export function createLab(lab, number) {
     lab.classList.add("is-revealed");
     // Without a prediction or an explanation, the answer to the question is in the transcript.
     if (!focus && !lab.querySelector(".lab-explanation")) transcript.open = true;
-    if (kvorum.hasEngine) {
+    if (hasEngine) {
       player.showControls();
       scriptFold.querySelector("summary")?.replaceChildren("Script and settings");
       scriptFold.append(editor.box);
       if (isNew || player.isVisible()) start(isNew);
       else whenVisible = () => start(false);
     }
-    if (isNew && kvorum.hasEngine) scrollIntoViewTogether(player.box, prediction.box, player.box);
+    if (isNew && hasEngine) scrollIntoViewTogether(player.box, prediction.box, player.box);
     else explain();
   };
 
@@ -184,7 +190,7 @@ export function createLab(lab, number) {
   const player = createPlayer(() => {
     if (!hasStill && !current) showStill();
     // The run is ready by the time the reader has answered. If it fails, it is tried again then.
-    if (kvorum.hasEngine) kvorum.pageLoaded.then(runOriginal).catch(() => {});
+    if (hasEngine) pageLoaded.then(runOriginal).catch(() => {});
     whenVisible?.();
     whenVisible = undefined;
   }, explain);
@@ -208,7 +214,7 @@ export function createLab(lab, number) {
     if (!isRevealed) prediction.skip();
     if (prediction.isWatching()) skipToAnswer();
   });
-  transcript.addEventListener("toggle", () => transcript.open && kvorum.fit(transcript));
+  transcript.addEventListener("toggle", () => transcript.open && fit(transcript));
 
   // On paper, the result and the transcript are unfolded. The transcript has the script's lines.
   /** @type {HTMLDetailsElement[]} */

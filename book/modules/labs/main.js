@@ -1,5 +1,9 @@
 // Turns the page's labs into pictures that ask a question and play the answer.
-import { kvorum } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { hasEngine } from "../core/capabilities.js";
+import { pageLoaded } from "../core/elements.js";
+import { progress } from "../core/progress.js";
 import { createLab } from "./lab.js";
 
 /** @param {string} selector */
@@ -8,14 +12,17 @@ const all = (selector) => [.../** @type {NodeListOf<HTMLElement>} */ (document.q
 /** Shows the predictions that the reader made on an earlier visit. @param {ReturnType<typeof createLab>[]} labs */
 async function restorePredictions(labs) {
   const asking = labs.filter((lab) => lab.path !== "");
-  if (!kvorum.hasEngine || asking.length === 0) return;
-  await kvorum.pageLoaded;
+  if (!hasEngine || asking.length === 0) return;
+  await pageLoaded;
   // Grading needs the engine, so the static site first checks that there is something to grade.
-  const saved = await kvorum.ledger.read();
-  if (!kvorum.live && !asking.some(({ path }) => saved.some(({ item }) => item.startsWith(`lab/${path}#`)))) return;
-  const graded = await kvorum.examine("recall", { labs: asking.map((lab) => lab.path) });
+  const isPredicted = (/** @type {SavedAttempt} */ { item }) =>
+    asking.some(({ path }) => item.startsWith(`lab/${path}#`));
+  if (!(await progress.mayHave((all) => all.some(isPredicted)))) return;
+  const graded = await call("recall", { labs: asking.map((lab) => lab.path) });
   for (const lab of asking) if (graded[lab.path]) lab.restore(graded[lab.path]);
 }
 
-// If this fails, the lab asks again, and reports the problem when the reader answers.
-restorePredictions(all(".lab").map(createLab)).catch(() => {});
+export function startLabs() {
+  // If this fails, the lab asks again, and reports the problem when the reader answers.
+  restorePredictions(all(".lab").map(createLab)).catch(() => {});
+}

@@ -1,5 +1,5 @@
 // The picture of a lab about key placement: sample keys on the hash ring, and each node's part of the keys or requests.
-import { div, drawn, element } from "../kvorum.js";
+import { div, drawn, element } from "../core/elements.js";
 import { drawRanges, POSITIONS, point } from "../picture/ring.js";
 
 const BAND_RADIUS = 104;

@@ -1,5 +1,8 @@
 // A lab's picture, with its caption and controls. The picture keeps its size, whatever it shows.
-import { button, div, drawn, element, kvorum } from "../kvorum.js";
+
+import { button, div, drawn, element } from "../core/elements.js";
+import { words } from "../picture/narrator/words.js";
+import { createPlayback } from "../picture/player/playback.js";
 
 // A step lasts long enough to read its caption and to follow its messages, up to a limit.
 const [READING_SECONDS_MIN, READING_SECONDS_PER_CHARACTER, STEP_SECONDS_MAX] = [0.7, 0.024, 4.5];
@@ -108,7 +111,7 @@ export function createPlayer(onVisible, onAnswer) {
     );
     caption.ariaLive = isPlaying ? "off" : "polite";
     if (sentence.textContent !== steps[index].caption) sentence.textContent = steps[index].caption;
-    clock.textContent = timeAt ? kvorum.words.time(timeAt(place)) : "";
+    clock.textContent = timeAt ? words.time(timeAt(place)) : "";
     counter.textContent = `${index + 1}/${steps.length}`;
     [slider.valueAsNumber, slider.ariaValueText] = [place, `Step ${index + 1} of ${steps.length}`];
     slider.style.setProperty("--played", `${(100 * place) / length}%`);
@@ -202,7 +205,7 @@ export function createPlayer(onVisible, onAnswer) {
       };
       tabs.replaceChildren(...names.map((name) => button(name, () => select(name))));
       [tabs.hidden, hint.textContent, slider.max] = [names.length < 2, animation.hint ?? "", `${animation.length}`];
-      const playback = kvorum.playback({
+      const playback = createPlayback({
         length: animation.length,
         stops: animation.steps.map((it) => it.place),
         paceAt: (place) => (isPointingAtMessage ? 0 : speed * paceAt(animation, place)),

@@ -1,5 +1,10 @@
 // A lab's question. It leads from the choices, through the run, to the verdict.
-import { button, div, element, kvorum, prose } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { hasEngine } from "../core/capabilities.js";
+import { button, div, element, prose } from "../core/elements.js";
+import { progress } from "../core/progress.js";
+import { hadThat } from "../lesson/had-that.js";
 
 /** @type {Record<string, number>} */
 const SECONDS_PER_UNIT = { us: 1e-6, ms: 1e-3 };
@@ -105,20 +110,13 @@ export function createPrediction(lab, number, on) {
 
   /** @param {GradedPrediction} graded */
   const prepareGrade = ({ right, prediction, feedback, misconception, tolerance, attempt }) => {
-    const saved = element("small", {}, `${kvorum.ledger.kept()}.`);
+    const saved = element("small", {}, `${progress.kept()}.`);
     if (right) return prepare("is-right", "✓ Correct.", undefined, null, [], [saved]);
     // A typed answer may be right in other words, or close to the result.
     const isTyped = !labels.has(prediction);
     if (isTyped && tolerance) saved.append(` ${tolerance}`);
     const notes = misconception ? [misconceptionNote(misconception)] : [];
-    prepare(
-      "is-wrong",
-      "✗ Not quite.",
-      prediction,
-      feedback,
-      notes,
-      isTyped ? [kvorum.hadThat(attempt), saved] : [saved],
-    );
+    prepare("is-wrong", "✗ Not quite.", prediction, feedback, notes, isTyped ? [hadThat(attempt), saved] : [saved]);
   };
 
   /** @param {Children} reminder */
@@ -143,7 +141,7 @@ export function createPrediction(lab, number, on) {
     const request = { lab: path, step: ask, prediction, elapsed_ms: Math.round(performance.now() - shownAt) };
     // Only the engine grades. Without it, the reader compares the prediction with the result.
     try {
-      if (kvorum.hasEngine) prepareGrade(await kvorum.examine("predict", request));
+      if (hasEngine) prepareGrade(await call("predict", request));
       else prepare("is-ungraded", "Compare.", prediction);
     } catch (error) {
       const problem = `Your answer was not saved: ${/** @type {Error} */ (error).message}`;

@@ -1,5 +1,5 @@
 // Divides a run into the steps of a lab: one for each event that the narrator has a summary for.
-import { kvorum } from "../kvorum.js";
+import { narrator } from "../picture/narrator/narrator.js";
 
 // Captions closer together than this are one step.
 const STEP_UNITS_MIN = 0.005;
@@ -10,7 +10,6 @@ const STEP_UNITS_MIN = 0.005;
  * @returns {import("../picture/replay.js").ReplayStep[]}
  */
 export function stepsOf(film, answer) {
-  const { narrator } = kvorum;
   const summarize = narrator.summarizer(film);
   const steps = [{ place: 0, caption: `${narrator.start(film.scene)}.` }];
   /** Retries and gossip repeat themselves, so each script line reports an event once. */

@@ -1,5 +1,5 @@
 // Draws the hash ring around the origin, for the labs and the open store.
-import { drawn } from "../kvorum.js";
+import { drawn } from "../core/elements.js";
 
 // The engine gives positions on the ring as whole numbers below this.
 export const POSITIONS = 10_000;

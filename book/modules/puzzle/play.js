@@ -1,15 +1,23 @@
 // Plays a "Show me" puzzle. Rust runs and judges the moves, and this keeps only the list of them and the selection.
 //
 //   open --a winning move--> won --> the same moves with the fix --> the sentence for the interview
+
 import { headline, refusal, sectionTitle, waiting } from "../challenge/parts.js";
-import { button, element, kvorum } from "../kvorum.js";
+import { call } from "../core/call.js";
+import { button, element } from "../core/elements.js";
+import { load } from "../core/files.js";
+import { queue } from "../core/turns.js";
 import { prefersStill } from "../whiteboard/controls.js";
 import { createPuzzleBoard, recordRun } from "./board.js";
 
 /** How long each move of a replay is shown. */
 const REPLAY_STEP_MS = 1300;
 
-/** @type {Kvorum["mountPuzzle"]} */
+/**
+ * Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call.
+ * @type {(parent: HTMLElement, options: { id: string; onContinue(): void; play?(request: PuzzleRequest):
+ * Promise<PuzzleView> }) => Promise<{ destroy(): void }>}
+ */
 export async function mountPuzzle(parent, { id, onContinue, play }) {
   /** @type {PuzzleView | undefined} */
   let view;
@@ -20,7 +28,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
   /** @type {string[]} */
   let selected = [];
   let [message, error, hasSeenFix, timer] = ["", "", false, 0];
-  const inTurn = kvorum.queue();
+  const inTurn = queue();
   const isOpen = () => view?.status === "open";
   const isPointing = () => !!view?.choices.length;
 
@@ -42,7 +50,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       try {
         const before = view;
         const request = { id, hints: view?.hints, ...change(view?.moves ?? []) };
-        const next = await (play?.(request) ?? kvorum.study("puzzle", request));
+        const next = await (play?.(request) ?? call("study/puzzle", request));
         const isSame = next.played.run.script === before?.played.run.script;
         if (!isSame) runs.own = await recordRun(next.played);
         [view, message, error] = [next, next.message, ""];
@@ -194,7 +202,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       (hint.hidden ? main : hint).focus({ preventScroll: true });
   };
 
-  await kvorum.load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
+  await load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
   parent.replaceChildren(root);
   render();
   main.focus({ preventScroll: true });

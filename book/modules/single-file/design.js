@@ -1,15 +1,12 @@
 // Starts the page that `book/src/player/design.rs` writes: a read-only whiteboard whose calls have recorded replies.
-"use strict";
+import { answerWith } from "../core/call.js";
+import { button, element } from "../core/elements.js";
 
-(async (kvorum) => {
-  const THEME_POLL_MS = 500;
-  const { element, button } = kvorum;
+const THEME_POLL_MS = 500;
+
+export async function showDesign() {
   const { view, outcomes, runs, stores } = JSON.parse(document.getElementById("recorded-design")?.textContent ?? "");
-  Object.assign(kvorum, {
-    load: async () => {},
-    module: () => ({ exchange: async ({ store }) => (store ? stores[store] : view) }),
-    ask: async (_call, { script }) => runs[script],
-  });
+  answerWith(async (name, { script, store }) => (name === "run" ? runs[script] : store ? stores[store] : view));
 
   // A notebook's theme can differ from the system's. Notebooks share no event for it, but light text means a dark theme.
   const frame = window.frameElement;
@@ -31,5 +28,6 @@
   const problems = view.problems.slice(0, 1).map((it) => `This design can't run yet: ${it.message}`);
   const parent = element("main", {});
   document.body.append(element("nav", {}, ...buttons, ...problems), parent);
-  const board = await kvorum.whiteboard({ parent, text: view.text, readOnly: true, isExample: true });
-})(window.kvorum);
+  const { mountBoard } = await import("../whiteboard/main.js");
+  const board = await mountBoard({ parent, text: view.text, readOnly: true, isExample: true });
+}

@@ -1,8 +1,9 @@
 // The keyboard shortcuts of a question on the review page. People also type an outcome such as "14%", or a range such as
 // "1-3", so a key is read together with those before it.
-"use strict";
+import { element } from "../core/elements.js";
 
-window.kvorum.questionKeys = () => {
+/** @type {() => { onkeydown(event: KeyboardEvent): void; onpointerdown(): void }} */
+export const questionKeys = () => {
   /** The characters since the last click or other key, without spaces. */
   let typed = "";
   let isUnderstood = true;
@@ -70,7 +71,7 @@ window.kvorum.questionKeys = () => {
       for (const input of inputs) input.checked = false;
       inputs[0]?.dispatchEvent(new Event("change", { bubbles: true }));
       const advice = `“${typed}” doesn't match the options. Press 1 to ${inputs.length} to select one.`;
-      card.querySelector(".refusal")?.replaceChildren(window.kvorum.element("p", { className: "refused" }, advice));
+      card.querySelector(".refusal")?.replaceChildren(element("p", { className: "refused" }, advice));
       reset();
     } else if (key === "Enter") {
       reset();

@@ -1,14 +1,12 @@
 // Finds the parts of the store that the learner has written, and marks them in a picture. The home page uses this too.
-import { drawn, kvorum } from "../kvorum.js";
+import { call } from "../core/call.js";
+import { drawn } from "../core/elements.js";
 
 const STAR_PATH = "M0-6 1.6-2.2 5.7-1.9 2.6.8 3.5 4.9 0 2.7-3.5 4.9-2.6.8-5.7-1.9-1.6-2.2z";
 
 /** Returns the parts that the learner can write. It runs none of their code. @returns {Promise<WritablePart[]>} */
 export async function loadWritableParts() {
-  const reply = kvorum.live
-    ? kvorum.post("/api/internal/exercise/parts", {})
-    : kvorum.module("study").record({ call: "exercise/parts" });
-  return (await reply).parts;
+  return (await call("exercise/parts")).parts;
 }
 
 /** Puts a star on the upper right corner of a part's chip. @param {Element} chip */

@@ -1,4 +1,4 @@
-// The responses of `kvorum.study`, and the parts that the study pages share.
+// The types that the study pages share.
 
 /// <reference path="../../generated/calls.d.ts" />
 
@@ -90,16 +90,4 @@ interface StudyParts {
   continueLink(href?: string): HTMLAnchorElement;
   nextStep(path: StudyPath, ...more: Children): HTMLElement;
   exportReminder(): Promise<HTMLElement | "">;
-}
-
-interface Kvorum {
-  /** Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call. */
-  mountPuzzle(
-    parent: HTMLElement,
-    options: { id: string; onContinue(): void; play?(request: PuzzleRequest): Promise<PuzzleView> },
-  ): Promise<{ destroy(): void }>;
-  parts: StudyParts;
-  questionKeys(): { onkeydown(event: KeyboardEvent): void; onpointerdown(): void };
-  roundSummary(round: ReviewRound, changed: () => void): Promise<Children>;
-  startRecording(): Promise<Recording>;
 }

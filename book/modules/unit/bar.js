@@ -1,5 +1,5 @@
 // The bar above a unit: the way back to the path, the unit's phases, the time that is left, and "I know this".
-import { drawn, element } from "../kvorum.js";
+import { drawn, element } from "../core/elements.js";
 
 /** The kinds of step in each phase. @type {[string, UnitStep["kind"][]][]} */
 const PHASES = [

@@ -1,5 +1,5 @@
 // A unit's step that plays a failure on the learner's store, or a puzzle. Its code downloads only when the step opens.
-import { button, element, kvorum } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 import { createSection, failureMessage } from "./section.js";
 
 /** @param {Extract<UnitStepOutline, { kind: "challenge" | "puzzle" }>} outline @param {UnitControls} controls @returns {UnitStep} */
@@ -27,11 +27,11 @@ export function createChallengeStep({ kind, id, title, reading }, controls) {
     stage = own;
     section.replaceChildren(element("h2", { className: "unit-hidden-title" }, title), own);
     try {
-      await kvorum.load("modules/challenge/main.js");
+      const { mountPuzzle, mountStoreChallenge } = await import("../challenge/main.js");
       if (stage !== own) return;
       const teaching = controls.teaching(anchor);
-      /** @type {(...given: Parameters<Kvorum["mountStoreChallenge"]>) => Promise<{ destroy(): void }>} */
-      const mount = kind === "puzzle" ? kvorum.mountPuzzle : kvorum.mountStoreChallenge;
+      /** @type {(...given: Parameters<typeof mountStoreChallenge>) => Promise<{ destroy(): void }>} */
+      const mount = kind === "puzzle" ? mountPuzzle : mountStoreChallenge;
       const challenge = await mount(own, {
         id,
         reading: reading ?? undefined,

@@ -1,5 +1,6 @@
 // A unit's last step: the sentence to say in the interview, the learner's readiness, optional work, and Continue.
-import { element, kvorum, prose } from "../kvorum.js";
+import { call } from "../core/call.js";
+import { element, prose } from "../core/elements.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 const HOME = "index.html?path";
@@ -54,7 +55,7 @@ export function createEndStep(unit) {
   const enter = async () => {
     standing.replaceChildren(mainAction("Loading…", () => {}));
     try {
-      const path = await kvorum.study("path");
+      const path = await call("study/path");
       const { ready, units, is_day_done, interview } = path;
       const next = nextTask(path, unit);
       const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));

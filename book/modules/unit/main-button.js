@@ -1,6 +1,6 @@
 // A unit's main button. It leads through the activity of the current step before it turns to the next step.
 // An activity marks its next action with `data-main`, and has the class `is-unanswered` until the reader responds.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 
 /** @param {() => void} advance Turns to the next step. */
 export function createMainButton(advance) {

@@ -1,9 +1,12 @@
 // Plays the units of a chapter, one step at a time. The address names the current step, so links and the Back button work,
 // and a unit resumes where the learner left it.
-import { button, element, kvorum } from "../kvorum.js";
+
+import { prepare } from "../core/call.js";
+import { button, element } from "../core/elements.js";
+import { fit } from "../core/fit.js";
+import { progress } from "../core/progress.js";
 import { createUnitBar } from "./bar.js";
 import { createMainButton } from "./main-button.js";
-import { createPlaces } from "./places.js";
 import { createRoute } from "./route.js";
 import { createSteps } from "./steps.js";
 
@@ -18,7 +21,7 @@ const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable]
  * @param {(anchor: string) => void} showChapter Leaves the path, and shows the chapter at this anchor.
  */
 export function createUnitPlayer(lesson, sections, showChapter) {
-  const places = createPlaces(lesson);
+  const places = progress.places(lesson);
   /** The anchors of the challenges that wait for their explanation. @type {Set<string>} */
   const taught = new Set();
   /** @type {UnitPlace | undefined} */
@@ -64,6 +67,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
 
   /** Catches up with the terminal. */
   const loadPlaces = async () => {
+    if (!places.load) return;
     await places.load();
     restoreTaught();
     if (current) updateControls(current);
@@ -136,15 +140,14 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     updateControls(place);
     step.enter?.();
     follow(step.section, step.kind === "optional" ? "Back to the unit" : "Next");
-    kvorum.fit(step.section);
+    fit(step.section);
     const heading = /** @type {HTMLElement} */ (step.section.firstElementChild);
     heading.tabIndex = -1;
     heading.focus({ preventScroll: true });
     scrollTo(0, 0);
     // The questions need a download in the static site, which starts one step early. Asking reports any failure.
     const next = route[route.indexOf(step) + 1]?.kind;
-    if (kvorum.plain && !step.isStage && (next === "question" || next === "follow-up"))
-      kvorum.study("finished").catch(() => {});
+    if (!step.isStage && (next === "question" || next === "follow-up")) prepare("questions");
   };
 
   /** Moves to a step. Unlike a link to it, this changes the place at which the unit resumes. @param {UnitPlace} place */

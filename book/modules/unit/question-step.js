@@ -1,5 +1,7 @@
 // A unit's graded questions: one between its steps, or the interviewer's follow-ups at its end. Rust chooses and grades them.
-import { element, kvorum, prose } from "../kvorum.js";
+import { call } from "../core/call.js";
+import { element, prose } from "../core/elements.js";
+import { answerForm, stemParts } from "../lesson/questions.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 /**
@@ -8,12 +10,12 @@ import { createSection, failureMessage, mainAction } from "./section.js";
  */
 function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswered) {
   const shownAt = performance.now();
-  const { form, bar, outcome, attempt, restore } = kvorum.answerForm(
+  const { form, bar, outcome, attempt, restore } = answerForm(
     { kind, accepts, options: options.map(prose) },
     {
-      hint: async () => prose((await kvorum.study("hint", { id, seed })).hint),
-      answer: (sent) => kvorum.study("answer", { id, seed, ...sent }),
-      mark: (sent) => kvorum.study("mark", sent),
+      hint: async () => prose((await call("study/hint", { id, seed })).hint),
+      answer: (sent) => call("study/answer", { id, seed, ...sent }),
+      mark: (sent) => call("study/mark", sent),
       answered(verdict) {
         form.classList.remove("is-unanswered");
         form.oninput = null;
@@ -31,7 +33,7 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
   const giveUp = mainAction("I don't know", () =>
     attempt(async () => {
       const elapsed_ms = Math.round(performance.now() - shownAt);
-      restore({ ...(await kvorum.study("answer", { id, seed, answer: null, elapsed_ms })), line: "" });
+      restore({ ...(await call("study/answer", { id, seed, answer: null, elapsed_ms })), line: "" });
     }),
   );
   bar.append(giveUp);
@@ -43,7 +45,7 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
   const card = element(
     "section",
     { className: "question" },
-    element("div", { className: "stem" }, ...kvorum.stemParts(stem)),
+    element("div", { className: "stem" }, ...stemParts(stem)),
     script ? element("pre", {}, element("code", {}, script.trim())) : "",
     form,
   );
@@ -74,7 +76,7 @@ function createAskingStep(identity, titleOf, fetchNext, controls) {
     title.textContent ||= titleOf(asked);
     box.prepend(mainAction("Loading…", () => {}));
     try {
-      const [step] = await Promise.all([fetchNext(asked), kvorum.load("modules/study/keys.js")]);
+      const [step, { questionKeys }] = await Promise.all([fetchNext(asked), import("../study/keys.js")]);
       const question = step?.question;
       if (!question) {
         box.replaceChildren(...before);
@@ -88,7 +90,7 @@ function createAskingStep(identity, titleOf, fetchNext, controls) {
       title.textContent = titleOf(asked);
       box.replaceChildren(card);
       // The player handles Enter, except while there is an answer to check.
-      const keys = kvorum.questionKeys();
+      const keys = questionKeys();
       section.onpointerdown = keys.onpointerdown;
       section.onkeydown = (event) => {
         if (event.key !== "Enter" || card.querySelector("[type=submit]")) keys.onkeydown(event);
@@ -116,8 +118,7 @@ export const createQuestionStep = (unit, id, controls) =>
   createAskingStep(
     { kind: "question", anchor: `ask-${id}` },
     () => "Check your understanding",
-    async (asked) =>
-      asked.length > 0 ? undefined : kvorum.study("next", { mode: "unit", unit: unit.id, question: id }),
+    async (asked) => (asked.length > 0 ? undefined : call("study/next", { mode: "unit", unit: unit.id, question: id })),
     controls,
   );
 
@@ -129,6 +130,6 @@ export const createFollowUpStep = (unit, controls) =>
       asked.length > 0
         ? `The interviewer asks a ${asked.length === 1 ? "second" : "last"} question`
         : "The interviewer follows up. This unit is ready once your last two answers in it are right.",
-    (asked) => kvorum.study("next", { mode: "unit", unit: unit.id, asked }),
+    (asked) => call("study/next", { mode: "unit", unit: unit.id, asked }),
     controls,
   );

@@ -1,5 +1,5 @@
 // What the steps share that aren't part of the chapter's text.
-import { button, element } from "../kvorum.js";
+import { button, element } from "../core/elements.js";
 
 /** @param {Children} children */
 export const createSection = (...children) => element("section", { className: "lesson-step unit-step" }, ...children);

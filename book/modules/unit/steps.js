@@ -1,5 +1,5 @@
 // Makes the steps of a unit from its outline and from the chapter's sections.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { createChallengeStep } from "./challenge-step.js";
 import { createEndStep } from "./end-step.js";
 import { createFollowUpStep, createQuestionStep } from "./question-step.js";

@@ -1,5 +1,5 @@
 // The attributes and operations that a design's tables serve. A free design edits them, and any other only lists them.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div, textButton, toggleButton, whenChanged } from "./controls.js";
 import { attributeRow, setList, settingRow } from "./table-fields.js";
 

@@ -3,12 +3,13 @@
 //   pointer, keys, forms --> actions --> design (the file's text) --> runs
 //                                           |                           |
 //                                           '--> picture, header, panels <--'
-import { element } from "../kvorum.js";
+
+import { call } from "../core/call.js";
+import { element } from "../core/elements.js";
 import { record } from "../picture/open-store/calls.js";
 import { asStoreRun } from "../picture/open-store/chapters.js";
 import { createOpenStore } from "../picture/open-store/store.js";
 import { createActions } from "./actions.js";
-import { callBoard } from "./calls.js";
 import { createCanvas } from "./canvas.js";
 import { createChecklist } from "./checklist.js";
 import { commandsOf } from "./commands.js";
@@ -132,7 +133,7 @@ let instances = 0;
 /** @param {WhiteboardOptions} options @returns {Promise<Whiteboard>} */
 export async function mountBoard(options) {
   const { parent, scenario, readOnly, offer = {} } = options;
-  const [first] = await Promise.all([callBoard("edit", { scenario, text: options.text ?? "" }), loadStyles()]);
+  const [first] = await Promise.all([call("board/edit", { scenario, text: options.text ?? "" }), loadStyles()]);
   const lifetime = new AbortController();
   const [root, stage] = [element("section", { className: "whiteboard", ariaLabel: "Whiteboard" }), div("wb-stage")];
   root.classList.toggle("is-read-only", !!readOnly);

@@ -1,6 +1,7 @@
 // Shows a scene with X6, whose plugins move, select and align the boxes. The canvas never edits the design.
+
 import { Edge, Graph, Selection, Snapline } from "@antv/x6";
-import { drawn, element } from "../kvorum.js";
+import { drawn, element } from "../core/elements.js";
 import { LABEL_LINE_PIXELS, placeLabels } from "./arrow-labels.js";
 import { whenChanged } from "./controls.js";
 import { center, contains, curveBetween, distance, pathData, pointOn, samplesOf } from "./geometry.js";

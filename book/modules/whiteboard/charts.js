@@ -1,6 +1,6 @@
 // Draws a load run over time with uPlot. The charts share one cursor, and shade the periods of faults and spikes.
+import { element } from "../core/elements.js";
 
-import { element, kvorum } from "../kvorum.js";
 import { aside } from "./controls.js";
 import { count, latency, percent } from "./format.js";
 
@@ -120,7 +120,7 @@ export function createCharts(nameOf, onCursor) {
       ],
       hooks: { drawAxes: [shadeEvents], setCursor: [showCursor] },
     };
-    return new kvorum.Plot(
+    return new window.kvorum.Plot(
       options,
       [load.timeline.map((it) => it.end_seconds), ...lines.map((it) => it.values)],
       paper,

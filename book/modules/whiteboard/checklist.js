@@ -1,5 +1,5 @@
 // The requirements as a checklist, and the dialog in which the user chooses them.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div, icon, iconButton, openDialog, panelSection, textButton, whenChanged } from "./controls.js";
 import { createFix } from "./fix.js";
 import { capitalized } from "./format.js";

@@ -1,6 +1,7 @@
 // The entries of the board's menu.
-import { kvorum } from "../kvorum.js";
-import { callBoard } from "./calls.js";
+
+import { call } from "../core/call.js";
+import { saveFile } from "../core/elements.js";
 import { exportSvg } from "./export.js";
 import { showShortcuts } from "./keys.js";
 
@@ -10,11 +11,11 @@ export function commandsOf(board) {
   const [canEdit, hasFiles] = [board.canEdit() && !options.showsTables, board.offer.files !== false];
   const text = async () => (await design.state()).text;
   const exportMermaid = async () =>
-    kvorum.saveFile("design.mmd", "text/plain", (await callBoard("mermaid", { text: await text() })).text);
+    saveFile("design.mmd", "text/plain", (await call("board/mermaid", { text: await text() })).text);
   const exportPicture = async () => {
     await design.state();
     await board.state.store?.loaded();
-    kvorum.saveFile("design.svg", "image/svg+xml", board.state.store?.toSvg() ?? exportSvg(board));
+    saveFile("design.svg", "image/svg+xml", board.state.store?.toSvg() ?? exportSvg(board));
   };
   const toggleFullScreen = () => (document.fullscreenElement ? document.exitFullscreen() : root.requestFullscreen());
   /** @type {[label: string, isOffered: unknown, run: () => unknown][]} */
@@ -27,7 +28,7 @@ export function commandsOf(board) {
     ["Charts and cost", board.shownLoad() && !board.state.store, () => board.openDrawer("Charts")],
     ["Edit as text", hasFiles && !options.readOnly, () => board.openDrawer("File")],
     ["Import…", hasFiles && !options.readOnly, () => board.showImport()],
-    ["Download the file", hasFiles, async () => kvorum.saveFile("design.toml", "application/toml", await text())],
+    ["Download the file", hasFiles, async () => saveFile("design.toml", "application/toml", await text())],
     ["Export Mermaid", hasFiles, exportMermaid],
     ["Export SVG", true, exportPicture],
     ["Full screen", document.fullscreenEnabled && !options.fillsPage, toggleFullScreen],

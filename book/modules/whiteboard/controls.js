@@ -1,5 +1,7 @@
 // The board's icons, buttons and dialogs.
-import { div, drawn, element, fold, kvorum } from "../kvorum.js";
+
+import { div, drawn, element, fold } from "../core/elements.js";
+import { load } from "../core/files.js";
 import { byBehavior } from "./behaviors.js";
 
 /** Each icon is a path on a grid of 24 by 24. @type {Record<string, string>} */
@@ -110,11 +112,15 @@ export const prefersStill = () => matchMedia("(prefers-reduced-motion: reduce)")
 export const closestData = (target, name) =>
   (target instanceof Element && target.closest(`[data-${name}]`)?.getAttribute(`data-${name}`)) || undefined;
 
-const STYLES = ["modules/whiteboard/whiteboard.css", "modules/whiteboard/canvas.css", "modules/picture/open-store/open-store.css"];
+const STYLES = [
+  "modules/whiteboard/whiteboard.css",
+  "modules/whiteboard/canvas.css",
+  "modules/picture/open-store/open-store.css",
+];
 
 /** Loads the styles, and the fonts that text is measured in. */
 export const loadStyles = () =>
   Promise.all([
-    kvorum.load(...STYLES),
+    load(...STYLES),
     ...["13px", "600 15px"].map((it) => document.fonts.load(`${it} "Open Sans"`).catch(() => {})),
   ]);

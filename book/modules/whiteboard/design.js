@@ -1,6 +1,6 @@
 // The design that is being edited. Its only lasting state is the text of its file, so undo restores an earlier text.
 // An edit changes the sketch at once, and the text follows when the call returns.
-import { callBoard } from "./calls.js";
+import { call } from "../core/call.js";
 
 const UNDO_STEPS_MAX = 200;
 
@@ -32,7 +32,7 @@ export function createDesign(view, scenario, { onUpdate, onChange, onError }) {
   /** Returns whether the text changed, and if so pushes the old one. @param {EditRequest} request @param {string[]} stack */
   const apply = async (request, stack) => {
     const before = view.text;
-    view = await callBoard("edit", { scenario, text: before, ...request });
+    view = await call("board/edit", { scenario, text: before, ...request });
     if (view.text === before) return false;
     stack.push(before);
     if (stack.length > UNDO_STEPS_MAX) stack.shift();
@@ -94,7 +94,7 @@ export function createDesign(view, scenario, { onUpdate, onChange, onError }) {
     open: (text) =>
       replacing(
         enqueue(async () => {
-          view = await callBoard("edit", { scenario, text });
+          view = await call("board/edit", { scenario, text });
           [history.undo, history.redo] = [[], []];
         }),
       ),

@@ -1,5 +1,6 @@
 // The drawer below the canvas: the charts, the bill and the design file.
-import { element, kvorum } from "../kvorum.js";
+import { element } from "../core/elements.js";
+import { load } from "../core/files.js";
 import { createCharts } from "./charts.js";
 import { aside, div, iconButton, textButton, whenChanged } from "./controls.js";
 import { dollars } from "./format.js";
@@ -87,7 +88,7 @@ export function createDrawer(board) {
   let charted = null;
 
   const showCharts = async () => {
-    await kvorum.load("uplot.js", "uplot.css");
+    await load("uplot.js", "uplot.css");
     if (state.drawerTab !== "Charts" || charted === board.shownLoad()) return;
     charted = board.shownLoad();
     charts.show(charted);

@@ -1,5 +1,5 @@
 // Exports the canvas or an open store as a standalone SVG document, in the colors of the current theme.
-import { drawn } from "../kvorum.js";
+import { drawn } from "../core/elements.js";
 import { around, pointRect, samplesOf } from "./geometry.js";
 
 const PROPERTIES = [

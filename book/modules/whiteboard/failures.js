@@ -1,5 +1,5 @@
 // The failures and spikes of the load run: which ones a box or an arrow can have, and how they read as sentences.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { iconButton, panelSection, textButton, whenChanged } from "./controls.js";
 import { findBox } from "./edits.js";
 import { capitalized } from "./format.js";

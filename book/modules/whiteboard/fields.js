@@ -1,5 +1,5 @@
 // Builds the controls of a form from the fields that the tables of options describe.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 
 /**
  * A field with the functions that read and write its value.

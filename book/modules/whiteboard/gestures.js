@@ -1,5 +1,5 @@
 // The pointer gestures that X6 lacks: panning, pinching, taps, and drawing an arrow from a handle.
-import { drawn } from "../kvorum.js";
+import { drawn } from "../core/elements.js";
 import { SHAKE_PIXELS } from "./canvas.js";
 import { closestData } from "./controls.js";
 import { curveBetween, distance, pathData, pointRect } from "./geometry.js";

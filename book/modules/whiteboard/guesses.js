@@ -1,5 +1,5 @@
 // What an import guessed and changed, with a way to correct each box's type.
-import { element, listItems } from "../kvorum.js";
+import { element, listItems } from "../core/elements.js";
 import { findBox } from "./edits.js";
 import { sentence } from "./format.js";
 import { kindOptions, offeredKinds } from "./kinds.js";

@@ -1,5 +1,5 @@
 // The strip above the canvas: the host's title, the headline, the key figures with their last change, and the menu.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { div, icon, iconButton, textButton, whenChanged } from "./controls.js";
 import { actionOf, describeAction } from "./failures.js";
 import { capitalized, dollars, latency, percent, sentence } from "./format.js";

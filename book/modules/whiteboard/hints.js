@@ -1,5 +1,5 @@
 // What the canvas says: how to start, what the current tool waits for, the time of a replay, and short notices.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { div, textButton, whenChanged } from "./controls.js";
 import { toggleFailure } from "./failures.js";
 import { latency, percent } from "./format.js";

@@ -1,6 +1,6 @@
 // Arranges an imported drawing so that it can be read: no box covers a box or a label, and the notes go below.
+import { call } from "../core/call.js";
 import { measureLabel, placeLabels } from "./arrow-labels.js";
-import { callBoard } from "./calls.js";
 import { pin } from "./edits.js";
 import { curveBetween, overlap } from "./geometry.js";
 import { arrange, placeNotes } from "./layout.js";
@@ -54,7 +54,7 @@ function bestPlaces(view, { shapes, links }, room) {
 export async function withLegibleLayout(board, text, keepsPlaces = false) {
   const { scenario } = board.options;
   /** @type {BoardView} */
-  const view = await callBoard("edit", { scenario, text });
+  const view = await call("board/edit", { scenario, text });
   const { sketch } = view;
   if (!sketch) return text;
   if (keepsPlaces) {
@@ -68,5 +68,5 @@ export async function withLegibleLayout(board, text, keepsPlaces = false) {
       scene.shapes.map((it) => ({ ...it, ...places.get(it.key) })),
     );
   }
-  return (await callBoard("edit", { scenario, text, sketch })).text;
+  return (await call("board/edit", { scenario, text, sketch })).text;
 }

@@ -1,5 +1,5 @@
 // The settings of the selection, in a card beside it. On a narrow screen, the card is a sheet at the bottom.
-import { element, fold } from "../kvorum.js";
+import { element, fold } from "../core/elements.js";
 import { aside, div, iconButton, textButton, whenChanged } from "./controls.js";
 import * as edits from "./edits.js";
 import { actionOf, failuresOf, toggleFailure } from "./failures.js";

@@ -1,5 +1,5 @@
 // The keyboard. The shortcuts are those of other drawing tools, except that letters start the name of a new box.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, closestData, openDialog } from "./controls.js";
 import { center } from "./geometry.js";
 

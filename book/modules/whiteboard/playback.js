@@ -1,5 +1,6 @@
 // Plays a run on the canvas or in an open store: the moving messages, one caption for each step, the controls and the verdict.
-import { drawn, element } from "../kvorum.js";
+import { canLinkToPages } from "../core/capabilities.js";
+import { drawn, element } from "../core/elements.js";
 import { div, icon, iconButton, prefersStill } from "./controls.js";
 import { pathData, pointOn } from "./geometry.js";
 import { pill, wrap } from "./text.js";
@@ -54,8 +55,7 @@ export function createPlayback(labels, length, onClose, draw) {
     clock.replaceChildren(`Step ${index + 1} of ${length}`, frame.time && element("span", {}, ` · ${frame.time}`));
     box.classList.toggle("is-at-end", index === last);
     position.value = `${index}`;
-    // A notebook's frame has no address, so it can't link to another page.
-    [link.hidden, link.href] = [!frame.href || location.protocol === "about:", frame.href ?? "play.html"];
+    [link.hidden, link.href] = [!frame.href || !canLinkToPages, frame.href ?? "play.html"];
     link.textContent = frame.store ? `Look inside ${wrap(frame.store, STORE_PIXELS_MAX, 1)[0]}` : "Open in the player";
     toggle.ariaLabel = toggle.title = isPlaying ? "Pause" : "Play";
     toggle.replaceChildren(icon(isPlaying ? "pause" : "play"));

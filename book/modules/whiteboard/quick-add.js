@@ -1,6 +1,8 @@
 // The field on the canvas in which a typed name, such as "Kafka" or "User DB", becomes a box of the right type.
-import { element, kvorum } from "../kvorum.js";
-import { callBoard } from "./calls.js";
+
+import { call } from "../core/call.js";
+import { element } from "../core/elements.js";
+import { queue } from "../core/turns.js";
 import { aside, div, icon } from "./controls.js";
 import { clamp } from "./geometry.js";
 import { kindOf, offeredKinds, titleOf } from "./kinds.js";
@@ -35,7 +37,7 @@ export function createQuickAdd(board) {
   /** @type {BoxSuggestion[]} */
   let suggestions = [];
   let active = 0;
-  const inOrder = kvorum.queue();
+  const inOrder = queue();
 
   const close = () => {
     if (box.contains(document.activeElement)) canvas.focus(board.state.selected[0]);
@@ -49,7 +51,7 @@ export function createQuickAdd(board) {
   const suggest = async (typed) => {
     const view = design.view();
     const offered = offeredKinds(view, board.offer);
-    const guess = typed && kindOf(view, (await callBoard("guess", { text: typed })).kind ?? "");
+    const guess = typed && kindOf(view, (await call("board/guess", { text: typed })).kind ?? "");
     const stem = typed.toLowerCase().replaceAll(" ", "-");
     const completions = offered.flatMap((kind) => {
       const fits = (/** @type {string} */ it) =>

@@ -1,5 +1,5 @@
 // The controls with which the user answers one question of a review.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div, textButton, toggleButton } from "./controls.js";
 import { capitalized } from "./format.js";
 import { titleOf } from "./kinds.js";

@@ -1,5 +1,5 @@
 // A finished review: its findings first, and then what was checked and what was assumed.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div, fixFold, textButton } from "./controls.js";
 import { capitalized } from "./format.js";
 

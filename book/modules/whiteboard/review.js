@@ -2,8 +2,9 @@
 //
 // The calls have no state. Each sends the original text with the answers so far, and returns the design that they give.
 // That design replaces the one on the board, so the board can't be edited while a question is open.
-import { element } from "../kvorum.js";
-import { callBoard } from "./calls.js";
+
+import { call } from "../core/call.js";
+import { element } from "../core/elements.js";
 import { aside, div, iconButton, prefersStill, textButton, whenChanged } from "./controls.js";
 import { capitalized, sentence } from "./format.js";
 import { drawGuesses } from "./guesses.js";
@@ -82,7 +83,7 @@ export function createReview(board) {
 
   /** @param {ReviewSession} own @param {AbortSignal} signal @param {BoardSettings} answers */
   const ask = async (own, signal, answers) => {
-    const asked = await callBoard("questions", { text: own.text, answers });
+    const asked = await call("board/questions", { text: own.text, answers });
     const isNew = !!asked.import && asked.import.diagram !== own.asked?.import?.diagram;
     const text = await withLegibleLayout(board, asked.design, !isNew);
     signal.throwIfAborted();
@@ -105,7 +106,7 @@ export function createReview(board) {
   const run = async (own, signal) => {
     update({ phase: "running", report: undefined, load: undefined, error: undefined, runText: design.view().run_text });
     try {
-      own.report = await callBoard("review", { text: design.view().text }, signal);
+      own.report = await call("board/review", { text: design.view().text }, signal);
     } finally {
       own.phase = "done";
     }
@@ -144,7 +145,7 @@ export function createReview(board) {
         remedy: drawFix(finding, onFix),
       });
     enqueue(async (own, signal) => {
-      own.load = (await callBoard("load", { text }, signal)).load;
+      own.load = (await call("board/load", { text }, signal)).load;
       board.openDrawer("Charts");
       board.fit();
       if (!prefersStill()) board.replayRun();

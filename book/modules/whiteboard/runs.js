@@ -1,6 +1,7 @@
 // Runs the design after each edit: first under load, then the short sweep for every claim, and then the full search.
 // A newer edit or Cancel stops the work.
-import { callBoard, inLanes } from "./calls.js";
+import { call } from "../core/call.js";
+import { inLanes } from "./lanes.js";
 
 /** How long the board waits for a further edit before it starts a run. */
 const PAUSE_MS = 200;
@@ -52,13 +53,13 @@ export function createRuns({ onVerdict }, onUpdate) {
     const checkClaims = (provisional) =>
       inLanes(result.checks, async ({ label }, lane) => {
         const request = { text: view.run_text, claim: label, provisional };
-        const check = toCheck(label, await callBoard("check", request, signal, lane), provisional);
+        const check = toCheck(label, await call("board/check", request, signal, { lane }), provisional);
         report({ checks: result.checks.map((it) => (it.label === label ? check : it)) });
       });
     try {
       await new Promise((resolve) => setTimeout(resolve, result.checks.length > 0 || previous ? PAUSE_MS : 0));
       signal.throwIfAborted();
-      report(await callBoard("load", { text: view.run_text }, signal));
+      report(await call("board/load", { text: view.run_text }, signal));
       if (!window.kvorumSkipsProvisional) await checkClaims(true);
       await checkClaims(false);
       report({ status: "done" });

@@ -1,5 +1,5 @@
 // Draws the inside of a box or a note, with what the latest run shows on it.
-import { drawn } from "../kvorum.js";
+import { drawn } from "../core/elements.js";
 import { ICONS } from "./controls.js";
 import { around, beside, curveBetween, pathData, pointRect, SIDES } from "./geometry.js";
 import { NOTE_LINE_PIXELS, PADDING_PIXELS } from "./scene.js";

@@ -1,5 +1,5 @@
 // The controls that the editors of tables and of access patterns share.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { div, textButton } from "./controls.js";
 import { setValue } from "./edits.js";
 import { createRow } from "./fields.js";

@@ -1,5 +1,5 @@
 // Draws the review of one table: heat maps of its partitions, and sample rows.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div } from "./controls.js";
 import { percent } from "./format.js";
 

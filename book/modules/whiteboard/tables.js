@@ -1,6 +1,6 @@
 // The design's tables: their list in the side panel, and the editor of their keys. The editor is a dialog, unless the
 // host shows it in place of the drawing.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { createAccessPatterns, nameData } from "./access-patterns.js";
 import { aside, div, openDialog, panelSection, textButton, toggleButton, whenChanged } from "./controls.js";
 import { offeredFields } from "./fields.js";

@@ -1,5 +1,5 @@
 // Measures, wraps and draws short texts.
-import { drawn } from "../kvorum.js";
+import { drawn } from "../core/elements.js";
 
 const SMALL_FONT = '13px "Open Sans", sans-serif';
 export const BOLD_FONT = `600 ${SMALL_FONT}`;

@@ -1,5 +1,5 @@
 // The side panel's controls for the traffic: its rate, and the numbered steps of each operation.
-import { element } from "../kvorum.js";
+import { element } from "../core/elements.js";
 import { aside, div, panelSection, textButton, whenChanged } from "./controls.js";
 import { count } from "./format.js";
 import { pointOn } from "./geometry.js";

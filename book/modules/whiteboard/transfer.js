@@ -1,6 +1,7 @@
 // Brings things in and takes them out: the clipboard, dropped files, and the review of an imported drawing.
-import { element } from "../kvorum.js";
-import { callBoard } from "./calls.js";
+
+import { call } from "../core/call.js";
+import { element } from "../core/elements.js";
 import { aside, div, openDialog, textButton } from "./controls.js";
 import { findBox, retype } from "./edits.js";
 import { sentence } from "./format.js";
@@ -57,7 +58,7 @@ export function attachTransfer(board) {
   /** Opens a drawing or a design file, and returns false for any other text. @param {string} text @param {string} [name] */
   const importText = async (text, name) => {
     checkSize(text.length);
-    const { import: imported } = await callBoard("import", { text });
+    const { import: imported } = await call("board/import", { text });
     if (!imported && !DESIGN_LINE.test(text)) return false;
     await options.beforeImport?.(name?.replace(/\.\w+$/, "") ?? "Imported design");
     // An interview's design keeps its scenario and its claims.

@@ -1,7 +1,6 @@
 // The types of the whiteboard component. Those of its calls are generated, in `book/generated/calls.d.ts`.
 
 /// <reference path="../../generated/calls.d.ts" />
-/// <reference path="../picture/open-store/kit-types.d.ts" />
 
 type BoardPoint = { x: number; y: number };
 type BoardRect = BoardPoint & { width: number; height: number };
@@ -232,7 +231,6 @@ interface Window {
 }
 
 interface Kvorum {
-  whiteboard(options: WhiteboardOptions): Promise<Whiteboard>;
   /** The `uPlot` class, once `uplot.js` has loaded. */
   Plot: any;
 }

@@ -36,7 +36,7 @@ const BUNDLES: [AssetBundle; 3] = [
     AssetBundle {
         tag: SCRIPT,
         new_end: DEFERRED,
-        includes: |path| path.contains('/'),
+        includes: |path| path.starts_with("theme/") || path.starts_with("generated/"),
         name: ["theme/all", "js"],
     },
     AssetBundle {
@@ -79,8 +79,9 @@ pub(super) fn bundle_assets(files: &mut Files) {
         let parts = paths
             .iter()
             .map(|path| match str::from_utf8(&files[*path]) {
-                Ok(source) => shrink_source(source).into_bytes(),
-                Err(_) => files[*path].clone(),
+                // A generated script is minified already, and its line breaks can be text.
+                Ok(source) if !path.starts_with("generated/") => shrink_source(source).into_bytes(),
+                _ => files[*path].clone(),
             });
         let joined = Vec::from_iter(parts).join(separator);
         let name = format!("{stem}-{:08x}.{extension}", hash64(&joined) >> 32);

@@ -8,7 +8,6 @@ use kvorum_quiz::{Bank, BankExcerpt};
 use kvorum_stage::AskedLine;
 use kvorum_stage::html::escape;
 use kvorum_study::internal::{encode_data_files, encode_plan_data_files};
-use kvorum_study::quiz::StudyCoach;
 use serde_json::json;
 
 use super::{Files, bundle, data_script};
@@ -68,12 +67,6 @@ pub(super) fn add_static_site_files(
         format!("data-{name}=\"{file}\"")
     });
     let modules = modules.join(" ");
-    let plan_calls = [
-        StudyCoach::CALLS.as_slice(),
-        &[kvorum_study::internal::PATH_CALL],
-    ]
-    .concat()
-    .join(" ");
     for (name, source) in [
         ("manifest.json", "site/manifest.json"),
         (HOST_SETTINGS, "site/serve.json"),
@@ -92,7 +85,7 @@ pub(super) fn add_static_site_files(
         let html = String::from_utf8_lossy(page);
         let data = format!(
             "<script type=\"application/json\" id=\"kvorum-plain\" data-build=\"{version}\" \
-             {modules} data-plan-calls=\"{plan_calls}\">{}</script>",
+             {modules}>{}</script>",
             page_grading_data(&html, &bank, asked)
         );
         *page = html
@@ -111,7 +104,10 @@ pub(super) fn add_static_site_files(
         "files": super::pyodide::runtime_files(files),
     });
     let site = json!({ "version": version, "files": kept, "python": python });
-    let worker = format!("self.site = {site};\n{}", include_str!("../../modules/core/static/offline.js"));
+    let worker = format!(
+        "self.site = {site};\n{}",
+        include_str!("../../modules/core/static/offline.js")
+    );
     files.insert("offline.js".into(), worker.into());
     Ok(())
 }

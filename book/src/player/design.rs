@@ -6,7 +6,7 @@ use kvorum_design_board::internal as board;
 use kvorum_stage::handle_stateless_call;
 use serde_json::{Map, Value, json};
 
-use super::{SCRIPTS, json_element, single_file_page};
+use super::{json_element, single_file_page};
 use crate::source::{embedded_file, embedded_text};
 
 const STYLES: [&str; 6] = [
@@ -64,17 +64,9 @@ pub fn design_page(view: &Value, outcomes: &[Value]) -> Result<String, String> {
         let ran = handle_stateless_call("run", &request, &Stop::default());
         runs.insert(script.to_owned(), ran.map_err(|error| error.message)?);
     }
-    // Only the run of a store needs the player's narration.
-    let player = if runs.is_empty() {
-        &SCRIPTS[..1]
-    } else {
-        &SCRIPTS
-    };
     let data = json!({ "view": view, "outcomes": outcomes, "runs": runs, "stores": stores });
     let styles = [400, 600].map(font_face).concat() + &STYLES.map(embedded_text).concat();
     let body = format!("<body>{}", json_element("recorded-design", &data));
-    let scripts = String::from_iter(player.iter().copied().map(embedded_text))
-        + embedded_text("generated/site/modules/whiteboard/main.js")
-        + embedded_text("modules/single-file/design.js");
-    Ok(single_file_page("Design", &styles, &body, &scripts))
+    let whiteboard = embedded_text("generated/site/modules/whiteboard/main.js");
+    Ok(single_file_page("Design", &styles, &body, whiteboard))
 }

@@ -1,9 +1,12 @@
 // Makes the static site installable, and downloads all of it for offline use when the reader asks or installs it.
 // A page offers the download with an element of the class `offline-copy`.
-"use strict";
 
-(({ plain, element, div, button, storage }) => {
-  if (!plain || !location.protocol.startsWith("http")) return;
+import { isHosted } from "../deployment.js";
+import { button, div, element } from "../elements.js";
+import { storage } from "../storage.js";
+
+export function offerOfflineCopy() {
+  if (!isHosted) return;
   document.head.append(element("link", { rel: "manifest", href: "manifest.json" }));
   const { serviceWorker } = navigator;
   if (!serviceWorker) return;
@@ -87,4 +90,4 @@
     },
     () => {},
   );
-})(window.kvorum);
+}

@@ -1,6 +1,7 @@
 // Replies that the builder of the static site got from the real calls, so that a first picture needs no WebAssembly.
 // `book/src/builder/recordings.rs` writes them. A request that isn't recorded goes to its module as usual.
-import { kvorum } from "../../kvorum.js";
+import { file } from "../files.js";
+import { ledger } from "../ledger.js";
 
 /** @typedef {{ call: string, request: object, reply: unknown }} RecordedCall */
 
@@ -10,11 +11,16 @@ const replies = new Map();
 /** The key doesn't depend on the order of the request's fields. @param {string} call @param {object} request */
 const keyOf = (call, request) => JSON.stringify([call, Object.entries(request).sort()]);
 
-/** Adds a recording's replies. If its file can't be loaded, the modules answer instead. @param {string} name */
+/** The recordings were made on an empty progress log, and only a pass changes the store that they show. */
+export const canUseRecordings = async () =>
+  !(await ledger.read()).some(
+    ({ item, right, revision }) => (right || revision?.startsWith("provisional ")) && item.startsWith("challenge/"),
+  );
+
+/** Adds a recording's replies, if it applies to this learner. @param {string} name */
 export async function loadRecording(name) {
-  const path = `recorded/${name}`;
-  await kvorum.load(`${path}.js`).catch(() => {});
-  const calls = /** @type {RecordedCall[] | undefined} */ (kvorum.files[path]);
+  if (!(await canUseRecordings())) return;
+  const calls = /** @type {RecordedCall[] | undefined} */ (await file(`recorded/${name}`));
   for (const { call, request, reply } of calls ?? []) replies.set(keyOf(call, request), reply);
 }
 

@@ -1,290 +1,198 @@
-// The one way to the engine. `kvorum learn` answers natively; plain files run it as WebAssembly, on a thread of its own.
-"use strict";
+// Runs the static site's WebAssembly modules, each on a thread of its own.
 
-(({ live, plain, element, post }) => {
-  const WAIT_MS_MAX = 20_000;
-  // The builder puts the page's questions in this element, with the names of the build and of the modules' files.
-  const data = document.getElementById("kvorum-plain");
-  const isHosted = location.protocol.startsWith("http") && !!data?.dataset.build;
+import { data, isHosted } from "../deployment.js";
+import { buildQuery, file } from "../files.js";
+import { ledger } from "../ledger.js";
+import { queue } from "../turns.js";
+import { zone } from "../zone.js";
 
-  // Its text is the worker's program: a page in a folder may not name a file for that.
-  const worker = () => {
-    let started;
-    const decode = (base64) => {
-      const text = atob(base64);
-      const bytes = new Uint8Array(text.length);
-      for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
-      return bytes;
-    };
-    /** @param {{ url?: string, base64?: string }} source The gzipped module. */
-    const compile = async ({ url, base64 }) => {
-      const gzipped = url ? await fetch(url) : new Response(decode(base64));
-      if (!gzipped.ok) throw new Error(`HTTP status ${gzipped.status}`);
-      const program = gzipped.body?.pipeThrough(new DecompressionStream("gzip"));
-      const response = new Response(program, { headers: { "Content-Type": "application/wasm" } });
-      return WebAssembly.compileStreaming(response);
-    };
-    /** @type {WebAssembly.Module | undefined} */
-    let unshared;
-    /** @param {{ url?: string, base64?: string, program?: WebAssembly.Module }} source */
-    const start = async (source) => {
-      const program = source.program ?? (await compile(source));
-      // The workers of a page in a folder have another origin, so they can't share it.
-      if (source.url) unshared = program;
-      // The study module imports a clock, and functions that run Python. Only the exercise page's worker has those.
-      const missing = () => {
-        throw new Error("Python is not loaded");
-      };
-      const exercise = new Proxy({ clock_ms: () => performance.now() }, { get: (own, name) => own[name] ?? missing });
-      return (await WebAssembly.instantiate(program, { exercise })).exports;
-    };
-    self.onmessage = async ({ data }) => {
-      if (data.moduleSource) {
-        // A failure is reported as the response to the first request.
-        started = start(data.moduleSource).catch((error) => ({ error }));
-        return;
-      }
-      const { error, memory, stage_room, stage_call } = await started;
-      if (error) return postMessage({ startFailure: String(error) });
-      postMessage({ isWorking: true, program: unshared });
-      unshared = undefined;
-      try {
-        const room = (length) => {
-          // Asked for first: memory that grows has a new buffer.
-          const at = stage_room(length) >>> 0;
-          return new Uint8Array(memory.buffer, at, length);
-        };
-        const asked = new TextEncoder().encode(JSON.stringify(data));
-        room(asked.length).set(asked);
-        postMessage(JSON.parse(new TextDecoder().decode(room(stage_call()))));
-      } catch (broken) {
-        postMessage({ crash: String(broken) });
-      }
-    };
+const WAIT_MS_MAX = 20_000;
+// Its text is the worker's program: a page in a folder may not name a file for that.
+const worker = () => {
+  let started;
+  const decode = (base64) => {
+    const text = atob(base64);
+    const bytes = new Uint8Array(text.length);
+    for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
+    return bytes;
   };
-
-  // Files without a hash in their names must come from this page's build. The query bypasses older copies in the
-  // browser's cache. If the check itself fails, the request for the file reports the problem.
-  window.kvorum.buildQuery = async () => {
-    if (!isHosted) return "";
-    const { build } = data.dataset;
-    const current = await fetch("build.txt", { cache: "no-store" })
-      .then((response) => (response.ok ? response.text() : build))
-      .catch(() => build);
-    if (current !== build) throw new Error("The course has been updated. Reload the page to continue.");
-    return `?build=${build}`;
+  /** @param {{ url?: string, base64?: string }} source The gzipped module. */
+  const compile = async ({ url, base64 }) => {
+    const gzipped = url ? await fetch(url) : new Response(decode(base64));
+    if (!gzipped.ok) throw new Error(`HTTP status ${gzipped.status}`);
+    const program = gzipped.body?.pipeThrough(new DecompressionStream("gzip"));
+    const response = new Response(program, { headers: { "Content-Type": "application/wasm" } });
+    return WebAssembly.compileStreaming(response);
   };
-
-  // What a file of the site puts into `kvorum.files`; a folder's files can be run, but not read.
-  const file = async (name) => {
-    if (!(name in window.kvorum.files)) {
-      const src = `${name}.js${await window.kvorum.buildQuery()}`;
-      await new Promise((onload, reject) => {
-        const onerror = () =>
-          reject(
-            new Error(`Could not load ${name}.js. Check your network connection, and check that the file exists.`),
-          );
-        document.head.append(element("script", { src, onload, onerror }));
-      });
+  /** @type {WebAssembly.Module | undefined} */
+  let unshared;
+  /** @param {{ url?: string, base64?: string, program?: WebAssembly.Module }} source */
+  const start = async (source) => {
+    const program = source.program ?? (await compile(source));
+    // The workers of a page in a folder have another origin, so they can't share it.
+    if (source.url) unshared = program;
+    // The study module imports a clock, and functions that run Python. Only the exercise page's worker has those.
+    const missing = () => {
+      throw new Error("Python is not loaded");
+    };
+    const exercise = new Proxy({ clock_ms: () => performance.now() }, { get: (own, name) => own[name] ?? missing });
+    return (await WebAssembly.instantiate(program, { exercise })).exports;
+  };
+  self.onmessage = async ({ data }) => {
+    if (data.moduleSource) {
+      // A failure is reported as the response to the first request.
+      started = start(data.moduleSource).catch((error) => ({ error }));
+      return;
     }
-    return window.kvorum.files[name];
-  };
-
-  /** @type {Kvorum["queue"]} */
-  const queue = () => {
-    /** @type {Promise<any>} */
-    let last = Promise.resolve();
-    return (work) => {
-      const done = last.then(work);
-      last = done.catch(() => {});
-      return done;
-    };
-  };
-
-  // What to tell the reader when a module crashes or times out.
-  const ADVICE = {
-    engine: {
-      crashed: (cause) => `The engine crashed (${cause}). Try running the script with kvorum run.`,
-      late: "The script timed out. Make its run and load commands shorter, or run it with kvorum run.",
-    },
-    study: {
-      crashed: (cause) => `This step crashed (${cause}). Your saved answers are safe. Please report the bug.`,
-      late: "This step timed out. Your saved answers are safe. Close other tabs, and try again.",
-    },
-  };
-
-  const zone = () => ({ utc_offset_minutes: -new Date().getTimezoneOffset() });
-
-  // The challenges and the interview scenarios are in these files, so that editing them needs no new module.
-  const DATA_FILES = { engine: undefined, plan: "outlines", study: "data" };
-
-  /** A module is downloaded and compiled once for all workers. @type {Map<string, { program: WebAssembly.Module }>} */
-  const compiled = new Map();
-
-  /** @type {Kvorum["moduleAddress"]} */
-  const moduleAddress = async (name) => {
-    // If a newer build has replaced the module's file, this says so.
-    if (name !== "engine") await window.kvorum.buildQuery();
-    return new URL(data?.dataset[name] ?? "", location.href).href;
-  };
-
-  /** Returns a WebAssembly module whose worker starts with the first request. @param {KvorumModuleName} name */
-  const makeModule = (name) => {
-    /** @type {{ thread: Worker, hasFailed: boolean, hasData: boolean, hasBank: boolean } | undefined} */
-    let running;
-    const start = async () => {
-      if (running) return running;
-      const moduleSource =
-        compiled.get(name) ?? (isHosted ? { url: await moduleAddress(name) } : { base64: await file(name) });
-      const thread = new Worker(URL.createObjectURL(new Blob([`(${worker})()`], { type: "text/javascript" })));
-      thread.postMessage({ moduleSource });
-      const started = { thread, hasFailed: false, hasData: false, hasBank: false };
-      thread.onerror = () => {
-        started.hasFailed = true;
+    const { error, memory, stage_room, stage_call } = await started;
+    if (error) return postMessage({ startFailure: String(error) });
+    postMessage({ isWorking: true, program: unshared });
+    unshared = undefined;
+    try {
+      const room = (length) => {
+        // Asked for first: memory that grows has a new buffer.
+        const at = stage_room(length) >>> 0;
+        return new Uint8Array(memory.buffer, at, length);
       };
-      running = started;
-      return running;
+      const asked = new TextEncoder().encode(JSON.stringify(data));
+      room(asked.length).set(asked);
+      postMessage(JSON.parse(new TextDecoder().decode(room(stage_call()))));
+    } catch (broken) {
+      postMessage({ crash: String(broken) });
+    }
+  };
+};
+
+// What to tell the reader when a module crashes or times out.
+const ADVICE = {
+  engine: {
+    crashed: (cause) => `The engine crashed (${cause}). Try running the script with kvorum run.`,
+    late: "The script timed out. Make its run and load commands shorter, or run it with kvorum run.",
+  },
+  study: {
+    crashed: (cause) => `This step crashed (${cause}). Your saved answers are safe. Please report the bug.`,
+    late: "This step timed out. Your saved answers are safe. Close other tabs, and try again.",
+  },
+};
+
+// The challenges and the interview scenarios are in these files, so that editing them needs no new module.
+const DATA_FILES = { engine: undefined, plan: "outlines", study: "data" };
+
+/** A module is downloaded and compiled once for all workers. @type {Map<string, { program: WebAssembly.Module }>} */
+const compiled = new Map();
+
+/** Returns the URL of a gzipped module on a hosted site. @type {(name: KvorumModuleName) => Promise<string>} */
+export const moduleAddress = async (name) => {
+  // If a newer build has replaced the module's file, this says so.
+  if (name !== "engine") await buildQuery();
+  return new URL(data?.dataset[name] ?? "", location.href).href;
+};
+
+/** Returns a WebAssembly module whose worker starts with the first request. @type {(name: KvorumModuleName) => KvorumModule} */
+export const makeModule = (name) => {
+  /** @type {{ thread: Worker, hasFailed: boolean, hasData: boolean, hasBank: boolean } | undefined} */
+  let running;
+  const start = async () => {
+    if (running) return running;
+    const moduleSource =
+      compiled.get(name) ?? (isHosted ? { url: await moduleAddress(name) } : { base64: await file(name) });
+    const thread = new Worker(URL.createObjectURL(new Blob([`(${worker})()`], { type: "text/javascript" })));
+    thread.postMessage({ moduleSource });
+    const started = { thread, hasFailed: false, hasData: false, hasBank: false };
+    thread.onerror = () => {
+      started.hasFailed = true;
     };
-
-    /** @param {NonNullable<typeof running>} started @param {object} request @param {number} timeoutMs @param {AbortSignal} [signal] */
-    const send = async ({ thread, hasFailed }, request, timeoutMs, signal) => {
-      signal?.throwIfAborted();
-      let timer;
-      // A listener that outlived the call would keep its response in memory.
-      const listening = new AbortController();
-      const answer = await new Promise((resolve) => {
-        // The time limit doesn't include the module's download.
-        thread.onmessage = ({ data }) => {
-          if (!data?.isWorking) return resolve(data);
-          timer = setTimeout(resolve, timeoutMs, { isLate: true });
-          if (data.program) compiled.set(name, { program: data.program });
-        };
-        const fail = () => resolve({ startFailure: "the browser didn't start its worker" });
-        if (hasFailed) fail();
-        thread.addEventListener("error", fail, { signal: listening.signal });
-        signal?.addEventListener("abort", () => resolve({ isCanceled: true }), { signal: listening.signal });
-        thread.postMessage(request);
-      });
-      clearTimeout(timer);
-      listening.abort();
-      if (answer?.isCanceled || answer?.isLate || answer?.crash || answer?.startFailure) {
-        thread.terminate();
-        running = undefined;
-        signal?.throwIfAborted();
-        if (answer.startFailure) {
-          const advice = "Check your network connection, and then reload the page.";
-          throw new Error(`Could not load the ${name} module (${answer.startFailure}). ${advice}`);
-        }
-        const advice = name === "engine" ? ADVICE.engine : ADVICE.study;
-        throw new Error(answer.isLate ? advice.late : advice.crashed(answer.crash));
-      }
-      if (answer?.error) throw new Error(answer.error);
-      return answer;
-    };
-
-    // The engine grades only this page's questions. The study module needs all of them.
-    const loadBank = () => (name === "engine" ? JSON.parse(data?.textContent ?? "") : file("bank"));
-
-    /** Returns a worker that has its data files, and the question bank if `bankCall` is given. @param {string} [bankCall] */
-    const prepare = async (bankCall) => {
-      const [started, dataFiles, bank] = await Promise.all([
-        start(),
-        DATA_FILES[name] && file(DATA_FILES[name]),
-        bankCall && !running?.hasBank && loadBank(),
-      ]);
-      if (dataFiles && !started.hasData) {
-        await send(started, { call: "data/install", sent: dataFiles }, WAIT_MS_MAX);
-        started.hasData = true;
-      }
-      if (bankCall && !started.hasBank) {
-        await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
-        started.hasBank = true;
-      }
-      return started;
-    };
-
-    const inTurn = queue();
-    /** @type {KvorumModule["preload"]} */
-    const preload = (bankCall) => inTurn(() => prepare(bankCall));
-    /** @type {KvorumModule["exchange"]} */
-    const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall, signal } = {}) =>
-      inTurn(async () => send(await prepare(bankCall), request, timeoutMs, signal));
-
-    /** @type {KvorumModule["record"]} */
-    const record = async (request, options) => {
-      // Every other use of the log waits for a transaction, so the download comes first.
-      await preload(options?.bankCall);
-      return window.kvorum.ledger.transact(async (lines) => {
-        const sent = { ...request, ...zone(), log: lines.join("\n"), now_ms: Date.now() };
-        // The plan module has no simulator, so it asks for the output of a prediction's script.
-        for (const outputs = []; ; ) {
-          const response = await exchange({ ...sent, script_outputs: outputs }, options);
-          const query = response.script_query;
-          if (!query) return response;
-          outputs.push([query, await window.kvorum.ask("output", query)]);
-        }
-      });
-    };
-
-    return { exchange, record, preload };
+    running = started;
+    return running;
   };
 
-  const modules = { engine: makeModule("engine"), plan: makeModule("plan"), study: makeModule("study") };
-
-  /** The plan module only saves a download, so a page that already has the study module doesn't need it. @param {string} call */
-  const moduleFor = (call) =>
-    isHosted && !compiled.has("study") && data.dataset.planCalls?.split(" ").includes(call)
-      ? modules.plan
-      : modules.study;
-
-  const examine = (call, sent) =>
-    window.kvorum.ledger.transact(async (_, attempts) => {
-      const request = { call, sent, kept: attempts(), now_ms: Date.now() };
-      const { told, added } = await modules.engine.exchange(request, { bankCall: "bank" });
-      return { told, added: added.map((attempt) => JSON.stringify({ attempt })) };
+  /** @param {NonNullable<typeof running>} started @param {object} request @param {number} timeoutMs @param {AbortSignal} [signal] */
+  const send = async ({ thread, hasFailed }, request, timeoutMs, signal) => {
+    signal?.throwIfAborted();
+    let timer;
+    // A listener that outlived the call would keep its response in memory.
+    const listening = new AbortController();
+    const answer = await new Promise((resolve) => {
+      // The time limit doesn't include the module's download.
+      thread.onmessage = ({ data }) => {
+        if (!data?.isWorking) return resolve(data);
+        timer = setTimeout(resolve, timeoutMs, { isLate: true });
+        if (data.program) compiled.set(name, { program: data.program });
+      };
+      const fail = () => resolve({ startFailure: "the browser didn't start its worker" });
+      if (hasFailed) fail();
+      thread.addEventListener("error", fail, { signal: listening.signal });
+      signal?.addEventListener("abort", () => resolve({ isCanceled: true }), { signal: listening.signal });
+      thread.postMessage(request);
     });
-
-  const labsInTurn = queue();
-  window.kvorum.queue = queue;
-  window.kvorum.module = (name) => modules[name];
-  window.kvorum.moduleAddress = moduleAddress;
-  window.kvorum.newModule = makeModule;
-  window.kvorum.ask = async (call, sent) =>
-    live ? labsInTurn(() => post(`/api/${call}`, sent)) : (await modules.engine.exchange({ call, sent })).told;
-  window.kvorum.examine = (call, sent) => (live ? post(`/api/${call}`, sent) : examine(call, sent));
-  window.kvorum.study = (call, sent = {}) =>
-    live
-      ? post(`/api/${call === "path" || call === "puzzle" ? "internal/study" : "study"}/${call}`, {
-          ...sent,
-          ...zone(),
-        })
-      : moduleFor(call).record({ call: `study/${call}`, sent }, { bankCall: "study/bank" });
-
-  // For knobs: what is asked for while `work` runs is done once afterwards, so that no calls pile up.
-  window.kvorum.coalesced = (work) => {
-    let [isBusy, isWanted] = [false, false];
-    return async () => {
-      isWanted = true;
-      if (isBusy) return;
-      isBusy = true;
-      try {
-        while (isWanted) {
-          isWanted = false;
-          await work();
-        }
-      } finally {
-        isBusy = false;
+    clearTimeout(timer);
+    listening.abort();
+    if (answer?.isCanceled || answer?.isLate || answer?.crash || answer?.startFailure) {
+      thread.terminate();
+      running = undefined;
+      signal?.throwIfAborted();
+      if (answer.startFailure) {
+        const advice = "Check your network connection, and then reload the page.";
+        throw new Error(`Could not load the ${name} module (${answer.startFailure}). ${advice}`);
       }
-    };
+      const advice = name === "engine" ? ADVICE.engine : ADVICE.study;
+      throw new Error(answer.isLate ? advice.late : advice.crashed(answer.crash));
+    }
+    if (answer?.error) throw new Error(answer.error);
+    return answer;
   };
 
-  window.kvorum.pageLoaded = new Promise((resolve) => {
-    if (document.readyState === "complete") resolve();
-    else addEventListener("load", () => setTimeout(resolve), { once: true });
-  });
+  // The engine grades only this page's questions. The study module needs all of them.
+  const loadBank = () => (name === "engine" ? JSON.parse(data?.textContent ?? "") : file("bank"));
 
-  // The engine downloads after the page has loaded, so it doesn't delay the text. If the download fails, the first lab
-  // tries again and reports it.
-  if (plain && document.querySelector(".lab"))
-    window.kvorum.pageLoaded.then(() => modules.engine.preload()).catch(() => {});
-})(window.kvorum);
+  /** Returns a worker that has its data files, and the question bank if `bankCall` is given. @param {string} [bankCall] */
+  const prepare = async (bankCall) => {
+    const [started, dataFiles, bank] = await Promise.all([
+      start(),
+      DATA_FILES[name] && file(DATA_FILES[name]),
+      bankCall && !running?.hasBank && loadBank(),
+    ]);
+    if (dataFiles && !started.hasData) {
+      await send(started, { call: "data/install", sent: dataFiles }, WAIT_MS_MAX);
+      started.hasData = true;
+    }
+    if (bankCall && !started.hasBank) {
+      await send(started, { call: bankCall, sent: bank }, WAIT_MS_MAX);
+      started.hasBank = true;
+    }
+    return started;
+  };
+
+  const inTurn = queue();
+  /** @type {KvorumModule["preload"]} */
+  const preload = (bankCall) => inTurn(() => prepare(bankCall));
+  /** @type {KvorumModule["exchange"]} */
+  const exchange = (request, { timeoutMs = WAIT_MS_MAX, bankCall, signal } = {}) =>
+    inTurn(async () => send(await prepare(bankCall), request, timeoutMs, signal));
+
+  /** @type {KvorumModule["record"]} */
+  const record = async (request, options) => {
+    // Every other use of the log waits for a transaction, so the download comes first.
+    await preload(options?.bankCall);
+    return ledger.transact(async (lines) => {
+      const sent = { ...request, ...zone(), log: lines.join("\n"), now_ms: Date.now() };
+      // The plan module has no simulator, so it asks for the output of a prediction's script.
+      for (const outputs = []; ; ) {
+        const response = await exchange({ ...sent, script_outputs: outputs }, options);
+        const query = response.script_query;
+        if (!query) return response;
+        outputs.push([query, (await modules.engine.exchange({ call: "output", sent: query })).told]);
+      }
+    });
+  };
+
+  return { exchange, record, preload };
+};
+
+export const modules = { engine: makeModule("engine"), plan: makeModule("plan"), study: makeModule("study") };
+
+/** The plan module only saves a download, so a page that already has the study module doesn't need it. @param {string} call */
+export const moduleFor = (call) =>
+  isHosted && !compiled.has("study") && data?.dataset.planCalls?.split(" ").includes(call)
+    ? modules.plan
+    : modules.study;

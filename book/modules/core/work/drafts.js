@@ -1,8 +1,11 @@
 // This tab's view of the drafts. An edit shows at once, and is saved in the background. Edits that arrive during a save
 // are joined, so at most one version of each draft waits.
-import { kvorum } from "../../kvorum.js";
+import { progress } from "../progress.js";
+import { isSame } from "../same.js";
+import { storage } from "../storage.js";
+import { queue } from "../turns.js";
 import { recover, stash } from "./recovery.js";
-import { isSame, randomId, read, swap, textOf } from "./store.js";
+import { randomId, read, swap, textOf } from "./store.js";
 
 const RETRY_MS = 3_000;
 
@@ -13,14 +16,19 @@ const pending = new Map();
 /** The prefixes that the page has loaded. @type {Set<string>} */
 const prefixes = new Set();
 const events = new EventTarget();
-const inTurn = kvorum.queue();
+const inTurn = queue();
 /** @type {string | undefined} */
 let failure;
 let [retryTimer, isSaveQueued] = [0, false];
 
-/** @type {KvorumWork["problem"]} */
-export const problem = () => failure ?? (kvorum.live ? undefined : kvorum.storage.problem()?.message);
-/** @type {KvorumWork["onSave"]} */
+/** Says why work isn't being saved, if it isn't. @type {() => string | undefined} */
+export const problem = () => failure ?? progress.problem();
+/** Like `problem`, but leaves out what the page's banner already says. */
+export const saveFailure = () => failure;
+/**
+ * Calls `listener` after each attempt to save the drafts.
+ * @type {(listener: () => unknown, signal?: AbortSignal) => void}
+ */
 export const onSave = (listener, signal) => events.addEventListener("save", listener, { signal });
 
 /** Returns their version with the fields that this tab changed. @param {DraftConflict} conflict */
@@ -74,7 +82,7 @@ async function savePending() {
   events.dispatchEvent(new Event("save"));
 }
 
-/** @type {KvorumWork["settled"]} */
+/** Waits until every draft is saved, or has failed to save. @type {() => Promise<void>} */
 export const settled = () => inTurn(savePending);
 
 /** @param {string} key @param {unknown} edited @param {DraftOptions} options */
@@ -98,7 +106,7 @@ const refresh = (prefix) =>
       if (key.startsWith(prefix) && !pending.has(key)) receive(key, items[key]);
   });
 
-/** @type {KvorumWork["drafts"]} */
+/** @type {(prefix: string, onSet?: () => void) => Drafts} */
 export function drafts(prefix, onSet) {
   /** @type {Drafts} */
   const own = {
@@ -124,7 +132,7 @@ export function drafts(prefix, onSet) {
 
 /** If this fails, the next save finds the change, or reports the failure. @param {string} prefix */
 const catchUp = (prefix) => void refresh(prefix).catch(() => {});
-kvorum.storage.onChange((key) => !pending.has(key) && [...prefixes].some((it) => key.startsWith(it)) && catchUp(key));
+storage.onChange((key) => !pending.has(key) && [...prefixes].some((it) => key.startsWith(it)) && catchUp(key));
 // The terminal announces no changes, and a suspended tab misses those of other tabs.
 for (const event of ["focus", "visibilitychange"])
   addEventListener(event, () => !document.hidden && prefixes.forEach(catchUp));

@@ -1,6 +1,7 @@
 // The whiteboard's drafts, until they are saved as designs. Each has its own key, so tabs don't overwrite each other, and
 // any tab can save what a closed one left behind.
-import { kvorum } from "../../kvorum.js";
+import { call } from "../call.js";
+import { queue } from "../turns.js";
 import { drafts, mergeFields, settled } from "./drafts.js";
 import { randomId } from "./store.js";
 
@@ -9,7 +10,7 @@ const PREFIX = "whiteboard/drafts/";
 const SAVED_DRAFTS_MAX = 20;
 const COPY_TITLE_CHARACTERS_MAX = 60;
 const [own, byKey] = [drafts(PREFIX), drafts("")];
-const inTurn = kvorum.queue();
+const inTurn = queue();
 
 /** If both tabs have edited the drawing, this tab's version becomes a new draft. @param {DraftConflict} conflict */
 function resolve(conflict) {
@@ -30,7 +31,7 @@ function resolve(conflict) {
 /** @param {DrawingDraft} draft */
 async function save({ key, name, text, version, isUnsaved }) {
   if (!isUnsaved) return;
-  const { design } = await kvorum.study("save-design", { name, text, ...(version ? { version } : { is_new: true }) });
+  const { design } = await call("study/save-design", { name, text, ...(version ? { version } : { is_new: true }) });
   const old = drawings.get(key);
   if (old && old.version === version)
     drawings.keep({ ...old, name: design.name, version: design.version, isUnsaved: old.text !== text }, old);

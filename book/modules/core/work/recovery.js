@@ -1,11 +1,11 @@
 // Moves work into the store: the last edits of a page that closed before it could save them, and the drafts of earlier
 // releases. The original goes only after the store has it.
-import { kvorum } from "../../kvorum.js";
-import { adopt, home, randomId, read } from "./store.js";
+import { progress } from "../progress.js";
+import { storage } from "../storage.js";
+import { adopt, randomId, read } from "./store.js";
 
 /** @typedef {{ base: unknown, sent: unknown[], value: unknown }} PendingEdit The store has `base`, or one of `sent`. */
 
-const { live, storage } = kvorum;
 const STASH_PREFIX = "kvorum-unsaved/";
 const OWN_STASH = STASH_PREFIX + randomId();
 const OLD_INTERVIEW_PREFIX = "kvorum-interview/";
@@ -14,7 +14,7 @@ const OLD_INTERVIEW_PREFIX = "kvorum-interview/";
 export function stash(pending) {
   try {
     if (pending.size === 0 || storage.problem()?.kind === "newer") localStorage.removeItem(OWN_STASH);
-    else localStorage.setItem(OWN_STASH, JSON.stringify({ home, edits: [...pending] }));
+    else localStorage.setItem(OWN_STASH, JSON.stringify({ home: progress.home(), edits: [...pending] }));
   } catch {
     // The page has already warned about leaving.
   }
@@ -23,7 +23,7 @@ export function stash(pending) {
 /** @param {() => Promise<unknown>} store @param {() => unknown} removeOriginal */
 async function move(store, removeOriginal) {
   try {
-    if ((await store()) !== false && (live || !storage.problem())) await removeOriginal();
+    if ((await store()) !== false && !progress.problem()) await removeOriginal();
   } catch {
     // The original stays for the next page, and must not keep this one from opening.
   }
@@ -34,7 +34,7 @@ async function adoptLocal(name, value) {
   if (name.startsWith(OLD_INTERVIEW_PREFIX))
     return adopt(name.replace(OLD_INTERVIEW_PREFIX, "interview/draft/"), value);
   await read("copy/");
-  if (value.home !== home) return false;
+  if (value.home !== progress.home()) return false;
   for (const [key, edit] of value.edits) await adopt(key, edit.value, [edit.base, ...edit.sent]);
 }
 
@@ -62,9 +62,7 @@ async function recoverAll() {
       () => remove("whiteboard/draft", text),
     );
   }
-  // Under `kvorum learn`, these drafts used to stay in the browser.
-  for (const key of live ? await storage.keys() : []) {
-    if (!/^(challenge|whiteboard\/drafts)\//.test(key)) continue;
+  for (const key of await progress.strayDrafts()) {
     const value = await storage.get(key);
     await move(
       () => adopt(key, value),

@@ -1,5 +1,6 @@
-// Gives Rust all work for an export, an import or a reset. The server already has it, and the static site sends it along.
-import { kvorum } from "../../kvorum.js";
+// Gives Rust all work for an export, an import or a reset.
+import { progress } from "../progress.js";
+import { queue } from "../turns.js";
 import { settled } from "./drafts.js";
 import { drawings } from "./drawings.js";
 import { recover } from "./recovery.js";
@@ -18,25 +19,25 @@ const DOCUMENT_FIELDS = {
   misconceptions: [],
 };
 
-const inTurn = kvorum.queue();
+const inTurn = queue();
 
-/** Calls take turns, so that an export never sees half of an import. @type {KvorumWork["transfer"]} */
+/**
+ * Calls take turns, so that an export never sees half of an import. Makes a study call that covers all work, and stores
+ * its changes.
+ * @type {(call: "export" | "import" | "reset", sent?: object) => Promise<any>}
+ */
 export const transfer = (call, sent) => inTurn(() => callWithWork(call, sent));
 
-/** @type {KvorumWork["transfer"]} */
+/** @type {typeof transfer} */
 async function callWithWork(call, sent = {}) {
   await recover();
   // A drawing that can't become a design is exported as a draft.
   if (call === "export") await drawings.saveAll().catch(() => {});
   await settled();
-  if (kvorum.live) return call === "reset" ? kvorum.post("/api/internal/work/reset", sent) : kvorum.study(call, sent);
-  const work = await read("");
-  const { changes = {}, ...reply } = await kvorum.study(call, { ...sent, work });
-  for (const [key, value] of Object.entries(changes)) await adopt(key, value ?? undefined, [work[key]]);
-  return reply;
+  return progress.transfer(call, sent, adopt);
 }
 
-/** @type {KvorumWork["exportLines"]} */
+/** Returns the work's lines for an export, without using WebAssembly. @type {() => Promise<string[]>} */
 export async function exportLines() {
   const items = Object.entries(await read("")).filter(([key]) => !key.startsWith("versions/"));
   return items.flatMap(([key, value]) => {

@@ -25,27 +25,6 @@ interface Drafts {
   watch(name: string, listener: (value: any) => unknown, signal?: AbortSignal): void;
 }
 
-interface KvorumWork {
-  drafts(prefix: string, onSet?: () => void): Drafts;
-  /** Waits until every draft is saved, or has failed to save. */
-  settled(): Promise<void>;
-  /** Says why work isn't being saved, if it isn't. */
-  problem(): string | undefined;
-  /** Calls `listener` after each attempt to save the drafts. */
-  onSave(listener: () => unknown, signal?: AbortSignal): void;
-  /** Returns the stored items whose keys start with `prefix`. */
-  read(prefix: string): Promise<WorkItems>;
-  /** Stores `value` if the item is still `expected`, and returns the value that it has now as `found`. */
-  swap(key: string, expected: unknown, value: unknown): Promise<{ isSaved: boolean; found?: any }>;
-  /** Makes a study call that covers all work, and stores its changes. */
-  transfer(call: "export" | "import" | "reset", sent?: object): Promise<any>;
-  /** Returns the work's lines for an export, without using WebAssembly. */
-  exportLines(): Promise<string[]>;
-  /** Returns the sections of the Settings page that list the conflict copies, and that reset the course. */
-  versionsSection(): HTMLElement;
-  resetSection(lessons: { lesson: number; title: string }[], onReset: () => Promise<unknown>): HTMLElement;
-}
-
 /** A drawing on the whiteboard. It has no `version` until it has been saved to the progress log. */
 type DrawingDraft = { key: string; name: string; text: string; used_ms: number; version?: string; isUnsaved?: boolean };
 
@@ -64,10 +43,4 @@ interface KvorumDrawings {
   forget(draft: DrawingDraft): void;
   /** Keeps a drawing that is being replaced, and returns a sentence that says where it is. */
   keepCopy(title: string, text: string): string;
-}
-
-/** modules/core/work/main.js adds these. */
-interface Kvorum {
-  work: KvorumWork;
-  drawings: KvorumDrawings;
 }

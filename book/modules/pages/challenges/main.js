@@ -1,7 +1,9 @@
 // The page of one system challenge. Every other address of this page leads on: a main challenge is a step of its unit.
+
 import { action, brokenDraft, refusal } from "../../challenge/parts.js";
 import { openSession } from "../../challenge/session.js";
-import { element, kvorum } from "../../kvorum.js";
+import { element } from "../../core/elements.js";
+import { load } from "../../core/files.js";
 import { fillWindow } from "./screen.js";
 import { playSystemChallenge } from "./system.js";
 
@@ -15,7 +17,7 @@ const movedAddress = (anchor) => document.getElementById(anchor)?.dataset.moved;
 /** The page stays hidden until the browser has left it. @param {string | URL} address */
 const leaveFor = (address) => new Promise(() => location.replace(address));
 
-async function start() {
+async function openPage() {
   if (id === null) return leaveFor(movedAddress(location.hash.slice(1)) ?? "index.html?path");
   const step = movedAddress(`step-of-${id}`);
   if (step) {
@@ -26,7 +28,8 @@ async function start() {
   root.replaceChildren(element("p", { className: "challenge-note" }, "Loading…"));
   const [session] = await Promise.all([
     openSession(id, isReview),
-    kvorum.load("modules/challenge/parts.css", "modules/whiteboard/main.js"),
+    load("modules/challenge/parts.css"),
+    import("../../whiteboard/main.js"),
   ]);
   const screen = fillWindow(root, session.challenge);
   await playSystemChallenge(screen, session).catch((/** @type {Error} */ error) => {
@@ -37,7 +40,8 @@ async function start() {
   });
 }
 
-kvorum.appStarted = start().catch((/** @type {Error} */ { message }) => {
-  document.body.classList.remove("has-challenge");
-  root.replaceChildren(refusal(message));
-});
+export const start = () =>
+  openPage().catch((/** @type {Error} */ { message }) => {
+    document.body.classList.remove("has-challenge");
+    root.replaceChildren(refusal(message));
+  });

@@ -1,6 +1,7 @@
 // The screen of a system challenge, which fills the window: the board, and a panel that ends with the buttons.
+
 import { storyOf, waiting } from "../../challenge/parts.js";
-import { drawn, element } from "../../kvorum.js";
+import { drawn, element } from "../../core/elements.js";
 
 export const LIST_ADDRESS = "whiteboard.html#system-challenges";
 

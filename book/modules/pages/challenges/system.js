@@ -1,4 +1,5 @@
 // A system challenge. The whiteboard edits the design and plays the runs.
+
 import {
   action,
   createWarning,
@@ -13,7 +14,8 @@ import {
   storyOf,
   waiting,
 } from "../../challenge/parts.js";
-import { button, element, kvorum } from "../../kvorum.js";
+import { call } from "../../core/call.js";
+import { button, element } from "../../core/elements.js";
 import { LIST_ADDRESS } from "./screen.js";
 
 /** @param {ChallengeVerdict} verdict */
@@ -42,7 +44,8 @@ export async function playSystemChallenge({ view, stage, body, actions }, sessio
   let next;
   let [isRunning, error] = [false, ""];
 
-  const board = await kvorum.whiteboard({
+  const { mountBoard } = await import("../../whiteboard/main.js");
+  const board = await mountBoard({
     parent: stage,
     text: draft.text,
     results: false,
@@ -96,7 +99,7 @@ export async function playSystemChallenge({ view, stage, body, actions }, sessio
       });
       latest = { text, verdict };
       if (text === draft.text) board.showLoad(verdict.load ?? undefined);
-      if (verdict.is_passed) next = (await kvorum.study("path")).next;
+      if (verdict.is_passed) next = (await call("study/path")).next;
       else await session.loadHints();
     } catch (thrown) {
       error = thrown.message;

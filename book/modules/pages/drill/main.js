@@ -1,11 +1,14 @@
 // The drill: the learner draws a store from memory and answers questions about it, and Rust then grades everything.
-"use strict";
 
-window.kvorum.appStarted = (async (kvorum) => {
-  const { element, study } = kvorum;
-  await kvorum.load("modules/study/parts.js", "modules/store-kit/main.js", "modules/pages/drill/result.js", "modules/core/work/main.js");
-  const { action, aside, heading, ...parts } = kvorum.parts;
-  const { storeKit, work } = kvorum;
+import { call } from "../../core/call.js";
+import { button, element } from "../../core/elements.js";
+import * as work from "../../core/work/main.js";
+import { createTrace, mountStore } from "../../picture/open-store/kit.js";
+import { parts } from "../../study/parts.js";
+import { drillResult } from "./result.js";
+
+export async function start() {
+  const { action, aside, heading } = parts;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="drill"]'));
 
   const LESSON_MAX = 10;
@@ -45,11 +48,10 @@ window.kvorum.appStarted = (async (kvorum) => {
   };
   const resumed = aside(
     "You are continuing an unfinished drawing. ",
-    kvorum.button("Start over", () => forget().then(() => location.reload()), { className: "drill-restart" }),
+    button("Start over", () => forget().then(() => location.reload()), { className: "drill-restart" }),
   );
   const unsaved = element("p", { className: "refused", role: "alert", hidden: true });
-  // The static site has a banner for this.
-  if (kvorum.live) work.onSave(() => Object.assign(unsaved, { textContent: work.problem(), hidden: !work.problem() }));
+  work.onSave(() => Object.assign(unsaved, { textContent: work.saveFailure(), hidden: !work.saveFailure() }));
 
   const refutation = element("p", { className: "refused" });
   const drawn = aside();
@@ -74,7 +76,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     const wanted = [new URLSearchParams(location.search).get("brief"), parts.wholeNumber("lesson", LESSON_MAX)];
     const unfinished = drafts.names().map((it) => it.split("/"));
     const [brief, lesson] = unfinished.find((own) => wanted.every((it, at) => !it || `${it}` === own[at])) ?? wanted;
-    drill = await study("drill-open", { brief, lesson: lesson && Number(lesson) });
+    drill = await call("study/drill-open", { brief, lesson: lesson && Number(lesson) });
     base = drafts.get(draftName());
     draft = drafts.get(draftName()) ?? { text: drill.text, is_drawn: false, traces: [], failures: [], elapsed_ms: 0 };
   };
@@ -96,14 +98,14 @@ window.kvorum.appStarted = (async (kvorum) => {
     await drafts.refresh();
     await (history.state?.drill ? restore(history.state.drill) : choose());
     resumed.hidden = !base;
-    store = await storeKit.mountStore({
+    store = await mountStore({
       parent: board,
       text: draft.text,
       store: drill.store,
       placeholder: "Name a part, in your words",
-      async edit(call, request) {
-        if (call !== "add-part") return storeKit.callBoard(call, request);
-        const edit = await study("drill-edit", {
+      async edit(kind, request) {
+        if (kind !== "add-part") return call(`board/${kind}`, request);
+        const edit = await call("study/drill-edit", {
           text: request.text,
           words: request.name,
           lesson: drill.id.lesson,
@@ -123,15 +125,15 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   /** Continues the store whose pass the search has withdrawn, and plays the counterexample. */
   const replayRefutation = async () => {
-    await kvorum.load("modules/challenge-progress/main.js");
-    const search = (await kvorum.searches.resume()).find((it) => it.unmet && location.href.endsWith(it.href));
+    const { searches } = await import("../../challenge-progress/main.js");
+    const search = (await searches.resume()).find((it) => it.unmet && location.href.endsWith(it.href));
     if (!search?.unmet) return;
     const { id, text, run, detail } = search.unmet;
     refutation.textContent = `${search.message} ${run ? "" : detail}`;
     // An unfinished drawing stays, and the run then has its own picture.
     if (!base) await store.setText(search.text);
     if (run) await store.play(run, { id, title: text }, base ? search.text : undefined);
-    await kvorum.searches.dismiss(search);
+    await searches.dismiss(search);
   };
 
   const advance = async () => {
@@ -183,7 +185,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       draft.text = await store.text();
       field.value = "";
       if (hasWords && draft.text === before) return;
-      questions = await study("drill-questions", { id, text: draft.text });
+      questions = await call("study/drill-questions", { id, text: draft.text });
       draft.is_drawn = true;
       await advance();
     });
@@ -223,7 +225,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       () => trace.chosen(),
       (ids) => draft.traces.push(ids),
     );
-    const trace = storeKit.createTrace({
+    const trace = createTrace({
       prompt,
       steps: options,
       onChange(ids) {
@@ -259,7 +261,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   const grade = async () => {
     root.replaceChildren(aside("Running your store through the failures in the brief…"));
     /** @type {DrillResult} */
-    const graded = await study("drill-check", {
+    const graded = await call("study/drill-check", {
       id: drill.id,
       ...draft,
       defers_search: !window.kvorumSkipsProvisional,
@@ -277,14 +279,14 @@ window.kvorum.appStarted = (async (kvorum) => {
       if (!is_drawn) return drawing();
       store.highlight([]);
       if (!result) {
-        questions ??= /** @type {DrillQuestions} */ (await study("drill-questions", { id: drill.id, text }));
+        questions ??= /** @type {DrillQuestions} */ (await call("study/drill-questions", { id: drill.id, text }));
         if (traces.length < questions.traces.length) return tracing(questions.traces[traces.length]);
         // On a later day, the drill may ask about other parts.
         const part = questions.parts.find(({ name }) => failures.every(([answered]) => answered !== name));
         if (part && failures.length < questions.parts.length) return explaining(part);
         result = await grade();
       }
-      return kvorum.drillResult(drill, result, store, board, onward);
+      return drillResult(drill, result, store, board, onward);
     });
   await show();
-})(window.kvorum);
+}

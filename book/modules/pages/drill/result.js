@@ -1,8 +1,16 @@
 // The end of a drill: the run of the learner's store beside the model, and the feedback on each answer.
-"use strict";
 
-window.kvorum.drillResult = async (drill, result, store, board, onward) => {
-  const { element, study, storeKit, parts } = window.kvorum;
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
+import { stillStore } from "../../picture/open-store/kit.js";
+import { parts } from "../../study/parts.js";
+
+/**
+ * `onward` is the page that Continue opens, if the drill is a step of a unit.
+ * @type {(drill: OpenedDrill, result: DrillResult, store: MountedStore, board: HTMLElement, onward: string | null) =>
+ * Promise<Children>}
+ */
+export const drillResult = async (drill, result, store, board, onward) => {
   const { action, aside, counted, fold, heading, link } = parts;
   const { forgotten, extra, goals } = result;
 
@@ -40,8 +48,8 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   /** @type {PartMarks} */
   const marks = Object.fromEntries(forgotten.map((it) => [it.name, "bad"]));
   const [model, path] = await Promise.all([
-    storeKit.stillStore({ text: result.model, store: drill.store, name: "Model", marks }),
-    onward ? undefined : study("path"),
+    stillStore({ text: result.model, store: drill.store, name: "Model", marks }),
+    onward ? undefined : call("study/path"),
   ]);
   // On a phone the picture is below the fold, so the first failure waits until it can be seen.
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && play(missed[0]), {
@@ -83,8 +91,7 @@ window.kvorum.drillResult = async (drill, result, store, board, onward) => {
   };
   let awaitedMs = 0;
   if (result.is_passed && result.is_provisional) {
-    await window.kvorum.load("modules/challenge-progress/main.js");
-    const { searches } = window.kvorum;
+    const { searches } = await import("../../challenge-progress/main.js");
     searches.onOutcome(showOutcome);
     const own = (await searches.resume()).findLast((it) => it.item === `drill/${drill.id.brief}` && !it.unmet);
     awaitedMs = own?.at_ms ?? 0;

@@ -1,5 +1,4 @@
 // The responses of the calls in `book/study/src/quiz/drill.rs`.
-/// <reference path="../../challenge-progress/types.d.ts" />
 
 interface OpenedDrill {
   id: { brief: string; lesson: number; round: number };
@@ -28,15 +27,4 @@ interface DrillDraft {
   /** Each part that was asked about, and the ID of the chosen option, which is empty after a skip. */
   failures: string[][];
   elapsed_ms: number;
-}
-
-interface Kvorum {
-  /** `onward` is the page that Continue opens, if the drill is a step of a unit. */
-  drillResult(
-    drill: OpenedDrill,
-    result: DrillResult,
-    store: MountedStore,
-    board: HTMLElement,
-    onward: string | null,
-  ): Promise<Children>;
 }

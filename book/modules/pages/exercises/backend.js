@@ -1,34 +1,27 @@
-// The workspace's backend under `kvorum learn`. The server keeps the learner's files and runs the checks.
-"use strict";
+// Opens a task, and keeps its draft.
+import { call } from "../../core/call.js";
+import { canRunJava, canRunThreads } from "../../core/capabilities.js";
+import { pythonObstacle } from "../../core/python.js";
 
-(({ post }) => {
-  const PROGRESS_EVERY_MS = 400;
+/** Returns why this site can't run the task, if it can't. @param {ExerciseTask} task */
+const obstacle = async ({ kind, language, needs_threads }) => {
+  const learn = "Install Kvorum and run `kvorum learn`, which opens this page with your own";
+  if (kind === "hunt") return undefined;
+  if (language === "java" && !canRunJava)
+    return `Java can't run in a browser. ${learn} JDK. You can also switch to Python here.`;
+  if (needs_threads && !canRunThreads)
+    return `This exercise uses real threads, which Python in a browser doesn't have. ${learn} Python.`;
+  return pythonObstacle();
+};
 
-  /** @type {ExerciseBackend["call"]} */
-  const call = (name, sent) => post(`/api/exercise/${name}`, sent);
-
-  window.kvorum.exercises.backend = {
-    elsewhere: "on disk",
-    call,
-    open: (wanted) => call("open", wanted),
-    passed: async () => (await call("passed", {})).passed,
-    look: ({ exercise, language }, version) => call("look", { exercise, language, version }),
-    save: ({ exercise, language }, text, version) => call("save", { exercise, language, text, version }),
-    prepare: async () => {},
-    replayStore: (_parts, signal) => post("/api/internal/exercise/replay-store", {}, signal),
-    async execute({ exercise, language, kind }, action, _text, signal, onProgress) {
-      const poll = async () => {
-        const { hold, test } = await call("doing", {});
-        if (test) onProgress(`${hold} passed, now checking: ${test}`);
-      };
-      const hasProgress = kind === "exercise" && action === "check";
-      const polling = hasProgress ? setInterval(() => poll().catch(() => {}), PROGRESS_EVERY_MS) : undefined;
-      try {
-        const group = action === "replay" ? "internal/exercise" : "exercise";
-        return await post(`/api/${group}/${action}`, { exercise, language }, signal);
-      } finally {
-        clearInterval(polling);
-      }
-    },
-  };
-})(window.kvorum);
+export const backend = {
+  /** @param {{ exercise: string, language?: Language }} wanted @returns {Promise<ExerciseTask>} */
+  async open(wanted) {
+    const task = await call("exercise/open", wanted);
+    return { ...task, obstacle: await obstacle(task) };
+  },
+  /** The reply's `found` is the stored draft, if it no longer has `version`. @param {ExerciseTask} task */
+  look: ({ exercise, language }, version) => call("exercise/look", { exercise, language, version }),
+  /** @param {ExerciseTask} task @param {string} text */
+  save: ({ exercise, language }, text, version) => call("exercise/save", { exercise, language, text, version }),
+};

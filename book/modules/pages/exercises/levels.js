@@ -1,86 +1,91 @@
 // The task panel's part for an exercise in levels: the progress, the optional clock and each revealed level's task.
-"use strict";
 
-(({ element, refused, fold, div, button, makeReachable, parts, exercises }) => {
-  const TICK_MS = 500;
+import { button, div, element, fold, makeReachable, refused } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
+import { askToConfirm, requestFor } from "./task.js";
 
-  /** @param {number} leftMs */
-  const countdown = (leftMs) => `${parts.clockText(Math.max(0, Math.ceil(leftMs / 1000)))} left`;
+const TICK_MS = 500;
 
-  exercises.levels = (task, onChange) => {
-    const steps = element("ol", { className: "level-steps", ariaLabel: "Levels" });
-    const time = element("span", { className: "time", role: "timer" });
-    const result = element("span", { role: "status" });
-    const question = element("div", { className: "conflict", role: "alert" });
-    const problem = refused();
-    const sections = div("level-tasks");
-    /** @type {LevelsState} */
-    let state;
-    /** @type {number | undefined} */
-    let ticking;
+/** @param {number} leftMs */
+const countdown = (leftMs) => `${parts.clockText(Math.max(0, Math.ceil(leftMs / 1000)))} left`;
 
-    /** @param {"start" | "stop"} [clock] */
-    const request = (clock) => exercises.request(task, problem, "levels", update, { clock });
-    const toggle = button("", () => {
-      if (!state.clock.status) request("start");
-      else if (state.clock.left_ms === null) request("stop");
-      else exercises.confirm(question, "Stop the clock? It can't be resumed.", "Stop it", () => request("stop"));
-    });
+/**
+ * `onChange` is called when the learner reaches another level.
+ * @type {(task: ExerciseTask, onChange: (levels: LevelsState) => void) => LevelsView}
+ */
+export const createLevels = (task, onChange) => {
+  const steps = element("ol", { className: "level-steps", ariaLabel: "Levels" });
+  const time = element("span", { className: "time", role: "timer" });
+  const result = element("span", { role: "status" });
+  const question = element("div", { className: "conflict", role: "alert" });
+  const problem = refused();
+  const sections = div("level-tasks");
+  /** @type {LevelsState} */
+  let state;
+  /** @type {number | undefined} */
+  let ticking;
 
-    /** @param {LevelsState["clock"]} clock */
-    const showClock = ({ minutes, status, left_ms }) => {
+  /** @param {"start" | "stop"} [clock] */
+  const request = (clock) => requestFor(task, problem, "levels", update, { clock });
+  const toggle = button("", () => {
+    if (!state.clock.status) request("start");
+    else if (state.clock.left_ms === null) request("stop");
+    else askToConfirm(question, "Stop the clock? It can't be resumed.", "Stop it", () => request("stop"));
+  });
+
+  /** @param {LevelsState["clock"]} clock */
+  const showClock = ({ minutes, status, left_ms }) => {
+    clearInterval(ticking);
+    const stop = left_ms === null ? "Clear the clock" : "Stop the clock";
+    toggle.textContent = status ? stop : `Start a ${minutes}-minute clock`;
+    result.textContent = left_ms === null ? status : "";
+    time.textContent = left_ms === null ? "" : countdown(left_ms);
+    if (left_ms === null) return;
+    const deadline = Date.now() + left_ms;
+    ticking = window.setInterval(() => {
+      time.textContent = countdown(deadline - Date.now());
+      if (time.isConnected && Date.now() < deadline) return;
       clearInterval(ticking);
-      const stop = left_ms === null ? "Clear the clock" : "Stop the clock";
-      toggle.textContent = status ? stop : `Start a ${minutes}-minute clock`;
-      result.textContent = left_ms === null ? status : "";
-      time.textContent = left_ms === null ? "" : countdown(left_ms);
-      if (left_ms === null) return;
-      const deadline = Date.now() + left_ms;
-      ticking = window.setInterval(() => {
-        time.textContent = countdown(deadline - Date.now());
-        if (time.isConnected && Date.now() < deadline) return;
-        clearInterval(ticking);
-        if (time.isConnected) request();
-      }, TICK_MS);
-    };
-
-    /** @param {LevelsState} levels */
-    const showSteps = ({ count, passed }) =>
-      steps.replaceChildren(
-        ...Array.from({ length: count }, (_, index) => {
-          const kind = index < passed ? "passed" : index === passed ? "current" : "locked";
-          const properties = { className: `is-${kind}`, ariaCurrent: kind === "current" ? "step" : null };
-          return element("li", properties, `Level ${index + 1}`, element("small", {}, kind));
-        }),
-      );
-
-    /** @param {LevelsState} levels */
-    const update = (levels) => {
-      const isNewLevel = levels.shown.length !== state?.shown.length;
-      state = levels;
-      showSteps(levels);
-      showClock(levels.clock);
-      if (!isNewLevel) return;
-      // The task is the course's own text.
-      sections.replaceChildren(
-        ...levels.shown.map(({ title, task: html }, index) =>
-          Object.assign(fold(title, element("div", { innerHTML: html })), { open: index === levels.shown.length - 1 }),
-        ),
-      );
-      makeReachable(sections);
-      onChange(levels);
-    };
-
-    const clock = div("level-clock", time, result, toggle);
-    return {
-      parts: [steps, clock, question, problem, sections],
-      update,
-      focusLatest() {
-        const summary = /** @type {HTMLElement} */ (sections.lastElementChild?.firstElementChild);
-        sections.closest("details")?.setAttribute("open", "");
-        summary.focus();
-        summary.scrollIntoView({ block: "center" });
-      },
-    };
+      if (time.isConnected) request();
+    }, TICK_MS);
   };
-})(window.kvorum);
+
+  /** @param {LevelsState} levels */
+  const showSteps = ({ count, passed }) =>
+    steps.replaceChildren(
+      ...Array.from({ length: count }, (_, index) => {
+        const kind = index < passed ? "passed" : index === passed ? "current" : "locked";
+        const properties = { className: `is-${kind}`, ariaCurrent: kind === "current" ? "step" : null };
+        return element("li", properties, `Level ${index + 1}`, element("small", {}, kind));
+      }),
+    );
+
+  /** @param {LevelsState} levels */
+  const update = (levels) => {
+    const isNewLevel = levels.shown.length !== state?.shown.length;
+    state = levels;
+    showSteps(levels);
+    showClock(levels.clock);
+    if (!isNewLevel) return;
+    // The task is the course's own text.
+    sections.replaceChildren(
+      ...levels.shown.map(({ title, task: html }, index) =>
+        Object.assign(fold(title, element("div", { innerHTML: html })), { open: index === levels.shown.length - 1 }),
+      ),
+    );
+    makeReachable(sections);
+    onChange(levels);
+  };
+
+  const clock = div("level-clock", time, result, toggle);
+  return {
+    parts: [steps, clock, question, problem, sections],
+    update,
+    focusLatest() {
+      const summary = /** @type {HTMLElement} */ (sections.lastElementChild?.firstElementChild);
+      sections.closest("details")?.setAttribute("open", "");
+      summary.focus();
+      summary.scrollIntoView({ block: "center" });
+    },
+  };
+};

@@ -1,8 +1,17 @@
 // The exercises page. It shows the list, or the workspace for the task in the address: `#2.1`, `#hunt-ID`,
 // `#playground` or `?exercise=ID`. `#store` runs the learner's parts together.
-"use strict";
+import { call } from "../../core/call.js";
+import { element, refused } from "../../core/elements.js";
+import { load } from "../../core/files.js";
+import { coalesced } from "../../core/turns.js";
+import { backend } from "./backend.js";
+import { describeResult } from "./results.js";
+import { createWorkspace } from "./workspace.js";
 
-window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
+// The tests make saving fail.
+export { backend };
+
+export async function start() {
   const list = /** @type {HTMLElement} */ (document.querySelector('[data-app="exercises"]'));
   // An exercise that is on both tracks has a second entry, without an id.
   const entries = [...list.querySelectorAll(".exercises li[id]")];
@@ -10,12 +19,6 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   const loading = element("p", { className: "note", role: "status" }, "Loading…");
   const listTitle = document.title;
   list.before(problem);
-
-  const exercises = /** @type {ExercisesApp} */ ({});
-  window.kvorum.exercises = exercises;
-  const scripts = (...names) => names.map((name) => `modules/pages/exercises/${name}.js`);
-  const loadBackend = () =>
-    load(...(live ? scripts("backend") : ["python.js", "modules/core/work/main.js", ...scripts("../../core/static/exercises/checker", "../../core/static/exercises/main")]));
 
   /** @type {Set<string>} */
   let passed = new Set();
@@ -33,8 +36,7 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
     tally.hidden = false;
   };
   const refreshMarks = async () => {
-    await loadBackend();
-    passed = new Set(await exercises.backend.passed());
+    passed = new Set((await call("exercise/passed")).passed);
     showMarks();
   };
 
@@ -53,7 +55,7 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
     return isHeading ? "" : anchor;
   };
 
-  /** @type {ReturnType<ExercisesApp["workspace"]> | undefined} */
+  /** @type {ReturnType<typeof createWorkspace> | undefined} */
   let workspace;
   let openAnchor = "";
   /** @type {Language | undefined} */
@@ -65,20 +67,14 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
     document.body.classList.toggle("has-workspace", !isShown);
   };
 
-  const createStorePage = async () => {
-    await load(...scripts("results", "replay/main"));
-    return window.kvorum.exerciseReplay.storePage({ run: exercises.backend.replayStore, describe: exercises.result });
-  };
+  const createStorePage = async () => (await import("./replay/main.js")).storePage(describeResult);
 
   /** @param {string} exercise */
-  const createWorkspace = async (exercise) => {
-    const [task] = await Promise.all([
-      exercises.backend.open({ exercise, language }),
-      load("editor.js", "modules/study/parts.js", ...scripts("draft", "levels", "results", "task", "workspace")),
-    ]);
+  const loadWorkspace = async (exercise) => {
+    const [task] = await Promise.all([backend.open({ exercise, language }), load("editor.js")]);
     if (wanted() !== exercise) return undefined;
     history.replaceState(history.state, "", `#${task.exercise}`);
-    return exercises.workspace(task, {
+    return createWorkspace(task, {
       isPlanned: history.state?.isPlanned === true,
       hasPassed: () => passed.has(task.exercise),
       onPass: () => passed.add(task.exercise),
@@ -96,8 +92,7 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   const openWorkspace = async (exercise) => {
     showList(false);
     list.after(loading);
-    await loadBackend();
-    workspace = await (exercise === "store" ? createStorePage() : createWorkspace(exercise));
+    workspace = await (exercise === "store" ? createStorePage() : loadWorkspace(exercise));
     if (!workspace) return;
     openAnchor = wanted();
     loading.replaceWith(workspace.section);
@@ -106,7 +101,7 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
     workspace.open();
   };
 
-  const route = window.kvorum.coalesced(async () => {
+  const route = coalesced(async () => {
     if (workspace && !(await workspace.settle()) && !confirm("Your latest changes are not saved. Discard them?")) {
       history.replaceState(history.state, "", `#${openAnchor}`);
       return;
@@ -151,4 +146,4 @@ window.kvorum.appStarted = (async ({ live, element, refused, load }) => {
   // A check may have passed in a terminal or in another tab.
   document.addEventListener("visibilitychange", () => document.hidden || reportMarks());
   await Promise.all([route(), reportMarks()]);
-})(window.kvorum);
+}

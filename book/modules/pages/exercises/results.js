@@ -1,121 +1,121 @@
 // Renders the result of a check, of a program or of a replay.
-"use strict";
+import { button, element, fold, listItems, prose } from "../../core/elements.js";
 
-(({ element, listItems, fold, button, prose, exercises }) => {
-  /** @type {(text: string, isRight: boolean) => HTMLElement} */
-  const verdict = (text, isRight) =>
-    // A compiler's message has several lines.
-    element(text.includes("\n") ? "pre" : "p", { className: `verdict ${isRight ? "is-right" : "is-wrong"}` }, text);
+/** @type {(text: string, isRight: boolean) => HTMLElement} */
+const verdict = (text, isRight) =>
+  // A compiler's message has several lines.
+  element(text.includes("\n") ? "pre" : "p", { className: `verdict ${isRight ? "is-right" : "is-wrong"}` }, text);
 
-  /** @param {{ title: string, text: string }[]} notes */
-  const notesOf = (notes) =>
-    notes.map(({ title, text }) => element("p", {}, element("strong", {}, title), " ", ...prose(text)));
+/** @param {{ title: string, text: string }[]} notes */
+const notesOf = (notes) =>
+  notes.map(({ title, text }) => element("p", {}, element("strong", {}, title), " ", ...prose(text)));
 
-  /**
-   * Groups a report's lines. Indented lines are preformatted, and the others are prose.
-   * @param {string[]} lines
-   */
-  const detailsOf = (lines) => {
-    /** @type {{ tag: "pre" | "p", text: string }[]} */
-    const blocks = [];
-    for (const line of lines) {
-      const tag = line === "" || line.startsWith(" ") ? "pre" : "p";
-      const previous = blocks.at(-1);
-      if (previous?.tag === tag) previous.text += `\n${line}`;
-      else blocks.push({ tag, text: line });
-    }
-    return blocks
-      .map(({ tag, text }) => ({ tag, text: text.replace(/^\n+|\s+$/g, "") }))
-      .filter(({ text }) => text)
-      .map(({ tag, text }) => element(tag, {}, ...(tag === "p" ? prose(text) : [text])));
-  };
+/**
+ * Groups a report's lines. Indented lines are preformatted, and the others are prose.
+ * @param {string[]} lines
+ */
+const detailsOf = (lines) => {
+  /** @type {{ tag: "pre" | "p", text: string }[]} */
+  const blocks = [];
+  for (const line of lines) {
+    const tag = line === "" || line.startsWith(" ") ? "pre" : "p";
+    const previous = blocks.at(-1);
+    if (previous?.tag === tag) previous.text += `\n${line}`;
+    else blocks.push({ tag, text: line });
+  }
+  return blocks
+    .map(({ tag, text }) => ({ tag, text: text.replace(/^\n+|\s+$/g, "") }))
+    .filter(({ text }) => text)
+    .map(({ tag, text }) => element(tag, {}, ...(tag === "p" ? prose(text) : [text])));
+};
 
-  // The engine draws the diagram, and escapes all text in it.
-  exercises.picture = (svg) => element("figure", { className: "picture", innerHTML: svg });
+// The engine draws the diagram, and escapes all text in it.
+/** @type {(svg: string) => HTMLElement} */
+export const pictureOf = (svg) => element("figure", { className: "picture", innerHTML: svg });
 
-  const failure = ({ headline, test, passed_count, details, picture }) => [
-    verdict(headline, false),
-    ...(test ? [element("p", { className: "note" }, `Check ${passed_count + 1} failed: ${test}`)] : []),
+const failure = ({ headline, test, passed_count, details, picture }) => [
+  verdict(headline, false),
+  ...(test ? [element("p", { className: "note" }, `Check ${passed_count + 1} failed: ${test}`)] : []),
+  ...detailsOf(details),
+  ...(picture ? [pictureOf(picture)] : []),
+];
+
+const describeCheck = ({ name, cases }) => (cases > 1 ? `${name} (${cases} cases)` : name);
+
+/** @param {string[]} lines */
+const outputOf = (lines) =>
+  lines.length > 0
+    ? [Object.assign(fold("Your code printed", element("pre", {}, lines.join("\n"))), { open: true })]
+    : [];
+
+const pass = ({ headline, held, beyond, output = [] }) => [
+  verdict(headline, true),
+  ...outputOf(output),
+  fold(`${held.length} checks passed`, element("ul", {}, ...listItems(held.map(describeCheck)))),
+  ...notesOf(beyond),
+];
+
+const levelPassed = ({ headline, unlocked }) => [
+  verdict(headline, true),
+  element("p", {}, "The task now shows ", element("strong", {}, unlocked), ". Add its methods to your code."),
+];
+
+// Asks for the root cause until the learner picks the right one.
+const rootCause = ({ causes, bug, beyond }) => {
+  const reply = element("div", {});
+  const choices = causes.map(({ text, but }) => {
+    const choose = () => {
+      choice.classList.add(but ? "is-wrong" : "is-right");
+      const lead = element("strong", {}, but ? "No." : "Yes.");
+      reply.replaceChildren(element("p", {}, lead, " ", ...prose(but ?? bug)), ...(but ? [] : notesOf(beyond)));
+      reply.scrollIntoView({ block: "nearest" });
+    };
+    const choice = button("", choose);
+    choice.append(...prose(text));
+    return choice;
+  });
+  const legend = element("legend", {}, "What is wrong with this cluster?");
+  return [element("fieldset", { className: "causes" }, legend, ...choices), reply];
+};
+
+const hunt = (told) => [
+  verdict(told.headline, told.passed),
+  ...told.failed.map(({ line, source, expected, result }) =>
+    element("pre", {}, `line ${line}: ${source}${expected ? ` -> ${expected}` : ""}\n  ${result}`),
+  ),
+  element("p", {}, ...prose(told.advice)),
+  Object.assign(fold("Last events", element("pre", {}, told.events.trimEnd())), { open: !told.passed }),
+  ...(told.causes ? rootCause(told) : []),
+];
+
+const program = ({ printed, more, failure, advice, how_to_test }) => [
+  ...(how_to_test
+    ? [element("p", {}, `Your file printed nothing. ${how_to_test.text}`), element("pre", {}, how_to_test.code)]
+    : [element("pre", {}, printed || "The program printed nothing.")]),
+  ...(more > 0 ? [element("p", {}, `... and ${more} more bytes`)] : []),
+  ...(failure ? [verdict(failure, false)] : []),
+  ...(advice ? [element("p", {}, ...prose(advice))] : []),
+];
+
+// A replay that goes well gets no check mark, because it doesn't show that the code is right.
+/** @param {CodeReplay} told */
+const replay = (told) => {
+  const { headline, details, remark, conclusion, ran } = told;
+  const ending = told.replay.at(-1)?.caption ?? "";
+  const again = button("Play it again", async () => (await import("./replay/main.js")).play(told));
+  return [
+    told.ends_well ? element("p", {}, ending) : verdict(headline ?? ending, false),
     ...detailsOf(details),
-    ...(picture ? [exercises.picture(picture)] : []),
+    ...(remark && !headline ? [element("p", {}, ...prose(remark))] : []),
+    ...(ran ? [element("p", {}, conclusion), again] : []),
   ];
+};
 
-  const describeCheck = ({ name, cases }) => (cases > 1 ? `${name} (${cases} cases)` : name);
-
-  /** @param {string[]} lines */
-  const outputOf = (lines) =>
-    lines.length > 0
-      ? [Object.assign(fold("Your code printed", element("pre", {}, lines.join("\n"))), { open: true })]
-      : [];
-
-  const pass = ({ headline, held, beyond, output = [] }) => [
-    verdict(headline, true),
-    ...outputOf(output),
-    fold(`${held.length} checks passed`, element("ul", {}, ...listItems(held.map(describeCheck)))),
-    ...notesOf(beyond),
-  ];
-
-  const levelPassed = ({ headline, unlocked }) => [
-    verdict(headline, true),
-    element("p", {}, "The task now shows ", element("strong", {}, unlocked), ". Add its methods to your code."),
-  ];
-
-  // Asks for the root cause until the learner picks the right one.
-  const rootCause = ({ causes, bug, beyond }) => {
-    const reply = element("div", {});
-    const choices = causes.map(({ text, but }) => {
-      const choose = () => {
-        choice.classList.add(but ? "is-wrong" : "is-right");
-        const lead = element("strong", {}, but ? "No." : "Yes.");
-        reply.replaceChildren(element("p", {}, lead, " ", ...prose(but ?? bug)), ...(but ? [] : notesOf(beyond)));
-        reply.scrollIntoView({ block: "nearest" });
-      };
-      const choice = button("", choose);
-      choice.append(...prose(text));
-      return choice;
-    });
-    const legend = element("legend", {}, "What is wrong with this cluster?");
-    return [element("fieldset", { className: "causes" }, legend, ...choices), reply];
-  };
-
-  const hunt = (told) => [
-    verdict(told.headline, told.passed),
-    ...told.failed.map(({ line, source, expected, result }) =>
-      element("pre", {}, `line ${line}: ${source}${expected ? ` -> ${expected}` : ""}\n  ${result}`),
-    ),
-    element("p", {}, ...prose(told.advice)),
-    Object.assign(fold("Last events", element("pre", {}, told.events.trimEnd())), { open: !told.passed }),
-    ...(told.causes ? rootCause(told) : []),
-  ];
-
-  const program = ({ printed, more, failure, advice, how_to_test }) => [
-    ...(how_to_test
-      ? [element("p", {}, `Your file printed nothing. ${how_to_test.text}`), element("pre", {}, how_to_test.code)]
-      : [element("pre", {}, printed || "The program printed nothing.")]),
-    ...(more > 0 ? [element("p", {}, `... and ${more} more bytes`)] : []),
-    ...(failure ? [verdict(failure, false)] : []),
-    ...(advice ? [element("p", {}, ...prose(advice))] : []),
-  ];
-
-  // A replay that goes well gets no check mark, because it doesn't show that the code is right.
-  /** @param {CodeReplay} told */
-  const replay = (told) => {
-    const { headline, details, remark, conclusion, ran } = told;
-    const ending = told.replay.at(-1)?.caption ?? "";
-    const again = button("Play it again", () => window.kvorum.exerciseReplay.play(told));
-    return [
-      told.ends_well ? element("p", {}, ending) : verdict(headline ?? ending, false),
-      ...detailsOf(details),
-      ...(remark && !headline ? [element("p", {}, ...prose(remark))] : []),
-      ...(ran ? [element("p", {}, conclusion), again] : []),
-    ];
-  };
-
-  exercises.result = (told) => {
-    if ("replay" in told) return replay(told);
-    if ("printed" in told) return program(told);
-    if ("unlocked" in told) return levelPassed(told);
-    if ("events" in told) return hunt(told);
-    return told.passed ? pass(told) : failure(told);
-  };
-})(window.kvorum);
+/** @type {(told: any) => HTMLElement[]} */
+export const describeResult = (told) => {
+  if ("replay" in told) return replay(told);
+  if ("printed" in told) return program(told);
+  if ("unlocked" in told) return levelPassed(told);
+  if ("events" in told) return hunt(told);
+  return told.passed ? pass(told) : failure(told);
+};

@@ -1,7 +1,5 @@
 // The types that the scripts of the exercises page share.
 
-/// <reference path="replay/types.d.ts" />
-
 type Language = "python" | "java";
 type WorkspaceAction = "check" | "run" | "replay";
 
@@ -58,39 +56,11 @@ interface LevelsView {
   focusLatest(): void;
 }
 
-interface ExerciseBackend {
-  /** Where else a draft can be changed, such as "on disk". */
-  elsewhere: string;
-  call(name: string, sent: object): Promise<any>;
-  open(wanted: { exercise: string; language?: Language }): Promise<ExerciseTask>;
-  passed(): Promise<string[]>;
-  /** `found` is the stored draft, if it no longer has `version`. */
-  look(task: ExerciseTask, version: unknown): Promise<{ version?: unknown; found?: DraftVersion }>;
-  save(
-    task: ExerciseTask,
-    text: string,
-    version: unknown,
-  ): Promise<{ version?: unknown; found?: DraftVersion; isVolatile?: boolean }>;
-  prepare(task: ExerciseTask): Promise<void>;
-  /** Runs the draft. Only a check records its result. */
-  execute(
-    task: ExerciseTask,
-    action: WorkspaceAction,
-    text: string,
-    signal: AbortSignal,
-    onProgress: (text: string) => void,
-  ): Promise<any>;
-  /** Runs the parts that the learner has passed together. */
-  replayStore(parts: WritablePart[], signal: AbortSignal, onProgress: (text: string) => void): Promise<CodeReplay>;
-}
-
-interface ExerciseChecker {
-  /** Without a request, this only starts the worker. */
-  exchange(
-    request: { call: string } | undefined,
-    options: { needsPython: boolean; signal?: AbortSignal; onProgress?(text: string): void },
-  ): Promise<any>;
-}
+/** Without a request, this only starts the worker. */
+type ExerciseExchange = (
+  request: { call: string } | undefined,
+  options: { needsPython: boolean; signal?: AbortSignal; onProgress?(text: string): void },
+) => Promise<any>;
 
 interface ExerciseRunner {
   setup: any;
@@ -105,8 +75,6 @@ type StartRunner = (host: {
   onTest(name: string): void;
   onCall(): void;
 }) => Promise<ExerciseRunner>;
-declare var startRunner: StartRunner;
-
 interface Editor {
   text(): string;
   replace(other: string): void;
@@ -131,42 +99,7 @@ interface WorkspaceHost {
   switchTo(language: Language): void;
 }
 
-interface ExercisesApp {
-  backend: ExerciseBackend;
-  checker: ExerciseChecker;
-  draft(
-    task: ExerciseTask,
-    describedBy: string,
-  ): WorkspaceLifetime & {
-    box: HTMLElement;
-    note: HTMLElement;
-    question: HTMLElement;
-    editor: Editor;
-    replace(text: string): void;
-  };
-  picture(svg: string): HTMLElement;
-  result(told: any): HTMLElement[];
-  /** Asks a question in `place`, and calls `act` if the learner presses `answer`. */
-  /** Makes a call about a task. It passes the reply to `show`, or puts the error in `problem`. */
-  request(
-    task: ExerciseTask,
-    problem: HTMLElement,
-    name: string,
-    show: (told: any) => void,
-    more?: object,
-  ): Promise<void>;
-  confirm(place: HTMLElement, question: string, answer: string, act: () => void): void;
-  /** `onChange` is called when the learner reaches another level. */
-  levels(task: ExerciseTask, onChange: (levels: LevelsState) => void): LevelsView;
-  taskPanel(task: ExerciseTask, hasPassed: () => boolean): { panel: HTMLElement; levels?: LevelsView };
-  workspace(
-    task: ExerciseTask,
-    host: WorkspaceHost,
-  ): WorkspaceLifetime & { section: HTMLElement; title: string; open(): void };
-}
-
 interface Kvorum {
-  exercises: ExercisesApp;
   /** Set by `editor.js`. */
   editor: {
     edit(settings: {

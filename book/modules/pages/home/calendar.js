@@ -1,10 +1,12 @@
 // Downloads the plan as a calendar file.
-import { kvorum } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { canShareLinks } from "../../core/capabilities.js";
+import { saveFile } from "../../core/elements.js";
 
 export async function downloadCalendar() {
-  // The address of `kvorum learn` works only while it runs, so the events don't link to it.
-  const home = kvorum.live ? null : new URL("index.html", location.href).href;
+  const home = canShareLinks ? new URL("index.html", location.href).href : null;
   /** @type {{ text: string }} */
-  const { text } = await kvorum.study("export", { calendar: true, home });
-  kvorum.saveFile("kvorum-plan.ics", "text/calendar", text);
+  const { text } = await call("study/export", { calendar: true, home });
+  saveFile("kvorum-plan.ics", "text/calendar", text);
 }

@@ -1,5 +1,7 @@
 // The ten lessons. Each has a dot for every unit, and the open one lists its units.
-import { button, div, element, kvorum, prose } from "../../kvorum.js";
+
+import { button, div, element, prose } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 
 /** @type {Record<PathUnit["status"], string>} */
 const STATUSES = { new: "Not started", needs_review: "Done, needs review", ready: "Ready" };
@@ -41,9 +43,9 @@ export function nextCard(path) {
       "p",
       {},
       element("b", {}, ...prose(unit?.title ?? next.title)),
-      element("small", {}, kvorum.parts.describeNext(path)),
+      element("small", {}, parts.describeNext(path)),
     ),
-    kvorum.parts.link("Continue", next.href, "kv-button"),
+    parts.link("Continue", next.href, "kv-button"),
   );
 }
 
@@ -86,7 +88,7 @@ export function lessonList(path, hasContinue) {
     const toggle = button(`${lesson}. ${title}`, () => open(toggle.ariaExpanded === "true" ? undefined : lesson), {
       className: "",
     });
-    const chapter = kvorum.parts.link("Read as a chapter", href);
+    const chapter = parts.link("Read as a chapter", href);
     const dots = dotRow(path, units);
     /** @param {boolean} isOpen */
     const setOpen = (isOpen) => {

@@ -1,6 +1,9 @@
 // The home page. A first visit shows the guided tour, and every other visit shows the path beside the learner's store.
+
+import { call } from "../../core/call.js";
 import { readPreference, writePreference } from "../../core/preferences.js";
-import { kvorum } from "../../kvorum.js";
+import { progress } from "../../core/progress.js";
+import { parts } from "../../study/parts.js";
 import { createPathView } from "./path-view.js";
 import { showWelcome } from "./welcome.js";
 
@@ -17,9 +20,8 @@ const leaveTour = () => writePreference(TOUR_SEEN_KEY, "yes");
 async function showPath(known) {
   leaveTour();
   document.documentElement.classList.add("has-path");
-  await kvorum.load("modules/study/parts.js");
-  await kvorum.parts.screen(root, async () => {
-    const path = known ?? (await kvorum.study("path"));
+  await parts.screen(root, async () => {
+    const path = known ?? (await call("study/path"));
     view = createPathView(path);
     return view.render();
   });
@@ -28,7 +30,7 @@ async function showPath(known) {
 
 const showTour = () => showWelcome(root, leaveTour);
 
-async function start() {
+export async function start() {
   if (query.has("tour")) return showTour();
   if (["path", "plan", "short"].some((name) => query.has(name))) {
     history.replaceState(null, "", location.pathname);
@@ -38,13 +40,10 @@ async function start() {
     return;
   }
   if (readPreference(TOUR_SEEN_KEY)) return showPath();
-  if (!kvorum.live) return (await kvorum.ledger.isEmpty()) ? showTour() : showPath();
-  // The server responds at once, so the welcome stays in place until it does. The path reports any failure.
-  const path = await kvorum.study("path").catch(() => undefined);
-  return path?.is_new ? showTour() : showPath(path);
+  const { isNew, path } = await progress.firstVisit();
+  return isNew ? showTour() : showPath(path);
 }
 
-kvorum.appStarted = start();
 // The Back button can restore the page from memory, with a path that is out of date.
 addEventListener("pageshow", (event) => event.persisted && location.reload());
 // A phone keeps the page open for days, and a unit may have been finished in another tab or in the terminal.

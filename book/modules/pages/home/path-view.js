@@ -1,5 +1,9 @@
 // The path beside the learner's store. It reads the path again after each change to the plan.
-import { button, div, element, kvorum } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { canGoOffline } from "../../core/capabilities.js";
+import { button, div, element } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 import { hasShortUnitsLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { reviewStrip } from "./review-strip.js";
@@ -31,7 +35,7 @@ function describeInterview(interview) {
 }
 
 function afterShortPath() {
-  const { link, row } = kvorum.parts;
+  const { link, row } = parts;
   return [
     element(
       "div",
@@ -48,8 +52,7 @@ function afterShortPath() {
 }
 
 function pageLinks() {
-  const { link } = kvorum.parts;
-  const canGoOffline = kvorum.plain && location.protocol.startsWith("http") && "serviceWorker" in navigator;
+  const { link } = parts;
   return element(
     "nav",
     { className: "path-links", ariaLabel: "Your progress" },
@@ -62,7 +65,7 @@ function pageLinks() {
 
 /** @param {StudyPath} path */
 export function createPathView(path) {
-  const { action, exportReminder, guarded, row } = kvorum.parts;
+  const { action, exportReminder, guarded, row } = parts;
   const refusal = element("div");
   const title = element("h1", { tabIndex: -1 });
   const timeLeft = element("span");
@@ -73,14 +76,14 @@ export function createPathView(path) {
   const store = createStorePanel();
 
   const reload = async () => {
-    const latest = await kvorum.study("path");
+    const latest = await call("study/path");
     // Drawing the same path again would close the lesson that the learner has opened.
     if (JSON.stringify(latest) === JSON.stringify(path)) return;
     path = latest;
     draw();
   };
   /** @param {object} change */
-  const changePlan = (change) => kvorum.study("plan", change).then(reload);
+  const changePlan = (change) => call("study/plan", change).then(reload);
   const editPlan = () => openPlanDialog(path, changePlan, () => dateButton.focus());
   const dateButton = button("", editPlan, { className: "path-date", ariaHasPopup: "dialog" });
   const shortButton = button(

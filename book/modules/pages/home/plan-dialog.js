@@ -1,5 +1,7 @@
 // The dialog that sets the interview date and what the plan adds to the path. The path works without any of it.
-import { button, div, element, kvorum } from "../../kvorum.js";
+
+import { button, div, element } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 import { downloadCalendar } from "./calendar.js";
 
 const MINUTES_CHOICES = [15, 20, 30, 45, 60, 90, 120];
@@ -41,14 +43,14 @@ function dateShortcuts(date) {
 
 /** @param {StudyPath} path */
 function daysAhead({ ahead }) {
-  const { fold, sentence } = kvorum.parts;
+  const { fold, sentence } = parts;
   const days = ahead.map(({ day, work }) => element("li", {}, element("b", {}, day), " ", sentence(work.join(", "))));
   return days.length > 0 ? fold("The days ahead, in your saved plan", element("ul", {}, ...days)) : "";
 }
 
 /** @param {StudyPath} path @param {(change: object) => Promise<void>} changePlan @param {() => void} onClose */
 export function openPlanDialog(path, changePlan, onClose) {
-  const { action, guarded, row } = kvorum.parts;
+  const { action, guarded, row } = parts;
   const date = element("input", { type: "date", min: dateIn(0), value: path.interview?.date ?? "" });
   const choices = [...new Set([...MINUTES_CHOICES, path.minutes_per_day])].sort((one, other) => one - other);
   const minutes = element(
@@ -99,7 +101,7 @@ export function openPlanDialog(path, changePlan, onClose) {
     ),
     element("label", { className: "choice" }, codingRound, "My interview has a coding round"),
     element("label", { className: "choice" }, project, "Include the project: code a store in any language"),
-    kvorum.parts.aside("Coding comes after the path and the mock interview, so it needs days to spare."),
+    parts.aside("Coding comes after the path and the mock interview, so it needs days to spare."),
     refusal,
     row(
       element("button", { type: "submit", className: "kv-button" }, "Save"),
@@ -113,6 +115,6 @@ export function openPlanDialog(path, changePlan, onClose) {
   };
   const title = "When is your interview?";
   const properties = { className: "study-app plan-dialog", ariaLabel: title };
-  const dialog = kvorum.parts.openDialog(document.body, properties, element("h2", {}, title), form, daysAhead(path));
+  const dialog = parts.openDialog(document.body, properties, element("h2", {}, title), form, daysAhead(path));
   dialog.addEventListener("close", onClose);
 }

@@ -1,5 +1,6 @@
 // Says what needs review. While a review is due, Continue opens it, so the strip has no button.
-import { element, kvorum } from "../../kvorum.js";
+import { element } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 import { dot } from "./lessons.js";
 
 const TITLES_MAX = 2;
@@ -14,7 +15,7 @@ function nameUnits(units) {
 
 /** @param {StudyPath} path @returns {Children} */
 export function reviewStrip({ review, units }) {
-  const { link } = kvorum.parts;
+  const { link } = parts;
   const waiting = units.filter(({ status }) => status === "needs_review");
   if (review) {
     const text = waiting.length > 0 ? nameUnits(waiting) : ["Today starts with a review."];

@@ -1,6 +1,9 @@
 // The learner's store, with a tab for each of the three that the path builds.
+
+import { button, element } from "../../core/elements.js";
+import { progress } from "../../core/progress.js";
 import { keepOwnPartsMarked, loadWritableParts } from "../../study/own-parts.js";
-import { button, element, kvorum } from "../../kvorum.js";
+import { parts } from "../../study/parts.js";
 
 /** @type {[PathUnit["store"], string][]} */
 const STORES = [
@@ -22,8 +25,8 @@ function prefersNarrow({ clientWidth, clientHeight }) {
 
 /** Returns the parts that the learner can write. Before their first pass, the static site needn't load the study module. */
 async function loadParts() {
-  const hasPass = async () => (await kvorum.ledger.read()).some(({ kind, right }) => kind === "exercise" && right);
-  return kvorum.live || (await hasPass()) ? loadWritableParts() : [];
+  const hasPass = await progress.mayHave((all) => all.some(({ kind, right }) => kind === "exercise" && right));
+  return hasPass ? loadWritableParts() : [];
 }
 
 export function createStorePanel() {
@@ -59,13 +62,13 @@ export function createStorePanel() {
     const status = element("p", { role: "status" }, "Loading your store…");
     picture.replaceChildren(box, status);
     try {
-      await kvorum.load("modules/challenge/main.js");
-      await kvorum.mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
+      const { mountLearnerStore } = await import("../../challenge/main.js");
+      await mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
       status.remove();
     } catch (error) {
       status.replaceChildren(
-        element("span", { className: "refused" }, kvorum.parts.sentence(error.message)),
-        kvorum.parts.action("Try again", mount),
+        element("span", { className: "refused" }, parts.sentence(error.message)),
+        parts.action("Try again", mount),
       );
     }
   };

@@ -1,6 +1,9 @@
 // The cluster in the guided tour. The simulator is deterministic, so a longer script repeats the earlier part of the run,
 // and only the new part is played.
-import { kvorum } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { stage } from "../../picture/cluster-drawings.js";
+import { createFilm } from "../../picture/player/film.js";
 
 const PLACES_PER_SECOND = 2.2;
 const FRAME_MS_MAX = 200;
@@ -14,9 +17,9 @@ const FRAME_MS_MAX = 200;
 export function createTourCluster(box) {
   const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   return async (lines, isPlayed) => {
-    const ran = await kvorum.ask("run", { script: lines.join("\n"), edited: true, still: false });
-    const film = kvorum.film(ran.scenes[0], ran.steps, false);
-    const view = kvorum.stage(film, () => {});
+    const ran = await call("run", { script: lines.join("\n"), edited: true, still: false });
+    const film = createFilm(ran.scenes[0], ran.steps, false);
+    const view = stage(film, () => {});
     // The text beside the picture says everything that it shows, and the tour decides which nodes crash.
     view.box.inert = true;
     const lastLine = film.frames.find(({ kind, line }) => kind === "line" && line === lines.length);

@@ -1,5 +1,5 @@
 // What a new visitor sees: a guided tour in which they break a cluster and predict what it does. It saves no answers.
-import { button, div, element, prose, refused } from "../../kvorum.js";
+import { button, div, element, prose, refused } from "../../core/elements.js";
 import { CONCLUSION, SETUP, STEPS } from "./tour.js";
 import { createTourCluster } from "./tour-cluster.js";
 

@@ -1,137 +1,155 @@
 // A question about the candidate's own design: its options, pointing at a box, and the run that shows the answer.
-"use strict";
 
-(({ interview: app, element, button, parts }) => {
-  const DRAFT = "choice";
-  /** @param {number} at */
-  const letterOf = (at) => String.fromCharCode("A".charCodeAt(0) + at);
+import { button, element } from "../../core/elements.js";
+import { queue } from "../../core/turns.js";
+import { parts } from "../../study/parts.js";
+import { mountWhiteboard } from "./board.js";
 
-  app.radios = (name, options) => {
-    const inputs = options.map(() => element("input", { type: "radio", name }));
-    return {
-      labels: options.map((text, at) => element("label", { className: "iv-option" }, inputs[at], text)),
-      chosen: () => inputs.findIndex(({ checked }) => checked),
-      choose(chosen) {
-        for (const [at, input] of inputs.entries()) input.checked = at === chosen;
-      },
-    };
+const DRAFT = "choice";
+/** @param {number} at */
+const letterOf = (at) => String.fromCharCode("A".charCodeAt(0) + at);
+
+/**
+ * Returns a group of radio buttons, each with its label.
+ * @type {(name: string, options: string[]) => InterviewRadios}
+ */
+export const createRadios = (name, options) => {
+  const inputs = options.map(() => element("input", { type: "radio", name }));
+  return {
+    labels: options.map((text, at) => element("label", { className: "iv-option" }, inputs[at], text)),
+    chosen: () => inputs.findIndex(({ checked }) => checked),
+    choose(chosen) {
+      for (const [at, input] of inputs.entries()) input.checked = at === chosen;
+    },
   };
+};
 
-  app.choices = (room, desk, submit) => {
-    const box = element("div", { className: "iv-board-question", tabIndex: -1 });
-    const rate = element("input", { type: "text", autocomplete: "off", placeholder: "For example, 50k" });
-    /** @type {InterviewBoardQuestion | undefined} */
-    let shown;
-    let radios = app.radios("iv-choice", []);
-    const chosen = () => radios.chosen();
-    const save = () => room.drafts.set(DRAFT, { question: shown?.question, at: chosen(), rate: rate.value });
-    box.oninput = save;
-    /** @param {{ question?: string, at: number, rate: string } | undefined} stored */
-    const fill = (stored) => {
-      const draft = stored?.question === shown?.question ? stored : undefined;
-      rate.value = draft?.rate ?? "";
-      radios.choose(draft?.at);
-    };
-    room.drafts.watch(DRAFT, (stored) => stored?.question === shown?.question && fill(stored), room.signal);
-    rate.onkeydown = ({ key }) => key !== "Enter" || void submit();
-
-    /** @param {Event} event */
-    const point = ({ target }) => {
-      const id = target instanceof Element && target.closest("[data-box]")?.getAttribute("data-box");
-      const at = shown?.options.findIndex(({ boxes }) => id && boxes.includes(id)) ?? -1;
-      if (at < 0) return;
-      radios.choose(at);
-      save();
-      room.notice(`You pointed at ${shown?.options[at].text}.`);
-    };
-    desk.addEventListener("pointerdown", point, { capture: true });
-
-    return {
-      box,
-      answer() {
-        if (!shown || chosen() < 0) return "";
-        const choice = `${letterOf(chosen())}. ${shown.options[chosen()].text}`;
-        if (!shown.wants_rate) return `${choice}. `;
-        if (/\d/.test(rate.value)) return `${choice}, at ${rate.value.trim()}. `;
-        rate.focus();
-        throw new Error("Also enter a rate, as a number.");
-      },
-      show(question) {
-        if (question?.question === shown?.question) return;
-        shown = question;
-        if (!question) return box.remove();
-        const { options, given, wants_rate } = question;
-        const texts = options.map(({ text }) => text);
-        radios = app.radios("iv-choice", texts);
-        fill(room.drafts.get(DRAFT));
-        const canPoint = options.some(({ boxes }) => boxes.length > 0);
-        const legend = element("legend", {}, canPoint ? "Choose a box here or on the whiteboard" : "Choose one");
-        box.replaceChildren(
-          element("fieldset", {}, legend, ...radios.labels),
-          wants_rate ? element("label", {}, "Requests per second", rate) : "",
-          given.length > 0 ? figuresFold(given) : "",
-        );
-      },
-    };
+/**
+ * `answer` returns the chosen option as the start of a message, or an empty text.
+ * @param {InterviewRoom} room @param {HTMLElement} desk @param {() => unknown} submit
+ */
+export const createChoices = (room, desk, submit) => {
+  const box = element("div", { className: "iv-board-question", tabIndex: -1 });
+  const rate = element("input", { type: "text", autocomplete: "off", placeholder: "For example, 50k" });
+  /** @type {InterviewBoardQuestion | undefined} */
+  let shown;
+  let radios = createRadios("iv-choice", []);
+  const chosen = () => radios.chosen();
+  const save = () => room.drafts.set(DRAFT, { question: shown?.question, at: chosen(), rate: rate.value });
+  box.oninput = save;
+  /** @param {{ question?: string, at: number, rate: string } | undefined} stored */
+  const fill = (stored) => {
+    const draft = stored?.question === shown?.question ? stored : undefined;
+    rate.value = draft?.rate ?? "";
+    radios.choose(draft?.at);
   };
+  room.drafts.watch(DRAFT, (stored) => stored?.question === shown?.question && fill(stored), room.signal);
+  rate.onkeydown = ({ key }) => key !== "Enter" || void submit();
 
-  /** The fold ends the conversation, so its text would open out of view. @param {string[]} given */
-  const figuresFold = (given) => {
-    const fold = parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it)));
-    fold.addEventListener("toggle", () => fold.open && fold.scrollIntoView({ block: "nearest" }));
-    return fold;
+  /** @param {Event} event */
+  const point = ({ target }) => {
+    const id = target instanceof Element && target.closest("[data-box]")?.getAttribute("data-box");
+    const at = shown?.options.findIndex(({ boxes }) => id && boxes.includes(id)) ?? -1;
+    if (at < 0) return;
+    radios.choose(at);
+    save();
+    room.notice(`You pointed at ${shown?.options[at].text}.`);
   };
+  desk.addEventListener("pointerdown", point, { capture: true });
 
-  app.choicesCue = (choices, talk) => {
-    const show = () => {
-      choices.scrollIntoView({ block: "nearest" });
-      choices.focus({ preventScroll: true });
-    };
-    const cue = element(
-      "div",
-      { className: "iv-cue", hidden: true },
-      button("Show the choices", show, { className: "iv-chip" }),
-    );
-    const update = () => {
-      const last = [...choices.querySelectorAll("input")].at(-1);
-      cue.hidden = !last?.isConnected || last.getBoundingClientRect().bottom <= talk.getBoundingClientRect().bottom + 1;
-    };
-    talk.addEventListener("scroll", update);
-    new ResizeObserver(update).observe(talk);
-    new MutationObserver(update).observe(talk, { childList: true });
-    return cue;
+  return {
+    box,
+    answer() {
+      if (!shown || chosen() < 0) return "";
+      const choice = `${letterOf(chosen())}. ${shown.options[chosen()].text}`;
+      if (!shown.wants_rate) return `${choice}. `;
+      if (/\d/.test(rate.value)) return `${choice}, at ${rate.value.trim()}. `;
+      rate.focus();
+      throw new Error("Also enter a rate, as a number.");
+    },
+    show(question) {
+      if (question?.question === shown?.question) return;
+      shown = question;
+      if (!question) return box.remove();
+      const { options, given, wants_rate } = question;
+      const texts = options.map(({ text }) => text);
+      radios = createRadios("iv-choice", texts);
+      fill(room.drafts.get(DRAFT));
+      const canPoint = options.some(({ boxes }) => boxes.length > 0);
+      const legend = element("legend", {}, canPoint ? "Choose a box here or on the whiteboard" : "Choose one");
+      box.replaceChildren(
+        element("fieldset", {}, legend, ...radios.labels),
+        wants_rate ? element("label", {}, "Requests per second", rate) : "",
+        given.length > 0 ? figuresFold(given) : "",
+      );
+    },
   };
+};
 
-  app.questionRun = (parent, signal) => {
-    const inTurn = window.kvorum.queue();
-    /** @type {Whiteboard | undefined} */
-    let board;
-    const stop = () => {
-      board?.destroy();
-      board = undefined;
-    };
-    signal.addEventListener("abort", () => inTurn(async () => stop()));
-    return (run) =>
-      inTurn(async () => {
-        stop();
-        if (!run) return;
-        const { design, claim, steps } = run;
-        const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
-        board = await app.whiteboard({
-          parent,
-          text: design,
-          readOnly: true,
-          results: steps.length === 0,
-          offer: { failures: false, workload: false },
-          onVerdict: () => isStill || board?.replayRun(),
-        });
-        const played = run.store_script ? { script: run.store_script } : { steps: run.store_steps ?? steps };
-        const why = run.store_script ? (steps.at(-1)?.caption ?? "") : "";
-        // The run may use other settings or faults than the candidate's checks, and it can follow a right answer.
-        const title = "Example for the question";
-        if (steps.length > 0) await board.play({ claim, held: false, why, title, ...played });
-        // A store with parts opens by itself, which would hide the load run.
-        else board.openStore(undefined);
+/** The fold ends the conversation, so its text would open out of view. @param {string[]} given */
+const figuresFold = (given) => {
+  const fold = parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it)));
+  fold.addEventListener("toggle", () => fold.open && fold.scrollIntoView({ block: "nearest" }));
+  return fold;
+};
+
+/**
+ * Returns a button that scrolls to the choices. It appears while some of them are below the visible conversation.
+ * @type {(choices: HTMLElement, talk: HTMLElement) => HTMLElement}
+ */
+export const choicesCue = (choices, talk) => {
+  const show = () => {
+    choices.scrollIntoView({ block: "nearest" });
+    choices.focus({ preventScroll: true });
+  };
+  const cue = element(
+    "div",
+    { className: "iv-cue", hidden: true },
+    button("Show the choices", show, { className: "iv-chip" }),
+  );
+  const update = () => {
+    const last = [...choices.querySelectorAll("input")].at(-1);
+    cue.hidden = !last?.isConnected || last.getBoundingClientRect().bottom <= talk.getBoundingClientRect().bottom + 1;
+  };
+  talk.addEventListener("scroll", update);
+  new ResizeObserver(update).observe(talk);
+  new MutationObserver(update).observe(talk, { childList: true });
+  return cue;
+};
+
+/**
+ * The returned function shows a run, or without one closes the last.
+ * @type {(parent: HTMLElement, signal: AbortSignal) => (run?: InterviewQuestionRun) => Promise<unknown>}
+ */
+export const createQuestionRun = (parent, signal) => {
+  const inTurn = queue();
+  /** @type {Whiteboard | undefined} */
+  let board;
+  const stop = () => {
+    board?.destroy();
+    board = undefined;
+  };
+  signal.addEventListener("abort", () => inTurn(async () => stop()));
+  return (run) =>
+    inTurn(async () => {
+      stop();
+      if (!run) return;
+      const { design, claim, steps } = run;
+      const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+      board = await mountWhiteboard({
+        parent,
+        text: design,
+        readOnly: true,
+        results: steps.length === 0,
+        offer: { failures: false, workload: false },
+        onVerdict: () => isStill || board?.replayRun(),
       });
-  };
-})(window.kvorum);
+      const played = run.store_script ? { script: run.store_script } : { steps: run.store_steps ?? steps };
+      const why = run.store_script ? (steps.at(-1)?.caption ?? "") : "";
+      // The run may use other settings or faults than the candidate's checks, and it can follow a right answer.
+      const title = "Example for the question";
+      if (steps.length > 0) await board.play({ claim, held: false, why, title, ...played });
+      // A store with parts opens by itself, which would hide the load run.
+      else board.openStore(undefined);
+    });
+};

@@ -1,93 +1,98 @@
 // Runs the submitted design in the background. The short sweep's results appear first, and the interviewer asks other
 // questions until the full search has finished. Only the full search is recorded, and never in the middle of an answer.
-"use strict";
 
-(({ interview: app, parts }) => {
-  /** @param {InterviewRun | undefined} run */
-  const searchedClaims = (run) => run?.claims.filter(({ load }) => !load) ?? [];
-  /** @param {InterviewRun | undefined} run */
-  const firstFailure = (run) => searchedClaims(run).find(({ status }) => status === "fell");
+import { parts } from "../../study/parts.js";
+import { runsOf } from "./talk.js";
 
-  app.search = (room, { status, showRun, onChange, isNarrow }) => {
-    /** @type {{ stage: "sweep" | "full" | "done", stopped: AbortController, runCount: number, hasPlayed: boolean } | undefined} */
-    let current;
-    const stop = () => {
-      if (!current) return;
-      current.stopped.abort();
-      current = undefined;
-      status("");
-      if (!room.signal.aborted) showRun();
-    };
-    room.signal.addEventListener("abort", stop);
+/** @param {InterviewRun | undefined} run */
+const searchedClaims = (run) => run?.claims.filter(({ load }) => !load) ?? [];
+/** @param {InterviewRun | undefined} run */
+const firstFailure = (run) => searchedClaims(run).find(({ status }) => status === "fell");
 
-    /** @param {NonNullable<typeof current>} search @param {string[]} checks */
-    const work = async (search, checks) => {
-      /** @param {object} body @returns {Promise<InterviewRun>} */
-      const call = async (body) => {
-        const { run } = await room.call("run", body, search.stopped.signal);
-        search.stopped.signal.throwIfAborted();
-        return run;
-      };
-      let soFar = "";
-      if (!window.kvorumSkipsProvisional) {
-        status("Running a short search first.");
-        const run = await call({ provisional: true });
-        const why = "A short search found no counterexample, but the full search can still find one.";
-        for (const claim of searchedClaims(run).filter(({ held }) => held))
-          Object.assign(claim, { status: "provisional", why, script: "" });
-        showRun(run);
-        soFar = `Provisional result: ${parts.counted(run.claims.filter((it) => it.status === "fell").length, "failure")}. `;
-        // On a phone, a playback would scroll the next question out of view.
-        const failed = isNarrow() ? undefined : firstFailure(run);
-        if (failed) room.play(failed);
-        Object.assign(search, { stage: "full", hasPlayed: !!failed });
-        onChange();
-      }
-      const total = checks.length + 1;
-      for (const check of checks.keys()) {
-        status(`${soFar}Check ${check + 1} of ${checks.length}.`, check / total);
-        await call({ check });
-      }
-      status(`${soFar}Testing other claims and fixes.`, checks.length / total);
-      showRun(await call({ full: true }));
-      search.stage = "done";
-      status("The search has finished. We'll get to it next.", 1);
-    };
-
-    const record = async () => {
-      const hasPlayed = current?.hasPlayed;
-      await room.call("run", {}).finally(stop);
-      const run = app.runs(room.interview).at(-1);
-      // Beside a failed load check, a passing run would seem to show that failure.
-      const hasFailed = run?.claims.some(({ status }) => status === "fell");
-      const first = hasFailed ? firstFailure(run) : searchedClaims(run).find(({ script }) => script);
-      if (first && !hasPlayed) room.play(first);
-    };
-
-    return {
-      stop,
-      stage: () => current?.stage,
-      async start(predictions) {
-        const { checks } = (await room.call("run", { predictions, prepare: true })).step;
-        const stopped = new AbortController();
-        current = { stage: "sweep", stopped, runCount: app.runs(room.interview).length, hasPlayed: false };
-        work(current, checks)
-          .catch((error) => {
-            if (stopped.signal.aborted) return;
-            stop();
-            room.fail(error);
-          })
-          .then(onChange);
-      },
-      async settle(isEnding) {
-        // Another tab may have recorded this run.
-        if (current?.runCount !== app.runs(room.interview).length) stop();
-        if (isEnding && current?.stage === "done" && room.interview.step.kind === "ask")
-          await room.call("say", { text: "" });
-        if (room.interview.step.kind !== "run" || (room.interview.paused && !isEnding)) return;
-        if (current?.stage === "done") await record();
-        else if (current?.stage === "full" && !isEnding) await room.call("run", { meanwhile: true });
-      },
-    };
+/**
+ * `showRun` shows results that aren't recorded yet. Without a run, it withdraws them.
+ * @type {(room: InterviewRoom, host: { status: InterviewContext["status"]; showRun(run?: InterviewRun): void;
+ * onChange(): unknown; isNarrow(): boolean }) => InterviewSearch}
+ */
+export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
+  /** @type {{ stage: "sweep" | "full" | "done", stopped: AbortController, runCount: number, hasPlayed: boolean } | undefined} */
+  let current;
+  const stop = () => {
+    if (!current) return;
+    current.stopped.abort();
+    current = undefined;
+    status("");
+    if (!room.signal.aborted) showRun();
   };
-})(window.kvorum);
+  room.signal.addEventListener("abort", stop);
+
+  /** @param {NonNullable<typeof current>} search @param {string[]} checks */
+  const work = async (search, checks) => {
+    /** @param {object} body @returns {Promise<InterviewRun>} */
+    const call = async (body) => {
+      const { run } = await room.call("run", body, search.stopped.signal);
+      search.stopped.signal.throwIfAborted();
+      return run;
+    };
+    let soFar = "";
+    if (!window.kvorumSkipsProvisional) {
+      status("Running a short search first.");
+      const run = await call({ provisional: true });
+      const why = "A short search found no counterexample, but the full search can still find one.";
+      for (const claim of searchedClaims(run).filter(({ held }) => held))
+        Object.assign(claim, { status: "provisional", why, script: "" });
+      showRun(run);
+      soFar = `Provisional result: ${parts.counted(run.claims.filter((it) => it.status === "fell").length, "failure")}. `;
+      // On a phone, a playback would scroll the next question out of view.
+      const failed = isNarrow() ? undefined : firstFailure(run);
+      if (failed) room.play(failed);
+      Object.assign(search, { stage: "full", hasPlayed: !!failed });
+      onChange();
+    }
+    const total = checks.length + 1;
+    for (const check of checks.keys()) {
+      status(`${soFar}Check ${check + 1} of ${checks.length}.`, check / total);
+      await call({ check });
+    }
+    status(`${soFar}Testing other claims and fixes.`, checks.length / total);
+    showRun(await call({ full: true }));
+    search.stage = "done";
+    status("The search has finished. We'll get to it next.", 1);
+  };
+
+  const record = async () => {
+    const hasPlayed = current?.hasPlayed;
+    await room.call("run", {}).finally(stop);
+    const run = runsOf(room.interview).at(-1);
+    // Beside a failed load check, a passing run would seem to show that failure.
+    const hasFailed = run?.claims.some(({ status }) => status === "fell");
+    const first = hasFailed ? firstFailure(run) : searchedClaims(run).find(({ script }) => script);
+    if (first && !hasPlayed) room.play(first);
+  };
+
+  return {
+    stop,
+    stage: () => current?.stage,
+    async start(predictions) {
+      const { checks } = (await room.call("run", { predictions, prepare: true })).step;
+      const stopped = new AbortController();
+      current = { stage: "sweep", stopped, runCount: runsOf(room.interview).length, hasPlayed: false };
+      work(current, checks)
+        .catch((error) => {
+          if (stopped.signal.aborted) return;
+          stop();
+          room.fail(error);
+        })
+        .then(onChange);
+    },
+    async settle(isEnding) {
+      // Another tab may have recorded this run.
+      if (current?.runCount !== runsOf(room.interview).length) stop();
+      if (isEnding && current?.stage === "done" && room.interview.step.kind === "ask")
+        await room.call("say", { text: "" });
+      if (room.interview.step.kind !== "run" || (room.interview.paused && !isEnding)) return;
+      if (current?.stage === "done") await record();
+      else if (current?.stage === "full" && !isEnding) await room.call("run", { meanwhile: true });
+    },
+  };
+};

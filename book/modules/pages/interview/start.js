@@ -1,119 +1,123 @@
 // The start screen: the choice of interview, and the list of past ones. The address can preselect `scenario`, `level`,
 // `practice`, and `minutes` or `phase`.
-"use strict";
 
-(({ interview: app, element, div, parts }) => {
-  const { aside, heading, link, sentence } = parts;
-  const PAST_SHOWN_MAX = 8;
+import { div, element } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
+import { duration } from "./clock.js";
+import { begin } from "./main.js";
+import { draftsOf, hooks, root } from "./page.js";
 
-  /** @param {InterviewSummary} past */
-  const pastItem = ({
-    id,
-    title,
-    level,
-    length,
-    begun_ms,
-    finished,
-    ended_early,
-    verdict,
-    scored,
-    dimensions,
-    legacy,
-    outcome: summary,
-  }) => {
-    const date = new Date(begun_ms).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
-    const scores = `${ended_early ? "Ended early, " : ""}${scored} of ${dimensions} scored`;
-    const outcome = !finished ? "In progress" : sentence(summary ?? verdict ?? scores);
-    const open = link(finished ? "Open report" : "Continue", `?id=${encodeURIComponent(id)}`, "kv-button plain");
-    open.ariaLabel = `${open.textContent}: ${title}, ${date}`;
-    const position = finished ? undefined : app.drafts(id).get("position");
-    const facts = [sentence(level), length, date, id, ...(legacy ? ["Scored by keywords, in an earlier version"] : [])];
-    const status = element(
-      "p",
-      { className: "iv-status" },
-      element("span", { className: finished ? "" : "is-open" }, outcome),
-      position ? ` Last seen in ${position.phase}, at ${app.duration(position.spent_ms)}` : "",
+const { aside, heading, link, sentence } = parts;
+const PAST_SHOWN_MAX = 8;
+
+/** @param {InterviewSummary} past */
+const pastItem = ({
+  id,
+  title,
+  level,
+  length,
+  begun_ms,
+  finished,
+  ended_early,
+  verdict,
+  scored,
+  dimensions,
+  legacy,
+  outcome: summary,
+}) => {
+  const date = new Date(begun_ms).toLocaleString("en-US", { dateStyle: "medium", timeStyle: "short" });
+  const scores = `${ended_early ? "Ended early, " : ""}${scored} of ${dimensions} scored`;
+  const outcome = !finished ? "In progress" : sentence(summary ?? verdict ?? scores);
+  const open = link(finished ? "Open report" : "Continue", `?id=${encodeURIComponent(id)}`, "kv-button plain");
+  open.ariaLabel = `${open.textContent}: ${title}, ${date}`;
+  const position = finished ? undefined : draftsOf(id).get("position");
+  const facts = [sentence(level), length, date, id, ...(legacy ? ["Scored by keywords, in an earlier version"] : [])];
+  const status = element(
+    "p",
+    { className: "iv-status" },
+    element("span", { className: finished ? "" : "is-open" }, outcome),
+    position ? ` Last seen in ${position.phase}, at ${duration(position.spent_ms)}` : "",
+  );
+  return element("li", {}, element("div", {}, element("b", {}, title), status, aside(facts.join(" · "))), open);
+};
+
+/** @type {(lobby: InterviewLobby) => void} */
+export const showStart = (lobby) => {
+  const asked = new URLSearchParams(location.search);
+  /** @type {string[]} */
+  const unknown = [];
+  /** @param {string} label @param {string[]} names The address's parameters. @param {string} fallback @param {string[][]} options @param {string[][]} more */
+  const choice = (label, names, fallback, options, more = []) => {
+    /** @param {string[]} pair */
+    const option = ([value, text]) => new Option(text, value);
+    const select = element(
+      "select",
+      { id: `iv-${names[0]}` },
+      ...options.map(option),
+      more.length > 0 ? element("optgroup", { label: "More" }, ...more.map(option)) : "",
     );
-    return element("li", {}, element("div", {}, element("b", {}, title), status, aside(facts.join(" · "))), open);
+    const name = names.find((one) => asked.has(one));
+    select.value = name ? (asked.get(name) ?? "") : fallback;
+    if (!select.value) {
+      unknown.push(`There is no choice "${asked.get(name ?? "")}" for ${name}, so the default is selected.`);
+      select.value = fallback;
+    }
+    return { select, box: element("div", {}, element("label", { htmlFor: select.id }, label), select) };
   };
+  /** @param {boolean} designsStore */
+  const scenarios = (designsStore) =>
+    lobby.scenarios.filter((it) => !!it.designs_store === designsStore).map(({ id, title }) => [id, title]);
+  const scenario = choice("Scenario", ["scenario"], lobby.default, scenarios(true), scenarios(false));
+  const level = choice(
+    "Level",
+    ["level"],
+    "senior",
+    lobby.levels.map((name) => [name, sentence(name)]),
+  );
+  const length = choice("Length", ["phase", "minutes"], "45", [
+    ["45", "45-minute interview"],
+    ["60", "60-minute interview"],
+    ...lobby.phases.map(({ id, title }) => [id, `10-minute drill: ${title}`]),
+  ]);
 
-  app.start = (lobby) => {
-    const asked = new URLSearchParams(location.search);
-    /** @type {string[]} */
-    const unknown = [];
-    /** @param {string} label @param {string[]} names The address's parameters. @param {string} fallback @param {string[][]} options @param {string[][]} more */
-    const choice = (label, names, fallback, options, more = []) => {
-      /** @param {string[]} pair */
-      const option = ([value, text]) => new Option(text, value);
-      const select = element(
-        "select",
-        { id: `iv-${names[0]}` },
-        ...options.map(option),
-        more.length > 0 ? element("optgroup", { label: "More" }, ...more.map(option)) : "",
-      );
-      const name = names.find((one) => asked.has(one));
-      select.value = name ? (asked.get(name) ?? "") : fallback;
-      if (!select.value) {
-        unknown.push(`There is no choice "${asked.get(name ?? "")}" for ${name}, so the default is selected.`);
-        select.value = fallback;
-      }
-      return { select, box: element("div", {}, element("label", { htmlFor: select.id }, label), select) };
-    };
-    /** @param {boolean} designsStore */
-    const scenarios = (designsStore) =>
-      lobby.scenarios.filter((it) => !!it.designs_store === designsStore).map(({ id, title }) => [id, title]);
-    const scenario = choice("Scenario", ["scenario"], lobby.default, scenarios(true), scenarios(false));
-    const level = choice(
-      "Level",
-      ["level"],
-      "senior",
-      lobby.levels.map((name) => [name, sentence(name)]),
-    );
-    const length = choice("Length", ["phase", "minutes"], "45", [
-      ["45", "45-minute interview"],
-      ["60", "60-minute interview"],
-      ...lobby.phases.map(({ id, title }) => [id, `10-minute drill: ${title}`]),
-    ]);
-
-    const practice = element("input", { type: "checkbox" });
-    let wantsPractice = asked.has("practice");
-    // A drill is always in practice mode.
-    const showMode = () => {
-      practice.disabled = !Number(length.select.value);
-      practice.checked = practice.disabled || wantsPractice;
-    };
-    practice.onchange = () => {
-      wantsPractice = practice.checked;
-    };
-    length.select.onchange = showMode;
-    showMode();
-
-    const refusal = element("div");
-    const start = parts.guarded(refusal, () => {
-      const minutes = Number(length.select.value);
-      const span = minutes ? { minutes, practice: wantsPractice } : { phase: length.select.value };
-      return app.begin({ scenario: scenario.select.value, level: level.select.value, ...span });
-    });
-    const form = div(
-      "iv-start",
-      div("iv-choices", scenario.box, level.box, length.box),
-      element("label", { className: "iv-toggle" }, practice, "Practice mode: feedback as you go"),
-      ...unknown.map((text) => aside(text)),
-      refusal,
-      parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
-    );
-    const assistant = div("iv-with-assistant");
-    app.hooks.assistantStart?.(assistant);
-    form.append(assistant);
-    app.hooks.settings?.(form);
-
-    /** @param {InterviewSummary[]} some */
-    const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
-    const older = lobby.past.slice(PAST_SHOWN_MAX);
-    app.root.replaceChildren(
-      form,
-      ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
-      older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
-    );
+  const practice = element("input", { type: "checkbox" });
+  let wantsPractice = asked.has("practice");
+  // A drill is always in practice mode.
+  const showMode = () => {
+    practice.disabled = !Number(length.select.value);
+    practice.checked = practice.disabled || wantsPractice;
   };
-})(window.kvorum);
+  practice.onchange = () => {
+    wantsPractice = practice.checked;
+  };
+  length.select.onchange = showMode;
+  showMode();
+
+  const refusal = element("div");
+  const start = parts.guarded(refusal, () => {
+    const minutes = Number(length.select.value);
+    const span = minutes ? { minutes, practice: wantsPractice } : { phase: length.select.value };
+    return begin({ scenario: scenario.select.value, level: level.select.value, ...span });
+  });
+  const form = div(
+    "iv-start",
+    div("iv-choices", scenario.box, level.box, length.box),
+    element("label", { className: "iv-toggle" }, practice, "Practice mode: feedback as you go"),
+    ...unknown.map((text) => aside(text)),
+    refusal,
+    parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
+  );
+  const assistant = div("iv-with-assistant");
+  hooks.assistantStart?.(assistant);
+  form.append(assistant);
+  hooks.settings?.(form);
+
+  /** @param {InterviewSummary[]} some */
+  const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
+  const older = lobby.past.slice(PAST_SHOWN_MAX);
+  root.replaceChildren(
+    form,
+    ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
+    older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
+  );
+};

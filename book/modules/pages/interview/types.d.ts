@@ -1,7 +1,5 @@
 // The interview page's types. The replies are built in lessons/interviewer/src/calls/view.rs.
 
-/// <reference path="../../whiteboard/types.d.ts" />
-
 type InterviewTopic = { id: string; topic: string };
 type InterviewNamed = { id: string; title: string };
 type InterviewQuestion = { id: string; question: string; options: string[] };
@@ -302,116 +300,9 @@ interface InterviewRoom extends InterviewContext {
 
 type InterviewTask = { title: string; body: Children; actions: HTMLElement[] };
 
-/** The page's parts. Each `signal` is aborted when the screen is left. */
 interface InterviewRadios {
   labels: HTMLElement[];
   /** Returns the position of the checked button, or -1. */
   chosen(): number;
   choose(at: number | undefined): void;
-}
-
-interface InterviewApp {
-  root: HTMLElement;
-  hooks: InterviewHooks;
-  call(name: string, body?: Record<string, any>, signal?: AbortSignal): Promise<any>;
-  begin(choice: object): Promise<void>;
-  show(interview: InterviewState): void;
-  start(lobby: InterviewLobby): void;
-  room(interview: InterviewState, signal: AbortSignal): void;
-  report(interview: InterviewState, signal: AbortSignal): void;
-  drafts(id: string, onSet?: () => void): Drafts;
-  duration(ms: number): string;
-  runs(interview: InterviewState): InterviewRun[];
-  /** Calls a store's nodes n1, n2 and so on, as the open store does when it plays these steps. */
-  nameNodes(text: string, storeSteps?: CounterexampleStep[] | null): string;
-  outcome(isGood: boolean | null, text: string): HTMLElement;
-  /** Returns an item of a list of outcomes. */
-  outcomeItem(outcome: HTMLElement, title: string, ...details: Children): HTMLElement;
-  /** Returns a group of radio buttons, each with its label. */
-  radios(name: string, options: string[]): InterviewRadios;
-  claimOutcome(claim: InterviewClaim): HTMLElement;
-  /** Shows `points` out of 4, or no number if that is null. */
-  score(score: InterviewScore, points?: number | null): HTMLElement;
-  /** Returns the form in which a friend chooses a level of each dimension. */
-  friendForm(rubric: InterviewReport["rubric"], context: InterviewContext): HTMLElement;
-  lines(
-    interview: InterviewState,
-    showRun: (at: number) => void,
-    watch: InterviewWatcher,
-    from?: number,
-  ): HTMLElement[];
-  talk(
-    interview: InterviewState,
-    showRun: (at: number) => void,
-    watch: InterviewWatcher,
-  ): { box: HTMLElement; showNewest(): void; show(next: InterviewState, choices: HTMLElement): void };
-  /** Returns the time since a tab of this browser last showed the interview. */
-  awayMs(id: string): number;
-  clock(signal: AbortSignal): { timer: HTMLElement; phases: HTMLElement; show(interview: InterviewState): void };
-  voice(
-    currentPrompt: () => string[],
-    signal: AbortSignal,
-  ): { control: HTMLElement | ""; speak(lines: string[]): void; stop(): void };
-  dictation(
-    onWords: (words: string) => void,
-    signal: AbortSignal,
-  ): { control: HTMLElement | ""; box: HTMLElement | ""; stop(): boolean };
-  review(
-    review: InterviewReview,
-    drafts: Drafts,
-    signal: AbortSignal,
-  ): { box: HTMLElement; covered(): string[]; forget(): void };
-  /** Loads the whiteboard, and mounts it until `signal` aborts. */
-  whiteboard(options: WhiteboardOptions, signal?: AbortSignal): Promise<Whiteboard>;
-  /** Shows a design on a read-only whiteboard. */
-  drawing(parent: HTMLElement, scenario: string, text: string, signal: AbortSignal): Promise<Whiteboard | undefined>;
-  results(
-    parent: HTMLElement,
-    signal: AbortSignal,
-  ): {
-    title: HTMLElement;
-    /** A `provisional` run comes after the recorded ones. */
-    show(interview: InterviewState, at: number, provisional?: InterviewRun): void;
-    play(claim: InterviewClaim): Promise<void>;
-    stop(): Promise<void>;
-  };
-  board(parent: HTMLElement, room: InterviewRoom, onEdit: () => void): InterviewBoard;
-  /** `answer` returns the chosen option as the start of a message, or an empty text. */
-  choices(
-    room: InterviewRoom,
-    desk: HTMLElement,
-    submit: () => unknown,
-  ): { box: HTMLElement; answer(): string; show(question?: InterviewBoardQuestion): void };
-  /** Returns a button that scrolls to the choices. It appears while some of them are below the visible conversation. */
-  choicesCue(choices: HTMLElement, talk: HTMLElement): HTMLElement;
-  /** The returned function shows a run, or without one closes the last. */
-  questionRun(parent: HTMLElement, signal: AbortSignal): (run?: InterviewQuestionRun) => Promise<unknown>;
-  /** Covers the page with the puzzle, and returns once it is open. */
-  playPuzzle(room: InterviewRoom, puzzle: InterviewPuzzle): Promise<void>;
-  composer(
-    room: InterviewRoom,
-    desk: HTMLElement,
-  ): {
-    choices: HTMLElement;
-    box: HTMLElement;
-    field: HTMLTextAreaElement;
-    feedbackPlace: HTMLElement;
-    flush(): Promise<void>;
-    show(interview: InterviewState): void;
-  };
-  /** `showRun` shows results that aren't recorded yet. Without a run, it withdraws them. */
-  search(
-    room: InterviewRoom,
-    host: {
-      status: InterviewContext["status"];
-      showRun(run?: InterviewRun): void;
-      onChange(): unknown;
-      isNarrow(): boolean;
-    },
-  ): InterviewSearch;
-  task(room: InterviewRoom, signal: AbortSignal): InterviewTask | undefined;
-}
-
-interface Kvorum {
-  interview: InterviewApp;
 }

@@ -1,14 +1,18 @@
 // The learner's own stores, with what they remember of each part. The one that is shown prints on one page.
-import { div, element, kvorum, listItems } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { div, element, listItems } from "../../core/elements.js";
+import { parts as studyParts } from "../../study/parts.js";
 
 /** @type {Record<PartStanding, string>} */
 const STANDINGS = { known: "✓ Yes", due: "↻ Due", missed: "✗ Missed", untested: "Not asked" };
 const TITLE = "Store summary";
 
-const courseSheetLink = () => kvorum.parts.link("Course cheat sheet", "cheatsheet.html", "kv-button");
+const loadKit = () => import("../../picture/open-store/kit.js");
+const courseSheetLink = () => studyParts.link("Course cheat sheet", "cheatsheet.html", "kv-button");
 
 function invitation() {
-  const { aside, heading, row } = kvorum.parts;
+  const { aside, heading, row } = studyParts;
   return [
     heading(TITLE),
     aside("After your first challenge, your own store appears here, and prints on one page."),
@@ -27,7 +31,7 @@ function partTable({ parts }) {
     element(
       "tr",
       {},
-      element("th", { scope: "row" }, kvorum.parts.link(title, href)),
+      element("th", { scope: "row" }, studyParts.link(title, href)),
       element("td", { className: "failure" }, failure),
       element("td", { className: "price" }, price),
       ...(isTested ? [recall, explain] : []).map((it) => element("td", { className: `is-${it}` }, STANDINGS[it])),
@@ -66,12 +70,11 @@ const requestPath = (title, steps) =>
 
 /** @param {HTMLElement} box @param {StoreSheet[]} sheets @param {StoreSheet} sheet @returns {Promise<Children>} */
 async function renderSheet(box, sheets, sheet) {
-  const { action, aside, heading, link, row, screen } = kvorum.parts;
+  const { action, aside, heading, link, row, screen } = studyParts;
+  const { stillStore } = await loadKit();
   const source = { text: sheet.text, store: sheet.store, marks: partMarks(sheet) };
   const [picture, printed] = await Promise.all(
-    [matchMedia("(max-width: 720px)").matches, false].map((isNarrow) =>
-      kvorum.storeKit.stillStore({ ...source, isNarrow }),
-    ),
+    [matchMedia("(max-width: 720px)").matches, false].map((isNarrow) => stillStore({ ...source, isNarrow })),
   );
   const choice = element(
     "select",
@@ -103,11 +106,8 @@ export function cheatSheet(hasStore) {
   if (!hasStore) box.append(...invitation());
   // The picture needs the simulator, so the rest of the page doesn't wait for it.
   else
-    kvorum.parts.screen(box, async () => {
-      const [{ sheets }] = await Promise.all([
-        kvorum.study("drill-store"),
-        kvorum.load("modules/store-kit/main.js"),
-      ]);
+    studyParts.screen(box, async () => {
+      const [{ sheets }] = await Promise.all([call("study/drill-store"), loadKit()]);
       return sheets.length > 0 ? renderSheet(box, sheets, sheets[0]) : invitation();
     });
   return box;

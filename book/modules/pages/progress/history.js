@@ -1,5 +1,7 @@
 // The learner's answers on each day, and their mock interviews.
-import { div, element, kvorum, listItems } from "../../kvorum.js";
+
+import { div, element, listItems } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 
 /** @typedef {StudyDay & { interviews: number }} ChartDay */
 
@@ -18,7 +20,7 @@ const isActive = (day) => day.answers + builds(day) > 0;
 
 /** @param {ChartDay} day */
 function describe(day) {
-  const { counted } = kvorum.parts;
+  const { counted } = parts;
   const facts = [
     day.challenges > 0 && `${counted(day.challenges, "challenge")} passed`,
     day.drawings > 0 && `${counted(day.drawings, "drawing")} from memory`,
@@ -73,18 +75,18 @@ function chartOf(days) {
     ),
   );
   const list = element("ul", {}, ...listItems(active.reverse()));
-  return element("div", {}, chart, kvorum.parts.fold("The numbers for each day", list));
+  return element("div", {}, chart, parts.fold("The numbers for each day", list));
 }
 
 /** @param {ProgressReport["interviews"][number]["sources"][number]} source */
 function describeScores({ label, marks }) {
   const scores = marks.map(([dimension, score]) => `${dimension} ${score}`).join(", ");
-  return label ? `${kvorum.parts.sentence(label)}: ${scores}` : scores;
+  return label ? `${parts.sentence(label)}: ${scores}` : scores;
 }
 
 /** @param {ProgressReport} report @returns {Children} */
 export function historySection({ history, interviews, totals }) {
-  const { aside, counted } = kvorum.parts;
+  const { aside, counted } = parts;
   const sums = aside(
     `So far: ${counted(totals.challenges, "challenge")} passed, ${counted(totals.drawings, "drawing")} from memory and ${counted(totals.interviews, "mock interview")}. An interview that you end early doesn't count.`,
   );

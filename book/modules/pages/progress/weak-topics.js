@@ -1,11 +1,13 @@
 // The misconceptions and the requests that the learner's recent wrong answers point to.
-import { element, kvorum, prose } from "../../kvorum.js";
+
+import { element, prose } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
 
 const SHOWN_MAX = 5;
 
 /** @param {ProgressReport["weak"]} weak @returns {Children} */
 export function weakTopics(weak) {
-  const { aside, fold, reread } = kvorum.parts;
+  const { aside, fold, reread } = parts;
   if (weak.length === 0)
     return [aside("Your recent answers show no misconceptions. The path marks the units that need review.")];
   const items = weak.map((it) =>

@@ -1,11 +1,15 @@
 // The review page asks one round of questions: the due ones, unless its address names another mode. The Rust scheduler
 // chooses each question, and the Rust grader marks it.
-"use strict";
 
-window.kvorum.appStarted = (async (kvorum) => {
-  const { element, button, prose, study, answerForm } = kvorum;
-  await kvorum.load("modules/study/parts.js", "modules/study/keys.js", "modules/pages/review/summary.js");
-  const { aside, link, ...parts } = kvorum.parts;
+import { call, prepare } from "../../core/call.js";
+import { button, element, prose } from "../../core/elements.js";
+import { answerForm, stemParts } from "../../lesson/questions.js";
+import { questionKeys } from "../../study/keys.js";
+import { parts } from "../../study/parts.js";
+import { roundSummary } from "./summary.js";
+
+export async function start() {
+  const { aside, link } = parts;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="review"]'));
 
   const COUNT_DEFAULT = 10;
@@ -69,11 +73,7 @@ window.kvorum.appStarted = (async (kvorum) => {
   const questionCard = (step, question) => {
     const { id, seed, kind, accepts } = question;
     // Grading a prediction needs the simulator, which downloads while the learner thinks. The answer reports any failure.
-    if (kind === "predict" && kvorum.plain && location.protocol !== "file:")
-      kvorum
-        .module("engine")
-        .preload()
-        .catch(() => {});
+    if (kind === "predict") prepare("prediction");
     const [isExam, isPlacement] = [round.mode === "exam", round.mode === "placement"];
     const [number, total] = [round.results.length + 1, Math.min(step.of, round.count)];
     const advance = () => {
@@ -84,7 +84,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       show();
     };
     const hint = async () => {
-      const { hint, href } = await study("hint", { id, seed });
+      const { hint, href } = await call("study/hint", { id, seed });
       round.hinted = id;
       remember();
       return [...prose(hint), " ", link("Open the lesson", href)];
@@ -94,8 +94,8 @@ window.kvorum.appStarted = (async (kvorum) => {
       { kind, accepts, options: question.options.map(prose) },
       {
         hint: hasHint ? hint : undefined,
-        answer: (sent) => study("answer", { id, seed, ...sent, hints: Number(round.hinted === id) }),
-        mark: (sent) => study("mark", sent),
+        answer: (sent) => call("study/answer", { id, seed, ...sent, hints: Number(round.hinted === id) }),
+        mark: (sent) => call("study/mark", sent),
         isWithheld: isExam,
         answered(verdict, isNew) {
           round.verdict = verdict;
@@ -115,15 +115,11 @@ window.kvorum.appStarted = (async (kvorum) => {
     const shownMs = performance.now();
     const skip = async () => {
       const elapsed_ms = Math.round(performance.now() - shownMs);
-      if (isPlacement) await study("answer", { id, seed, answer: null, elapsed_ms });
+      if (isPlacement) await call("study/answer", { id, seed, answer: null, elapsed_ms });
       advance();
     };
     bar.append(button(isPlacement ? "I don't know" : "Skip", () => attempt(skip)));
-    const stem = element(
-      "div",
-      { className: "stem", id: "review-stem", tabIndex: -1 },
-      ...kvorum.stemParts(question.stem),
-    );
+    const stem = element("div", { className: "stem", id: "review-stem", tabIndex: -1 }, ...stemParts(question.stem));
     form.querySelector("fieldset")?.setAttribute("aria-describedby", stem.id);
     // On a phone, focusing the field would open a keyboard that covers the question.
     if (round.verdict) restore(round.verdict);
@@ -131,7 +127,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       form.querySelector(".typed :is(input, textarea)")?.setAttribute("data-first", "");
     const card = element(
       "section",
-      { className: "question study-round", ...kvorum.questionKeys() },
+      { className: "question study-round", ...questionKeys() },
       parts.steps(
         `${MODES[round.mode]}: question ${number} of ${isPlacement ? "at most " : ""}${total}`,
         number - 1,
@@ -155,7 +151,7 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   /** Covers the page with a puzzle, until the learner finishes or skips it. @param {string} id @param {string} title */
   const playPuzzle = async (id, title) => {
-    await kvorum.load("modules/challenge/main.js");
+    const { mountPuzzle } = await import("../../challenge/main.js");
     const stage = element("div");
     const header = element(
       "header",
@@ -164,7 +160,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       button("Close", () => sheet.close()),
     );
     const sheet = element("dialog", { className: "puzzle-sheet", ariaLabel: "Show me" }, header, stage);
-    const puzzle = await kvorum.mountPuzzle(stage, { id, onContinue: () => sheet.close() });
+    const puzzle = await mountPuzzle(stage, { id, onContinue: () => sheet.close() });
     document.body.appendChild(sheet).showModal();
     // With the focus on a button, one more Enter after the last question would skip the puzzle.
     header.querySelector("b")?.focus();
@@ -179,7 +175,7 @@ window.kvorum.appStarted = (async (kvorum) => {
     if (named !== null) {
       const again = link("Play it again", location.href);
       playPuzzle(named, "Puzzle").catch((error) => again.replaceWith(error.message));
-      return [element("h2", {}, "Show me"), element("p", {}, again), parts.nextStep(await study("path"))];
+      return [element("h2", {}, "Show me"), element("p", {}, again), parts.nextStep(await call("study/path"))];
     }
     round ??= history.state?.round ?? newRound(mode);
     if (!round.step?.question && !round.isOver) {
@@ -189,17 +185,20 @@ window.kvorum.appStarted = (async (kvorum) => {
         right: verdict?.right ?? skipped,
       }));
       if (asked.length < round.count)
-        round.step = await study("next", { mode, lesson: round.lesson, seed: round.step?.seed ?? round.seed, asked });
+        round.step = await call("study/next", {
+          mode,
+          lesson: round.lesson,
+          seed: round.step?.seed ?? round.seed,
+          asked,
+        });
       if (!round.step?.question) await parts.leaveTask(mode === "review" ? "review" : undefined);
       round.isOver = !round.step?.question;
       remember();
       // A puzzle that can't load mustn't hide the results.
-      const puzzle = round.isOver && mode === "review" && (await study("path")).puzzle;
+      const puzzle = round.isOver && mode === "review" && (await call("study/path")).puzzle;
       if (puzzle) await playPuzzle(puzzle, "Your review ends with a puzzle").catch(() => {});
     }
-    return round.step?.question
-      ? [questionCard(round.step, round.step.question)]
-      : kvorum.roundSummary(round, remember);
+    return round.step?.question ? [questionCard(round.step, round.step.question)] : roundSummary(round, remember);
   };
 
   const show = async () => {
@@ -211,4 +210,4 @@ window.kvorum.appStarted = (async (kvorum) => {
     if (/** @type {Element} */ (target).closest("a")?.href === location.href) history.replaceState(null, "");
   });
   await show();
-})(window.kvorum);
+}

@@ -1,21 +1,22 @@
 // The settings page: export and import, the other versions of drafts, and reset.
-import { element, kvorum } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
+import { resetSection } from "./reset-section.js";
 import { transferSection } from "./transfer-section.js";
+import { versionsSection } from "./versions-section.js";
 
 const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="settings"]'));
 
-async function start() {
-  await kvorum.load("modules/study/parts.js", "modules/core/work/main.js");
-  const { parts, work } = kvorum;
-  const [versions, reset] = [element("div", {}, work.versionsSection()), element("div")];
-  const refreshVersions = async () => versions.replaceChildren(work.versionsSection());
+export async function start() {
+  const [versions, reset] = [element("div", {}, versionsSection()), element("div")];
+  const refreshVersions = async () => versions.replaceChildren(versionsSection());
   // Exporting works even if the study module can't be loaded.
   root.replaceChildren(parts.heading("Export and import"), await transferSection(refreshVersions), versions, reset);
   await parts.screen(reset, async () => {
-    const { lessons } = await kvorum.study("progress");
-    return [work.resetSection(lessons, refreshVersions)];
+    const { lessons } = await call("study/progress");
+    return [resetSection(lessons, refreshVersions)];
   });
   document.getElementById(location.hash.slice(1))?.scrollIntoView();
 }
-
-kvorum.appStarted = start();

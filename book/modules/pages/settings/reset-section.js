@@ -1,11 +1,14 @@
 // Resets a lesson or the whole course, after a backup.
-import { writePosition } from "../../core/preferences.js";
-import { div, element, kvorum, prose } from "../../kvorum.js";
-import { transfer } from "../../core/work/transfer.js";
 
-/** @type {KvorumWork["resetSection"]} */
+import { div, element, prose } from "../../core/elements.js";
+import { writePosition } from "../../core/preferences.js";
+import { progress } from "../../core/progress.js";
+import { transfer } from "../../core/work/main.js";
+import { parts } from "../../study/parts.js";
+
+/** @type {(lessons: { lesson: number; title: string }[], onReset: () => Promise<unknown>) => HTMLElement} */
 export function resetSection(lessons, onReset) {
-  const { action, aside, guarded, heading, row } = kvorum.parts;
+  const { action, aside, guarded, heading, row } = parts;
   const [refusal, status] = [element("div"), element("div", { role: "status", tabIndex: -1 })];
   const scope = element(
     "select",
@@ -26,7 +29,7 @@ export function resetSection(lessons, onReset) {
     const file = `kvorum-before-reset-${new Date().toISOString().slice(0, 19).replace(/\D/g, "-")}.jsonl`;
     // The backup names its reset, so that no other file undoes it.
     const planned = { lesson, at_ms: Date.now() };
-    const downloaded = kvorum.live ? undefined : await kvorum.ledger.download(file, { before_reset: planned });
+    const downloaded = await progress.backUp(file, planned);
     const reset = guarded(refusal, async () => {
       if (downloaded && downloaded.text !== (await transfer("export", { before_reset: planned })).text)
         throw new Error("Your work has changed since that backup. Press Reset again to download a new one.");
@@ -46,12 +49,11 @@ export function resetSection(lessons, onReset) {
       action("Cancel", () => say("Nothing was reset.")),
     );
   });
-  const drafts = kvorum.live ? "its drafts" : "its drafts and code";
   return div(
     "work-reset",
     heading("Start over"),
     aside(
-      `A lesson's answers stop counting, and ${drafts} are removed. Resetting the whole course also removes your interviews. Your saved designs stay, and you get a backup first. Your other devices keep their progress.`,
+      `A lesson's answers stop counting, and ${progress.resetRemoves} are removed. Resetting the whole course also removes your interviews. Your saved designs stay, and you get a backup first. Your other devices keep their progress.`,
     ),
     row(scope, action("Reset", ask)),
     refusal,

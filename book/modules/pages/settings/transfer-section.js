@@ -1,5 +1,10 @@
 // Says where progress is saved, and exports and imports it.
-import { element, kvorum, prose } from "../../kvorum.js";
+
+import { element, prose } from "../../core/elements.js";
+import { ledger } from "../../core/ledger.js";
+import { progress } from "../../core/progress.js";
+import { storage } from "../../core/storage.js";
+import { parts } from "../../study/parts.js";
 
 /**
  * @typedef {object} ImportReport
@@ -14,28 +19,11 @@ import { element, kvorum, prose } from "../../kvorum.js";
  * @property {number} bad_count
  */
 
-const { ledger, live, storage } = kvorum;
-
-async function storageNote() {
-  if (live)
-    return "Your progress is saved in the progress database on your disk, which the `kvorum` command also uses.";
-  // Blocked storage shows its problem only after it has been read.
-  const { exported_ms } = await ledger.reminder();
-  if (storage.problem()) return "This browser isn't saving your progress. Export it before you close this page.";
-  const risk = (await storage.isPersistent())
-    ? "The browser has agreed to keep it, but clearing your site data deletes it."
-    : "The browser may delete it when disk space is low, and Safari deletes it if you don't visit for seven days.";
-  const last = exported_ms
-    ? `You last exported it on ${new Date(exported_ms).toLocaleDateString("en", { dateStyle: "medium" })}.`
-    : "You haven't exported it yet.";
-  return `Your progress is saved only in this browser. ${risk} ${last}`;
-}
-
 /** @param {() => Promise<void>} onImport */
 export async function transferSection(onImport) {
-  const { action, aside, counted, guarded, row, sentence } = kvorum.parts;
+  const { action, aside, counted, guarded, row, sentence } = parts;
   const [note, refusal, status] = [element("p"), element("div"), element("div", { role: "status", tabIndex: -1 })];
-  const showNote = async () => note.replaceChildren(...prose(await storageNote()));
+  const showNote = async () => note.replaceChildren(...prose(await progress.describe()));
 
   const save = guarded(refusal, async () => {
     status.replaceChildren();

@@ -1,7 +1,8 @@
 // Lists the versions that conflicted with the learner's own, and lets them choose.
-import { div, element, kvorum } from "../../kvorum.js";
-import { recover } from "../../core/work/recovery.js";
-import { randomId, read, swap, textOf } from "../../core/work/store.js";
+
+import { div, element } from "../../core/elements.js";
+import { randomId, read, recover, swap, textOf } from "../../core/work/main.js";
+import { parts } from "../../study/parts.js";
 
 /** @param {string} key */
 function titleOf(key) {
@@ -28,9 +29,12 @@ function preview(title, value, other) {
   return element("figure", {}, element("figcaption", {}, title), text);
 }
 
-/** @type {KvorumWork["versionsSection"]} */
+/**
+ * Returns the sections of the Settings page that list the conflict copies, and that reset the course.
+ * @type {() => HTMLElement}
+ */
 export function versionsSection() {
-  const { action, aside, fold, guarded, heading, row } = kvorum.parts;
+  const { action, aside, fold, guarded, heading, row } = parts;
   const [list, refusal, status] = [element("div"), element("div"), element("p", { role: "status", tabIndex: -1 })];
 
   /** @param {[string, { key: string, value: unknown }]} entry */

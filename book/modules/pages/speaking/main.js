@@ -1,10 +1,12 @@
 // The speaking page times an answer, plays it back beside the model answer, and saves the points that the learner made.
-"use strict";
 
-window.kvorum.appStarted = (async (kvorum) => {
-  const { element, div, button, prose, study } = kvorum;
-  await kvorum.load("modules/study/parts.js", "modules/pages/speaking/recorder.js");
-  const { aside, clockText, counted, fold, heading, link, ...parts } = kvorum.parts;
+import { call } from "../../core/call.js";
+import { button, div, element, prose } from "../../core/elements.js";
+import { parts } from "../../study/parts.js";
+import { startRecording } from "./recorder.js";
+
+export async function start() {
+  const { aside, clockText, counted, fold, heading, link } = parts;
   const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="speaking"]'));
 
   const COUNT_MAX = 99;
@@ -66,7 +68,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       const record = parts.guarded(refusal, async () => {
         const asked = phase;
         try {
-          const recording = await kvorum.startRecording();
+          const recording = await startRecording();
           if (phase === asked) speak(recording);
           else await recording.stop();
         } catch (error) {
@@ -136,7 +138,7 @@ window.kvorum.appStarted = (async (kvorum) => {
       const save = parts.guarded(refusal, async () => {
         const had = boxes.flatMap((box, at) => (box.checked ? [at + 1] : []));
         repeat.disabled = true;
-        const score = await study("spoken", { id: prompt.id, had, elapsed_ms }).finally(() => {
+        const score = await call("study/spoken", { id: prompt.id, had, elapsed_ms }).finally(() => {
           repeat.disabled = false;
         });
         results.push({ prompt, score });
@@ -168,11 +170,11 @@ window.kvorum.appStarted = (async (kvorum) => {
 
   const render = async () => {
     const wanted = { lesson: parts.wholeNumber("lesson", LESSON_MAX), count: parts.wholeNumber("count", COUNT_MAX) };
-    session ??= await study("prompts", wanted);
+    session ??= await call("study/prompts", wanted);
     const { seconds = 0, prompts = [] } = session ?? {};
     if (position < prompts.length) return [promptCard(prompts[position], seconds, prompts.length)];
     await parts.leaveTask();
-    const path = await study("path");
+    const path = await call("study/path");
     const items = results.map(({ prompt, score }) =>
       element(
         "li",
@@ -194,4 +196,4 @@ window.kvorum.appStarted = (async (kvorum) => {
     parts.focus(root);
   };
   await show();
-})(window.kvorum);
+}

@@ -1,6 +1,7 @@
 // The dialog with the learner's designs and the examples, each as a picture.
-import { element } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
 import { aside, div, iconButton, openDialog, textButton } from "../../whiteboard/controls.js";
 
 /**
@@ -74,7 +75,7 @@ export async function showGallery(board, library, examples, open, fresh) {
   ownSection.hidden = cards.length === 0;
   for (const { picture, text } of cards) {
     if (!dialog.open) return;
-    const view = await callBoard("edit", { text }).catch(() => undefined);
+    const view = await call("board/edit", { text }).catch(() => undefined);
     if (view?.sketch) picture.append(board.thumbnail(view.sketch));
   }
 }

@@ -1,6 +1,11 @@
 // The learner's named designs. Every edit goes to a draft at once, and to the progress log after a pause,
 // because that log only grows. An example or a link becomes a design of its own when it is first changed.
-import { kvorum } from "../../kvorum.js";
+
+import { call } from "../../core/call.js";
+import { progress } from "../../core/progress.js";
+import { queue } from "../../core/turns.js";
+import * as work from "../../core/work/main.js";
+import { drawings } from "../../core/work/main.js";
 
 const SAVE_PAUSE_MS = 20_000;
 
@@ -9,12 +14,11 @@ const SAVE_PAUSE_MS = 20_000;
  * @typedef {{ name: string, text: string, isCopy?: boolean } & Partial<DrawingDraft>} OpenDesign
  */
 
-const savedDesigns = async () => (await kvorum.study("designs")).designs;
+const savedDesigns = async () => (await call("study/designs")).designs;
 
 /** Returns the design that this tab had before a reload, or else the latest one. @returns {Promise<OpenDesign | undefined>} */
 export async function readDraft() {
-  await kvorum.load("modules/core/work/main.js");
-  const drafts = await kvorum.drawings.list();
+  const drafts = await drawings.list();
   const own = drafts.find(({ key }) => key === history.state?.draft);
   // Another tab may have a later version of a saved design.
   const draft = own?.isUnsaved ? own : drafts.findLast((it) => !own || (it.version && it.name === own.name));
@@ -23,8 +27,7 @@ export async function readDraft() {
 
 /** @param {OpenDesign} current @param {{ onUpdate(): void, onError(error: Error): void }} listeners */
 export function createLibrary(current, { onUpdate, onError }) {
-  const { work, drawings } = kvorum;
-  const savesInTurn = kvorum.queue();
+  const savesInTurn = queue();
   let timer = 0;
 
   const show = () => {
@@ -56,8 +59,7 @@ export function createLibrary(current, { onUpdate, onError }) {
   };
   work.onSave(() => {
     refresh();
-    // The static site has a banner for this.
-    if (kvorum.live && work.problem()) onError(new Error(work.problem()));
+    if (work.saveFailure()) onError(new Error(work.saveFailure()));
   });
 
   const save = () =>
@@ -75,13 +77,13 @@ export function createLibrary(current, { onUpdate, onError }) {
   };
   document.addEventListener("visibilitychange", () => {
     if (!document.hidden) return;
-    // A closing tab has time for one request. Safari freezes a page that the user leaves, and its open transaction would
-    // block the next page's answers. A frozen page runs no timers, and its draft is already stored.
-    if (kvorum.live) savesInTurn(() => drawings.save(/** @type {DrawingDraft} */ (current))).catch(onError);
-    else saveAfter(0);
+    progress.beforeClose(
+      () => save().catch(onError),
+      () => savesInTurn(() => drawings.save(/** @type {DrawingDraft} */ (current))).catch(onError),
+    );
   });
-  // That request may have succeeded unseen. Repeating it before the next edit gets its version, which avoids a copy.
-  saveAfter(kvorum.live ? 0 : SAVE_PAUSE_MS);
+  // A closing tab's request may have succeeded unseen. Repeating it before the next edit gets its version, which avoids a copy.
+  saveAfter(progress.canSaveWhileClosing ? 0 : SAVE_PAUSE_MS);
   work.settled();
 
   return {
@@ -105,14 +107,14 @@ export function createLibrary(current, { onUpdate, onError }) {
         // If another tab has saved a later version, that one keeps the old name.
         const own = design.version && (await savedDesigns()).find((it) => it.version === design.version);
         if (own) {
-          const { design: renamed } = await kvorum.study("rename-design", { name: own.name, to: name });
+          const { design: renamed } = await call("study/rename-design", { name: own.name, to: name });
           keep(design, { name: renamed.name, version: renamed.text === own.text ? renamed.version : undefined });
         } else keep(design, { name, version: undefined, isUnsaved: true });
       }).then(save);
     },
     /** @param {string} name */
     async remove(name) {
-      await kvorum.study("delete-design", { name });
+      await call("study/delete-design", { name });
       (await drawings.list()).filter((it) => it.name === name).forEach(drawings.forget);
       // The drawing stays on the board, and is saved again only if it changes.
       if (current.name === name) current.version = undefined;

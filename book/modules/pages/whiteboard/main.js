@@ -1,6 +1,8 @@
 // The whiteboard's own page: the board fills the window, and its designs have names.
-import { element, kvorum, refused } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+
+import { call } from "../../core/call.js";
+import { canShareLinks } from "../../core/capabilities.js";
+import { element, refused } from "../../core/elements.js";
 import { div, icon, textButton } from "../../whiteboard/controls.js";
 import { showGallery } from "./gallery.js";
 import { createLibrary, readDraft } from "./library.js";
@@ -22,11 +24,11 @@ const experiment = {
 
 const showChallenges = () => document.getElementById("system-challenges")?.scrollIntoView();
 
-async function start() {
-  const [{ designs: examples }, draft] = await Promise.all([
-    callBoard("gallery", {}),
+async function openPage() {
+  const [{ designs: examples }, draft, { mountBoard }] = await Promise.all([
+    call("board/gallery", {}),
     readDraft(),
-    kvorum.load("modules/whiteboard/main.js"),
+    import("../../whiteboard/main.js"),
   ]);
   /** @type {Whiteboard | undefined} */
   let board;
@@ -45,7 +47,7 @@ async function start() {
       const { text, experiment: shared } = linkedDesign();
       if (text === undefined) return undefined;
       if (!experiment.get()) experiment.set(shared);
-      const { title } = await callBoard("edit", { text });
+      const { title } = await call("board/edit", { text });
       return { name: title?.slice(0, NAME_CHARACTERS_MAX).trim() || LINKED_NAME, text };
     } catch (error) {
       fail(error);
@@ -99,7 +101,7 @@ async function start() {
     try {
       await navigator.clipboard.writeText(link);
       board?.notify(
-        kvorum.live ? "Link copied. It works only on this computer, so send others the file." : "Link copied",
+        canShareLinks ? "Link copied" : "Link copied. It works only on this computer, so send others the file.",
       );
     } catch {
       prompt("Copy this link:", link);
@@ -131,7 +133,7 @@ async function start() {
   const challenges = textButton("Challenges", showChallenges, "wb-challenges-button");
   const frame = div("wb-page");
   place.replaceChildren(alert, frame);
-  board = await kvorum.whiteboard({
+  board = await mountBoard({
     parent: frame,
     text: library.current().text,
     isExample: library.current() === example,
@@ -167,4 +169,4 @@ async function start() {
 
 document.body.classList.add("has-workspace");
 place.replaceChildren(element("p", { role: "status" }, "Loading the whiteboard…"));
-kvorum.appStarted = start().catch((error) => place.replaceChildren(refused(error.message)));
+export const start = () => openPage().catch((error) => place.replaceChildren(refused(error.message)));

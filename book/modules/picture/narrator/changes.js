@@ -1,4 +1,5 @@
 // The narrator's sentences for the difference between two states of a replica, or of a storage engine.
+import { inWords } from "../../core/elements.js";
 import { words } from "./words.js";
 
 const { counted } = words;
@@ -53,7 +54,7 @@ const replica = (frame, was, is, dropped, mode) => {
   const tell = (clauses, headline) => {
     const [first, ...rest] = clauses.flatMap((it) => it || []);
     const main = first ? `n${frame.node} ${first}` : "";
-    const more = rest.length > 0 ? `. It ${window.kvorum.inWords(rest)}` : "";
+    const more = rest.length > 0 ? `. It ${inWords(rest)}` : "";
     return { text: main + more, headline, summary: headline ? main : "" };
   };
   if (!is) return tell([`no longer has a replica of ${frame.partition}`], "replica removed");
@@ -102,7 +103,7 @@ const refusal = (voter, candidate) => {
 const maintenance = ({ was, is, added, removed }) => {
   const moved = is.tables.filter((it) => was.tables.some(({ id, level }) => id === it.id && level !== it.level));
   const named = (/** @type {StoredTable[]} */ tables) =>
-    window.kvorum.inWords([...new Set(tables.map(({ level }) => `L${level}`))].sort());
+    inWords([...new Set(tables.map(({ level }) => `L${level}`))].sort());
   const flushes = is.flushes - was.flushes;
   const merged = added.filter(({ level }) => level > 0 || flushes === 0);
   const [main, ...later] = [

@@ -1,6 +1,7 @@
 // The one place that turns events into captions, for labs, the player, counterexamples and a learner's own store.
 // `describe` gives every detail of a frame, and `summarizer` gives only what a first-time reader needs. Typed data decides
 // what is said, and recorded text is only quoted. Sentences have no final period.
+import { leaderOf } from "../leader.js";
 import { changes } from "./changes.js";
 import { cluster, gateway, service } from "./events.js";
 import { words } from "./words.js";
@@ -232,7 +233,7 @@ const situation = (film) => {
   const { nodes, keys, leaders } = film.scene;
   if (film.services) return "The services (blue) keep their data in a Raft cluster (green)";
   const moment = film.momentAt(film.length);
-  const leader = window.kvorum.replicas.leaderOf(moment.view);
+  const leader = leaderOf(moment.view);
   const key = keys.find((it) => !words.isGenerated(it));
   let layout = nodes.length === 1 ? "One node stores all the data" : `The cluster has ${nodes.length} nodes`;
   if (leader) layout = `n${leader} is the ${leaders?.mode === "raft" ? "leader" : "primary"}`;

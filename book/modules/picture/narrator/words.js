@@ -1,4 +1,5 @@
 // Puts times, versions, roles and results into words, for the narrator and for the labels of pictures.
+import { inWords } from "../../core/elements.js";
 
 /** @type {[string, number][]} */
 const UNITS = [
@@ -6,7 +7,7 @@ const UNITS = [
   ["min", 6e10],
   ["s", 1e9],
 ];
-/** @type {Kvorum["words"]["time"]} */
+/** @type {(ns: number) => string} */
 const time = (ns) => {
   const [unit, size] = UNITS.find(([, size]) => ns >= 2 * size) ?? ["ms", 1e6];
   if (size > 1e9) {
@@ -45,9 +46,12 @@ const duration = (ns) => {
 /** @param {number[]} ids */
 const nodes = (ids, countMax = LISTED_NODES_MAX) => {
   const names = [...new Set(ids)].sort((a, b) => a - b).map((node) => `n${node}`);
-  return names.length > countMax ? `${names.length} nodes` : window.kvorum.inWords(names);
+  return names.length > countMax ? `${names.length} nodes` : inWords(names);
 };
-/** @type {Kvorum["words"]["errorOf"]} */
+/**
+ * Returns the error code of a response or of a line's result.
+ * @type {(outcome: RunEvent | Step["result"]) => string | undefined}
+ */
 const errorOf = (outcome) => (outcome?.kind === "Rejected" ? outcome.code : undefined);
 /** @param {StoredRecord} record */
 const record = ({ action, key, value }) => [action, key, value].filter(Boolean).join(" ");
@@ -57,7 +61,7 @@ const value = ({ value, deadline }, at) => {
   if (value === null) return "tombstone";
   return deadline !== null && deadline <= at ? `${value} (expired)` : value;
 };
-/** @type {Kvorum["words"]["values"]} */
+/** @type {(held: Version[] | undefined, at: number) => string} */
 const values = (versions, at) => versions?.map((it) => value(it, at)).join(", ") || "nothing";
 
 /** @param {Version} version @param {number} at */
@@ -65,7 +69,7 @@ const version = (version, at) => {
   const left = (version.deadline ?? 0) - at;
   return `${value(version, at)}, version ${version.name}${left > 0 ? `, expires in ${time(left)}` : ""}`;
 };
-/** @type {Kvorum["words"]["versions"]} */
+/** @type {(held: Version[] | undefined, at: number) => string} */
 const versions = (held, at) => held?.map((it) => version(it, at)).join("; ") || "nothing";
 
 /** @param {Frame} sight */
@@ -74,13 +78,16 @@ const beliefs = ({ hints, doubts }) => [
   ...doubts.map(([node, how]) => (how === "dead" ? `has marked n${node} as down` : `suspects n${node}`)),
 ];
 
-/** @type {Kvorum["words"]["term"]} */
+/** @type {(of: { term: number }, mode: string | undefined) => string} */
 const term = ({ term }, mode) => `${mode === "raft" ? "term" : "epoch"} ${term}`;
 
-/** @type {Kvorum["words"]["isStale"]} */
+/** @type {(replica: { role: string; term: number } | undefined, view?: PartitionView) => boolean} */
 const isStale = (replica, view) => replica?.role === "leader" && !!view && replica.term < view.leaderTerm;
 
-/** With a view, a leader that has been replaced is called stale. @type {Kvorum["words"]["role"]} */
+/**
+ * With a view, a leader that has been replaced is called stale.
+ * @type {(of: { role: string; term: number }, mode: string | undefined, view?: PartitionView) => string}
+ */
 const role = ({ role, term }, mode, view) => {
   const name = (mode === "primary" && { leader: "primary", follower: "replica" }[role]) || role;
   return isStale({ role, term }, view) ? `stale ${name}` : name;
@@ -116,7 +123,6 @@ const key = ({ name, table }) => (table ? `${name} (${table})` : name);
 /** The keys that `load` generates mean nothing to the reader. @param {Key} [key] */
 const isGenerated = (key) => /^key-\d+$/.test(key?.name ?? "");
 
-/** @type {Kvorum["words"]} */
 export const words = {
   isGenerated,
   time,

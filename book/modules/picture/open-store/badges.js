@@ -1,5 +1,5 @@
 // Finds in a recording what a step of a requirement's run should mark. The judge adds the badges that only it can know.
-import { kvorum } from "../../kvorum.js";
+import { words } from "../narrator/words.js";
 import { CLIENT } from "./recording.js";
 
 /** @param {string} place @param {string} text @returns {StepBadge} */
@@ -35,7 +35,7 @@ function reachBadges({ film }, { nodes, moment }, { trips, request }) {
     ({ node, state }) => state !== "down" && sides.every((it) => it.includes(node) === it.includes(trips[0].to)),
   );
   const tone = request.result?.kind === "Rejected" ? "bad" : "neutral";
-  const text = `reaches ${length} of ${kvorum.words.counted(replicas.length, "replica")}`;
+  const text = `reaches ${length} of ${words.counted(replicas.length, "replica")}`;
   return length < replicas.length ? [badge("client", text, tone), badge("quorums", "")] : [];
 }
 
@@ -55,7 +55,7 @@ export function waitBadges(recording, { trips, place }) {
       ];
     if (own.length === 0) return badge(`n${node}`, "replies at once", "good");
     if (own[0].label === "forward") return badge(`n${node}`, "extra hop", "warning");
-    return badge(`n${node}`, `waits for ${kvorum.words.nodes(own.map((it) => it.to))}`, "warning");
+    return badge(`n${node}`, `waits for ${words.nodes(own.map((it) => it.to))}`, "warning");
   });
   return [...waits, ...avoided.map(([node]) => badge(`n${node}`, "known to be down", "good"))];
 }
@@ -71,7 +71,7 @@ export function storageBadges({ film }, { node = 0, place }, start) {
   const states = film.stores.get(node)?.filter((it) => it.place <= place) ?? [];
   const [before, now] = [states.findLast((it) => it.place <= start), states.at(-1)];
   if (!now || now === before || now.status !== "up") return [];
-  const { counted } = kvorum.words;
+  const { counted } = words;
   const flushes = now.flushes - (before?.flushes ?? 0);
   // Each flush adds one file, so compaction has removed the rest.
   const merged = (before?.tables.length ?? 0) + flushes - now.tables.length;

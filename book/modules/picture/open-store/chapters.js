@@ -1,5 +1,5 @@
 // Turns the run of a requirement into a few steps. The judge writes their captions, and the recording has their messages.
-import { kvorum } from "../../kvorum.js";
+import { words } from "../narrator/words.js";
 import { momentaryBadges, storageBadges, waitBadges } from "./badges.js";
 import { CLIENT, describeSkew, recordingAt } from "./recording.js";
 import { messageLabel, TRANSFERS } from "./story.js";
@@ -84,7 +84,7 @@ function movesOf({ layout, earlier = layout }) {
     if (from !== to) moves.set(`${from} ${to}`, { from, to, count: 1 + (moves.get(`${from} ${to}`)?.count ?? 0) });
   }
   const largest = [...moves.values()].sort((a, b) => b.count - a.count).slice(0, TRIPS_MAX);
-  return largest.map(({ from, to, count }) => ({ from, to, label: kvorum.words.counted(count, "key"), tone: "reply" }));
+  return largest.map(({ from, to, count }) => ({ from, to, label: words.counted(count, "key"), tone: "reply" }));
 }
 
 /**

@@ -1,6 +1,5 @@
 // Checks the store after each edit: the selected requirement first, then the others and the figures, and then each one in full.
-import { kvorum } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+import { call } from "../../core/call.js";
 import { dollars } from "../../whiteboard/format.js";
 
 /** @typedef {RequirementResult & { isFinal: boolean, isRefuted: boolean }} CheckedRequirement */
@@ -14,11 +13,11 @@ export function createChecks(store, { selected, onUpdate, onError }) {
 
   /** @param {string} text @param {string[]} ids @param {StoreFindings} found @param {AbortSignal} signal */
   const work = async (text, ids, found, signal) => {
-    // Aborting a call ends its worker, and starting another takes longer than a quick check does.
-    const patient = kvorum.live ? signal : new AbortController().signal;
-    /** @param {string} name @param {boolean} provisional @param {AbortSignal} [lane] */
-    const check = async (name, provisional, lane) => {
-      const result = await callBoard("check-requirement", { text, store, name, provisional }, lane);
+    /** @param {string} name @param {boolean} provisional @param {AbortSignal} [stop] */
+    const check = async (name, provisional, stop) => {
+      const result = await call("board/check-requirement", { text, store, name, provisional }, stop, {
+        isQuick: provisional,
+      });
       signal.throwIfAborted();
       const isRefuted = found.results.get(name)?.status === "held" && result.status === "fell";
       found.results.set(name, { ...result, isFinal: !provisional || result.status === "fell", isRefuted });
@@ -29,12 +28,12 @@ export function createChecks(store, { selected, onUpdate, onError }) {
     const waiting = [...ids];
     // The editor's worker is free, whereas the other one may still be busy with the previous design.
     await check(takeNext(waiting), true);
-    while (waiting.length > 0) await check(takeNext(waiting), true, patient);
-    const { figures } = await callBoard("store-figures", { text, store }, patient);
+    while (waiting.length > 0) await check(takeNext(waiting), true, signal);
+    const { figures } = await call("board/store-figures", { text, store }, signal, { isQuick: true });
     signal.throwIfAborted();
     found.figures = figures;
     onUpdate();
-    const { load } = await callBoard("load", { text }, signal);
+    const { load } = await call("board/load", { text }, signal);
     const usd = load.cost.total_usd;
     found.figures = [...figures, { id: "cost", title: "Cost per month", value: usd, unit: "USD", text: dollars(usd) }];
     onUpdate();

@@ -1,5 +1,5 @@
 // Draws the client: the request of this step with its result, and the writes so far.
-import { drawn } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { center } from "../../whiteboard/geometry.js";
 import { BOLD_FONT, widthOf } from "../../whiteboard/text.js";
 import { drawGauge } from "./draw-gauge.js";

@@ -1,9 +1,10 @@
 // Draws the client, the nodes in their zones, the broken links, and the parts that act outside a node.
-import { drawn, kvorum } from "../../kvorum.js";
-import { POSITIONS } from "../ring.js";
+import { drawn } from "../../core/elements.js";
 import { percent } from "../../whiteboard/format.js";
 import { around, center, pathData, pointOn } from "../../whiteboard/geometry.js";
 import { pill, widthOf, wrap } from "../../whiteboard/text.js";
+import { words } from "../narrator/words.js";
+import { POSITIONS } from "../ring.js";
 import { drawClient, drawClientBadge, drawRoute } from "./draw-client.js";
 import { drawPartitions, slotsOf } from "./draw-partitions.js";
 import { drawRing, rangesOf } from "./draw-ring.js";
@@ -58,7 +59,7 @@ function describeSeat(drawing, look) {
     : hintCount > 0 && `${hintCount === 1 ? "1 hint" : "hints"} for ${hints.map((it) => nameOf(it[0])).join(", ")}`;
   // The captions of these runs are about all possible keys, which the few stored ones would contradict.
   const showsCount = keyCount !== undefined && !step.hidesCounts && !["scale", "join"].includes(step.requirement ?? "");
-  const count = showsCount ? kvorum.words.counted(keyCount, "key") : "";
+  const count = showsCount ? words.counted(keyCount, "key") : "";
   const amount = isMeasured
     ? `of the ${plan.kind === "ring" ? "ring" : "keys"}`
     : share > 0
@@ -318,7 +319,7 @@ function drawNarrowParts(drawing) {
     ? drawChips(drawing, outer, corner, 0, plan.height - corner.y + 3)
     : drawChips(drawing, outer, corner, plan.width - 8, spareHeight);
   if (chips.length < outer.length) {
-    const title = kvorum.words.counted(parts.filter((it) => it.is_present).length, "part");
+    const title = words.counted(parts.filter((it) => it.is_present).length, "part");
     const rest = { name: ALL_PARTS, title: `${title}…`, message: null, purpose: "List the store's parts", idle: null };
     const x = isInCorner ? corner.x : plan.kind === "slots" ? plan.middle.x - 40 : plan.width - 92;
     chips.push(...drawChips(drawing, [rest], { x, y: isInCorner ? 4 : plan.height - CHIP_PITCH_PIXELS + 2 }).chips);

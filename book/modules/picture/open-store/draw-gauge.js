@@ -1,5 +1,5 @@
 // Draws a step's measurement as a bar, with a tick at its limit.
-import { drawn } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { wrap } from "../../whiteboard/text.js";
 import { fitted } from "./fitted.js";
 import { label } from "./marks.js";

@@ -1,6 +1,7 @@
 // Draws the inside of one node along the path of a write: the log, the memtable, the SSTables and expiration.
-import { drawn, kvorum } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { widthOf } from "../../whiteboard/text.js";
+import { words } from "../narrator/words.js";
 import { holdingOf } from "./draw-cluster.js";
 import { drawGauge } from "./draw-gauge.js";
 import { badgeAt, drawBadge, drawChips, label, tintOf } from "./marks.js";
@@ -38,14 +39,14 @@ function logSection({ sight, recording }, { storage, node, hasLostMemory, skipsF
         recording.settings.mode !== "raft" ? "" : index > replica.commit ? "pending" : "committed",
       ])
     : writes.map((it) => [
-        kvorum.words.record(it.key === recording.keyName ? it : { ...it, value: "" }),
+        words.record(it.key === recording.keyName ? it : { ...it, value: "" }),
         it.isLost ? "lost" : it.sequence > synced ? "no fsync yet" : "fsynced",
       ]);
   const shown = rows.slice(-RECORDS_MAX);
   // Only a flush shortens the log. The count stops at the last write, so that a restart's own records don't raise it.
   const count = ((!replica && writes.at(-1)?.sequence) || sequence) - flushed;
   if (recording.settings.sstables === "off" && count >= LONG_LOG_RECORDS)
-    shown.splice(0, shown.length - 1, [`${kvorum.words.counted(count, "record")} so far`, ""]);
+    shown.splice(0, shown.length - 1, [`${words.counted(count, "record")} so far`, ""]);
   // The recording doesn't say which of a partition's entries a crash has lost.
   if (replica && hasLostMemory) shown.splice(0, shown.length, ["Its unsynced records are at risk", ""]);
   const shapes = shown.flatMap(([text, note], row) => [
@@ -62,7 +63,7 @@ function logSection({ sight, recording }, { storage, node, hasLostMemory, skipsF
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
 function memorySection({ recording: { settings }, sight }, { storage, state, memoryBytes, isFull }, width) {
-  const { size } = kvorum.words;
+  const { size } = words;
   const flushes = settings.sstables !== "off";
   const bytes = state === "down" ? 0 : ((flushes ? storage?.memtable_bytes : memoryBytes) ?? 0);
   const limit = flushes ? storage?.memtable_bytes_max : sight.layout.memory_limit;
@@ -85,7 +86,7 @@ function memorySection({ recording: { settings }, sight }, { storage, state, mem
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
 function tableSection(drawing, { storage }, width) {
-  const [{ counted, size }, { settings }] = [kvorum.words, drawing.recording];
+  const [{ counted, size }, { settings }] = [words, drawing.recording];
   const tables = storage?.tables ?? [];
   const searched = sectionBadge(drawing, "sstables")?.count ?? undefined;
   const bytesOf = (/** @type {StoredTable[]} */ some) => some.reduce((sum, it) => sum + it.bytes, 0);
@@ -124,7 +125,7 @@ function tableSection(drawing, { storage }, width) {
 
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
 function expirySection({ recording: { keyName }, sight, step }, { deadline }, width) {
-  const { counted, time } = kvorum.words;
+  const { counted, time } = words;
   const left = (deadline ?? 0) - sight.moment.at;
   // A requirement's run scales the time down.
   const when = step.isChapter

@@ -1,7 +1,8 @@
 // Draws how a store with leaders divides its keys: the router, the partition map and the Raft groups, or else the hash slots.
-import { drawn, kvorum } from "../../kvorum.js";
-import { POSITIONS } from "../ring.js";
+import { drawn } from "../../core/elements.js";
 import { center, pathData } from "../../whiteboard/geometry.js";
+import { words } from "../narrator/words.js";
+import { POSITIONS } from "../ring.js";
 import { fitted } from "./fitted.js";
 import { curveOf } from "./floor-plan.js";
 import { NODE_HEAD_PIXELS } from "./leader-plan.js";
@@ -113,7 +114,7 @@ function drawGroups({ plan, sight }, partitions) {
   const count =
     shown.length < partitions.length
       ? `${shown.length} of ${partitions.length} Raft groups`
-      : kvorum.words.counted(shown.length, "Raft group");
+      : words.counted(shown.length, "Raft group");
   const { x, y, height } = plan.zones[0].area;
   return [...rows, label(`${count}. Filled replicas lead.`, x + 4, y + height + 17, "os-note is-start")];
 }

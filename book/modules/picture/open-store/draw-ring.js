@@ -1,5 +1,6 @@
 // Draws how a store without leaders divides its keys: the ring's ranges, the remainders of hash mod N, or only sample keys.
-import { drawn, kvorum } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
+import { words } from "../narrator/words.js";
 import { drawRanges, POSITIONS, point } from "../ring.js";
 import { fitted } from "./fitted.js";
 import { label, tintOf } from "./marks.js";
@@ -31,7 +32,7 @@ function describe(drawing, moved) {
   const { recording, nameOf } = drawing;
   const { layout, earlier, home } = drawing.sight;
   const { tokens, sample } = layout;
-  const ranges = hasForeignRanges(drawing) ? "Hash ring" : kvorum.words.counted(tokens.length, "range");
+  const ranges = hasForeignRanges(drawing) ? "Hash ring" : words.counted(tokens.length, "range");
   if (earlier) return [`${moved} of ${sample.length}`, "sample keys", "moved"];
   if (tokens.length > 0 && home) return [ranges, `${recording.keyName} goes to`, home.owners.map(nameOf).join(", ")];
   if (tokens.length > 0) return hasForeignRanges(drawing) ? [ranges] : [ranges, "colored", "by node"];

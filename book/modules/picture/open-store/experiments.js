@@ -1,8 +1,11 @@
 // The user's own requests and faults, as a list of moves. Rust turns the list into a script and explains each move, and the
 // script runs again from its start. So the list can be undone, kept, and replayed on an edited store.
-import { element, kvorum } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
+import { queue } from "../../core/turns.js";
 import { aside, div, openDialog, textButton, whenChanged } from "../../whiteboard/controls.js";
+import { words } from "../narrator/words.js";
 import { record } from "./calls.js";
 import { summarizeLines } from "./chapters.js";
 import { CLIENT, readRecording, withoutHintsOn } from "./recording.js";
@@ -19,7 +22,7 @@ const VALUES = ["eggs", "tea", "rice", "jam", "soup"];
  * @param {OpenStoreOptions & { play(recording: StoreRecording, steps: StoreStep[]): void, fail(error: Error): void, invitation: string }} host
  */
 export function createExperiments(root, picture, { id, experiment: kept, play, fail, invitation }) {
-  const inTurn = kvorum.queue();
+  const inTurn = queue();
   /** The store that the moves run on. @type {{ store: StoreDescription, text: string, end?: StoreSight } | undefined} */
   let session;
   const saved = kept?.get();
@@ -34,7 +37,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
     const clauses = values.map((value) => {
       const holders = nodes.filter((it) => it.value === value).map((it) => it.node);
       const held = value === "tombstone" ? `a tombstone for ${keyName}` : `${keyName} = ${value}`;
-      return `${kvorum.words.nodes(holders)} ${holders.length > 1 ? "have" : "has"} ${held}.`;
+      return `${words.nodes(holders)} ${holders.length > 1 ? "have" : "has"} ${held}.`;
     });
     return clauses.join(" ") || `No running node has ${keyName}.`;
   };
@@ -47,7 +50,9 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       const [wanted, { store, text }] = [change(moves), own];
       const earlier_text = played.text === text ? undefined : played.text;
       const reply =
-        wanted.length > 0 ? await callBoard("experiment", { text, store: id, moves: wanted, earlier_text }) : undefined;
+        wanted.length > 0
+          ? await call("board/experiment", { text, store: id, moves: wanted, earlier_text })
+          : undefined;
       const { script, moves: results } = reply?.run ?? { script: store.script, moves: [] };
       const [last, isAdded] = [results.at(-1), wanted.length > moves.length];
       if (isAdded && last?.is_impossible) throw new Error(last.caption);
@@ -75,7 +80,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
         return play(recording, [...steps, stepOf(last)]);
       }
       const changed = results[reply?.changed ?? -1];
-      const history = `Your ${kvorum.words.counted(moves.length, "move")} ran again.`;
+      const history = `Your ${words.counted(moves.length, "move")} ran again.`;
       const caption = last ? `${history} ${reply?.difference || where}` : `${where} ${invitation}`;
       play(recording, [...(changed ? [stepOf(changed)] : []), { place: length, caption, trips: [] }]);
     }).catch((error) => {

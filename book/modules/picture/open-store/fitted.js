@@ -1,5 +1,5 @@
 // Draws text in the narrow places of the store's picture.
-import { drawn } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { widthOf, wrap } from "../../whiteboard/text.js";
 
 /** Text that is condensed further than this is hard to read. */

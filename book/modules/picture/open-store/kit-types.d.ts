@@ -1,4 +1,4 @@
-// What `modules/store-kit/main.js` provides.
+// The types of an open store without the whiteboard.
 
 /** The looks of some parts, by their names. */
 type PartMarks = Record<string, "good" | "warning" | "bad" | "active">;
@@ -41,24 +41,4 @@ interface MountedStore {
   rest(): void;
   highlight(names: string[]): void;
   destroy(): void;
-}
-
-interface StoreKit {
-  callBoard: PartEditCall;
-  /** The picture fills the parent's height. */
-  mountStore(
-    options: StoreSource & PartEditorOptions & { parent: HTMLElement; onChange?(text: string): void },
-  ): Promise<MountedStore>;
-  /** Returns the whole picture. A narrow one has the inside of a node below the cluster. By default, its width decides. */
-  stillStore(options: StoreSource & { marks?: PartMarks; isNarrow?: boolean }): Promise<HTMLElement>;
-  createTrace<Id>(options: { prompt: string; steps: { id: Id; text: string }[]; onChange?(ids: Id[]): void }): {
-    box: HTMLElement;
-    chosen(): Id[];
-    /** Shows the right steps, and how the answer differs. */
-    reveal(right: { id: Id; text: string }[]): void;
-  };
-}
-
-interface Kvorum {
-  storeKit: StoreKit;
 }

@@ -1,6 +1,7 @@
 // An open store for pages that have no whiteboard and do their own judging, such as the challenges and the drill.
-import { element } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
 import { div, loadStyles, prefersStill, textButton } from "../../whiteboard/controls.js";
 import { createDesign } from "../../whiteboard/design.js";
 import { sentence } from "../../whiteboard/format.js";
@@ -18,7 +19,7 @@ const [DEFAULT_NAME, OTHER_NAME] = ["Your store", "Without the fix"];
 
 /** Describes a store, and records it with one key and no faults. @param {string} text @param {string} id */
 async function recordAtRest(text, id) {
-  const store = await callBoard("describe-store", { text, store: id });
+  const store = await call("board/describe-store", { text, store: id });
   const recording = readRecording(store.script, await record(store.script, true), store.key);
   return {
     store,
@@ -51,7 +52,10 @@ function recallEvent({ recording, steps, labels }, result, requirement) {
   if (caption.length <= RECAP_CHARACTERS_MAX) end.caption = caption;
 }
 
-/** @type {StoreKit["stillStore"]} */
+/**
+ * Returns the whole picture. A narrow one has the inside of a node below the cluster. By default, its width decides.
+ * @type {(options: StoreSource & { marks?: PartMarks; isNarrow?: boolean }) => Promise<HTMLElement>}
+ */
 export async function stillStore({ text, store: id, name = DEFAULT_NAME, marks = {}, isNarrow }) {
   const [{ store, recording, step }] = await Promise.all([recordAtRest(text, id), loadStyles()]);
   const picture = createStorePicture(name, { isStill: true, isNarrow });
@@ -60,11 +64,15 @@ export async function stillStore({ text, store: id, name = DEFAULT_NAME, marks =
   return div("whiteboard os-inline", picture.box);
 }
 
-/** @type {StoreKit["mountStore"]} */
+/**
+ * The picture fills the parent's height.
+ * @type {(options: StoreSource & PartEditorOptions & { parent: HTMLElement; onChange?(text: string): void }) =>
+ * Promise<MountedStore>}
+ */
 export async function mountStore(options) {
   const { parent, store: id, name = DEFAULT_NAME } = options;
   let [view, resting] = await Promise.all([
-    callBoard("edit", { text: options.text }),
+    call("board/edit", { text: options.text }),
     recordAtRest(options.text, id),
     loadStyles(),
   ]);
@@ -171,7 +179,7 @@ export async function mountStore(options) {
       if (!result.script) return rest();
       const turn = ++turns;
       const run = await recordRequirement(result, requirement).catch(fail);
-      const other = text && (await callBoard("describe-store", { text, store: id }).catch(fail));
+      const other = text && (await call("board/describe-store", { text, store: id }).catch(fail));
       if (!run || turn !== turns) return;
       if (prefersStill()) recallEvent(run, result, requirement.id);
       const last = result.steps.at(-1);

@@ -1,5 +1,5 @@
 // The small things that the whole picture uses: text, colors, and the buttons that stand for parts.
-import { drawn } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { BOLD_FONT, pill, pillSize, widthOf, wrap } from "../../whiteboard/text.js";
 import { movable } from "./placement.js";
 

@@ -1,6 +1,8 @@
 // Adds, removes and explains parts: the field for a part's name, the tray, and the card of one part.
-import { element, kvorum } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+import { call } from "../../core/call.js";
+import { canLinkToPages } from "../../core/capabilities.js";
+import { element } from "../../core/elements.js";
+import { queue } from "../../core/turns.js";
 import { aside, div, iconButton, openDialog, textButton } from "../../whiteboard/controls.js";
 import { createRow } from "../../whiteboard/fields.js";
 import { sentence } from "../../whiteboard/format.js";
@@ -14,7 +16,7 @@ const WORDING_CHARACTERS_MAX = 200;
  */
 export function createPartEditor(options, root, described) {
   const { design, id, hasTray } = options;
-  const inTurn = kvorum.queue();
+  const inTurn = queue();
   const reply = element("div", { className: "os-reply", role: "status" });
   const partNamed = (/** @type {string} */ name) => described()?.parts.find((it) => it.name === name);
   /** What the open dialog does when the store changes. @type {(() => void)[]} */
@@ -34,8 +36,8 @@ export function createPartEditor(options, root, described) {
     text.after(textButton("Read all", showAll, "is-link"));
   };
 
-  /** Returns whether the store changed. @param {Parameters<PartEditCall>[0]} call @param {string} name @param {string} [value] */
-  const edit = (call, name, value, output = reply) =>
+  /** Returns whether the store changed. @param {Parameters<PartEditCall>[0]} action @param {string} name @param {string} [value] */
+  const edit = (action, name, value, output = reply) =>
     inTurn(async () => {
       try {
         const { text } = await design.state();
@@ -46,7 +48,7 @@ export function createPartEditor(options, root, described) {
           text: edited = text,
           message,
           suggestions,
-        } = await (options.edit ?? callBoard)(call, request);
+        } = await (options.edit?.(action, request) ?? call(`board/${action}`, request));
         const isChanged = edits.length > 0 || edited !== text;
         /** @param {string} part */
         const offer = (part) => textButton(partNamed(part)?.title ?? part, () => add(part), "is-chip", "plus");
@@ -116,10 +118,9 @@ export function createPartEditor(options, root, described) {
       idle ? element("p", { className: "os-idle" }, sentence(idle)) : "",
       rows.length > 0 ? element("fieldset", { disabled: !isEditable }, ...rows.map((it) => it.row), help) : "",
       problem,
-      // A notebook's frame has no address, so it can't link to another page.
       div(
         "os-card-tools",
-        ...(location.protocol === "about:" ? [] : links),
+        ...(canLinkToPages ? links : []),
         isEditable && part.is_present ? textButton("Remove", remove, "is-outlined", "delete") : "",
       ),
     );

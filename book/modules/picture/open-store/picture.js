@@ -1,10 +1,11 @@
 // The picture of one step, as a single SVG. A narrow picture shows either the cluster or the inside of a node.
-import { drawn, kvorum } from "../../kvorum.js";
+import { drawn } from "../../core/elements.js";
 import { closestData, div } from "../../whiteboard/controls.js";
 import { svgDocument } from "../../whiteboard/export.js";
 import { pointOn } from "../../whiteboard/geometry.js";
 import { drawMessage } from "../../whiteboard/playback.js";
 import { pillSize } from "../../whiteboard/text.js";
+import { words } from "../narrator/words.js";
 import { drawCluster } from "./draw-cluster.js";
 import { drawNode } from "./draw-node.js";
 import { curveOf, planPicture } from "./floor-plan.js";
@@ -132,7 +133,7 @@ export function createStorePicture(name, options) {
     const shapes = [
       drawn("rect", { class: "os-frame", x: left, y: 1, width: width - left - 2, height: height - 2, rx: 16 }),
       label(shown?.store?.heading ?? name, left + 16, 27, "os-title is-start", 120),
-      label(describeScale() ?? kvorum.words.counted(sight.nodes.length, "node"), left + 16, 45, "os-note is-start"),
+      label(describeScale() ?? words.counted(sight.nodes.length, "node"), left + 16, 45, "os-note is-start"),
       seat.facing.x < 0 ? drawn("path", { class: "os-lens", d: lens }) : "",
       ...cluster.shapes,
       node.shape,

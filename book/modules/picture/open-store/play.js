@@ -1,6 +1,7 @@
 // Plays a recorded run on a store's picture.
-import { kvorum } from "../../kvorum.js";
+
 import { createPlayback } from "../../whiteboard/playback.js";
+import { words } from "../narrator/words.js";
 import { record } from "./calls.js";
 import { chaptersOf } from "./chapters.js";
 import { readRecording } from "./recording.js";
@@ -42,7 +43,7 @@ export function playOnPicture(picture, store, run, onClose) {
       move: picture.show(recording, step, store),
       caption: named(isAllowedFailure ? `${caption} This check doesn't require every attempt to succeed.` : caption),
       // A chapter's time is scaled down, so its caption says how much passes.
-      time: step.isChapter ? "" : kvorum.words.time(recording.film.momentAt(step.place).at),
+      time: step.isChapter ? "" : words.time(recording.film.momentAt(step.place).at),
       href: recording.linkTo(step.place),
     };
   });

@@ -1,5 +1,7 @@
 // Reads a recorded run: where the keys are, and what each node holds, at any place of its film.
-import { kvorum } from "../../kvorum.js";
+import { words } from "../narrator/words.js";
+import { createFilm } from "../player/film.js";
+import { replicas } from "../player/replicas.js";
 import { placeAfter } from "../replay.js";
 
 export const CLIENT = 0;
@@ -40,7 +42,7 @@ function hasConcurrentVersion(held, { past, sights }, key, current) {
 }
 
 /** @param {{ is_ahead: boolean, by: number }} skew */
-export const describeSkew = ({ is_ahead, by }) => `clock ${is_ahead ? "+" : "−"}${kvorum.words.time(by)}`;
+export const describeSkew = ({ is_ahead, by }) => `clock ${is_ahead ? "+" : "−"}${words.time(by)}`;
 
 /** @param {Fault} fault */
 function describeFault({ kind, event }) {
@@ -62,13 +64,12 @@ function chooseKey({ frames }, steps, isWorkload) {
  * @param {string} script @param {Ran} ran @param {string} [keyName] @param {Scene} [wanted]
  */
 export function readRecording(script, ran, keyName, wanted) {
-  const { words, replicas } = kvorum;
   const failed = ran.steps.find((step) => !step.ok);
   const scene =
     wanted ?? ran.scenes.find((it) => it.frames.some((frame) => failed && frame.line === failed.line)) ?? ran.scenes[0];
   const named = scene.keys.findIndex((it) => it.name === keyName);
   const key = named < 0 ? chooseKey(scene, ran.steps, !!keyName) : named;
-  const film = kvorum.film(scene, ran.steps, false, scene.keys[key] ? { key } : {});
+  const film = createFilm(scene, ran.steps, false, scene.keys[key] ? { key } : {});
   const lines = scene.frames.filter((it) => it.kind === "line").map((it) => it.line);
   const firstLine = ran.steps.findLast((it) => it.layout && it.line < lines[0])?.line ?? lines[0];
   const layouts = ran.steps.flatMap(({ line, layout }) =>

@@ -1,5 +1,5 @@
 // The list of the store's requirements, with their results.
-import { element } from "../../kvorum.js";
+import { element } from "../../core/elements.js";
 import { STATUS_WORDS } from "../../whiteboard/checklist.js";
 import { aside, div, icon, whenChanged } from "../../whiteboard/controls.js";
 import { STATUSES } from "../../whiteboard/runs.js";

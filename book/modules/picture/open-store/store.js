@@ -3,8 +3,9 @@
 //   parts --> design (the file's text) --> checks --> requirements, figures
 //                                             |
 //                        experiments --> a script --> recording --> steps --> playback --> picture
-import { element } from "../../kvorum.js";
-import { callBoard } from "../../whiteboard/calls.js";
+
+import { call } from "../../core/call.js";
+import { element } from "../../core/elements.js";
 import { div, textButton } from "../../whiteboard/controls.js";
 import { sentence } from "../../whiteboard/format.js";
 import { isTextField } from "../../whiteboard/keys.js";
@@ -117,7 +118,7 @@ export function createOpenStore(options) {
     checks.stop();
     try {
       // A recorded run can play without the names of the parts.
-      const described = await callBoard("describe-store", { text, store: id }).catch((error) =>
+      const described = await call("board/describe-store", { text, store: id }).catch((error) =>
         replay ? undefined : Promise.reject(error),
       );
       if (text !== wanted.text) return;

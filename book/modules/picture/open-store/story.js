@@ -1,6 +1,9 @@
 // Turns a recorded run of one store into steps with captions and messages. What happens, and in which order, comes only
 // from the recording.
-import { kvorum } from "../../kvorum.js";
+
+import { narrator } from "../narrator/narrator.js";
+import { words } from "../narrator/words.js";
+import { replicas } from "../player/replicas.js";
 import { CLIENT } from "./recording.js";
 
 /** The most rounds of messages that are shown in a row, during a client's request and outside one. */
@@ -40,7 +43,7 @@ export const messageLabel = ({ label }) => MESSAGE_LABELS[label] ?? label;
 
 /** Returns the steps from a line of the script until the line that fails, if any. @param {StoreRecording} recording */
 export function storyOf({ film, key, failed }, firstLine = 0) {
-  const [{ narrator, words, replicas }, { scene }] = [kvorum, film];
+  const { scene } = film;
   const summarize = narrator.summarizer(film);
   const faults = film.frames.filter((it) => FAULTS.includes(it.kind));
   // A message that only a later fault destroys is shown on its way, because that fault isn't on the board yet.
@@ -206,7 +209,7 @@ export function wholeStoryOf(recording) {
     ...storyOf(recording),
     {
       place: placeAfter(failed?.line ?? Infinity),
-      caption: kvorum.narrator.ending(film.scene, failed),
+      caption: narrator.ending(film.scene, failed),
       trips: [],
       request,
     },

@@ -1,8 +1,11 @@
 // Lets the learner trace a request by tapping its steps in order. The host grades the answer.
-import { element } from "../../kvorum.js";
+import { element } from "../../core/elements.js";
 import { aside, div, textButton } from "../../whiteboard/controls.js";
 
-/** @type {StoreKit["createTrace"]} */
+/**
+ * @type {<Id>(options: { prompt: string; steps: { id: Id; text: string }[]; onChange?(ids: Id[]): void }) => { box:
+ * HTMLElement; chosen(): Id[]; reveal(right: { id: Id; text: string }[]): void }}
+ */
 export function createTrace({ prompt, steps, onChange }) {
   /** @type {(typeof steps)[number]["id"][]} */
   let chosen = [];

@@ -1,5 +1,5 @@
 // The worker that runs checks in the static site. `checker.js` is the other end.
-import "./runner.js";
+import { startRunner } from "./runner.js";
 
 const PYODIDE = new URL("../../../../pyodide/", location.href).href;
 const HEARTBEAT_MS = 500;

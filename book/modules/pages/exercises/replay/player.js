@@ -1,12 +1,14 @@
 // Plays a replay on the store's picture, beside the calls that each step made to the learner's code.
-import { div, element, kvorum, prose } from "../../../kvorum.js";
+
+import { call } from "../../../core/call.js";
+import { div, element, prose } from "../../../core/elements.js";
+import { load } from "../../../core/files.js";
 import { chaptersOf } from "../../../picture/open-store/chapters.js";
 import { createStorePicture } from "../../../picture/open-store/picture.js";
 import { readRecording } from "../../../picture/open-store/recording.js";
-import { callBoard } from "../../../whiteboard/calls.js";
+import { keepOwnPartsMarked } from "../../../study/own-parts.js";
 import { iconButton, loadStyles, textButton } from "../../../whiteboard/controls.js";
 import { createPlayback } from "../../../whiteboard/playback.js";
-import { keepOwnPartsMarked } from "../../../study/own-parts.js";
 
 const STORE_ID = "db";
 
@@ -14,7 +16,7 @@ const STORE_ID = "db";
 function describeStore({ parts }, nodes) {
   const store = `{ kind = "store", nodes = ${nodes}, parts = ${JSON.stringify(parts)} }`;
   const text = `arrows = ["users -> ${STORE_ID}"]\n[boxes]\nusers = { kind = "client" }\n${STORE_ID} = ${store}\n`;
-  return callBoard("describe-store", { text, store: STORE_ID });
+  return call("board/describe-store", { text, store: STORE_ID });
 }
 
 /** @param {CodeReplayStep} step @returns {RequirementStep} */
@@ -49,14 +51,14 @@ function describeCause({ headline, remark }) {
   return cause ? element("p", { className: "cause" }, ...(headline ? [cause] : prose(cause))) : "";
 }
 
-/** @type {Kvorum["exerciseReplay"]["play"]} */
+/** Plays a replay in a dialog. @type {(told: CodeReplay) => Promise<void>} */
 export async function play(told) {
   if (!told.ran) return;
   const recording = readRecording(told.script, told.ran, told.key);
   const [store] = await Promise.all([
     describeStore(told, recording.settings.nodes),
     loadStyles(),
-    kvorum.load("modules/pages/exercises/replay/replay.css"),
+    load("modules/pages/exercises/replay/replay.css"),
   ]);
   // As in the challenge about a join, a transfer of data is drawn as the sample keys that move.
   const steps = chaptersOf(recording, told.replay.map(withBadge), "join");

@@ -1,5 +1,6 @@
 // The page that runs all of the learner's parts together. Their code runs only when they press its button.
-import { button, div, element, prose } from "../../../kvorum.js";
+import { call } from "../../../core/call.js";
+import { button, div, element, prose } from "../../../core/elements.js";
 import { loadWritableParts } from "../../../study/own-parts.js";
 import { play } from "./player.js";
 
@@ -21,8 +22,11 @@ function describePart({ number, title, is_passed }) {
   return element("li", {}, link);
 }
 
-/** @type {Kvorum["exerciseReplay"]["storePage"]} */
-export async function storePage({ run, describe }) {
+/**
+ * Builds the page that runs all of the learner's parts together.
+ * @param {(told: CodeReplay) => HTMLElement[]} describe
+ */
+export async function storePage(describe) {
   const parts = await loadWritableParts();
   const own = parts.filter((it) => it.is_passed);
   const outcome = element("div", { className: "outcome", role: "region", ariaLabel: "Results", ariaLive: "polite" });
@@ -37,7 +41,9 @@ export async function storePage({ run, describe }) {
     running = current;
     [start.textContent, status.textContent] = ["Stop", "Running…"];
     try {
-      const told = await run(own, current.signal, (text) => running === current && status.replaceChildren(text));
+      /** @param {string} text */
+      const onProgress = (text) => running === current && status.replaceChildren(text);
+      const told = await call("exercise/replay-store", {}, current.signal, { onProgress });
       const missing = own.filter((it) => !told.own_parts.includes(it.name)).map((it) => it.number);
       const note = `Your code for ${missing.join(", ")} wasn't found here, so Kvorum's own code took its place.`;
       outcome.replaceChildren(...describe(told), missing.length > 0 ? element("p", {}, note) : "");

@@ -1,4 +1,4 @@
-// What `modules/pages/exercises/replay/main.js` provides, and the replies of `book/study/src/exercise/replay.rs`.
+// The replies of `book/study/src/exercise/replay.rs`.
 
 /** A part of the store that the learner can write. */
 interface WritablePart {
@@ -41,16 +41,4 @@ interface CodeReplay {
   /** The report of the failure that stopped the run, if one did. */
   headline: string | null;
   details: string[];
-}
-
-interface Kvorum {
-  exerciseReplay: {
-    /** Plays a replay in a dialog. */
-    play(told: CodeReplay): Promise<void>;
-    /** Builds the page that runs all of the learner's parts together. */
-    storePage(host: {
-      run(parts: WritablePart[], signal: AbortSignal, onProgress: (text: string) => void): Promise<CodeReplay>;
-      describe(told: CodeReplay): HTMLElement[];
-    }): Promise<{ section: HTMLElement; title: string; open(): void; close(): void; settle(): Promise<boolean> }>;
-  };
 }

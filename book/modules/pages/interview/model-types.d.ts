@@ -45,7 +45,3 @@ interface InterviewModel {
   /** Asks for the key after a reload. Resolves to whether there is one. */
   askForKey(setup: ModelSetup, signal: AbortSignal): Promise<boolean>;
 }
-
-interface InterviewApp {
-  model: InterviewModel;
-}
