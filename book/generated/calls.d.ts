@@ -3817,6 +3817,7 @@ type TestAdvice = {
   code: string;
 };
 
+/** What a program printed, and how it ended. */
 type ProgramOutput = {
   printed: string;
   /** How much more the program printed. */

@@ -285,8 +285,12 @@ class Declarations:
             return " | ".join(text for text, _ in variants)
         # Without a tag, a page tells the variants apart by the fields that they lack.
         keys = {key for _, shape in variants if shape for key in shape.keys}
-        lacking = ["; ".join(f"{it}?: undefined" for it in sorted(keys - shape.keys)) if shape else "" for _, shape in variants]
-        return " | ".join(f"({text} & {{ {it} }})" if it else text for (text, _), it in zip(variants, lacking, strict=True))
+        lacking = [
+            "; ".join(f"{it}?: undefined" for it in sorted(keys - shape.keys)) if shape else "" for _, shape in variants
+        ]
+        return " | ".join(
+            f"({text} & {{ {it} }})" if it else text for (text, _), it in zip(variants, lacking, strict=True)
+        )
 
     def check_raw_request(self, rust_type: str, file: Path) -> None:
         """Fails if a request that only describes its JSON has a field that its crate never reads."""

@@ -20,6 +20,8 @@ TIMEOUT_SECONDS = 300
 ADDRESS = re.compile(r"127\.0\.0\.1:(\d+)(?:/\?token=(\w+))?")
 PATH = re.compile(r'"(/[\w/.-]*)(\{\w*\})?"')
 CALL_TABLE = re.compile(r"const \w*(?:CALLS|PERFORMED): [^=]*=\s*&?\[(.*?)\];", re.DOTALL)
+# The pages' copy of the table of calls. Before that table, each release listed its routes in the router's source.
+PAGE_CALLS = "book/generated/calls.js"
 CLUSTER = ["serve", "--port=0", "--json", "--stop-on-eof"]
 # Each server's arguments, and the folder that defines its routes.
 SERVERS = {
@@ -90,9 +92,10 @@ def probe(port: int, token: str | None, methods: list[str], paths: set[str]) -> 
 def list_api(root: Path, kvorum: Path, released: set[str]) -> set[str]:
     """Lists the routes of a command that was built from the sources in `root`."""
     tables = read_sources(root / "book", root / "lessons/interviewer")
+    page_calls = (root / PAGE_CALLS).read_text(encoding="utf-8") if (root / PAGE_CALLS).exists() else ""
     lines = set()
     for name, (arguments, folder) in SERVERS.items():
-        paths = find_candidates(read_sources(root / folder), tables)
+        paths = find_candidates(read_sources(root / folder) + (page_calls if name == "learn" else ""), tables)
         paths |= {line.split()[-1] for line in released if line.startswith(f"{name} ")}
         # A node shares its port with the Redis protocol, and treats only a GET request as HTTP.
         methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] if name == "learn" else ["GET"]

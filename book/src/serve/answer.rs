@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{
@@ -11,8 +11,7 @@ use kvorum_quiz::{
 use kvorum_stage::{AskedLine, Declined, Examiner};
 use serde_json::Value;
 
-use super::Routes;
-use super::live::{HttpError, json_route, lock_ignoring_poison};
+use super::live::{HttpError, lock_ignoring_poison};
 use crate::BookError;
 
 /// The examiner that grades answers, and the progress database that stores them.
@@ -43,7 +42,7 @@ impl Answers {
         self.with_database(|record| record.items(AttemptKind::Exercise))
     }
 
-    fn handle_grading_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
+    pub(crate) fn handle_grading_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
         Ok(self.with_database(|record| {
             self.examiner
                 .handle_call(call, sent, record, SystemClock.now_ms())
@@ -56,17 +55,6 @@ impl Answers {
         kept.map_err(|wrong| Declined::from(QuizError::from(wrong)))?;
         Ok(())
     }
-}
-
-pub(crate) fn answer_routes(answers: &Arc<Answers>) -> Routes {
-    let mut routes = Routes::new();
-    for call in Examiner::CALLS {
-        let route = json_route(answers, move |it, sent, _| {
-            it.handle_grading_call(call, sent)
-        });
-        routes = routes.route(&format!("/api/{call}"), route);
-    }
-    routes
 }
 
 #[cfg(test)]

@@ -1,58 +1,70 @@
 //! Handles `POST /api/exercise/...`, which lets the learner solve exercises in the browser. The files, hints and
 //! progress database are shared with the command line.
-//!
-//! | Call | Request | Response |
-//! |---|---|---|
-//! | `open` | `exercise`, and optionally `language` | the task and the learner's file, which is created if missing |
-//! | `look` | `exercise`, `language`, `version` | the `version`, or the current file in `found` if it has changed |
-//! | `save` | as for `look`, plus `text` | as for `look`; the file is written only if `version` still matches |
-//! | `hint` | `exercise`, `language` | the next hint and all earlier ones |
-//! | `solution` | `exercise`, `language` | the reference solution |
-//! | `levels` | `exercise`, `language`, and optionally `clock` | the revealed levels and the clock |
-//! | `incident` | `exercise` | a diagram of a hunt's incident |
-//! | `check` | `exercise`, `language` | the tests that passed, or the first failure; see `check.rs` |
-//! | `doing` | empty | the progress of the running check |
-//! | `passed` | empty | the exercises and hunts that were passed |
-//! | `run` | `exercise`, `language` | the output of the playground's program, or of the learner's own test |
-//!
-//! These calls are under `/api/internal/exercise/`:
-//!
-//! | Call | Request | Response |
-//! |---|---|---|
-//! | `parts` | empty | the store's parts that have a replay, and which of them were passed |
-//! | `replay` | `exercise`, `language` | the steps of the exercise's story, and their recording |
-//! | `replay-store` | empty | the same for all the parts that were passed |
-//!
-//! `"exercise": "playground"` selects a scratch file that doesn't belong to any exercise, and `"exercise":
-//! "hunt-ID"` selects a bug hunt.
 
 mod check;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use axum::http::StatusCode;
+use axum::routing::MethodRouter;
+use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::{
     Draft, ExerciseError, Language, Saved, Settings, WORKSHOP, Workshop,
 };
 use kvorum_lessons::hunt::HUNTS;
+use kvorum_page_calls::internal::{CallTime, PageCall, dispatch_call};
+use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{Clock as _, SystemClock};
 use kvorum_stage::Declined;
-use kvorum_study::exercise::{PageTask, passed_tasks};
-use kvorum_study::internal::store_parts_json;
-use serde_json::{Value, json};
+use kvorum_study::exercise::PageTask;
+use kvorum_study::internal::{CodeReplay, ExerciseHost, ProgramOutput, handle_exercise_call};
+use serde::Serialize;
+use serde_json::Value;
 
 use self::check::SolutionRunner;
-use super::Routes;
 use super::answer::Answers;
 use super::live::{
     HttpError, http_error, json_route, lock_ignoring_poison, string_field, unavailable_error,
+    unknown_call_error,
 };
+use super::site::Site;
 
-/// The calls that don't run the learner's code.
-const FILE_CALLS: [&str; 9] = [
-    "open", "look", "save", "solution", "incident", "levels", "hint", "passed", "doing",
-];
+#[expect(dead_code, reason = "this type only describes a request")]
+struct DraftRequest {
+    exercise: String,
+    language: Option<Language>,
+    /// The version that the page has.
+    version: Option<String>,
+    /// The text that `save` writes, if the file still has that version.
+    text: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum DraftReply {
+    /// The file is the page's.
+    Current {
+        version: Option<String>,
+    },
+    Changed {
+        found: FoundDraft,
+    },
+}
+
+/// A file that differs from the page's version. Both fields are null if it was deleted.
+#[derive(Serialize)]
+struct FoundDraft {
+    text: Option<String>,
+    version: Option<String>,
+}
+
+/// One call to the exercise API. Setting `stop` cancels the learner's program.
+struct ServedExercise<'a> {
+    exercises: &'a Exercises,
+    stop: Stop,
+}
 
 /// The state of the exercise API: the learner's exercise folder and the runner for checks.
 #[derive(Debug)]
@@ -172,73 +184,104 @@ impl Exercises {
         short.display().to_string()
     }
 
-    fn load_draft_if_changed(&self, sent: &Value) -> Result<Value, HttpError> {
+    fn handle_call(&self, name: &str, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+        let host = &ServedExercise {
+            exercises: self,
+            stop,
+        };
+        match handle_exercise_call(host, name, sent)? {
+            Some(reply) => Ok(reply),
+            None => dispatch_call!(
+                ExerciseFiles,
+                name,
+                sent,
+                (host),
+                super::live::malformed_error
+            )
+            .ok_or_else(|| unknown_call_error(name)),
+        }
+    }
+}
+
+impl ServedExercise<'_> {
+    fn load_draft_if_changed(&self, sent: &Value) -> Result<DraftReply, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
-        let file = wanted.file_path(&self.open_workspace(&wanted)?);
+        let file = wanted.file_path(&self.exercises.open_workspace(&wanted)?);
         let there = Draft::read(&file).map_err(unavailable_error)?;
-        let version = there.as_ref().map(|draft| draft.version.as_str());
-        Ok(match version == string_field(sent, "version") {
-            true => json!({ "version": version }),
-            false => changed_file_json(there),
+        let version = there.as_ref().map(|draft| draft.version.clone());
+        Ok(match version.as_deref() == string_field(sent, "version") {
+            true => DraftReply::Current { version },
+            false => describe_changed_file(there),
         })
     }
 
-    fn save_draft(&self, sent: &Value) -> Result<Value, HttpError> {
+    fn save_draft(&self, sent: &Value) -> Result<DraftReply, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         let missing = || http_error(StatusCode::BAD_REQUEST, "the request is missing \"text\"");
         let typed = string_field(sent, "text").ok_or_else(missing)?;
-        self.with_folder_lock(&wanted, |workshop| {
+        self.exercises.with_folder_lock(&wanted, |workshop| {
             let file = wanted.file_path(workshop);
             let saved = Draft::save(&file, typed, string_field(sent, "version"))
                 .map_err(unavailable_error)?;
             Ok(match saved {
-                Saved::As(version) => json!({ "version": version }),
-                Saved::Changed(there) => changed_file_json(there),
+                Saved::As(version) => DraftReply::Current {
+                    version: Some(version),
+                },
+                Saved::Changed(there) => describe_changed_file(there),
             })
         })
     }
 
-    /// Lists the exercises and hunts that were passed, either in the browser or in a terminal.
-    fn list_passed_tasks(&self) -> Result<Value, HttpError> {
-        let items = self.answers.exercise_items().map_err(unavailable_error)?;
-        Ok(passed_tasks(&items))
+    fn report_progress(&self) -> Result<check::CheckProgress, HttpError> {
+        Ok(self.exercises.report_progress())
     }
 
-    fn list_store_parts(&self) -> Result<Value, HttpError> {
-        let items = self.answers.exercise_items().map_err(unavailable_error)?;
-        Ok(store_parts_json(&items))
+    fn replay_store(&self) -> Result<CodeReplay, HttpError> {
+        self.exercises.replay_store(self.stop.clone())
+    }
+}
+
+impl ExerciseHost for ServedExercise<'_> {
+    fn now_ms(&self) -> i64 {
+        SystemClock.now_ms()
     }
 
-    /// Handles one of the [`FILE_CALLS`].
-    fn handle_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
-        match call {
-            "open" => self.open_task(sent),
-            "look" => self.load_draft_if_changed(sent),
-            "save" => self.save_draft(sent),
-            "solution" => self.reveal_and_save(sent, PageTask::solution),
-            "incident" => Ok(RequestedTask::from_request(sent)?.task.incident_diagram()?),
-            "levels" => self.reveal_and_save(sent, |task, language, settings| {
-                task.update_levels(sent, language, settings, SystemClock.now_ms())
-            }),
-            "hint" => self.reveal_and_save(sent, PageTask::reveal_next_hint),
-            "passed" => self.list_passed_tasks(),
-            _ => Ok(self.report_progress()),
-        }
+    fn items(&self) -> Result<BTreeMap<String, ItemState>, Declined> {
+        Ok(self
+            .exercises
+            .answers
+            .exercise_items()
+            .map_err(unavailable_error)?)
     }
 
-    /// Returns a hint, the solution or the levels, and saves the changed settings.
-    fn reveal_and_save(
+    fn change_settings<Reply>(
         &self,
         sent: &Value,
-        aid: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Value, Declined>,
-    ) -> Result<Value, HttpError> {
+        change: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Reply, Declined>,
+    ) -> Result<Reply, Declined> {
         let wanted = RequestedTask::from_request(sent)?;
-        self.with_folder_lock(&wanted, |workshop| {
+        Ok(self.exercises.with_folder_lock(&wanted, |workshop| {
             let language = wanted.language_or_default(workshop);
-            let told = aid(wanted.task, language, &mut workshop.settings)?;
+            let reply = change(wanted.task, language, &mut workshop.settings)?;
             workshop.save_settings().map_err(unavailable_error)?;
-            Ok(told)
-        })
+            Ok(reply)
+        })?)
+    }
+
+    fn open(&self, sent: &Value) -> Result<Value, Declined> {
+        Ok(self.exercises.open_task(sent)?)
+    }
+
+    fn check(&self, sent: &Value) -> Result<Value, Declined> {
+        Ok(self.exercises.check_solution(sent, self.stop.clone())?)
+    }
+
+    fn run(&self, sent: &Value) -> Result<ProgramOutput, Declined> {
+        Ok(self.exercises.run_program(sent, self.stop.clone())?)
+    }
+
+    fn replay(&self, sent: &Value) -> Result<CodeReplay, Declined> {
+        Ok(self.exercises.replay_exercise(sent, self.stop.clone())?)
     }
 }
 
@@ -251,34 +294,21 @@ fn read_draft(file: &Path) -> Result<Draft, HttpError> {
         })
 }
 
-/// Builds the response for a file that differs from the page's version. The text and version are null if the file was
-/// deleted.
-fn changed_file_json(there: Option<Draft>) -> Value {
+fn describe_changed_file(there: Option<Draft>) -> DraftReply {
     let (text, version) = there.map(|draft| (draft.text, draft.version)).unzip();
-    json!({ "found": { "text": text, "version": version } })
+    DraftReply::Changed {
+        found: FoundDraft { text, version },
+    }
 }
 
-/// Returns the routes of the exercise API.
-pub(crate) fn exercise_routes(exercises: &Arc<Exercises>) -> Routes {
-    let running = |handler: check::Handler| check::post_route(exercises, handler);
-    let mut routes = Routes::new()
-        .route("/api/exercise/check", running(Exercises::check_solution))
-        .route("/api/exercise/run", running(Exercises::run_program))
-        .route(
-            "/api/internal/exercise/replay",
-            running(Exercises::replay_exercise),
-        )
-        .route(
-            "/api/internal/exercise/replay-store",
-            running(Exercises::replay_store),
-        )
-        .route(
-            "/api/internal/exercise/parts",
-            json_route(exercises, |it, _, _| it.list_store_parts()),
-        );
-    for call in FILE_CALLS {
-        let route = json_route(exercises, move |it, sent, _| it.handle_call(call, sent));
-        routes = routes.route(&format!("/api/exercise/{call}"), route);
+pub(super) fn exercise_route(
+    exercises: &Arc<Exercises>,
+    call: &'static PageCall,
+) -> MethodRouter<Arc<Site>> {
+    match call.time {
+        CallTime::Code => check::post_route(exercises, call),
+        _ => json_route(exercises, move |it, sent, _| {
+            it.handle_call(call.name, sent, Stop::default())
+        }),
     }
-    routes
 }

@@ -6,12 +6,10 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
-use axum::extract::DefaultBodyLimit;
 use axum::http::StatusCode;
-use kvorum_design::internal::IMPORT_BYTES_MAX;
 use kvorum_design_board::internal::handle_page_call;
 use kvorum_design_check::internal::run_cancelable;
-use kvorum_lessons::interview::calls::{self, CALLS, JournalChange, StoredJournal};
+use kvorum_lessons::interview::calls::{self, JournalChange, StoredJournal};
 use kvorum_lessons::interview::internal::{check_design_file_version, is_search_call};
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
 use kvorum_lessons::interview::transcript::Event;
@@ -19,13 +17,10 @@ use kvorum_quiz::{Clock as _, SystemClock};
 use kvorum_stage::Declined;
 use serde_json::Value;
 
-use super::Routes;
 use super::answer::Answers;
-use super::live::{HttpError, http_error, json_route, lock_ignoring_poison, unavailable_error};
-
-const BOARD_CALL: &str = "board";
-/// The maximum size of the whiteboard's requests, in bytes. It fits an imported drawing with JSON's escapes.
-const BOARD_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX;
+use super::live::{
+    HttpError, http_error, lock_ignoring_poison, malformed_error, unavailable_error,
+};
 
 /// The state of the interview API: the directory of saved interviews and the progress database.
 #[derive(Debug)]
@@ -40,6 +35,18 @@ fn save_failed_error(error: impl std::fmt::Display) -> HttpError {
     unavailable_error(format!("could not save the interview: {error}"))
 }
 
+fn canceled_error() -> HttpError {
+    http_error(StatusCode::GONE, "the run was canceled")
+}
+
+pub(super) fn handle_board_call(
+    sent: &Value,
+    canceled: &Arc<AtomicBool>,
+) -> Result<Value, HttpError> {
+    let reply = run_cancelable(canceled, || handle_page_call(sent));
+    reply.ok_or_else(canceled_error)?.map_err(malformed_error)
+}
+
 impl Interviews {
     /// Creates the API state. Interviews are stored next to the progress database at `record`.
     pub(crate) fn new(record: &Path, answers: Arc<Answers>) -> Self {
@@ -50,17 +57,12 @@ impl Interviews {
         }
     }
 
-    fn handle_call(
+    pub(super) fn handle_call(
         &self,
         name: &str,
         sent: &Value,
         canceled: &Arc<AtomicBool>,
     ) -> Result<Value, HttpError> {
-        let gone = || http_error(StatusCode::GONE, "the run was canceled");
-        if name == BOARD_CALL {
-            let reply = run_cancelable(canceled, || handle_page_call(sent)).ok_or_else(gone)?;
-            return Ok(reply.map_err(|it| Declined::new(Declined::MALFORMED, it))?);
-        }
         let turn = calls::needs_journals(name).then(|| lock_ignoring_poison(&self.turn));
         let stored = turn.iter().flat_map(|_| Journal::stored(&self.root));
         let (journals, stored): (Vec<Journal>, Vec<StoredJournal>) = stored
@@ -74,7 +76,7 @@ impl Interviews {
         let call = || calls::call(name, sent, stored, &|| SystemClock.now_ms());
         let replied = match name {
             // A run can take long. One that is cut short stores nothing.
-            "run" => run_cancelable(canceled, call).ok_or_else(gone)?,
+            "run" => run_cancelable(canceled, call).ok_or_else(canceled_error)?,
             _ => call(),
         };
         let mut replied =
@@ -122,18 +124,4 @@ impl Interviews {
         }
         Ok(())
     }
-}
-
-/// Returns the routes of the interview API.
-pub(crate) fn interview_routes(interviews: &Arc<Interviews>) -> Routes {
-    CALLS.into_iter().fold(Routes::new(), |routes, name| {
-        let route = json_route(interviews, move |it, sent, canceled| {
-            it.handle_call(name, sent, canceled)
-        });
-        let route = match name {
-            BOARD_CALL => route.layer(DefaultBodyLimit::max(BOARD_BODY_BYTES_MAX)),
-            _ => route,
-        };
-        routes.route(&format!("/api/interview/{name}"), route)
-    })
 }

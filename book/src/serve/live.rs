@@ -5,31 +5,34 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kvorum::base::stop::Stop;
-use kvorum_stage::{Declined, PERFORMED, handle_stateless_call};
+use kvorum_page_calls::internal::PageCall;
+use kvorum_stage::{Declined, handle_stateless_call};
 use serde_json::{Value, json};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::Routes;
 use super::site::Site;
 
 /// The maximum number of labs that can run concurrently.
 const LIVE_RUNS_MAX: usize = 4;
 
-/// The timeout for a live lab. The book's own labs take milliseconds.
-const LIVE_WAIT: Duration = Duration::from_secs(20);
-
-/// The concurrency limit and timeout for live labs.
+/// The concurrency limit for live labs.
 #[derive(Debug)]
 pub(crate) struct LiveRuns {
     room: Arc<Semaphore>,
-    wait: Duration,
+}
+
+impl Default for LiveRuns {
+    fn default() -> Self {
+        Self {
+            room: Arc::new(Semaphore::new(LIVE_RUNS_MAX)),
+        }
+    }
 }
 
 /// Builds a JSON response.
@@ -60,6 +63,20 @@ impl From<Declined> for HttpError {
         let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         Self { status, message }
     }
+}
+
+impl From<HttpError> for Declined {
+    fn from(HttpError { status, message }: HttpError) -> Self {
+        Self::new(status.as_u16(), message)
+    }
+}
+
+pub(crate) fn malformed_error(error: impl ToString) -> HttpError {
+    http_error(StatusCode::BAD_REQUEST, error)
+}
+
+pub(crate) fn unknown_call_error(name: &str) -> HttpError {
+    http_error(StatusCode::NOT_FOUND, format!("unknown call {name}"))
 }
 
 pub(crate) fn http_error(status: StatusCode, message: impl ToString) -> HttpError {
@@ -129,20 +146,16 @@ where
     post(answer).with_state(Arc::clone(state))
 }
 
-pub(crate) fn simulator_routes() -> Routes {
-    let routes = PERFORMED.into_iter().fold(Router::new(), |routes, call| {
-        let answer = move |runs, headers, bytes| run_call(call, runs, headers, bytes);
-        routes.route(&format!("/api/{call}"), post(answer))
-    });
-    routes.with_state(Arc::new(LiveRuns {
-        room: Arc::new(Semaphore::new(LIVE_RUNS_MAX)),
-        wait: LIVE_WAIT,
-    }))
+pub(crate) fn lab_route(runs: &Arc<LiveRuns>, call: &'static PageCall) -> MethodRouter<Arc<Site>> {
+    let answer =
+        move |runs, headers, bytes| run_call(call.name, call.time.limit(), runs, headers, bytes);
+    post(answer).with_state(Arc::clone(runs))
 }
 
 /// Runs an API call on a blocking thread, subject to the concurrency limit and the timeout.
 async fn run_call(
     call: &'static str,
+    wait: Duration,
     State(runs): State<Arc<LiveRuns>>,
     headers: HeaderMap,
     bytes: Bytes,
@@ -156,7 +169,7 @@ async fn run_call(
     let late =
         "the script timed out; make its run and load commands shorter, or run it with kvorum run";
     let work = move |stop| Ok(handle_stateless_call(call, &body, &stop)?);
-    run_stoppable(permit, runs.wait, [crashed, late], work).await
+    run_stoppable(permit, wait, [crashed, late], work).await
 }
 
 /// Runs `work` on a blocking thread, which holds `permit` until it ends. The messages report a panic and a timeout.
@@ -211,7 +224,6 @@ mod tests {
             .unwrap();
         let runs = Arc::new(LiveRuns {
             room: Arc::new(Semaphore::new(1)),
-            wait: Duration::from_millis(300),
         });
         let script = "cluster nodes=5 seed=1\nload 1000 keys=1000\nrun 10d\n";
         let body = Bytes::from(json!({ "script": script }).to_string());
@@ -223,6 +235,7 @@ mod tests {
         let send = || {
             run_call(
                 "run",
+                Duration::from_millis(300),
                 State(Arc::clone(&runs)),
                 headers.clone(),
                 body.clone(),

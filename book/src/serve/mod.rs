@@ -12,6 +12,7 @@ mod interview;
 mod live;
 mod model;
 mod peer;
+mod routes;
 mod site;
 mod study;
 mod work;
@@ -132,13 +133,13 @@ impl Server {
         let work = Arc::new(ServedWork::open(record.clone(), folder.clone())?);
         let exercises = Exercises::new(folder, Arc::clone(&answers));
         let interviews = Interviews::new(&record, Arc::clone(&answers));
-        let api = live::simulator_routes()
-            .merge(answer::answer_routes(&answers))
-            .merge(study::study_routes(&answers, &work))
-            .merge(work::work_routes(&work))
-            .merge(interview::interview_routes(&Arc::new(interviews)))
-            .merge(model::model_routes())
-            .merge(exercise::exercise_routes(&Arc::new(exercises)));
+        let api = routes::call_routes(&routes::CallHandlers {
+            labs: Arc::default(),
+            answers,
+            work,
+            interviews: Arc::new(interviews),
+            exercises: Arc::new(exercises),
+        });
         Ok(Self {
             listener,
             port,

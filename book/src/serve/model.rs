@@ -5,41 +5,73 @@
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
 use axum::body::{Body, Bytes};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
-use axum::routing::post;
+use axum::routing::{MethodRouter, post};
 use kvorum_lessons::interview::model::chat::{
-    ApiKey, ModelEndpoint, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
+    ApiKey, ChatOutcome, ModelEndpoint, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
 use kvorum_model_client::{
     MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, nonblank_env_var,
 };
+use kvorum_page_calls::internal::dispatch_call;
+use serde::Serialize;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use super::Routes;
 use super::live::{http_error, json_response, run_blocking, string_field};
+use super::site::Site;
 
 /// The number of lines of a streamed response that can wait for the page to read them.
 const QUEUED_LINES_MAX: usize = 16;
 
-/// Returns the environment's endpoint and model, which the page offers as its defaults.
-fn default_model_settings(_: &Value) -> Result<Response, String> {
+/// The environment's endpoint and model, which the page offers as its defaults. Without an endpoint, it has no fields.
+#[derive(Default, Serialize)]
+struct ModelDefaults {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model: Option<Option<String>>,
+    /// The URL that the environment's key is for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key_url: Option<Option<String>>,
+}
+
+#[expect(dead_code, reason = "this type only describes a request")]
+struct ModelRelayRequest {
+    url: String,
+    model: String,
+    key: Option<String>,
+    body: String,
+    timeout_seconds: Option<u64>,
+    /// Whether to respond with a line for each `preview`, before the line with the outcome.
+    stream: Option<bool>,
+}
+
+fn default_model_settings() -> Result<ModelDefaults, String> {
     let Some(base) = nonblank_env_var(URL_VARIABLE) else {
-        return Ok(json_response(&json!({})));
+        return Ok(ModelDefaults::default());
     };
     let model = nonblank_env_var(MODEL_VARIABLE);
     let endpoint = ModelEndpoint::new(&base, "any");
     let endpoint = endpoint.map_err(|problem| format!("{URL_VARIABLE}: {problem}"))?;
-    let key_url = environment_key()?.map(|_| endpoint.url());
-    let defaults = json!({ "url": base, "model": model, "key_url": key_url });
-    Ok(json_response(&defaults))
+    let key_url = environment_key()?.map(|_| endpoint.url().to_owned());
+    Ok(ModelDefaults {
+        url: Some(base),
+        model: Some(model),
+        key_url: Some(key_url),
+    })
 }
 
-/// Posts the request's `body` to the endpoint at `url`, and returns the outcome, as a stream if `stream` is set.
-fn forward_to_model(sent: &Value) -> Result<Response, String> {
+/// Posts the request's `body` to the endpoint at `url`.
+fn forward_to_model(sent: &Value) -> Result<ChatOutcome, String> {
+    Ok(connect(sent)?.post(string_field(sent, "body").unwrap_or_default()))
+}
+
+fn connect(sent: &Value) -> Result<ModelClient, String> {
     let field = |name| string_field(sent, name).unwrap_or_default();
     let endpoint = ModelEndpoint::new(field("url"), field("model"))?;
     let key = match ApiKey::new(field("key"))? {
@@ -50,11 +82,7 @@ fn forward_to_model(sent: &Value) -> Result<Response, String> {
     };
     let seconds = sent["timeout_seconds"].as_u64();
     let seconds = seconds.unwrap_or(TIMEOUT_SECONDS_DEFAULT);
-    let client = ModelClient::new(endpoint, key, seconds.clamp(1, TIMEOUT_SECONDS_MAX))?;
-    Ok(match sent["stream"] == true {
-        true => stream_model_reply(client, field("body").to_owned()),
-        false => json_response(&json!(client.post(field("body")))),
-    })
+    ModelClient::new(endpoint, key, seconds.clamp(1, TIMEOUT_SECONDS_MAX))
 }
 
 /// Responds with one line of JSON for each new preview, and a last line with the outcome. The request to the model ends
@@ -82,15 +110,23 @@ fn stream_model_reply(client: ModelClient, body: String) -> Response {
     (kind, Body::from_stream(lines)).into_response()
 }
 
-/// Returns the routes of the model API.
-pub(crate) fn model_routes() -> Routes {
-    let route = |handler: fn(&Value) -> Result<Response, String>| {
-        post(move |headers: HeaderMap, bytes: Bytes| async move {
-            let refuse = |problem| http_error(StatusCode::UNPROCESSABLE_ENTITY, problem);
-            run_blocking(headers, bytes, move |sent| handler(sent).map_err(refuse)).await
+fn handle_call(name: &str, sent: &Value) -> Result<Response, String> {
+    if name == "send" && sent["stream"] == true {
+        let body = string_field(sent, "body").unwrap_or_default();
+        return Ok(stream_model_reply(connect(sent)?, body.to_owned()));
+    }
+    let reply = dispatch_call!(Model, name, sent, (), |it| it.to_string());
+    Ok(json_response(
+        &reply.ok_or_else(|| format!("unknown call {name}"))?,
+    ))
+}
+
+pub(super) fn model_route(name: &'static str) -> MethodRouter<Arc<Site>> {
+    post(move |headers: HeaderMap, bytes: Bytes| async move {
+        let refuse = |problem| http_error(StatusCode::UNPROCESSABLE_ENTITY, problem);
+        run_blocking(headers, bytes, move |sent| {
+            handle_call(name, sent).map_err(refuse)
         })
-    };
-    Routes::new()
-        .route("/api/model/defaults", route(default_model_settings))
-        .route("/api/model/send", route(forward_to_model))
+        .await
+    })
 }

@@ -3,27 +3,17 @@
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, LazyLock};
 
-use axum::extract::DefaultBodyLimit;
 use axum::http::StatusCode;
 use kvorum_design_check::internal::run_cancelable;
-use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
 use kvorum_quiz::{BankError, Clock as _, Prompt, SystemClock};
 use kvorum_stage::Declined;
-use kvorum_study::internal::{
-    PATH_CALL, PUZZLE_CALL, SEARCHES_CALL, WHITEBOARD_CALLS, search_goal_json,
-};
-use kvorum_study::quiz::{IMPORT_BYTES_MAX, StudyCoach, with_request_time_zone};
+use kvorum_study::internal::handle_search_call;
+use kvorum_study::quiz::{StudyCoach, with_request_time_zone};
 use serde_json::Value;
 
-use super::Routes;
 use super::answer::Answers;
-use super::live::{HttpError, http_error, json_route};
+use super::live::{HttpError, http_error};
 use super::work::ServedWork;
-
-/// The maximum size of an import request, in bytes. Quoting an export as a JSON string at most doubles its size.
-const IMPORT_BODY_BYTES_MAX: usize = 2 * IMPORT_BYTES_MAX + 1024;
-/// The maximum size of a request that saves a design, in bytes. JSON can quote one byte as six.
-const DESIGN_BODY_BYTES_MAX: usize = 6 * DESIGN_BYTES_MAX + 1024;
 
 static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     Ok(StudyCoach::new(
@@ -33,13 +23,16 @@ static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     ))
 });
 
-fn handle_study_call(
+pub(super) fn handle_study_call(
     (answers, work): &(Arc<Answers>, Arc<ServedWork>),
     call: &str,
     sent: &Value,
 ) -> Result<Value, HttpError> {
-    if call == "import" || call == "export" && sent["calendar"] != true {
-        return work.handle_call(call, sent);
+    // The server's imports and exports include the learner's files.
+    match call {
+        "import" => return work.import(sent),
+        "export" if sent["calendar"] != true => return work.export(),
+        _ => {}
     }
     let coach = COACH
         .as_ref()
@@ -51,32 +44,14 @@ fn handle_study_call(
     })?)
 }
 
-/// Searches one goal of a store, until the page is closed.
-fn search_goal(sent: &Value, canceled: &Arc<AtomicBool>) -> Result<Value, HttpError> {
-    match run_cancelable(canceled, || search_goal_json(sent)) {
+/// Runs a search, until the page is closed.
+pub(super) fn search(
+    name: &str,
+    sent: &Value,
+    canceled: &Arc<AtomicBool>,
+) -> Result<Value, HttpError> {
+    match run_cancelable(canceled, || handle_search_call(name, sent)) {
         Some(told) => Ok(told?),
         None => Err(http_error(StatusCode::GONE, "the search was canceled")),
     }
-}
-
-pub(crate) fn study_routes(answers: &Arc<Answers>, work: &Arc<ServedWork>) -> Routes {
-    let state = &Arc::new((Arc::clone(answers), Arc::clone(work)));
-    let search = json_route(state, |_, sent, canceled| search_goal(sent, canceled));
-    let mut routes = Routes::new().route("/api/internal/search", search);
-    let internal = [PATH_CALL, PUZZLE_CALL, SEARCHES_CALL];
-    let calls = StudyCoach::CALLS.into_iter().chain(internal);
-    for call in calls.chain(WHITEBOARD_CALLS) {
-        let route = json_route(state, move |it, sent, _| handle_study_call(it, call, sent));
-        let route = match call {
-            "import" => route.layer(DefaultBodyLimit::max(IMPORT_BODY_BYTES_MAX)),
-            "save-design" => route.layer(DefaultBodyLimit::max(DESIGN_BODY_BYTES_MAX)),
-            _ => route,
-        };
-        let group = match internal.contains(&call) {
-            true => "internal/study",
-            false => "study",
-        };
-        routes = routes.route(&format!("/api/{group}/{call}"), route);
-    }
-    routes
 }

@@ -1,30 +1,64 @@
 //! Handles the pages' calls about the learner's work, which the terminal shares.
 //!
-//! | Route | Request | Response |
-//! |---|---|---|
-//! | `/api/internal/work/read` | `prefix` | the `items`, and the `home` that identifies this database |
-//! | `/api/internal/work/swap` | `key`, the `expected` value and the new `value` | `is_saved`, or the value that was `found` |
-//! | `/api/internal/work/reset` | `lesson`, or null for all | what was `removed`, and the `backup` |
-//!
 //! The study routes `export` and `import` also come here, because they include files.
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 
-use axum::extract::DefaultBodyLimit;
 use kvorum_lessons::internal::work::{LearnerWork, WorkError};
-use kvorum_quiz::internal::work::ITEM_BYTES_MAX;
+use kvorum_page_calls::internal::dispatch_call;
+use kvorum_quiz::internal::work::WorkItems;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
-use kvorum_stage::{Declined, read};
-use kvorum_study::internal::{export_json, import_with, lesson_to_reset};
+use kvorum_stage::Declined;
+use kvorum_study::internal::{ProgressExport, import_with, lesson_to_reset};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::Routes;
-use super::live::{HttpError, json_route, lock_ignoring_poison};
+use super::live::{HttpError, lock_ignoring_poison, malformed_error, unknown_call_error};
 use crate::BookError;
 
-/// The maximum size of a request, in bytes. It fits two versions of an item.
-const WORK_BODY_BYTES_MAX: usize = 2 * ITEM_BYTES_MAX + 1024;
+#[derive(Deserialize)]
+struct WorkReadRequest {
+    prefix: String,
+}
+
+#[derive(Serialize)]
+struct WorkListing {
+    items: WorkItems,
+    /// Identifies this database.
+    home: String,
+}
+
+/// Stores `value` if the item is still `expected`. Null stands for no item.
+#[derive(Deserialize)]
+struct WorkSwapRequest {
+    key: String,
+    #[serde(default)]
+    expected: Value,
+    #[serde(default)]
+    value: Value,
+}
+
+#[derive(Serialize)]
+struct WorkSwap {
+    is_saved: bool,
+    /// The item's value, unless the new one is saved.
+    found: Option<Value>,
+}
+
+#[expect(dead_code, reason = "this type only describes a request")]
+struct WorkResetRequest {
+    /// The lesson to reset. It must be null to reset the whole course.
+    lesson: Option<u8>,
+}
+
+#[derive(Serialize)]
+struct WorkResetReply {
+    removed: Option<String>,
+    has_code: bool,
+    /// The path of the export that was made first.
+    backup: String,
+}
 
 #[derive(Debug)]
 pub(crate) struct ServedWork {
@@ -51,42 +85,62 @@ impl ServedWork {
         })
     }
 
-    pub(crate) fn handle_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
-        let record = lock_ignoring_poison(&self.record);
-        let work = LearnerWork {
-            record: &record,
+    fn with_work<T>(&self, handler: impl FnOnce(&LearnerWork<'_>) -> T) -> T {
+        handler(&LearnerWork {
+            record: &lock_ignoring_poison(&self.record),
             database: &self.database,
             folder: &self.folder,
-        };
-        let reply = match call {
-            "read" => work
-                .read(&read::<String>(&sent["prefix"])?)
-                .map(|items| json!({ "items": items, "home": self.database.to_string_lossy() })),
-            "swap" => work
-                .swap(&read::<String>(&sent["key"])?, &sent["expected"], &sent["value"])
-                .map(|found| json!({ "is_saved": found.is_none(), "found": found })),
-            "reset" => work.reset(lesson_to_reset(sent)?, SystemClock.now_ms()).map(|it| {
-                json!({ "removed": it.removed, "has_code": it.has_code, "backup": it.backup.to_string_lossy() })
-            }),
-            "export" => work.export().map(|export| {
-                work.record_export(&export);
-                export_json(&export.file, &export.left_out)
-            }),
-            _ => {
-                let mut import = |answers: &_, imported: &_| work.import(answers, imported).map_err(work_error);
-                Ok(import_with(work.record, sent, Some(&mut import))?)
-            }
-        };
-        Ok(reply.map_err(work_error)?)
+        })
+    }
+
+    pub(crate) fn handle_call(&self, call: &str, sent: &Value) -> Result<Value, HttpError> {
+        self.with_work(|work| {
+            dispatch_call!(Work, call, sent, (work), malformed_error)
+                .ok_or_else(|| unknown_call_error(call))
+        })
+    }
+
+    pub(crate) fn export(&self) -> Result<Value, HttpError> {
+        self.with_work(|work| {
+            let export = work.export().map_err(work_error)?;
+            work.record_export(&export);
+            Ok(json!(ProgressExport::new(&export.file, &export.left_out)))
+        })
+    }
+
+    pub(crate) fn import(&self, sent: &Value) -> Result<Value, HttpError> {
+        self.with_work(|work| {
+            let mut import =
+                |answers: &_, imported: &_| work.import(answers, imported).map_err(work_error);
+            Ok(json!(import_with(work.record, sent, Some(&mut import))?))
+        })
     }
 }
 
-pub(crate) fn work_routes(work: &Arc<ServedWork>) -> Routes {
-    let mut routes = Routes::new();
-    for call in ["read", "swap", "reset"] {
-        let handler = json_route(work, move |it, sent, _| it.handle_call(call, sent));
-        let handler = handler.layer(DefaultBodyLimit::max(WORK_BODY_BYTES_MAX));
-        routes = routes.route(&format!("/api/internal/work/{call}"), handler);
-    }
-    routes
+fn read_items(work: &LearnerWork<'_>, request: &WorkReadRequest) -> Result<WorkListing, Declined> {
+    Ok(WorkListing {
+        items: work.read(&request.prefix).map_err(work_error)?,
+        home: work.database.to_string_lossy().into_owned(),
+    })
+}
+
+fn swap_item(work: &LearnerWork<'_>, request: &WorkSwapRequest) -> Result<WorkSwap, Declined> {
+    let found = work
+        .swap(&request.key, &request.expected, &request.value)
+        .map_err(work_error)?;
+    Ok(WorkSwap {
+        is_saved: found.is_none(),
+        found,
+    })
+}
+
+fn reset_work(work: &LearnerWork<'_>, sent: &Value) -> Result<WorkResetReply, Declined> {
+    let reset = work
+        .reset(lesson_to_reset(sent)?, SystemClock.now_ms())
+        .map_err(work_error)?;
+    Ok(WorkResetReply {
+        removed: reset.removed,
+        has_code: reset.has_code,
+        backup: reset.backup.to_string_lossy().into_owned(),
+    })
 }

@@ -2,7 +2,7 @@
 //!
 //! `kvorum learn` links this crate natively. The static site loads it as a second WebAssembly module, so that a lesson
 //! only has to download the smaller module of [`kvorum_stage`]. The plan module is this crate without the simulator and the
-//! interviewer, and answers only `path` and [`quiz::StudyCoach::CALLS`].
+//! interviewer, and answers only the calls that `lessons/page-calls/src/table.rs` marks `Plan`.
 //! The script `book/wasm/build` compiles all three.
 
 #[cfg(any(target_arch = "wasm32", test))]
@@ -34,37 +34,9 @@ pub mod internal {
     pub use kvorum_challenges::internal::Puzzle;
 
     pub use crate::data::{encode_data_files, encode_plan_data_files};
-    pub use crate::exercise::program::program_json;
-    pub use crate::exercise::replay::{replay_json, store_parts_json, story_for_task};
-    pub use crate::quiz::search::search_goal_json;
-    pub use crate::quiz::transfer::{export_json, import_with, lesson_to_reset};
-
-    /// The call that returns the path. The plan module answers it, and its route is internal.
-    pub const PATH_CALL: &str = "path";
-    /// The call that plays a "Show me" puzzle. Its route is internal too.
-    pub const PUZZLE_CALL: &str = "puzzle";
-    /// The call that lists and updates the searches behind provisional passes. Its route is internal too.
-    pub const SEARCHES_CALL: &str = "searches";
-
-    /// The calls that [`crate::quiz::StudyCoach`] handles for the whiteboard.
-    pub const WHITEBOARD_CALLS: [&str; 18] = [
-        "challenge-list",
-        "challenge-open",
-        "challenge-answer",
-        "challenge-hints",
-        "challenge-question",
-        "challenge-solution",
-        "challenge-check",
-        "drill-open",
-        "drill-edit",
-        "drill-questions",
-        "drill-check",
-        "drill-store",
-        "designs",
-        "save-design",
-        "rename-design",
-        "delete-design",
-        "challenges",
-        "record-challenge",
-    ];
+    pub use crate::exercise::host::{ExerciseHost, handle_exercise_call};
+    pub use crate::exercise::program::{ProgramOutput, describe_program};
+    pub use crate::exercise::replay::{CodeReplay, record_replay, story_for_task};
+    pub use crate::quiz::search::handle_search_call;
+    pub use crate::quiz::transfer::{ProgressExport, import_with, lesson_to_reset};
 }

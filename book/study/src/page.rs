@@ -36,7 +36,9 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
         Some(("interview", name)) if HAS_SIMULATOR => {
             crate::interview::handle_page_call(name, request)
         }
-        Some(("internal", "search")) if HAS_SIMULATOR => crate::internal::search_goal_json(request),
+        Some(("internal", name)) if HAS_SIMULATOR => {
+            crate::internal::handle_search_call(name, request)
+        }
         Some(("study", name)) => {
             let outputs = read::<Option<_>>(&request["script_outputs"])?.unwrap_or_default();
             with_script_outputs(outputs, || crate::quiz::handle_page_call(name, request))

@@ -8,8 +8,7 @@ use kvorum::blocking::{Cluster, TRAFFIC_INTERVAL};
 use kvorum::check::RunOutcome;
 use kvorum::script::{self, RunOptions, StepResult};
 use kvorum::sim::trace::TraceKeep;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
 use crate::html::escape;
 use crate::{Declined, check_range};
@@ -93,6 +92,44 @@ impl Default for CompareRequest {
     }
 }
 
+#[derive(Serialize)]
+pub(crate) struct CompareReply {
+    html: String,
+    runs: Vec<ComparedMetrics>,
+    controls: Vec<CompareControl>,
+}
+
+#[derive(Serialize)]
+struct ComparedMetrics {
+    name: &'static str,
+    script: String,
+    /// The p50 and the p99 of the acknowledged writes.
+    latency_ms: Option<[f64; 2]>,
+    unavailable_ms: [f64; 2],
+    failed: usize,
+    stale: usize,
+    lost: usize,
+}
+
+/// An input of the page. It has either a list of values with their labels, or a maximum.
+#[derive(Serialize)]
+struct CompareControl {
+    name: &'static str,
+    label: &'static str,
+    value: ControlValue,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    choices: Option<Vec<[ControlValue; 2]>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    most: Option<usize>,
+}
+
+#[derive(Clone, Serialize)]
+#[serde(untagged)]
+enum ControlValue {
+    Word(String),
+    Number(usize),
+}
+
 /// The finished run of one architecture.
 struct ComparedRun {
     name: &'static str,
@@ -105,7 +142,7 @@ struct ComparedRun {
     outcome: RunOutcome,
 }
 
-pub(crate) fn compare_modes(asked: &CompareRequest, stop: &Stop) -> Result<Value, Declined> {
+pub(crate) fn compare_modes(stop: &Stop, asked: &CompareRequest) -> Result<CompareReply, Declined> {
     let CompareRequest {
         seed,
         read,
@@ -163,26 +200,60 @@ pub(crate) fn compare_modes(asked: &CompareRequest, stop: &Stop) -> Result<Value
         render_table(&runs),
         render_legend(),
     );
-    Ok(json!({
-        "html": html,
-        "runs": runs.iter().map(ComparedRun::metrics_json).collect::<Value>(),
-        "controls": controls_json(asked),
-    }))
+    Ok(CompareReply {
+        html,
+        runs: runs.iter().map(ComparedRun::metrics).collect(),
+        controls: list_controls(asked),
+    })
 }
 
-/// Describes each input of the page. An input has either a list of choices or a maximum.
-fn controls_json(asked: &CompareRequest) -> Value {
-    let numbers = |least, most: usize| (least..=most).map(|it| json!([it, it])).collect::<Value>();
-    let faults = FAULTS.map(|fault| [fault.name, fault.label]);
-    let reads = [["strong", "strong"], ["eventual", "eventual"]];
-    json!([
-        { "name": "fault", "label": "Fault", "value": asked.fault, "choices": faults },
-        { "name": "read", "label": "Leaderless R", "value": asked.read, "choices": numbers(1, NODES) },
-        { "name": "write", "label": "Leaderless W", "value": asked.write, "choices": numbers(1, NODES) },
-        { "name": "consistency", "label": "Raft reads", "value": asked.consistency, "choices": reads },
-        { "name": "wait", "label": "Primary WAIT", "value": asked.wait, "choices": numbers(0, NODES - 1) },
-        { "name": "seed", "label": "Seed", "value": asked.seed, "most": SEED_MAX },
-    ])
+fn list_controls(asked: &CompareRequest) -> Vec<CompareControl> {
+    use ControlValue::Number;
+    let word = |text: &str| ControlValue::Word(text.to_owned());
+    let numbers = |least, most: usize| (least..=most).map(|it| [Number(it), Number(it)]).collect();
+    let faults = FAULTS.iter().map(|it| [word(it.name), word(it.label)]);
+    let reads = ["strong", "eventual"].iter().map(|it| [word(it), word(it)]);
+    let choice = |name, label, value, choices| CompareControl {
+        name,
+        label,
+        value,
+        choices: Some(choices),
+        most: None,
+    };
+    vec![
+        choice("fault", "Fault", word(&asked.fault), faults.collect()),
+        choice(
+            "read",
+            "Leaderless R",
+            Number(asked.read),
+            numbers(1, NODES),
+        ),
+        choice(
+            "write",
+            "Leaderless W",
+            Number(asked.write),
+            numbers(1, NODES),
+        ),
+        choice(
+            "consistency",
+            "Raft reads",
+            word(&asked.consistency),
+            reads.collect(),
+        ),
+        choice(
+            "wait",
+            "Primary WAIT",
+            Number(asked.wait),
+            numbers(0, NODES - 1),
+        ),
+        CompareControl {
+            name: "seed",
+            label: "Seed",
+            value: Number(asked.seed),
+            choices: None,
+            most: Some(SEED_MAX),
+        },
+    ]
 }
 
 fn build_script(settings: &str, seed: usize, fault: &ComparedFault) -> String {
@@ -235,17 +306,22 @@ impl ComparedRun {
         worst.unwrap_or_default().max(self.outcome.unavailable)
     }
 
-    fn metrics_json(&self) -> Value {
+    fn metrics(&self) -> ComparedMetrics {
         let outcome = &self.outcome;
-        json!({
-            "name": self.name,
-            "script": self.script,
-            "latency_ms": outcome.write_latency.map(|(p50, p99)| [to_millis(p50), to_millis(p99)]),
-            "unavailable_ms": [to_millis(outcome.unavailable), to_millis(self.longest_unavailability())],
-            "failed": outcome.failed,
-            "stale": outcome.stale_reads.len(),
-            "lost": outcome.lost_writes.len(),
-        })
+        ComparedMetrics {
+            name: self.name,
+            script: self.script.clone(),
+            latency_ms: outcome
+                .write_latency
+                .map(|(p50, p99)| [to_millis(p50), to_millis(p99)]),
+            unavailable_ms: [
+                to_millis(outcome.unavailable),
+                to_millis(self.longest_unavailability()),
+            ],
+            failed: outcome.failed,
+            stale: outcome.stale_reads.len(),
+            lost: outcome.lost_writes.len(),
+        }
     }
 
     /// Draws one lane per node, with a mark at the time when each request was sent to that node. The x axis is in

@@ -2,13 +2,13 @@
 
 use kvorum::NodeId;
 use kvorum::base::rng::Rng;
+use kvorum::base::stop::Stop;
 use kvorum::blocking::{Cluster, GetOptions, PutOptions};
 use kvorum::expiry::policy::{EvictionPolicy, Fifo, Lru, S3Fifo};
 use kvorum::expiry::trace::{Replay, Zipf};
 use kvorum::script::{self, RunOptions};
 use kvorum::sim::trace::TraceKeep;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
 use crate::chart::Chart;
 use crate::{Declined, check_range};
@@ -22,6 +22,22 @@ const CACHE_READS: usize = 10_000;
 pub(crate) struct CurveRequest {
     name: String,
     knob: Option<usize>,
+}
+
+#[derive(Serialize)]
+pub(crate) struct CurveReply {
+    html: String,
+    /// Each line's name and values.
+    lines: Vec<(String, Vec<f64>)>,
+    knob: CurveKnob,
+}
+
+#[derive(Serialize)]
+struct CurveKnob {
+    label: &'static str,
+    least: usize,
+    most: usize,
+    value: usize,
 }
 
 type Measure = fn(usize) -> Result<Chart, Declined>;
@@ -44,7 +60,7 @@ const CURVES: [(&str, &str, [usize; 3], Measure); 3] = [
     ),
 ];
 
-pub(crate) fn render_curve(asked: &CurveRequest) -> Result<Value, Declined> {
+pub(crate) fn render_curve(_: &Stop, asked: &CurveRequest) -> Result<CurveReply, Declined> {
     let found = CURVES.iter().find(|curve| curve.0 == asked.name);
     let Some(&(_, label, [least, usual, most], measure)) = found else {
         let names = CURVES.map(|curve| curve.0).join(", ");
@@ -56,11 +72,16 @@ pub(crate) fn render_curve(asked: &CurveRequest) -> Result<Value, Declined> {
     let value = asked.knob.unwrap_or(usual);
     check_range(label, value, least, most)?;
     let chart = measure(value)?;
-    Ok(json!({
-        "html": chart.to_html(),
-        "lines": chart.lines,
-        "knob": { "label": label, "least": least, "most": most, "value": value },
-    }))
+    Ok(CurveReply {
+        html: chart.to_html(),
+        lines: chart.lines,
+        knob: CurveKnob {
+            label,
+            least,
+            most,
+            value,
+        },
+    })
 }
 
 /// Creates a cluster in which every node is a replica of every key, with read repair and anti-entropy turned off.

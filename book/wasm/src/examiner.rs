@@ -1,15 +1,20 @@
 //! Grades and records the answers submitted from a page. Grading happens here and not in JavaScript, so that the
 //! terminal and the book agree.
 
+use std::collections::BTreeMap;
+
+use kvorum_page_calls::internal::dispatch_call;
+use kvorum_quiz::bank::PollSide;
 use kvorum_quiz::{
-    AnswerStore, Bank, Circumstances, DrawnQuestion, LabLine, PollRound, QuizError, STAFF_CHAPTER,
-    TOLERANCE, prediction_matches,
+    AnswerStore, AnswerVerdict, Bank, Circumstances, DrawnQuestion, LabLine, Misconception,
+    PollRound, QuizError, RecalledAnswer, RecordedVerdict, STAFF_CHAPTER, TOLERANCE,
+    prediction_matches,
 };
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::guesses::WrongGuess;
-use crate::{Declined, read};
+use crate::{Declined, malformed_error, read, requests, unknown_call_error};
 
 /// The seed for the parameters and option order of a page's questions. It is fixed so that a page always asks the same
 /// questions.
@@ -56,6 +61,40 @@ impl AskedLine {
     }
 }
 
+#[derive(Serialize)]
+struct VoteReply {
+    chosen: String,
+    /// The reader's opening vote, if this is the closing one.
+    opening: Option<PollSide>,
+}
+
+#[derive(Serialize)]
+struct GradedPrediction<'a> {
+    prediction: String,
+    right: bool,
+    attempt: i64,
+    printed: &'a str,
+    /// How far off a number may be, if the output has one.
+    tolerance: Option<&'a str>,
+    feedback: Option<&'a str>,
+    misconception: Option<&'a Misconception>,
+}
+
+#[derive(Deserialize)]
+struct RecallRequest {
+    labs: Vec<String>,
+    questions: Option<Vec<String>>,
+}
+
+#[derive(Serialize)]
+struct RecallReply<'a> {
+    /// The saved answers by ID, if the request lists `questions`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    questions: Option<BTreeMap<String, RecalledAnswer>>,
+    #[serde(flatten)]
+    labs: BTreeMap<String, GradedPrediction<'a>>,
+}
+
 /// Grades answers against the question bank, and predictions against the labs' actual output.
 #[derive(Debug)]
 pub struct Examiner {
@@ -64,9 +103,6 @@ pub struct Examiner {
 }
 
 impl Examiner {
-    /// The names of the API calls that the examiner handles.
-    pub const CALLS: [&str; 5] = ["answer", "mark", "vote", "predict", "recall"];
-
     /// Creates an examiner for the given question bank and lab lines.
     #[must_use]
     pub fn new(bank: Bank, asked: Vec<AskedLine>) -> Self {
@@ -92,23 +128,17 @@ impl Examiner {
             hints: number("hints", HINTS_MAX) as u32,
             ..Circumstances::default()
         };
-        match call {
-            "answer" => self.grade_answer(sent, answers, &how),
-            "mark" => self.record_self_assessment(sent, answers),
-            "vote" => self.record_vote(sent, answers, &how),
-            "predict" => self.grade_prediction(sent, answers, &how),
-            "recall" => self.latest_predictions(sent, answers),
-            _ => Err(not_found_error(format!("unknown call {call}"))),
-        }
+        dispatch_call!(Answers, call, sent, (self, answers, &how), malformed_error)
+            .ok_or_else(|| unknown_call_error(call))
     }
 
     /// Records a poll vote. The response to a closing vote includes the reader's opening vote, for comparison.
     fn record_vote(
         &self,
-        sent: &Value,
         answers: &dyn AnswerStore,
         how: &Circumstances,
-    ) -> Result<Value, Declined> {
+        sent: &Value,
+    ) -> Result<VoteReply, Declined> {
         let when = sent["vote"].as_str().and_then(PollRound::from_name);
         let (Some(lesson), Some(when), Some(side)) =
             (sent["lesson"].as_u64(), when, sent["side"].as_u64())
@@ -126,17 +156,18 @@ impl Examiner {
         }
         let chosen = kvorum_quiz::vote(answers, poll, when, side as usize - 1, how)?;
         let opening = kvorum_quiz::latest_vote(answers, poll, PollRound::Opening)?;
-        Ok(
-            json!({ "chosen": chosen.text, "opening": opening.filter(|_| when == PollRound::Closing) }),
-        )
+        Ok(VoteReply {
+            chosen: chosen.text,
+            opening: opening.filter(|_| when == PollRound::Closing),
+        })
     }
 
     fn grade_prediction(
         &self,
-        sent: &Value,
         answers: &dyn AnswerStore,
         how: &Circumstances,
-    ) -> Result<Value, Declined> {
+        sent: &Value,
+    ) -> Result<GradedPrediction<'_>, Declined> {
         let [Some(lab), Some(step), Some(told)] =
             ["lab", "step", "prediction"].map(|name| sent[name].as_str())
         else {
@@ -156,83 +187,86 @@ impl Examiner {
         let predicted = asked
             .to_lab_line()
             .grade_and_save_prediction(answers, told, shown, how)?;
-        Ok(self.graded_prediction_json(asked, told, predicted.attempt, predicted.right))
+        Ok(self.describe_prediction(asked, told, predicted.attempt, predicted.right))
     }
 
-    /// Returns the most recent graded prediction for each of the request's `labs`. If the request lists `questions`,
-    /// the response's `questions` field holds the saved answers to them.
+    /// Returns the most recent graded prediction for each of the request's labs, and the saved answers to its questions.
     fn latest_predictions(
         &self,
-        sent: &Value,
         answers: &dyn AnswerStore,
-    ) -> Result<Value, Declined> {
-        let labs: Vec<String> = read(&sent["labs"])?;
-        let mut told = json!({});
-        if let Some(ids) = sent.get("questions") {
-            told["questions"] = json!({});
-            for id in read::<Vec<String>>(ids)? {
-                if let Some(saved) = kvorum_quiz::recall_answer(answers, &self.find_question(&id)?)?
-                {
-                    told["questions"][id] = json!(saved);
-                }
+        _: &Circumstances,
+        request: &RecallRequest,
+    ) -> Result<RecallReply<'_>, Declined> {
+        let (mut questions, mut labs) = (BTreeMap::new(), BTreeMap::new());
+        for id in request.questions.iter().flatten() {
+            if let Some(saved) = kvorum_quiz::recall_answer(answers, &self.find_question(id)?)? {
+                questions.insert(id.clone(), saved);
             }
         }
-        for asked in self.asked.iter().filter(|asked| labs.contains(&asked.lab)) {
+        for asked in self
+            .asked
+            .iter()
+            .filter(|asked| request.labs.contains(&asked.lab))
+        {
             if let Some(kept) = asked.to_lab_line().latest_prediction(answers)? {
-                told[&asked.lab] = self.graded_prediction_json(
+                let graded = self.describe_prediction(
                     asked,
                     &kept.attempt.answer,
                     kept.id,
                     kept.attempt.right,
                 );
+                labs.insert(asked.lab.clone(), graded);
             }
         }
-        Ok(told)
+        let questions = request.questions.is_some().then_some(questions);
+        Ok(RecallReply { questions, labs })
     }
 
-    fn graded_prediction_json(
-        &self,
-        asked: &AskedLine,
+    fn describe_prediction<'a>(
+        &'a self,
+        asked: &'a AskedLine,
         prediction: &str,
         attempt: i64,
         right: bool,
-    ) -> Value {
+    ) -> GradedPrediction<'a> {
         let guess = asked.find_wrong_guess(prediction).filter(|_| !right);
         let has_number = asked.printed.contains(|c: char| c.is_ascii_digit());
-        json!({
-            "prediction": prediction,
-            "right": right,
-            "attempt": attempt,
-            "printed": asked.printed,
-            "tolerance": has_number.then_some(TOLERANCE),
-            "feedback": guess.map(|guess| &guess.feedback),
-            "misconception": guess.and_then(|guess| self.bank.misconception(guess.misconception.as_ref()?)),
-        })
+        GradedPrediction {
+            prediction: prediction.to_owned(),
+            right,
+            attempt,
+            printed: &asked.printed,
+            tolerance: has_number.then_some(TOLERANCE),
+            feedback: guess.map(|guess| guess.feedback.as_str()),
+            misconception: guess
+                .and_then(|guess| self.bank.misconception(guess.misconception.as_ref()?)),
+        }
     }
 
     fn grade_answer(
         &self,
-        sent: &Value,
         answers: &dyn AnswerStore,
         how: &Circumstances,
-    ) -> Result<Value, Declined> {
+        sent: &Value,
+    ) -> Result<RecordedVerdict, Declined> {
         let (Some(id), Some(line)) = (sent["id"].as_str(), sent["answer"].as_str()) else {
             return Err(missing_input_error(r#"{"id": "...", "answer": "..."}"#));
         };
         let asked = self.find_question(id)?;
         let input = asked.parse(line).map_err(Declined::impossible)?;
-        Ok(json!(kvorum_quiz::grade_and_save_answer(
-            answers, &asked, &input, how
-        )?))
+        Ok(kvorum_quiz::grade_and_save_answer(
+            answers, &asked, &input, how,
+        )?)
     }
 
     /// Records the learner's self-assessment: either the key points that a short answer covered, or that an answer was
     /// correct.
     fn record_self_assessment(
         &self,
-        sent: &Value,
         answers: &dyn AnswerStore,
-    ) -> Result<Value, Declined> {
+        _: &Circumstances,
+        sent: &Value,
+    ) -> Result<Option<AnswerVerdict>, Declined> {
         let Some(attempt) = sent["attempt"].as_i64() else {
             return Err(missing_input_error(
                 r#"{"attempt": 12} or {"attempt": 12, "id": "...", "had": [1, 3]}"#,
@@ -240,15 +274,15 @@ impl Examiner {
         };
         let (Some(id), Some(had)) = (sent["id"].as_str(), sent["had"].as_array()) else {
             kvorum_quiz::regrade_as_correct(answers, attempt)?;
-            return Ok(Value::Null);
+            return Ok(None);
         };
         // Map invalid entries to 0, which is never a valid point number.
         let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
-        Ok(json!(kvorum_quiz::save_self_assessment(
+        Ok(Some(kvorum_quiz::save_self_assessment(
             answers,
             &self.find_question(id)?,
             attempt,
-            &had
+            &had,
         )?))
     }
 

@@ -3,13 +3,7 @@
 //! `kvorum learn` links this crate natively. The static site loads the same crate as WebAssembly, which is compiled by
 //! the `build` script in this directory.
 //!
-//! | Call | Response |
-//! |---|---|
-//! | `run` | the output of each script line, and a recording of each cluster |
-//! | `ring`, `tree` | the state of an interactive figure after the reader's actions |
-//! | `curve` | a chart measured from many simulated requests |
-//! | `compare` | the results of one workload and one fault in each replication mode |
-//! | `answer`, `mark`, `vote`, `predict`, `recall` | the result that the [`Examiner`] computes and stores |
+//! `lessons/page-calls/src/table.rs` lists the calls.
 
 pub mod buffer;
 mod chart;
@@ -25,6 +19,7 @@ mod layout;
 mod page;
 mod placement;
 pub mod recorded;
+mod requests;
 mod ring;
 mod run;
 mod scene;
@@ -33,6 +28,8 @@ mod tree;
 mod tree_picture;
 
 use kvorum::base::stop::Stop;
+use kvorum_page_calls::internal::dispatch_call;
+use kvorum_quiz::internal::{ScriptQuery, StepOutput};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -40,6 +37,7 @@ pub use examiner::{AskedLine, Examiner, PAGE_SEED};
 pub use run::PAGE_SCRIPT_BYTES_MAX;
 
 pub use crate::compat::aliases::root::perform;
+pub use crate::compat::call_lists::PERFORMED;
 
 /// Items that only Kvorum's own crates use.
 #[doc(hidden)]
@@ -48,8 +46,8 @@ pub mod internal {
     pub use crate::run::OpenRunRecorder;
 }
 
-/// The names of the API calls that [`handle_stateless_call`] handles.
-pub const PERFORMED: [&str; 5] = ["run", "ring", "tree", "curve", "compare"];
+/// A script's run, as `run::run_script` describes it.
+type RecordedRunJson = Value;
 
 /// The error returned by an API call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,17 +96,29 @@ impl From<kvorum::Error> for Declined {
 /// # Errors
 /// Returns [`Declined`] if the call is unknown, is malformed or exceeds a limit.
 pub fn handle_stateless_call(call: &str, sent: &Value, stop: &Stop) -> Result<Value, Declined> {
-    match call {
-        "run" => run::run_script(sent, stop),
-        "ring" => ring::handle_ring_call(read(sent)?),
-        "tree" => tree::handle_tree_call(&read(sent)?),
-        "curve" => curve::render_curve(&read(sent)?),
-        "compare" => compare::compare_modes(&read(sent)?, stop),
-        _ => Err(Declined::new(
-            Declined::UNKNOWN,
-            format!("unknown call {call}"),
-        )),
-    }
+    handle_lab_call(call, sent, stop)?.ok_or_else(|| unknown_call_error(call))
+}
+
+/// Returns `None` if the call isn't one of the labs'.
+fn handle_lab_call(call: &str, sent: &Value, stop: &Stop) -> Result<Option<Value>, Declined> {
+    Ok(dispatch_call!(Labs, call, sent, (stop), malformed_error))
+}
+
+fn run_lab(stop: &Stop, sent: &Value) -> Result<RecordedRunJson, Declined> {
+    run::run_script(sent, stop)
+}
+
+/// Runs a prediction's script for the plan module, which has no simulator.
+fn find_step_output(_: &Stop, query: &ScriptQuery) -> Result<Option<StepOutput>, Declined> {
+    query.run().map_err(Declined::impossible)
+}
+
+fn unknown_call_error(call: &str) -> Declined {
+    Declined::new(Declined::UNKNOWN, format!("unknown call {call}"))
+}
+
+fn malformed_error(error: serde_json::Error) -> Declined {
+    Declined::new(Declined::MALFORMED, error)
 }
 
 /// Deserializes a request.
@@ -116,7 +126,7 @@ pub fn handle_stateless_call(call: &str, sent: &Value, stop: &Stop) -> Result<Va
 /// # Errors
 /// Returns [`Declined::MALFORMED`] if the request has the wrong shape.
 pub fn read<T: DeserializeOwned>(sent: &Value) -> Result<T, Declined> {
-    T::deserialize(sent).map_err(|wrong| Declined::new(Declined::MALFORMED, wrong))
+    T::deserialize(sent).map_err(malformed_error)
 }
 
 fn check_range(what: &str, value: usize, least: usize, most: usize) -> Result<(), Declined> {

@@ -2,16 +2,17 @@
 #![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 use kvorum::base::stop::Stop;
-use kvorum_quiz::internal::ScriptQuery;
+use kvorum_page_calls::internal::dispatch_call;
 use kvorum_quiz::{
     Attempt, BankExcerpt, MemoryAnswerStore, lesson_read_attempt, lessons_finished_in,
 };
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::{AskedLine, Declined, Examiner, PERFORMED, buffer, handle_stateless_call, read};
+use crate::{AskedLine, Declined, Examiner, buffer, handle_lab_call, malformed_error, read};
 
 thread_local! {
     static EXAMINER: RefCell<Option<Examiner>> = RefCell::default();
@@ -23,6 +24,16 @@ thread_local! {
 struct PageQuestions {
     bank: BankExcerpt,
     asked: Vec<AskedLine>,
+}
+
+#[derive(Deserialize)]
+struct LessonMarkRequest {
+    lesson: u8,
+}
+
+#[derive(Serialize)]
+struct MarkedLessons {
+    finished: BTreeSet<u8>,
 }
 
 #[unsafe(no_mangle)]
@@ -37,12 +48,8 @@ extern "C" fn stage_call() -> usize {
 
 fn handle_request(asked: &Value) -> Result<Value, Declined> {
     let (call, sent) = (asked["call"].as_str().unwrap_or_default(), &asked["sent"]);
-    if PERFORMED.contains(&call) {
-        return Ok(json!({ "told": handle_stateless_call(call, sent, &Stop::default())? }));
-    }
-    if call == "output" {
-        let output = read::<ScriptQuery>(sent)?.run();
-        return Ok(json!({ "told": output.map_err(Declined::impossible)? }));
+    if let Some(told) = handle_lab_call(call, sent, &Stop::default())? {
+        return Ok(json!({ "told": told }));
     }
     if call == "bank" {
         let PageQuestions { bank, asked } = read(sent)?;
@@ -50,27 +57,42 @@ fn handle_request(asked: &Value) -> Result<Value, Declined> {
         EXAMINER.set(Some(Examiner::new(bank, asked)));
         return Ok(json!({}));
     }
-    let kept: Vec<Attempt> = read(&asked["kept"])?;
-    if call == "read" || call == "finished" {
-        // Handle these two study calls here, so that a lesson page needn't download the study module. This version
-        // works only for an answer log without lesson resets.
-        let mut finished = lessons_finished_in(&kept);
-        let mut added = Vec::new();
-        if call == "read" {
-            let mark = lesson_read_attempt(read(&sent["lesson"])?, read(&asked["now_ms"])?);
-            added.extend(finished.insert(mark.lesson).then_some(mark));
-        }
-        return Ok(json!({ "told": { "finished": finished }, "added": added }));
+    let mut kept: Vec<Attempt> = read(&asked["kept"])?;
+    let (before, now_ms) = (kept.len(), read(&asked["now_ms"])?);
+    if let Some(told) = dispatch_call!(
+        LessonMarks,
+        call,
+        sent,
+        (&mut kept, now_ms),
+        malformed_error
+    ) {
+        return Ok(json!({ "told": told, "added": kept[before..] }));
     }
-    let before = kept.len();
     let answers = MemoryAnswerStore(kept.into());
     let told = EXAMINER.with_borrow(|examiner| {
         let examiner = examiner
             .as_ref()
             .ok_or_else(|| Declined::impossible("send the question bank first"))?;
-        examiner.handle_call(call, sent, &answers, read(&asked["now_ms"])?)
+        examiner.handle_call(call, sent, &answers, now_ms)
     })?;
     Ok(json!({ "told": told, "added": answers.0.take()[before..] }))
+}
+
+fn mark_lesson(
+    kept: &mut Vec<Attempt>,
+    now_ms: i64,
+    request: &LessonMarkRequest,
+) -> Result<MarkedLessons, Declined> {
+    let mut lessons = list_lessons(kept, now_ms)?;
+    if lessons.finished.insert(request.lesson) {
+        kept.push(lesson_read_attempt(request.lesson, now_ms));
+    }
+    Ok(lessons)
+}
+
+fn list_lessons(kept: &[Attempt], _now_ms: i64) -> Result<MarkedLessons, Declined> {
+    let finished = lessons_finished_in(kept);
+    Ok(MarkedLessons { finished })
 }
 
 #[cfg(test)]

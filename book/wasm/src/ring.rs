@@ -1,13 +1,14 @@
 //! Implements the `ring` call for the interactive hash ring. It reports which keys the reader's last change moved, and
 //! how many other placement algorithms would move.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use kvorum::base::stop::Stop;
 use kvorum::blocking::{ClusterConfig, PlacementKind, sample_keys};
 use kvorum::ring::{Allocation, Member, Placement, Ring, Token, balance, movement};
 use kvorum::{NodeId, Zone};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 use crate::{Declined, check_range};
 
@@ -26,27 +27,56 @@ const RIVALS: [PlacementKind; 4] = [
     PlacementKind::Slots,
 ];
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 pub(crate) struct RingRequest {
     before: DemoRing,
     after: DemoRing,
     copies: usize,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 struct DemoRing {
     /// The number of virtual nodes per unit of weight.
     each: u32,
     members: Vec<DemoMember>,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 struct DemoMember {
     node: u32,
     zone: u32,
     weight: u32,
     /// The positions of the node's tokens, as fractions of the ring from 0 to 1.
     tokens: Vec<f64>,
+}
+
+#[derive(Serialize)]
+pub(crate) struct RingReply {
+    /// The request's `after`, with all of its tokens.
+    ring: DemoRing,
+    keys: Vec<RingKey>,
+    /// Each node's fraction of the keys and of the replicas.
+    shares: BTreeMap<String, [f64; 2]>,
+    /// What the change moves on this ring, and then with each other algorithm.
+    figures: Vec<KeyMovement>,
+    /// The number of keys behind the figures.
+    counted: u64,
+}
+
+#[derive(Serialize)]
+struct RingKey {
+    name: String,
+    turn: f64,
+    owners: Vec<u32>,
+    has_moved: bool,
+}
+
+#[derive(Serialize)]
+struct KeyMovement {
+    name: String,
+    moved: f64,
+    copies_moved: f64,
+    fullest: f64,
 }
 
 impl DemoRing {
@@ -84,7 +114,8 @@ impl DemoRing {
     }
 }
 
-pub(crate) fn handle_ring_call(mut asked: RingRequest) -> Result<Value, Declined> {
+pub(crate) fn handle_ring_call(_: &Stop, asked: &RingRequest) -> Result<RingReply, Declined> {
+    let mut asked = asked.clone();
     check_range("replication factor", asked.copies, 1, NODES_MAX)?;
     let (before, after, copies) = (
         asked.before.adjust_tokens_to_weights()?,
@@ -93,22 +124,22 @@ pub(crate) fn handle_ring_call(mut asked: RingRequest) -> Result<Value, Declined
     );
     let keys = sample_keys(KEYS_DRAWN).map(|key| {
         let owners = after.owners(&key, copies);
-        json!({
-            "name": String::from_utf8_lossy(&key),
-            "turn": Token::of_key(&key).ring_fraction(),
-            "owners": owners.iter().map(|node| node.0).collect::<Value>(),
-            "has_moved": before.owners(&key, 1).first() != owners.first(),
-        })
+        RingKey {
+            name: String::from_utf8_lossy(&key).into_owned(),
+            turn: Token::of_key(&key).ring_fraction(),
+            owners: owners.iter().map(|node| node.0).collect(),
+            has_moved: before.owners(&key, 1).first() != owners.first(),
+        }
     });
-    let shares = after.copy_shares(copies);
-    let shares = shares
-        .iter()
-        .map(|(node, share)| (node.0.to_string(), json!([after.share(*node), share])));
-    let mut figures = vec![movement_json(&before, &after, copies)];
+    let mut shares = BTreeMap::new();
+    for (node, share) in after.copy_shares(copies) {
+        shares.insert(node.0.to_string(), [after.share(node), share]);
+    }
+    let mut figures = vec![measure_movement(&before, &after, copies)];
     // Compare with other algorithms only when the membership changed, because they have no tokens to drag.
     if before.members() != after.members() {
         for kind in RIVALS {
-            figures.push(alternative_placement_json(
+            figures.push(measure_alternative(
                 kind,
                 before.members(),
                 after.members(),
@@ -116,38 +147,38 @@ pub(crate) fn handle_ring_call(mut asked: RingRequest) -> Result<Value, Declined
             )?);
         }
     }
-    Ok(json!({
-        "ring": asked.after,
-        "keys": keys.collect::<Value>(),
-        "shares": shares.collect::<Value>(),
-        "figures": figures,
-        "counted": KEYS_COUNTED,
-    }))
-}
-
-fn movement_json(before: &dyn Placement, after: &dyn Placement, copies: usize) -> Value {
-    let moved = movement(before, after, copies, sample_keys(KEYS_COUNTED));
-    json!({
-        "name": after.name(),
-        "moved": moved.share(),
-        "copies_moved": moved.replica_share(),
-        "fullest": balance(after, sample_keys(KEYS_COUNTED)).max_over_mean,
+    Ok(RingReply {
+        ring: asked.after,
+        keys: keys.collect(),
+        shares,
+        figures,
+        counted: KEYS_COUNTED,
     })
 }
 
-fn alternative_placement_json(
+fn measure_movement(before: &dyn Placement, after: &dyn Placement, copies: usize) -> KeyMovement {
+    let moved = movement(before, after, copies, sample_keys(KEYS_COUNTED));
+    KeyMovement {
+        name: after.name().to_owned(),
+        moved: moved.share(),
+        copies_moved: moved.replica_share(),
+        fullest: balance(after, sample_keys(KEYS_COUNTED)).max_over_mean,
+    }
+}
+
+fn measure_alternative(
     kind: PlacementKind,
     old: &[Member],
     new: &[Member],
     copies: usize,
-) -> kvorum::Result<Value> {
+) -> kvorum::Result<KeyMovement> {
     let config = ClusterConfig {
         replication: copies,
         ..ClusterConfig::default()
     };
     let before = config.place(kind, old.to_vec())?;
     if !before.goes_by_past() || !old.iter().any(|member| new.contains(member)) {
-        return Ok(movement_json(
+        return Ok(measure_movement(
             &*before,
             &*config.place(kind, new.to_vec())?,
             copies,
@@ -160,5 +191,5 @@ fn alternative_placement_json(
     for come in new.iter().filter(|member| !old.contains(member)) {
         after = after.with(*come)?.into();
     }
-    Ok(movement_json(&*before, &*after, copies))
+    Ok(measure_movement(&*before, &*after, copies))
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use kvorum::Result;
 use kvorum::base::rng::Rng;
+use kvorum::base::stop::Stop;
 use kvorum::base::time::Wall;
 use kvorum::expiry::NEVER_MS;
 use kvorum::storage::compact::{LazyLeveledOptions, LeveledOptions, SizeTieredOptions};
@@ -13,8 +14,7 @@ use kvorum::storage::{
     Clock as _, Compaction, Durability, FilterBits, ManualClock, Options, Step, Store, WriteBatch,
 };
 use kvorum::vfs::MemoryDisk;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
 use crate::tree_picture::{KEYS, key_name, render_tree};
 use crate::{Declined, check_range};
@@ -59,6 +59,13 @@ enum TreeAction {
     Kill,
 }
 
+#[derive(Serialize)]
+pub(crate) struct TreeReply {
+    /// What the last action did.
+    told: String,
+    html: String,
+}
+
 struct DemoLsmTree {
     disk: MemoryDisk,
     clock: Arc<ManualClock>,
@@ -70,7 +77,10 @@ struct DemoLsmTree {
     past: (u64, u64),
 }
 
-pub(crate) fn handle_tree_call(asked: &TreeRequest) -> core::result::Result<Value, Declined> {
+pub(crate) fn handle_tree_call(
+    _: &Stop,
+    asked: &TreeRequest,
+) -> core::result::Result<TreeReply, Declined> {
     if asked.deeds.len() > ACTIONS_MAX {
         return Err(Declined::impossible(format!(
             "You have reached the limit of {ACTIONS_MAX} steps. Clear the store to start again."
@@ -99,9 +109,8 @@ pub(crate) fn handle_tree_call(asked: &TreeRequest) -> core::result::Result<Valu
         ratio(written, given),
         ratio(tree.disk.bytes(), live.sum::<usize>() as u64),
     ];
-    Ok(
-        json!({ "told": told, "html": render_tree(&tree.store, newest_before, sought, amplification) }),
-    )
+    let html = render_tree(&tree.store, newest_before, sought, amplification);
+    Ok(TreeReply { told, html })
 }
 
 impl TreePolicy {

@@ -33,6 +33,7 @@ mod verdict;
 #[doc(hidden)]
 pub mod internal {
     pub use kvorum_design_check::internal::ClaimStatus;
+    pub use kvorum_load_model::LoadResult;
 
     pub use crate::challenge::{
         CHALLENGE_DATA, DESIGN_CHARS_MAX, DesignChallenge, DesignOrigin, HINT_COUNT, HintStyle,

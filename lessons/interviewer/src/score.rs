@@ -14,7 +14,7 @@ use super::transcript::Event;
 use crate::board_question::{AskedQuestion, asked_questions};
 use crate::compat::checked_scores;
 
-pub(crate) use checked_scores::model_feedback::model_comments;
+pub(crate) use checked_scores::model_feedback::{ModelComment, model_comments};
 pub(crate) use checked_scores::outline::build_outline as build_earlier_outline;
 pub(crate) use checked_scores::verdict_depends_on_stated_limitation;
 

@@ -20,11 +20,15 @@ use kvorum_lessons::exercise::{
     Checked, Exercise, ExerciseError, Harness, Language, Sheet, WORKSHOP, Workshop, check as run,
 };
 use kvorum_lessons::hunt::Hunt;
+use kvorum_page_calls::internal::PageCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{Clock as _, SystemClock};
 use kvorum_study::exercise::{PageCheck, PageTask};
-use kvorum_study::internal::{program_json, replay_json, story_for_task};
-use serde_json::{Value, json};
+use kvorum_study::internal::{
+    CodeReplay, ProgramOutput, describe_program, record_replay, story_for_task,
+};
+use serde::Serialize;
+use serde_json::Value;
 use tokio::sync::Semaphore;
 
 use super::{Exercises, RequestedTask, read_draft, unavailable_error};
@@ -36,8 +40,14 @@ use crate::serve::site::Site;
 /// How long a request waits for the previous one to finish, which may have just been canceled.
 const TURN_WAIT: Duration = Duration::from_secs(2);
 
-/// The timeout for a check. On an idle machine, most checks finish within 10 seconds and the longest within 30.
-const CHECK_WAIT: Duration = Duration::from_secs(180);
+/// The progress of the running check.
+#[derive(Serialize)]
+pub(super) struct CheckProgress {
+    /// The number of tests that have passed.
+    hold: usize,
+    /// The name of the running test.
+    test: String,
+}
 
 /// Runs the learner's programs, one at a time.
 #[derive(Debug)]
@@ -108,7 +118,7 @@ impl SolutionRunner {
         written: &[(&'static Exercise, Language)],
         workshop: &Workshop,
         stop: &Stop,
-    ) -> Result<Value, ExerciseError> {
+    ) -> Result<CodeReplay, ExerciseError> {
         let (first, cache) = (written[0].1, workshop.internal_dir());
         self.with_harness(first, &cache, stop.clone(), |usual| {
             let (mut other, mut parts) = (None, Vec::new());
@@ -126,7 +136,7 @@ impl SolutionRunner {
                     file,
                 )?);
             }
-            replay_json(story, &parts)
+            record_replay(story, &parts)
         })
     }
 
@@ -145,14 +155,13 @@ impl SolutionRunner {
 }
 
 impl Exercises {
-    /// Reports the progress of the running check.
-    pub(super) fn report_progress(&self) -> Value {
-        let (hold, test) = &*lock_ignoring_poison(&self.runner.doing);
-        json!({ "hold": hold, "test": test })
+    pub(super) fn report_progress(&self) -> CheckProgress {
+        let (hold, test) = lock_ignoring_poison(&self.runner.doing).clone();
+        CheckProgress { hold, test }
     }
 
     /// Runs the file of the playground or of an exercise as a program.
-    pub(super) fn run_program(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+    pub(super) fn run_program(&self, sent: &Value, stop: Stop) -> Result<ProgramOutput, HttpError> {
         let wanted = &RequestedTask::from_request(sent)?;
         if matches!(wanted.task, PageTask::Hunt(_)) {
             let wanted = "a bug hunt can only be checked";
@@ -173,11 +182,15 @@ impl Exercises {
             });
         let ran = ran.map_err(unavailable_error)?;
         let advice = ran.advice(language);
-        Ok(program_json(wanted.task, language, &ran, advice.as_deref()))
+        Ok(describe_program(wanted.task, language, ran, advice))
     }
 
     /// Runs an exercise's story with the learner's file.
-    pub(super) fn replay_exercise(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+    pub(super) fn replay_exercise(
+        &self,
+        sent: &Value,
+        stop: Stop,
+    ) -> Result<CodeReplay, HttpError> {
         let wanted = RequestedTask::from_request(sent)?;
         let (exercise, story) = story_for_task(wanted.task)?;
         let workshop = self.open_workspace(&wanted)?;
@@ -187,7 +200,7 @@ impl Exercises {
     }
 
     /// Runs the whole store with all the parts that the learner has passed.
-    pub(super) fn replay_store(&self, _sent: &Value, stop: Stop) -> Result<Value, HttpError> {
+    pub(super) fn replay_store(&self, stop: Stop) -> Result<CodeReplay, HttpError> {
         let workshop = self.open_folder(WORKSHOP)?;
         let items = self.answers.exercise_items().map_err(unavailable_error)?;
         let written = Vec::from_iter(Story::with_exercises().filter_map(|(exercise, _)| {
@@ -281,19 +294,20 @@ impl Exercises {
     }
 }
 
-/// Creates a POST route for a handler that runs the learner's code.
-pub(super) fn post_route(exercises: &Arc<Exercises>, handler: Handler) -> MethodRouter<Arc<Site>> {
-    let answer = move |State(it), headers, bytes| run_exclusively(it, headers, bytes, handler);
+/// Creates a POST route for a call that runs the learner's code.
+pub(super) fn post_route(
+    exercises: &Arc<Exercises>,
+    call: &'static PageCall,
+) -> MethodRouter<Arc<Site>> {
+    let answer = move |State(it), headers, bytes| run_exclusively(it, headers, bytes, call);
     routing::post(answer).with_state(Arc::clone(exercises))
 }
-
-pub(super) type Handler = fn(&Exercises, &Value, Stop) -> Result<Value, HttpError>;
 
 async fn run_exclusively(
     exercises: Arc<Exercises>,
     headers: HeaderMap,
     bytes: Bytes,
-    handler: Handler,
+    call: &'static PageCall,
 ) -> Result<Response, HttpError> {
     let sent = parse_json_body(&headers, &bytes)?;
     let turn = Arc::clone(&exercises.runner.room).acquire_owned();
@@ -305,6 +319,6 @@ async fn run_exclusively(
         "the check failed with an internal error; please report the bug and include your file";
     let late =
         "the check timed out in the browser; run `kvorum exercise check` in a terminal instead";
-    let work = move |stop| handler(&exercises, &sent, stop);
-    run_stoppable(room, CHECK_WAIT, [crashed, late], work).await
+    let work = move |stop| exercises.handle_call(call.name, &sent, stop);
+    run_stoppable(room, call.time.limit(), [crashed, late], work).await
 }

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::PageTask;
+use super::levels::LevelsState;
 
 /// The width of the text diagram that shows the end of a bug hunt's run, in columns.
 const EVENT_COLUMNS: usize = 76;
@@ -31,6 +32,73 @@ pub struct PageCheck {
     is_starter: bool,
     /// The number of levels that passed, if the exercise has levels.
     levels_passed: Option<usize>,
+}
+
+/// What the page shows after a check.
+#[derive(Default, Serialize)]
+pub(super) struct CheckReport {
+    pub passed: bool,
+    pub headline: String,
+    /// After a pass: an exercise's tests, the first lines that its code printed, and further notes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub held: Option<Vec<PassedTest>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub output: Option<Vec<String>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub beyond: Option<Vec<FurtherNote>>,
+    /// After a failure: the test, the number of tests before it, its report and any diagram.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub test: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub passed_count: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub details: Option<Vec<String>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub picture: Option<Option<String>>,
+    /// In a bug hunt: the lines that failed, what to try next and the last events.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failed: Option<Vec<FailedLine>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub advice: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub events: Option<String>,
+    /// Once a hunt's bug is found: its possible causes, and the real one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub causes: Option<Vec<PossibleCause>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bug: Option<String>,
+    /// In an exercise with levels: the title of the level that this check revealed, and the levels after it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unlocked: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub levels: Option<LevelsState>,
+}
+
+#[derive(Serialize)]
+pub(super) struct PassedTest {
+    name: String,
+    cases: u32,
+}
+
+#[derive(Serialize)]
+pub(super) struct FurtherNote {
+    title: String,
+    text: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct FailedLine {
+    line: usize,
+    source: String,
+    expected: Option<String>,
+    result: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct PossibleCause {
+    text: String,
+    /// Why it isn't the cause, unless it is.
+    but: Option<String>,
 }
 
 impl PageCheck {
@@ -59,21 +127,25 @@ impl PageCheck {
         let card = &exercise.card;
         let Some(failure) = &checked.failure else {
             let held = checked.tests.iter();
-            let held = held.map(|test| json!({ "name": test.name, "cases": test.cases }));
-            return json!({
-                "passed": true,
-                "headline": format!("{} {}: passed", card.number, card.title),
-                "held": held.collect::<Vec<_>>(),
-                "beyond": notes_json(&exercise.notes()),
+            let held = held.map(|test| PassedTest {
+                name: test.name.clone(),
+                cases: test.cases,
+            });
+            return json!(CheckReport {
+                passed: true,
+                headline: format!("{} {}: passed", card.number, card.title),
+                held: Some(held.collect()),
+                beyond: Some(list_notes(&exercise.notes())),
+                ..CheckReport::default()
             });
         };
-        json!({
-            "passed": false,
-            "headline": failure.headline(),
-            "test": failure.test,
-            "passed_count": checked.tests.len().saturating_sub(1),
-            "details": failure.details(),
-            "picture": failure.run.as_ref().map(|run| embed_svg(&run.picture)),
+        json!(CheckReport {
+            headline: failure.headline(),
+            test: Some(failure.test.clone()),
+            passed_count: Some(checked.tests.len().saturating_sub(1)),
+            details: Some(failure.details()),
+            picture: Some(failure.run.as_ref().map(|run| embed_svg(&run.picture))),
+            ..CheckReport::default()
         })
     }
 
@@ -84,8 +156,13 @@ impl PageCheck {
         let judged = match judge_until(hunt, &hunt.file(), script, stop) {
             Ok(judged) => judged,
             Err(error) => {
+                let told = CheckReport {
+                    headline: error.to_string(),
+                    details: Some(Vec::new()),
+                    ..CheckReport::default()
+                };
                 return Self {
-                    told: json!({ "passed": false, "headline": error.to_string(), "details": [] }),
+                    told: json!(told),
                     attempt: None,
                     levels_passed: None,
                     is_starter,
@@ -93,28 +170,37 @@ impl PageCheck {
             }
         };
         let report = judged.report(hunt);
-        let mut told = json!({
-            "passed": judged.is_found(),
-            "headline": report.headline,
-            "failed": report.played.failed_steps().map(failed_line_json).collect::<Value>(),
-            "advice": report.advice,
-            "events": report.played.render_last_events(EVENT_COLUMNS, EVENT_LINES),
-        });
+        let mut told = CheckReport {
+            passed: judged.is_found(),
+            headline: report.headline,
+            failed: Some(
+                report
+                    .played
+                    .failed_steps()
+                    .map(describe_failed_line)
+                    .collect(),
+            ),
+            advice: Some(report.advice),
+            events: Some(report.played.render_last_events(EVENT_COLUMNS, EVENT_LINES)),
+            ..CheckReport::default()
+        };
         if judged.is_found() {
-            let causes = hunt.causes().into_iter();
-            let causes = causes.map(|(text, but)| json!({ "text": text, "but": but }));
+            let causes = hunt.causes().into_iter().map(|(text, but)| PossibleCause {
+                text: text.to_owned(),
+                but: but.map(str::to_owned),
+            });
             let seen = format!("{} ({})", hunt.seen.trim(), hunt.source);
-            told["causes"] = causes.collect();
-            told["bug"] = hunt.bug.as_str().into();
-            told["beyond"] = notes_json(&[
+            told.causes = Some(causes.collect());
+            told.bug = Some(hunt.bug.as_str().to_owned());
+            told.beyond = Some(list_notes(&[
                 ("In real systems:", &seen),
                 ("An interviewer might ask:", &hunt.asked),
-            ]);
+            ]));
         }
         let attempt = hunt.attempt(&judged.verdict, now_ms);
         let outcome = attempt.answer.clone();
         Self {
-            told,
+            told: json!(told),
             attempt: Some((attempt, outcome)),
             levels_passed: None,
             is_starter,
@@ -151,22 +237,25 @@ impl PageCheck {
     }
 }
 
-fn notes_json(notes: &[(&str, &str)]) -> Value {
-    let note = |(title, text): &(&str, &str)| json!({ "title": title, "text": text });
+fn list_notes(notes: &[(&str, &str)]) -> Vec<FurtherNote> {
+    let note = |&(title, text): &(&str, &str)| FurtherNote {
+        title: title.to_owned(),
+        text: text.to_owned(),
+    };
     notes.iter().map(note).collect()
 }
 
-fn failed_line_json(step: &Step) -> Value {
+fn describe_failed_line(step: &Step) -> FailedLine {
     // Show only the first line, because a checker's message may be followed by a diagram.
     let result = step.printed.lines().next().unwrap_or_default();
     let result = match result.strip_prefix("failed: ") {
         Some(words) => words.to_owned(),
         None => format!("returned {result}"),
     };
-    json!({
-        "line": step.line,
-        "source": step.source,
-        "expected": step.expected,
-        "result": result.chars().take(RESULT_CHARS_MAX).collect::<String>(),
-    })
+    FailedLine {
+        line: step.line,
+        source: step.source.clone(),
+        expected: step.expected.clone(),
+        result: result.chars().take(RESULT_CHARS_MAX).collect(),
+    }
 }

@@ -1,5 +1,7 @@
 //! Handles the static site's `exercise/...` calls.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use kvorum::base::stop::Stop;
@@ -8,85 +10,164 @@ use kvorum_lessons::exercise::lint::lint_embedded;
 use kvorum_lessons::exercise::{
     DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text, exercises,
 };
-use kvorum_quiz::AttemptKind;
+use kvorum_page_calls::internal::{CallEnvelope, CallGroup, dispatch_call};
+use kvorum_quiz::learner::ItemState;
+use kvorum_quiz::{AttemptKind, StudyStore};
 use kvorum_stage::{Declined, read};
+use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::program::program_json;
+use super::host::{ExerciseHost, handle_exercise_call};
+use super::program::{ProgramOutput, describe_program};
 use super::python::{PYODIDE, notify_test_started};
-use super::replay::{replay_json, store_parts_json, story_for_task};
-use super::{PageCheck, PageTask, passed_tasks};
+use super::replay::{CodeReplay, record_replay, story_for_task};
+use super::{PageCheck, PageTask, requests};
 use crate::quiz::with_answer_log;
 use crate::{malformed, unknown};
 
+type CheckReportJson = Value;
+/// The harness's Python modules and limits, as [`EmbeddedPython::setup`] returns them.
+type HarnessSetupJson = Value;
+
+#[derive(Serialize)]
+struct RecordedCheck {
+    told: CheckReportJson,
+    settings: Settings,
+}
+
+/// What `kvorum exercise lint` finds with Pyodide.
+#[derive(Serialize)]
+struct ExerciseLint {
+    findings: Vec<String>,
+    mutants: usize,
+    caught: usize,
+}
+
+/// What the page sent with one call.
+struct PageExercise<'a> {
+    now_ms: i64,
+    settings: RefCell<Settings>,
+    log: Option<&'a dyn StudyStore>,
+    /// The check that has run, which the page records with another call.
+    check: RefCell<Option<PageCheck>>,
+}
+
 pub(crate) fn handle_page_call(name: &str, request: &Value) -> Result<Value, Declined> {
-    let sent = &request["sent"];
-    let now_ms = request["now_ms"].as_i64().unwrap_or_default();
-    // As in the terminal, unreadable settings are replaced. They hold only the seed, hint counts and working times.
-    let stored = read::<Settings>(&sent["settings"]);
-    let mut settings = stored.unwrap_or_else(|_| Settings::seeded(now_ms.unsigned_abs()));
-    let task = || {
-        let (task, language) = PageTask::from_request(sent)?;
-        Ok::<_, Declined>((task, language.unwrap_or(Language::Python)))
+    let not_found = || unknown(format!("unknown call exercise/{name}"));
+    let call = CallGroup::Exercises
+        .find(name)
+        .or(CallGroup::ExerciseWorker.find(name));
+    let envelope = call.ok_or_else(not_found)?.envelope;
+    let (sent, now_ms) = (
+        &request["sent"],
+        request["now_ms"].as_i64().unwrap_or_default(),
+    );
+    let answer = |log: Option<&dyn StudyStore>| {
+        // As in the terminal, unreadable settings are replaced. They hold only the seed, hint counts and working times.
+        let settings =
+            read(&sent["settings"]).unwrap_or_else(|_| Settings::seeded(now_ms.unsigned_abs()));
+        let page = &PageExercise {
+            now_ms,
+            settings: settings.into(),
+            log,
+            check: RefCell::default(),
+        };
+        let told = match handle_exercise_call(page, name, sent)? {
+            Some(told) => told,
+            None => dispatch_call!(ExerciseWorker, name, sent, (page), malformed)
+                .ok_or_else(not_found)?,
+        };
+        Ok(match envelope {
+            CallEnvelope::Settings => json!({ "told": told, "settings": page.settings }),
+            CallEnvelope::Check => json!(page.check),
+            _ => told,
+        })
     };
-    let told = match name {
-        "setup" => return Ok(EmbeddedPython::setup()),
-        "run" if sent["exercise"].is_null() => {
-            return run_program(PageTask::Playground, draft_text(sent)?);
+    match envelope {
+        CallEnvelope::Log => with_answer_log(request, |store, _| answer(Some(store))),
+        _ => answer(None),
+    }
+}
+
+impl ExerciseHost for PageExercise<'_> {
+    fn now_ms(&self) -> i64 {
+        self.now_ms
+    }
+
+    fn items(&self) -> Result<BTreeMap<String, ItemState>, Declined> {
+        self.log()?
+            .items(AttemptKind::Exercise)
+            .map_err(Declined::impossible)
+    }
+
+    fn change_settings<Reply>(
+        &self,
+        sent: &Value,
+        change: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Reply, Declined>,
+    ) -> Result<Reply, Declined> {
+        let (task, language) = PageTask::from_request(sent)?;
+        change(
+            task,
+            language.unwrap_or(Language::Python),
+            &mut self.settings.borrow_mut(),
+        )
+    }
+
+    fn open(&self, sent: &Value) -> Result<Value, Declined> {
+        self.change_settings(sent, |task, language, settings| {
+            Ok(task.open(language, settings, self.now_ms))
+        })
+    }
+
+    fn check(&self, sent: &Value) -> Result<CheckReportJson, Declined> {
+        let (task, seed) = (PageTask::from_request(sent)?.0, self.settings.borrow().seed);
+        let check = check_solution(task, draft_text(sent)?, seed, self.now_ms)?;
+        Ok(self.check.borrow_mut().insert(check).told.clone())
+    }
+
+    fn run(&self, sent: &Value) -> Result<ProgramOutput, Declined> {
+        let task = match sent["exercise"].is_null() {
+            true => PageTask::Playground,
+            false => PageTask::from_request(sent)?.0,
+        };
+        run_program(task, draft_text(sent)?)
+    }
+
+    fn replay(&self, sent: &Value) -> Result<CodeReplay, Declined> {
+        if sent["exercise"] == WHOLE_STORE {
+            return replay_store(&sent["texts"]);
         }
-        "run" => return run_program(task()?.0, draft_text(sent)?),
-        "replay" if sent["exercise"] == WHOLE_STORE => return replay_store(&sent["texts"]),
-        "replay" => {
-            let (exercise, story) = story_for_task(task()?.0)?;
-            let harness = exercise_harness(exercise)?;
-            let part = StoryPart::from_text(exercise, &harness, draft_text(sent)?);
-            return replay_json(story, &[part]).map_err(Declined::impossible);
+        let (exercise, story) = story_for_task(PageTask::from_request(sent)?.0)?;
+        let harness = exercise_harness(exercise)?;
+        let part = StoryPart::from_text(exercise, &harness, draft_text(sent)?);
+        record_replay(story, &[part]).map_err(Declined::impossible)
+    }
+}
+
+impl PageExercise<'_> {
+    fn log(&self) -> Result<&dyn StudyStore, Declined> {
+        self.log
+            .ok_or_else(|| Declined::new(Declined::BROKEN, "this call has no answer log"))
+    }
+
+    fn record(&self, sent: &Value) -> Result<RecordedCheck, Declined> {
+        let check: PageCheck = read(&sent["check"])?;
+        let before = self.settings.borrow();
+        let mut settings = before.clone();
+        if let Some(attempt) = check.apply_to_settings(&mut settings, &self.items()?) {
+            self.log()?.append(&attempt).map_err(Declined::impossible)?;
         }
-        "parts" => {
-            return with_answer_log(request, |store, _| {
-                let items = store.items(AttemptKind::Exercise);
-                Ok(store_parts_json(&items.map_err(Declined::impossible)?))
-            });
-        }
-        "lint" => return lint_exercise(task()?.0, sent),
-        "check" => {
-            return Ok(json!(check_solution(
-                task()?.0,
-                draft_text(sent)?,
-                settings.seed,
-                now_ms
-            )?));
-        }
-        "passed" => {
-            return with_answer_log(request, |store, _| {
-                let items = store.items(AttemptKind::Exercise);
-                Ok(passed_tasks(&items.map_err(Declined::impossible)?))
-            });
-        }
-        "record" => {
-            let check: PageCheck = read(&sent["check"])?;
-            return with_answer_log(request, |store, _| {
-                let (before, mut settings) = (&settings, settings.clone());
-                let items = store.items(AttemptKind::Exercise);
-                let items = items.map_err(Declined::impossible)?;
-                if let Some(attempt) = check.apply_to_settings(&mut settings, &items) {
-                    store.append(&attempt).map_err(Declined::impossible)?;
-                }
-                let told = check.check_result_json(before, &settings, now_ms);
-                Ok(json!({ "told": told, "settings": settings }))
-            });
-        }
-        "open" => task().map(|(task, language)| task.open(language, &mut settings, now_ms)),
-        "hint" => {
-            task().and_then(|(task, language)| task.reveal_next_hint(language, &mut settings))
-        }
-        "solution" => task().and_then(|(task, language)| task.solution(language, &mut settings)),
-        "levels" => task()
-            .and_then(|(task, language)| task.update_levels(sent, language, &mut settings, now_ms)),
-        "incident" => task()?.0.incident_diagram(),
-        _ => Err(unknown(format!("unknown call exercise/{name}"))),
-    }?;
-    Ok(json!({ "told": told, "settings": settings }))
+        let told = check.check_result_json(&before, &settings, self.now_ms);
+        Ok(RecordedCheck { told, settings })
+    }
+
+    fn describe_harness(&self) -> Result<HarnessSetupJson, Declined> {
+        Ok(EmbeddedPython::setup())
+    }
+
+    fn lint(&self, sent: &Value) -> Result<ExerciseLint, Declined> {
+        lint_exercise(PageTask::from_request(sent)?.0, sent)
+    }
 }
 
 fn draft_text(sent: &Value) -> Result<&str, Declined> {
@@ -142,7 +223,7 @@ fn check_solution(
     Ok(check)
 }
 
-fn replay_store(texts: &Value) -> Result<Value, Declined> {
+fn replay_store(texts: &Value) -> Result<CodeReplay, Declined> {
     let harness = Arc::new(Mutex::new(Harness::embedded(PYODIDE)));
     let mut parts = Vec::new();
     // This worker doesn't load the path, so it can't ask for the order of the track.
@@ -159,10 +240,10 @@ fn replay_store(texts: &Value) -> Result<Value, Declined> {
             "This browser has no Python code for a part that you have passed. Open one of the exercises, and write it here.",
         ));
     }
-    replay_json(Story::whole_store(), &parts).map_err(Declined::impossible)
+    record_replay(Story::whole_store(), &parts).map_err(Declined::impossible)
 }
 
-fn run_program(task: PageTask, text: &str) -> Result<Value, Declined> {
+fn run_program(task: PageTask, text: &str) -> Result<ProgramOutput, Declined> {
     let name = match task {
         PageTask::Exercise(exercise) => exercise.card.file(Language::Python),
         PageTask::Playground => "playground.py",
@@ -173,11 +254,12 @@ fn run_program(task: PageTask, text: &str) -> Result<Value, Declined> {
         "The `kvorum` package isn't available in the browser. To use it, install it with pip and run `kvorum learn`. \
          To experiment with a cluster here, use the cluster player."
     });
-    Ok(program_json(task, Language::Python, &ran, advice))
+    let advice = advice.map(str::to_owned);
+    Ok(describe_program(task, Language::Python, ran, advice))
 }
 
 /// Lints an exercise with all of its mutants or, if `mutant` is a number, with the one that it selects.
-fn lint_exercise(task: PageTask, sent: &Value) -> Result<Value, Declined> {
+fn lint_exercise(task: PageTask, sent: &Value) -> Result<ExerciseLint, Declined> {
     let PageTask::Exercise(exercise) = task else {
         return Err(Declined::impossible("only an exercise can be linted"));
     };
@@ -189,5 +271,9 @@ fn lint_exercise(task: PageTask, sent: &Value) -> Result<Value, Declined> {
     let report = lint_embedded(exercise, &exercise_harness(exercise)?, &is_chosen);
     let report = report.map_err(Declined::impossible)?;
     let caught: usize = report.caught.values().sum();
-    Ok(json!({ "findings": report.findings, "mutants": report.mutants, "caught": caught }))
+    Ok(ExerciseLint {
+        findings: report.findings,
+        mutants: report.mutants,
+        caught,
+    })
 }

@@ -2,30 +2,66 @@
 
 use kvorum_lessons::exercise::{ExerciseLevels, Language, Settings};
 use kvorum_stage::Declined;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::PageTask;
-use super::task::markdown_to_html;
+use super::check::CheckReport;
+use super::task::{RevealedHints, markdown_to_html};
 use crate::{malformed, unknown};
+
+#[derive(Serialize)]
+pub(super) struct LevelsState {
+    count: usize,
+    passed: usize,
+    shown: Vec<RevealedLevel>,
+    /// The current level's hints.
+    revealed: RevealedHints,
+    clock: LevelsClockState,
+}
+
+#[derive(Serialize)]
+struct RevealedLevel {
+    title: String,
+    /// HTML.
+    task: String,
+}
+
+#[derive(Serialize)]
+struct LevelsClockState {
+    minutes: u32,
+    status: Option<String>,
+    left_ms: Option<u64>,
+}
 
 impl PageTask {
     /// Returns the revealed levels, the current level's hints and the clock, or null if the task has no levels.
     #[must_use]
     pub fn levels(self, language: Language, settings: &Settings, now_ms: i64) -> Value {
-        let Some(levels) = self.exercise_levels() else {
-            return Value::Null;
+        json!(self.levels_state(language, settings, now_ms))
+    }
+
+    pub(super) fn levels_state(
+        self,
+        language: Language,
+        settings: &Settings,
+        now_ms: i64,
+    ) -> Option<LevelsState> {
+        let levels = self.exercise_levels()?;
+        let level = |level| RevealedLevel {
+            title: levels.title(level),
+            task: markdown_to_html(&levels.task(level, language)),
         };
-        let level = |level| json!({ "title": levels.title(level), "task": markdown_to_html(&levels.task(level, language)) });
         let clock = levels.clock();
-        json!({
-            "count": levels.count(),
-            "passed": levels.passed(settings),
-            "shown": Vec::from_iter((1..=levels.current(settings)).map(level)),
-            "revealed": self.revealed_hints_json(language, settings),
-            "clock": {
-                "minutes": clock.minutes(),
-                "status": clock.status(settings, now_ms),
-                "left_ms": clock.left_ms(settings, now_ms),
+        Some(LevelsState {
+            count: levels.count(),
+            passed: levels.passed(settings),
+            shown: (1..=levels.current(settings)).map(level).collect(),
+            revealed: self.revealed_hints(language, settings),
+            clock: LevelsClockState {
+                minutes: clock.minutes(),
+                status: clock.status(settings, now_ms),
+                left_ms: clock.left_ms(settings, now_ms),
             },
         })
     }
@@ -70,10 +106,10 @@ impl PageTask {
         };
         let level = levels.current(after);
         if level > levels.current(before) && told["passed"] == false {
-            told = json!({
-                "passed": false,
-                "headline": format!("Level {} of {}: passed", level - 1, levels.count()),
-                "unlocked": levels.title(level),
+            told = json!(CheckReport {
+                headline: format!("Level {} of {}: passed", level - 1, levels.count()),
+                unlocked: Some(levels.title(level)),
+                ..CheckReport::default()
             });
         }
         told["levels"] = self.levels(language, after, now_ms);

@@ -1,17 +1,56 @@
-//! Records a replay of the learner's code for the store's picture. `book/modules/exercise-replay/types.d.ts` has the types
-//! of these replies.
+//! Records a replay of the learner's code for the store's picture.
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::exercise::internal::{Story, StoryPart};
+use kvorum_lessons::exercise::internal::{ReplayStep, Story, StoryPart};
 use kvorum_lessons::exercise::{Exercise, ExerciseError};
 use kvorum_quiz::learner::ItemState;
 use kvorum_stage::Declined;
 use kvorum_stage::internal::OpenRunRecorder;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
 use super::PageTask;
 use crate::unknown;
+
+/// A script's run, as the `run` call describes it.
+type RecordedRunJson = Value;
+
+#[derive(Serialize)]
+pub(super) struct WritableParts {
+    parts: Vec<WritablePart>,
+}
+
+/// A part of the store that the learner can write.
+#[derive(Serialize)]
+struct WritablePart {
+    /// The part's name, as in the picture. The other fields belong to its exercise.
+    name: &'static str,
+    id: &'static str,
+    number: &'static str,
+    title: &'static str,
+    is_passed: bool,
+}
+
+/// A story that has run with the learner's code.
+#[derive(Serialize)]
+pub struct CodeReplay {
+    title: &'static str,
+    key: &'static str,
+    /// The names of the parts that the picture shows, and of those that are the learner's.
+    parts: &'static [String],
+    own_parts: Vec<&'static str>,
+    script: String,
+    replay: Vec<ReplayStep>,
+    /// There is no recording if the cluster didn't start.
+    ran: Option<RecordedRunJson>,
+    ends_well: bool,
+    conclusion: &'static str,
+    remark: Option<String>,
+    /// The report of the failure that stopped the run, if one did.
+    headline: Option<String>,
+    details: Vec<String>,
+}
 
 /// Returns a task's exercise and its story.
 ///
@@ -26,25 +65,27 @@ pub fn story_for_task(task: PageTask) -> Result<(&'static Exercise, &'static Sto
 }
 
 /// Lists the parts that the learner can write, given the exercise items in the answer log.
-#[must_use]
-pub fn store_parts_json(items: &BTreeMap<String, ItemState>) -> Value {
-    let parts = Story::with_exercises().map(|(Exercise { card, .. }, story)| {
-        json!({
-            "name": story.part,
-            "id": card.id,
-            "number": card.number,
-            "title": card.title,
-            "is_passed": items.get(&card.id).is_some_and(ItemState::was_right),
-        })
+pub(super) fn list_writable_parts(items: &BTreeMap<String, ItemState>) -> WritableParts {
+    let parts = Story::with_exercises().map(|(Exercise { card, .. }, story)| WritablePart {
+        name: &story.part,
+        id: &card.id,
+        number: &card.number,
+        title: &card.title,
+        is_passed: items.get(&card.id).is_some_and(ItemState::was_right),
     });
-    json!({ "parts": parts.collect::<Value>() })
+    WritableParts {
+        parts: parts.collect(),
+    }
 }
 
 /// Runs a story with the learner's `parts`, and returns what the page plays.
 ///
 /// # Errors
 /// Returns the errors of [`Story::replay`].
-pub fn replay_json(story: &'static Story, parts: &[StoryPart]) -> Result<Value, ExerciseError> {
+pub fn record_replay(
+    story: &'static Story,
+    parts: &[StoryPart],
+) -> Result<CodeReplay, ExerciseError> {
     let mut recorder = OpenRunRecorder::default();
     let replay = story.replay(parts, &mut |step, result, cluster| {
         recorder.add_line(step, result, cluster);
@@ -53,18 +94,18 @@ pub fn replay_json(story: &'static Story, parts: &[StoryPart]) -> Result<Value, 
         .iter()
         .filter_map(|it| Story::for_exercise(it.exercise()));
     let failure = replay.failure.as_ref();
-    Ok(json!({
-        "title": story.title,
-        "key": story.key,
-        "parts": story.parts,
-        "own_parts": own.map(|it| it.part.as_str()).collect::<Value>(),
-        "script": replay.script.join("\n"),
-        "replay": replay.steps,
-        "ran": replay.cluster.as_ref().and_then(|it| recorder.finish(it)),
-        "ends_well": replay.ends_well(),
-        "conclusion": replay.conclusion(),
-        "remark": replay.remark,
-        "headline": failure.map(|it| it.headline()),
-        "details": failure.map(|it| it.details()).unwrap_or_default(),
-    }))
+    Ok(CodeReplay {
+        title: &story.title,
+        key: &story.key,
+        parts: &story.parts,
+        own_parts: own.map(|it| it.part.as_str()).collect(),
+        script: replay.script.join("\n"),
+        ran: replay.cluster.as_ref().and_then(|it| recorder.finish(it)),
+        ends_well: replay.ends_well(),
+        conclusion: replay.conclusion(),
+        headline: failure.map(|it| it.headline()),
+        details: failure.map(|it| it.details()).unwrap_or_default(),
+        remark: replay.remark,
+        replay: replay.steps,
+    })
 }

@@ -9,8 +9,10 @@ use kvorum_quiz::learner::ItemState;
 use kvorum_stage::Declined;
 use kvorum_stage::html::{embed_svg, text_to_html};
 use pulldown_cmark::{Parser, html};
+use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::levels::LevelsState;
 use crate::{malformed, unknown};
 
 const PLAYGROUND: &str = "playground";
@@ -25,6 +27,70 @@ pub enum PageTask {
     Hunt(&'static Hunt),
     /// A scratch program that isn't graded.
     Playground,
+}
+
+/// An open exercise, hunt or playground.
+#[derive(Serialize)]
+struct OpenedTask {
+    kind: TaskKindName,
+    /// The fragment that opens it.
+    exercise: String,
+    /// Its ID in the answer log. The playground has none, and no number, title, task or hints.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    item: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    number: Option<String>,
+    title: Option<&'static str>,
+    /// HTML.
+    task: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revealed: Option<RevealedHints>,
+    language: Language,
+    file: String,
+    starter: String,
+    /// Only an exercise has this field and the next two.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    needs_threads: Option<bool>,
+    /// The title of its replay, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    story: Option<Option<&'static str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    levels: Option<Option<LevelsState>>,
+    /// The learner's file, which only the server adds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    version: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum TaskKindName {
+    Exercise,
+    Hunt,
+    Playground,
+}
+
+/// The hints that have been shown, and the number of others.
+#[derive(Serialize)]
+pub(super) struct RevealedHints {
+    hints: Vec<String>,
+    left: usize,
+}
+
+#[derive(Serialize)]
+struct TaskSolution<'a> {
+    solution: &'a str,
+}
+
+#[derive(Serialize)]
+struct IncidentDiagram {
+    picture: String,
+}
+
+#[derive(Serialize)]
+struct PassedTasks {
+    passed: Vec<String>,
 }
 
 impl PageTask {
@@ -103,54 +169,57 @@ impl PageTask {
 
     /// Starts counting the learner's working time, and returns everything about the task except the learner's file.
     pub fn open(self, language: Language, settings: &mut Settings, now_ms: i64) -> Value {
-        let mut told = match self {
+        let mut opened = OpenedTask {
+            kind: TaskKindName::Playground,
+            exercise: self.anchor(),
+            item: self.item().ok(),
+            number: None,
+            title: None,
+            task: None,
+            revealed: None,
+            language,
+            file: "playground.py".to_owned(),
+            starter: self.starter(language),
+            needs_threads: None,
+            story: None,
+            levels: None,
+            text: None,
+            version: None,
+        };
+        match self {
             Self::Exercise(exercise) => {
                 let introduction = self
                     .exercise_levels()
                     .map(|levels| levels.introduction(language));
-                let task =
-                    markdown_to_html(&introduction.unwrap_or_else(|| exercise.task(language)));
-                json!({
-                    "kind": "exercise",
-                    "number": exercise.card.number,
-                    "title": exercise.card.title,
-                    "task": task,
-                    "file": exercise.card.file(language),
-                    "needs_threads": exercise.needs_threads(),
-                    "story": Story::for_exercise(exercise).map(|it| &it.title),
-                    "levels": self.levels(language, settings, now_ms),
-                })
+                let task = introduction.unwrap_or_else(|| exercise.task(language));
+                opened.kind = TaskKindName::Exercise;
+                opened.number = Some(exercise.card.number.clone());
+                opened.title = Some(&exercise.card.title);
+                opened.task = Some(markdown_to_html(&task));
+                opened.file = exercise.card.file(language).to_owned();
+                opened.needs_threads = Some(exercise.needs_threads());
+                opened.story = Some(Story::for_exercise(exercise).map(|it| it.title.as_str()));
+                opened.levels = Some(self.levels_state(language, settings, now_ms));
             }
-            Self::Hunt(hunt) => json!({
-                "kind": "hunt",
-                "number": hunt.number.to_string(),
-                "title": hunt.title,
-                "task": format!("<blockquote><p>{}</p></blockquote>", text_to_html(hunt.symptom.trim())),
-                "file": hunt.file(),
-            }),
-            Self::Playground => json!({
-                "kind": PLAYGROUND,
-                "title": null,
-                "task": null,
-                "file": "playground.py",
-            }),
-        };
-        told["exercise"] = self.anchor().into();
-        told["language"] = language.name().into();
-        told["starter"] = self.starter(language).into();
-        if let Ok(item) = self.item() {
-            told["revealed"] = self.revealed_hints_json(language, settings);
-            told["item"] = item.as_str().into();
-            settings
-                .work
-                .entry(item)
-                .or_default()
-                .record_activity(now_ms);
+            Self::Hunt(hunt) => {
+                let symptom = text_to_html(hunt.symptom.trim());
+                opened.kind = TaskKindName::Hunt;
+                opened.number = Some(hunt.number.to_string());
+                opened.title = Some(&hunt.title);
+                opened.task = Some(format!("<blockquote><p>{symptom}</p></blockquote>"));
+                opened.file = hunt.file();
+            }
+            Self::Playground => {}
         }
-        told
+        if let Some(item) = opened.item.clone() {
+            opened.revealed = Some(self.revealed_hints(language, settings));
+            let work = settings.work.entry(item).or_default();
+            work.record_activity(now_ms);
+        }
+        json!(opened)
     }
 
-    pub(super) fn revealed_hints_json(self, language: Language, settings: &Settings) -> Value {
+    pub(super) fn revealed_hints(self, language: Language, settings: &Settings) -> RevealedHints {
         let taken = self.item().ok().and_then(|item| settings.hints.get(&item));
         let count = taken.map_or(0, |taken| *taken as usize);
         let all = self.hints(settings);
@@ -159,7 +228,8 @@ impl PageTask {
             _ => hint.clone(),
         };
         let hints: Vec<String> = all.iter().take(count).map(told).collect();
-        json!({ "hints": hints, "left": all.len().saturating_sub(count) })
+        let left = all.len().saturating_sub(count);
+        RevealedHints { hints, left }
     }
 
     /// Reveals the next hint. Returns all revealed hints, and how many are left.
@@ -172,7 +242,7 @@ impl PageTask {
         settings: &mut Settings,
     ) -> Result<Value, Declined> {
         settings.reveal_hint(&self.item()?, self.hints(settings));
-        Ok(self.revealed_hints_json(language, settings))
+        Ok(json!(self.revealed_hints(language, settings)))
     }
 
     /// Returns the reference solution. As in the terminal, seeing it counts as taking every hint.
@@ -187,7 +257,7 @@ impl PageTask {
         };
         let count = self.hints(settings).len() as u32;
         settings.hints.insert(self.item()?, count);
-        Ok(json!({ "solution": solution }))
+        Ok(json!(TaskSolution { solution }))
     }
 
     /// Returns a diagram of the incident that a hunt's report describes.
@@ -200,7 +270,8 @@ impl PageTask {
             return Err(unknown(message));
         };
         let played = hunt::run_incident_script(hunt).map_err(Declined::impossible)?;
-        Ok(json!({ "picture": embed_svg(&played.render_svg_diagram()) }))
+        let picture = embed_svg(&played.render_svg_diagram());
+        Ok(json!(IncidentDiagram { picture }))
     }
 }
 
@@ -216,5 +287,6 @@ pub(super) fn markdown_to_html(markdown: &str) -> String {
 pub fn passed_tasks(items: &BTreeMap<String, ItemState>) -> Value {
     let passed = items.iter().filter(|(_, state)| state.was_right());
     let anchors = passed.filter_map(|(item, _)| PageTask::find(item).map(PageTask::anchor));
-    json!({ "passed": anchors.collect::<Vec<_>>() })
+    let passed = anchors.collect();
+    json!(PassedTasks { passed })
 }

@@ -1,21 +1,25 @@
 //! The calls of the challenges page.
 
+use std::collections::BTreeMap;
+
 use kvorum_challenges::internal::{
-    ChallengeProgress, ChallengeReply, ClaimStatus, DesignChallenge, HINT_COUNT, HintStyle,
-    PendingQuestion, PuzzleRequest, chosen_branch, find_outline, fork_json, guess_json,
-    next_challenge, part_origins, prediction_json,
+    BuiltStore, ChallengeOffer, ChallengeProgress, ChallengeReply, ChallengeStatus,
+    ChallengeVerdict, ClaimStatus, DesignChallenge, GoalResult, HINT_COUNT, HintStyle, ListedGoal,
+    LoadResult, OpeningDesign, PendingQuestion, PuzzleRequest, PuzzleView, chosen_branch,
+    find_outline, fork_json, guess_json, next_challenge, part_origins, prediction_json,
 };
 use kvorum_design_check::internal::provisionally;
-use kvorum_quiz::design_challenges::challenge_outlines;
+use kvorum_quiz::design_challenges::{ChallengeOutline, ChallengeTrack, challenge_outlines};
+use kvorum_quiz::internal::challenges::StoreBranch;
 use kvorum_stage::Declined;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
-use super::links::lesson_link;
+use super::links::{LessonLink, lesson_link};
 use super::{ELAPSED_MS_MAX, StudyContext, store_error};
 
 #[derive(Deserialize)]
-pub(super) struct OpenRequest {
+pub(super) struct ChallengeOpenRequest {
     id: String,
     #[serde(default)]
     review: bool,
@@ -23,7 +27,7 @@ pub(super) struct OpenRequest {
 
 /// A call about the design that the learner is working on.
 #[derive(Deserialize)]
-pub(super) struct DesignRequest {
+pub(super) struct ChallengeRequest {
     id: String,
     #[serde(default)]
     round: u32,
@@ -39,7 +43,7 @@ pub(super) struct DesignRequest {
 }
 
 #[derive(Deserialize)]
-pub(super) struct CheckRequest {
+pub(super) struct ChallengeCheckRequest {
     id: String,
     round: u32,
     text: String,
@@ -60,6 +64,105 @@ pub(super) struct CheckRequest {
     guess: Option<Vec<String>>,
 }
 
+#[derive(Serialize)]
+pub(super) struct ChallengeList {
+    statuses: BTreeMap<String, ChallengeStatus>,
+    next: Option<&'static ChallengeOutline>,
+    branch: Option<StoreBranch>,
+    stores: Vec<BuiltStore>,
+    /// For each of those stores, the ID of the challenge that adds each part, by the part's name.
+    origins: Vec<BTreeMap<&'static str, &'static str>>,
+}
+
+#[derive(Serialize)]
+pub(super) struct OpenedChallenge {
+    id: &'static str,
+    title: &'static str,
+    /// 0 the first time, and from 1 for the reviews.
+    round: u32,
+    lesson: LessonLink,
+    track: ChallengeTrack,
+    after: Option<&'static ChallengeOutline>,
+    next: Option<&'static ChallengeOutline>,
+    story: String,
+    goals: Vec<String>,
+    offer: ChallengeOffer,
+    branch: Option<StoreBranch>,
+    /// The ID of the store's box. A system challenge has none.
+    store: Option<String>,
+    /// The question, or what prevents the failure if it `is_already_met`.
+    ask: String,
+    requirements: Vec<ListedGoal>,
+    given_up: Vec<String>,
+    tray: Vec<TrayPart>,
+    is_already_met: bool,
+    /// The design whose failure to play.
+    failing: String,
+    hint_count: usize,
+    design: OpeningDesign,
+    start: String,
+    /// Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new.
+    new_settings: Vec<String>,
+    fork: Value,
+    hints: Vec<String>,
+    solution: String,
+}
+
+#[derive(Serialize)]
+struct TrayPart {
+    name: &'static str,
+    title: &'static str,
+}
+
+#[derive(Serialize)]
+pub(super) struct ChallengeAnswer {
+    #[serde(flatten)]
+    reply: ChallengeReply,
+    /// The model answer, if the request `wants_model`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    words: Option<String>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ChallengeHints {
+    hints: Vec<String>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ChallengePrediction {
+    question: Option<Value>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ChallengeSolution {
+    text: String,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(super) enum ChallengeCheck {
+    /// The reply to a `provisional` request whose result the random runs can still change. It isn't recorded.
+    WithoutRandomRuns {
+        provisional: bool,
+        goals: Vec<GoalResult>,
+        load: Option<Box<LoadResult>>,
+    },
+    Decided(Box<DecidedChallenge>),
+}
+
+#[derive(Serialize)]
+pub(super) struct DecidedChallenge {
+    #[serde(flatten)]
+    verdict: ChallengeVerdict,
+    guess: Option<Value>,
+    /// Whether the search has yet to run, if the request `defers_search`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    provisional: Option<bool>,
+    /// How a store differs from the one that its challenge opened with.
+    changes: Vec<String>,
+    status: ChallengeStatus,
+}
+
 fn load_challenge(
     progress: &ChallengeProgress,
     id: &str,
@@ -75,25 +178,25 @@ fn load_progress(context: &StudyContext<'_>) -> Result<ChallengeProgress, Declin
     ChallengeProgress::load(context.store, context.now_ms).map_err(store_error)
 }
 
-pub(super) fn list_challenges(context: &StudyContext<'_>) -> Result<Value, Declined> {
+pub(super) fn list_challenges(context: &StudyContext<'_>) -> Result<ChallengeList, Declined> {
     let progress = load_progress(context)?;
     let branches = progress.stores().into_iter().map(|it| it.branch);
     let origins = Vec::from_iter(branches.map(part_origins));
     let all = challenge_outlines().iter();
-    let statuses = all.map(|it| (it.id.clone(), json!(progress.status(&it.id))));
-    Ok(json!({
-        "statuses": Value::Object(statuses.collect()),
-        "next": progress.recommend(),
-        "branch": chosen_branch(&progress),
-        "stores": progress.stores(),
-        "origins": origins,
-    }))
+    let statuses = all.map(|it| (it.id.clone(), progress.status(&it.id)));
+    Ok(ChallengeList {
+        statuses: statuses.collect(),
+        next: progress.recommend(),
+        branch: chosen_branch(&progress),
+        stores: progress.stores(),
+        origins,
+    })
 }
 
 pub(super) fn open_challenge(
     context: &StudyContext<'_>,
-    request: &OpenRequest,
-) -> Result<Value, Declined> {
+    request: &ChallengeOpenRequest,
+) -> Result<OpenedChallenge, Declined> {
     let progress = load_progress(context)?;
     let challenge = load_challenge(
         &progress,
@@ -103,41 +206,43 @@ pub(super) fn open_challenge(
     let outline = challenge.outline;
     let design = progress.opening_design(&challenge);
     let (hints, solution) = challenge.model_help();
-    let tray = challenge
-        .tray()
-        .into_iter()
-        .map(|it| json!({ "name": it.name, "title": it.title }));
-    Ok(json!({
-        "id": outline.id,
-        "title": outline.title,
-        "round": challenge.round,
-        "lesson": lesson_link(context.bank, outline.lesson),
-        "track": outline.track,
-        "after": outline.after.as_deref().and_then(|it| find_outline(it).ok()),
-        "next": next_challenge(&outline.id),
-        "story": challenge.story,
-        "goals": challenge.goal_texts(),
-        "offer": challenge.offer,
-        "branch": challenge.branch(),
-        "store": challenge.store_id(&design.text),
-        "ask": challenge.ask(),
-        "requirements": challenge.goals(),
-        "given_up": challenge.given_up(),
-        "tray": Vec::from_iter(tray),
-        "is_already_met": challenge.is_already_met(),
-        "failing": challenge.failing_design(),
-        "hint_count": HINT_COUNT,
-        "design": design,
-        "start": challenge.opening().text,
-        // Only released programs read the rest. No challenge inherits an offer, so all of its settings are new.
-        "new_settings": challenge.offer.setting_paths(),
-        "fork": fork_json(&progress, &outline.id),
-        "hints": hints,
-        "solution": solution,
-    }))
+    let tray = challenge.tray().into_iter().map(|it| TrayPart {
+        name: &it.name,
+        title: &it.title,
+    });
+    Ok(OpenedChallenge {
+        id: &outline.id,
+        title: &outline.title,
+        round: challenge.round,
+        lesson: lesson_link(context.bank, outline.lesson),
+        track: outline.track,
+        after: outline
+            .after
+            .as_deref()
+            .and_then(|it| find_outline(it).ok()),
+        next: next_challenge(&outline.id),
+        story: challenge.story.clone(),
+        goals: challenge.goal_texts(),
+        offer: challenge.offer.clone(),
+        branch: challenge.branch(),
+        store: challenge.store_id(&design.text),
+        ask: challenge.ask(),
+        requirements: challenge.goals(),
+        given_up: challenge.given_up(),
+        tray: Vec::from_iter(tray),
+        is_already_met: challenge.is_already_met(),
+        failing: challenge.failing_design(),
+        hint_count: HINT_COUNT,
+        design,
+        start: challenge.opening().text,
+        new_settings: challenge.offer.setting_paths(),
+        fork: fork_json(&progress, &outline.id),
+        hints: hints.into(),
+        solution,
+    })
 }
 
-impl DesignRequest {
+impl ChallengeRequest {
     fn challenge(&self, context: &StudyContext<'_>) -> Result<DesignChallenge, Declined> {
         load_challenge(&load_progress(context)?, &self.id, self.round)
     }
@@ -145,15 +250,12 @@ impl DesignRequest {
 
 pub(super) fn apply_answer(
     context: &StudyContext<'_>,
-    request: &DesignRequest,
-) -> Result<Value, Declined> {
+    request: &ChallengeRequest,
+) -> Result<ChallengeAnswer, Declined> {
     let (challenge, text) = (request.challenge(context)?, &request.text);
     if !request.wants_model {
-        return Ok(json!(challenge.reply(
-            text,
-            &request.words,
-            request.pending.as_ref()
-        )));
+        let reply = challenge.reply(text, &request.words, request.pending.as_ref());
+        return Ok(ChallengeAnswer { reply, words: None });
     }
     if !request.words.is_empty() {
         return Err(Declined::impossible(
@@ -161,41 +263,46 @@ pub(super) fn apply_answer(
         ));
     }
     let (words, edit) = challenge.model_answer(text);
-    let mut reply = json!(ChallengeReply::from(edit));
-    reply["words"] = json!(words);
-    Ok(reply)
+    Ok(ChallengeAnswer {
+        reply: edit.into(),
+        words: Some(words),
+    })
 }
 
 pub(super) fn list_hints(
     context: &StudyContext<'_>,
-    request: &DesignRequest,
-) -> Result<Value, Declined> {
-    Ok(json!({ "hints": request.challenge(context)?.hints(&request.text, HintStyle::Page) }))
+    request: &ChallengeRequest,
+) -> Result<ChallengeHints, Declined> {
+    let challenge = request.challenge(context)?;
+    let hints = challenge.hints(&request.text, HintStyle::Page);
+    Ok(ChallengeHints { hints })
 }
 
 /// Only released programs ask for a prediction.
 pub(super) fn ask_question(
     context: &StudyContext<'_>,
-    request: &DesignRequest,
-) -> Result<Value, Declined> {
-    Ok(json!({ "question": prediction_json(&request.challenge(context)?) }))
+    request: &ChallengeRequest,
+) -> Result<ChallengePrediction, Declined> {
+    let question = prediction_json(&request.challenge(context)?);
+    Ok(ChallengePrediction { question })
 }
 
 pub(super) fn show_solution(
     context: &StudyContext<'_>,
-    request: &DesignRequest,
-) -> Result<Value, Declined> {
+    request: &ChallengeRequest,
+) -> Result<ChallengeSolution, Declined> {
     let challenge = request.challenge(context)?;
     challenge
         .record_solution(context.store, context.now_ms)
         .map_err(store_error)?;
-    Ok(json!({ "text": challenge.solution(&request.text) }))
+    let text = challenge.solution(&request.text);
+    Ok(ChallengeSolution { text })
 }
 
 pub(super) fn check_challenge(
     context: &StudyContext<'_>,
-    request: &CheckRequest,
-) -> Result<Value, Declined> {
+    request: &ChallengeCheckRequest,
+) -> Result<ChallengeCheck, Declined> {
     let challenge = load_challenge(&load_progress(context)?, &request.id, request.round)?;
     let verdict = match (request.provisional, request.defers_search) {
         (false, false) => challenge.judge(&request.text),
@@ -215,7 +322,11 @@ pub(super) fn check_challenge(
             ClaimStatus::Untested => true,
         });
     if is_provisional {
-        return Ok(json!({ "provisional": true, "goals": verdict.goals, "load": verdict.load }));
+        return Ok(ChallengeCheck::WithoutRandomRuns {
+            provisional: true,
+            goals: verdict.goals,
+            load: verdict.load.map(Box::new),
+        });
     }
     if !request.is_preview {
         let elapsed_ms = request.elapsed_ms.min(ELAPSED_MS_MAX);
@@ -224,22 +335,22 @@ pub(super) fn check_challenge(
             .record(store, &verdict, request.hints, elapsed_ms, now_ms)
             .map_err(store_error)?;
     }
-    let (mut reply, guess) = (json!(verdict), request.guess.as_ref());
-    reply["guess"] = json!(guess.and_then(|it| guess_json(&challenge, &verdict, it)));
-    if request.defers_search {
-        reply["provisional"] = json!(verdict.is_provisional);
-    }
-    reply["changes"] = json!(challenge.changes(&request.text));
-    reply["status"] = json!(load_progress(context)?.status(&request.id));
-    Ok(reply)
+    let guess = request.guess.as_ref();
+    Ok(ChallengeCheck::Decided(Box::new(DecidedChallenge {
+        guess: guess.and_then(|it| guess_json(&challenge, &verdict, it)),
+        provisional: request.defers_search.then_some(verdict.is_provisional),
+        changes: challenge.changes(&request.text),
+        status: load_progress(context)?.status(&request.id),
+        verdict,
+    })))
 }
 
 pub(super) fn play_puzzle(
     context: &StudyContext<'_>,
     request: &PuzzleRequest,
-) -> Result<Value, Declined> {
+) -> Result<PuzzleView, Declined> {
     let view = request.play().map_err(Declined::impossible)?;
     view.record(context.store, context.now_ms)
         .map_err(store_error)?;
-    Ok(json!(view))
+    Ok(view)
 }

@@ -1,37 +1,59 @@
 //! The calls of the drill, and of the learner's stores on the progress page.
 
 use kvorum_challenges::internal::{
-    ChallengeProgress, Drill, DrillAnswers, DrillId, answer_from_memory, empty_store, store_sheets,
+    AnswerEdit, ChallengeProgress, Drill, DrillAnswers, DrillId, DrillQuestions, DrillResult,
+    StoreSheet, answer_from_memory, empty_store, store_sheets,
 };
 use kvorum_design_check::internal::provisionally;
 use kvorum_quiz::LESSON_COUNT;
 use kvorum_quiz::internal::drills::DrillHistory;
-use kvorum_stage::{Declined, read};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use kvorum_stage::Declined;
+use serde::{Deserialize, Serialize};
 
 use super::{StudyContext, store_error};
 
 #[derive(Deserialize)]
-pub(super) struct OpenRequest {
+pub(super) struct DrillOpenRequest {
     brief: Option<String>,
     lesson: Option<u8>,
 }
 
 #[derive(Deserialize)]
-pub(super) struct EditRequest {
+pub(super) struct DrillEditRequest {
     text: String,
     words: String,
     lesson: u8,
 }
 
 #[derive(Deserialize)]
-struct DrawnRequest {
+pub(super) struct DrillQuestionsRequest {
     id: DrillId,
     text: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct DrillCheckRequest {
+    id: DrillId,
+    #[serde(flatten)]
+    answers: DrillAnswers,
     /// Whether the store passes by its stories alone, until the page's search refutes it.
     #[serde(default)]
     defers_search: bool,
+}
+
+#[derive(Serialize)]
+pub(super) struct OpenedDrill {
+    #[serde(flatten)]
+    drill: Drill,
+    /// The empty store's design.
+    text: String,
+    lesson_count: u8,
+}
+
+/// The learner's stores, with their memory of each part.
+#[derive(Serialize)]
+pub(super) struct StoreSheets {
+    sheets: Vec<StoreSheet>,
 }
 
 fn load_history(context: &StudyContext<'_>) -> Result<DrillHistory, Declined> {
@@ -40,49 +62,60 @@ fn load_history(context: &StudyContext<'_>) -> Result<DrillHistory, Declined> {
 
 pub(super) fn open_drill(
     context: &StudyContext<'_>,
-    request: &OpenRequest,
-) -> Result<Value, Declined> {
+    request: &DrillOpenRequest,
+) -> Result<OpenedDrill, Declined> {
     let drill = Drill::choose(
         &load_history(context)?,
         request.brief.as_deref(),
         request.lesson,
         context.now_ms,
     );
-    let mut opened = json!(drill.map_err(Declined::impossible)?);
-    opened["text"] = json!(empty_store());
-    opened["lesson_count"] = json!(LESSON_COUNT);
-    Ok(opened)
+    Ok(OpenedDrill {
+        drill: drill.map_err(Declined::impossible)?,
+        text: empty_store(),
+        lesson_count: LESSON_COUNT,
+    })
 }
 
-pub(super) fn edit_store(request: &EditRequest) -> Value {
-    json!(answer_from_memory(
+pub(super) fn edit_store(
+    _: &StudyContext<'_>,
+    request: &DrillEditRequest,
+) -> Result<AnswerEdit, Declined> {
+    Ok(answer_from_memory(
         &request.text,
         &request.words,
-        request.lesson
+        request.lesson,
     ))
 }
 
-pub(super) fn ask_questions(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
-    let (DrawnRequest { id, text, .. }, history) = (read(sent)?, load_history(context)?);
-    let questions = Drill::new(id).and_then(|it| it.questions(&text, &history, context.now_ms));
-    Ok(json!(questions.map_err(Declined::impossible)?))
+pub(super) fn ask_questions(
+    context: &StudyContext<'_>,
+    request: &DrillQuestionsRequest,
+) -> Result<DrillQuestions, Declined> {
+    let history = load_history(context)?;
+    Drill::new(request.id.clone())
+        .and_then(|it| it.questions(&request.text, &history, context.now_ms))
+        .map_err(Declined::impossible)
 }
 
-pub(super) fn check_drill(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
-    let (drawn, answers): (DrawnRequest, DrillAnswers) = (read(sent)?, read(sent)?);
-    let drill = Drill::new(drawn.id).map_err(Declined::impossible)?;
-    let result = match drawn.defers_search {
-        true => provisionally(|| drill.grade(&answers)),
-        false => drill.grade(&answers),
+pub(super) fn check_drill(
+    context: &StudyContext<'_>,
+    request: &DrillCheckRequest,
+) -> Result<DrillResult, Declined> {
+    let drill = Drill::new(request.id.clone()).map_err(Declined::impossible)?;
+    let result = match request.defers_search {
+        true => provisionally(|| drill.grade(&request.answers)),
+        false => drill.grade(&request.answers),
     };
     let result = result.map_err(Declined::impossible)?;
     drill
-        .record(context.store, &answers, &result, context.now_ms)
+        .record(context.store, &request.answers, &result, context.now_ms)
         .map_err(store_error)?;
-    Ok(json!(result))
+    Ok(result)
 }
 
-pub(super) fn list_stores(context: &StudyContext<'_>) -> Result<Value, Declined> {
+pub(super) fn list_stores(context: &StudyContext<'_>) -> Result<StoreSheets, Declined> {
     let progress = ChallengeProgress::load(context.store, context.now_ms).map_err(store_error)?;
-    Ok(json!({ "sheets": store_sheets(&progress, &load_history(context)?, context.now_ms) }))
+    let sheets = store_sheets(&progress, &load_history(context)?, context.now_ms);
+    Ok(StoreSheets { sheets })
 }

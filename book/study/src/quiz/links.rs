@@ -4,7 +4,32 @@ use kvorum_quiz::internal::path_plan::Task;
 use kvorum_quiz::plan::StudyBlock;
 use kvorum_quiz::{Bank, anchor_heading, lesson_title};
 use serde::Serialize;
-use serde_json::{Value, json};
+
+#[derive(Serialize)]
+pub(super) struct LessonLink {
+    lesson: u8,
+    title: Option<&'static str>,
+    href: String,
+}
+
+/// A value with the link to the section that explains it.
+#[derive(Serialize)]
+pub(super) struct SectionLinked<T> {
+    #[serde(flatten)]
+    value: T,
+    href: String,
+    heading: Option<String>,
+}
+
+/// The released form of a task.
+#[derive(Serialize)]
+pub(super) struct LinkedBlock {
+    #[serde(flatten)]
+    block: StudyBlock,
+    activity: &'static str,
+    /// The page that starts it.
+    href: String,
+}
 
 /// Returns the link to a lesson's page. The page's name is taken from a question's anchor into that lesson.
 pub(super) fn lesson_href(bank: &Bank, lesson: u8) -> String {
@@ -16,32 +41,43 @@ pub(super) fn lesson_href(bank: &Bank, lesson: u8) -> String {
     format!("{}.html", page.unwrap_or("index"))
 }
 
-pub(super) fn lesson_link(bank: &Bank, lesson: u8) -> Value {
-    json!({ "lesson": lesson, "title": lesson_title(lesson), "href": lesson_href(bank, lesson) })
+pub(super) fn lesson_link(bank: &Bank, lesson: u8) -> LessonLink {
+    LessonLink {
+        lesson,
+        title: lesson_title(lesson),
+        href: lesson_href(bank, lesson),
+    }
 }
 
 /// Returns `value` with the `href` and the `heading` of the section that `anchor` names.
-pub(super) fn with_section_link(value: impl Serialize, anchor: &str) -> Value {
-    let mut value = json!(value);
-    value["href"] = json!(match anchor.split_once('#') {
+pub(super) fn with_section_link<T>(value: T, anchor: &str) -> SectionLinked<T> {
+    let (href, heading) = find_section(anchor);
+    SectionLinked {
+        value,
+        href,
+        heading,
+    }
+}
+
+fn find_section(anchor: &str) -> (String, Option<String>) {
+    let href = match anchor.split_once('#') {
         Some((page, section)) => format!("{page}.html#{section}"),
         None => format!("{anchor}.html"),
-    });
+    };
     let lesson = anchor
         .get(..2)
         .and_then(|number| lesson_title(number.parse().ok()?));
-    value["heading"] = json!(anchor_heading(anchor).as_deref().or(lesson));
-    value
+    (href, anchor_heading(anchor).or(lesson.map(str::to_owned)))
 }
 
 pub(super) fn practice_href(lesson: u8) -> String {
     format!("review.html?mode=practice&lesson={lesson}")
 }
 
-/// Returns the released form of `task`, with the name of its `activity` and the `href` of the page that starts it.
-pub(super) fn block_json_with_href(block: &StudyBlock, task: &Task) -> Value {
-    let mut linked = json!(block);
-    linked["activity"] = json!(task.activity.name());
-    linked["href"] = json!(task.href);
-    linked
+pub(super) fn link_block(block: &StudyBlock, task: &Task) -> LinkedBlock {
+    LinkedBlock {
+        block: block.clone(),
+        activity: task.activity.name(),
+        href: task.href.clone(),
+    }
 }

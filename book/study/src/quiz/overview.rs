@@ -1,24 +1,26 @@
 //! The calls that report the learner's plan and progress, and those that change the plan's inputs.
 
-use kvorum_quiz::internal::drills;
-use kvorum_quiz::internal::interviews::logged_interviews;
+use std::collections::BTreeSet;
+
 use kvorum_quiz::internal::path_plan::{PathPlan, put_off_task, set_short_path};
 use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read};
 use kvorum_quiz::internal::{PlanLevel, plan_level, set_plan_level};
 use kvorum_quiz::learner::ItemState;
-use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{DailyPlan, MINUTES_USUAL, ShortReading, day_text, parse_interview_date};
+use kvorum_quiz::plan::{
+    CoursePart, DailyPlan, DayAhead, MINUTES_USUAL, ShortReading, day_text, parse_interview_date,
+};
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::typed::{at_utc_offset, today};
-use kvorum_quiz::{AttemptKind, Progress, exercise, finished_lessons, interview, mark_lesson_read};
+use kvorum_quiz::{AttemptKind, Progress, Readiness, exercise, finished_lessons, mark_lesson_read};
 use kvorum_quiz::{
     is_project_planned, is_staff_level_planned, plans_coding_round, set_coding_round,
     set_project_planned, set_staff_level_planned,
 };
 use kvorum_stage::{Declined, read};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
-use super::links::{block_json_with_href, lesson_link, practice_href, with_section_link};
+use super::links::{LessonLink, LinkedBlock, lesson_link, link_block};
 use super::schedule::PathSchedule;
 use super::{StudyContext, store_error, validate_lesson};
 use crate::{malformed, unknown};
@@ -28,12 +30,67 @@ const NO_DATE_MS: i64 = 0;
 /// The length of the longest task id that is accepted, in bytes.
 const TASK_ID_BYTES_MAX: usize = 200;
 
+/// The plan's completion, the interview date, today's plan and the finished lessons.
+#[derive(Serialize)]
+pub(super) struct StudySummary {
+    is_new: bool,
+    needs_placement: bool,
+    completion: PlanCompletion,
+    answers: u32,
+    due: u32,
+    streak_days: u32,
+    readiness: Readiness,
+    measured: u32,
+    today: String,
+    minutes: u32,
+    coding_round: bool,
+    project: bool,
+    staff_level: bool,
+    level: &'static str,
+    short: bool,
+    interview: Option<PlannedInterview>,
+    past_interview: Option<String>,
+    blocks: Vec<LinkedBlock>,
+    ahead: Vec<DayAhead>,
+    is_day_done: bool,
+    next: LinkedBlock,
+    finished: BTreeSet<u8>,
+    pub lessons: Vec<SummaryLesson>,
+}
+
+#[derive(Serialize)]
+struct PlanCompletion {
+    percent: u32,
+    percent_today: u32,
+    parts: Vec<CoursePart>,
+    is_of_plan: bool,
+}
+
+#[derive(Serialize)]
+struct PlannedInterview {
+    date: Option<String>,
+    text: String,
+    days: i64,
+}
+
+#[derive(Serialize)]
+pub(super) struct SummaryLesson {
+    #[serde(flatten)]
+    link: LessonLink,
+    is_finished: bool,
+}
+
+#[derive(Serialize)]
+pub(super) struct FinishedLessons {
+    finished: BTreeSet<u8>,
+}
+
 /// Formats the UTC date at `at_ms` as `2026-12-26`.
 pub(super) fn utc_date(at_ms: i64) -> Option<String> {
     at_utc_offset(0, || today(at_ms).to_string())
 }
 
-fn load_plan(context: &StudyContext<'_>) -> Result<PathPlan, Declined> {
+pub(super) fn load_plan(context: &StudyContext<'_>) -> Result<PathPlan, Declined> {
     let store = context.store;
     let checked = store.items(AttemptKind::Exercise).map_err(store_error)?;
     let offers = exercise::available_exercises(
@@ -59,9 +116,9 @@ pub(super) fn plan_json(context: &StudyContext<'_>) -> Result<PathSchedule, Decl
 }
 
 /// Computes the plan and the progress report, and returns them with the summary of both.
-fn compute_plan_and_progress(
+pub(super) fn compute_plan_and_progress(
     context: &StudyContext<'_>,
-) -> Result<(DailyPlan, Progress, Value), Declined> {
+) -> Result<(DailyPlan, Progress, StudySummary), Declined> {
     let &StudyContext {
         bank,
         store,
@@ -74,115 +131,62 @@ fn compute_plan_and_progress(
     let (plan, completion) = (&daily.plan, &daily.completion);
     let interview = daily.has_interview_date.then(|| {
         let at_ms = plan.interview_ms;
-        json!({ "date": utc_date(at_ms), "text": day_text(at_ms), "days": plan.days })
+        PlannedInterview {
+            date: utc_date(at_ms),
+            text: day_text(at_ms),
+            days: plan.days,
+        }
     });
     // After the interview, nothing is assigned until the learner says whether there is another one.
     let tasks = plan.today.iter().zip(&path.today);
     let tasks = Vec::from_iter(tasks.filter(|_| daily.past_interview_ms.is_none()));
     let finished = finished_lessons(store).map_err(store_error)?;
-    let lessons = progress.lessons.iter().map(|lesson| {
-        let mut link = lesson_link(bank, lesson.lesson);
-        link["is_finished"] = json!(finished.contains(&lesson.lesson));
-        link
-    });
+    let lessons = Vec::from_iter(progress.lessons.iter().map(|it| SummaryLesson {
+        link: lesson_link(bank, it.lesson),
+        is_finished: finished.contains(&it.lesson),
+    }));
     let answers: u32 = progress.lessons.iter().map(|lesson| lesson.asked).sum();
-    let summary = json!({
-        "is_new": progress.plan.is_none() && answers == 0 && store.kept(1)?.is_none(),
-        "needs_placement": daily.offers_placement,
-        "completion": {
-            "percent": completion.percent(),
-            "percent_today": completion.percent_gained_today(),
-            "parts": completion.parts,
-            "is_of_plan": daily.has_interview_date || daily.past_interview_ms.is_some(),
+    let summary = StudySummary {
+        is_new: progress.plan.is_none() && answers == 0 && store.kept(1)?.is_none(),
+        needs_placement: daily.offers_placement,
+        completion: PlanCompletion {
+            percent: completion.percent(),
+            percent_today: completion.percent_gained_today(),
+            parts: completion.parts.clone(),
+            is_of_plan: daily.has_interview_date || daily.past_interview_ms.is_some(),
         },
-        "answers": answers,
-        "due": progress.due,
-        "streak_days": progress.trend.streak_days,
-        "readiness": progress.readiness,
-        "measured": progress.measured,
-        "today": today(now_ms).to_string(),
-        "minutes": plan.minutes,
-        "coding_round": plans_coding_round(store).map_err(store_error)?,
-        "project": is_project_planned(store).map_err(store_error)?,
-        "staff_level": is_staff_level_planned(store).map_err(store_error)?,
-        "level": plan_level(store).map_err(store_error)?.name(),
-        "short": path.settings.is_short,
-        "interview": interview,
-        "past_interview": daily.past_interview_ms.map(day_text),
-        "blocks": Vec::from_iter(tasks.iter().map(|(block, task)| block_json_with_href(block, task))),
-        "ahead": plan.ahead,
-        "is_day_done": tasks.iter().all(|(block, _)| block.is_done),
-        "next": block_json_with_href(&plan.next_block(), &path.next_task().task),
-        "finished": finished,
-        "lessons": Vec::from_iter(lessons),
-    });
+        answers,
+        due: progress.due,
+        streak_days: progress.trend.streak_days,
+        readiness: progress.readiness,
+        measured: progress.measured,
+        today: today(now_ms).to_string(),
+        minutes: plan.minutes,
+        coding_round: plans_coding_round(store).map_err(store_error)?,
+        project: is_project_planned(store).map_err(store_error)?,
+        staff_level: is_staff_level_planned(store).map_err(store_error)?,
+        level: plan_level(store).map_err(store_error)?.name(),
+        short: path.settings.is_short,
+        interview,
+        past_interview: daily.past_interview_ms.map(day_text),
+        blocks: Vec::from_iter(tasks.iter().map(|(block, task)| link_block(block, task))),
+        ahead: plan.ahead.clone(),
+        is_day_done: tasks.iter().all(|(block, _)| block.is_done),
+        next: link_block(&plan.next_block(), &path.next_task().task),
+        finished,
+        lessons,
+    };
     Ok((daily, progress, summary))
 }
 
-pub(super) fn summary_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+pub(super) fn summarize(context: &StudyContext<'_>) -> Result<StudySummary, Declined> {
     let (mut daily, _, summary) = compute_plan_and_progress(context)?;
     // A store that can't be written to still has a plan to show, and the next answer reports the problem.
     drop(daily.save_todays_tasks(context.store));
     Ok(summary)
 }
 
-pub(super) fn calendar_json(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
-    Ok(json!({ "text": load_plan(context)?.to_icalendar(sent["home"].as_str()) }))
-}
-
-pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
-    let (DailyPlan { plan, .. }, progress, mut report) = compute_plan_and_progress(context)?;
-    for (at, lesson) in progress.lessons.iter().enumerate() {
-        let outlook = plan
-            .weakest
-            .iter()
-            .find(|outlook| outlook.lesson == lesson.lesson);
-        let row = &mut report["lessons"][at];
-        merge_json_objects(row, json!(lesson));
-        row["forecast"] = json!(outlook.map(|outlook| outlook.share));
-        row["practice_href"] = json!(practice_href(lesson.lesson));
-    }
-    let history = progress.trend.days.iter().map(|day| {
-        json!({ "date": utc_date(day.day * DAY_MS), "answers": day.answers, "right": day.right })
-    });
-    let weak = progress
-        .weak
-        .iter()
-        .map(|weak| with_section_link(weak, &weak.anchor));
-    let scored = interview::scored_interviews(context.store).map_err(store_error)?;
-    let interviews = logged_interviews(context.store).map_err(store_error)?;
-    let interviews = interviews.into_iter().map(|it| {
-        // The released field `marks` has each dimension's latest score, whoever gave it.
-        let held = scored.iter().find(|held| held.begun_ms == it.begun_ms);
-        let marks = held.map_or(&[][..], |held| &held.marks);
-        json!({ "begun_ms": it.begun_ms, "scenario": it.scenario, "marks": marks, "sources": it.sources })
-    });
-    let attempts = context.store.counted_attempts().map_err(store_error)?;
-    let details = json!({
-        "has_store": attempts.iter().any(drills::has_store),
-        "forecast": {
-            "now": plan.now,
-            "without_study": plan.on_the_day_without,
-            "with_plan": plan.on_the_day_with,
-            "days": plan.days,
-        },
-        "history": Vec::from_iter(history),
-        "weak": Vec::from_iter(weak),
-        "calibration": progress.calibration,
-        "interviews": Vec::from_iter(interviews),
-    });
-    merge_json_objects(&mut report, details);
-    Ok(report)
-}
-
-/// Adds the fields of the object `more` to the object `object`.
-fn merge_json_objects(object: &mut Value, more: Value) {
-    if let (Value::Object(object), Value::Object(more)) = (object, more) {
-        object.extend(more);
-    }
-}
-
-pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<StudySummary, Declined> {
     let held = context.store.plan().map_err(store_error)?;
     let held = held.map(|plan| (plan.interview_ms, plan.minutes));
     let (mut interview_ms, mut minutes) = held.unwrap_or((NO_DATE_MS, MINUTES_USUAL));
@@ -240,10 +244,13 @@ pub(super) fn set_plan(context: &StudyContext<'_>, sent: &Value) -> Result<Value
         };
         context.store.keep_plan(&plan).map_err(store_error)?;
     }
-    summary_json(context)
+    summarize(context)
 }
 
-pub(super) fn mark_as_read(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+pub(super) fn mark_as_read(
+    context: &StudyContext<'_>,
+    sent: &Value,
+) -> Result<FinishedLessons, Declined> {
     let (store, now_ms) = (context.store, context.now_ms);
     let task: Option<String> = read(&sent["task"])?;
     let marked = match (task.as_deref(), validate_lesson(sent["lesson"].as_u64())?) {
@@ -273,9 +280,12 @@ pub(super) fn mark_as_read(context: &StudyContext<'_>, sent: &Value) -> Result<V
         }
     };
     marked.map_err(store_error)?;
-    finished_lessons_json(context)
+    list_finished_lessons(context)
 }
 
-pub(super) fn finished_lessons_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
-    Ok(json!({ "finished": finished_lessons(context.store).map_err(store_error)? }))
+pub(super) fn list_finished_lessons(
+    context: &StudyContext<'_>,
+) -> Result<FinishedLessons, Declined> {
+    let finished = finished_lessons(context.store).map_err(store_error)?;
+    Ok(FinishedLessons { finished })
 }

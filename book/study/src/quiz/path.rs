@@ -1,4 +1,4 @@
-//! The calls that report the learner's place on the path, and the one figure for readiness.
+//! The call that reports the learner's place on the path.
 
 #[cfg(test)]
 mod learner;
@@ -6,13 +6,11 @@ mod learner;
 mod tests;
 
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{PathProgress, ProgressReport, Unit, UnitStatus, units};
+use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStatus, units};
 use kvorum_quiz::lesson_title;
 use kvorum_stage::Declined;
 use serde::Serialize;
-use serde_json::{Value, json};
 
-use super::links::with_section_link;
 use super::schedule::PathSchedule;
 use super::{StudyContext, overview, store_error};
 
@@ -21,7 +19,7 @@ type StoreName = &'static str;
 
 /// The response to the `path` call.
 #[derive(Serialize)]
-struct StudyPath {
+pub(super) struct StudyPath {
     /// Whether the learner has neither studied nor made a plan.
     is_new: bool,
     /// The number of units on which the learner is ready.
@@ -110,7 +108,7 @@ pub(super) fn load_progress(context: &StudyContext<'_>) -> Result<PathProgress, 
     PathProgress::load(context.store, context.bank, context.now_ms).map_err(store_error)
 }
 
-pub(super) fn path_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+pub(super) fn describe_path(context: &StudyContext<'_>) -> Result<StudyPath, Declined> {
     let progress = load_progress(context)?;
     let settings = context.store.plan().map_err(store_error)?;
     let schedule = overview::plan_json(context)?;
@@ -121,30 +119,12 @@ pub(super) fn path_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
             .any(|task| task.unit == Some(&unit.id));
         PathUnit::new(unit, &progress, is_today)
     });
-    Ok(json!(StudyPath {
+    Ok(StudyPath {
         is_new: progress.is_new() && settings.is_none(),
         ready: progress.ready_count(),
         units: units.collect(),
         lessons: path_lessons(),
         puzzle: progress.due_puzzle(),
         schedule,
-    }))
-}
-
-/// Answers the `progress` call, whose released fields come from [`overview::progress_json`].
-pub(super) fn progress_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
-    let mut response = overview::progress_json(context)?;
-    let report = ProgressReport::load(context.store, context.bank, context.now_ms);
-    let report = report.map_err(store_error)?;
-    response["ready"] = json!(report.path.ready_count());
-    response["unit_count"] = json!(units().len());
-    response["totals"] = json!(report.history.totals);
-    let weak = report.weak.iter();
-    response["weak"] = Value::from_iter(weak.map(|it| with_section_link(it, &it.mistake.anchor)));
-    let rows = response["history"].as_array_mut().into_iter().flatten();
-    for (row, day) in rows.zip(&report.history.days) {
-        row["challenges"] = json!(day.challenges);
-        row["drawings"] = json!(day.drawings);
-    }
-    Ok(response)
+    })
 }

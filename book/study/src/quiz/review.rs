@@ -2,17 +2,16 @@
 
 use kvorum::base::hash::hash64_with;
 use kvorum_quiz::choose::{Chooser, QuestionPool, next_placement};
-use kvorum_quiz::internal::path::{self, UNIT_QUESTIONS_MAX, Unit, find_unit, units};
+use kvorum_quiz::internal::path::{self, UNIT_QUESTIONS_MAX, Unit, UnitStatus, find_unit, units};
 use kvorum_quiz::internal::save_and_explain_dont_know;
 use kvorum_quiz::{
     Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, exercise,
     lesson_title,
 };
 use kvorum_stage::Declined;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
-use super::links::with_section_link;
+use super::links::{SectionLinked, with_section_link};
 use super::path::load_progress;
 use super::{ELAPSED_MS_MAX, StudyContext, store_error, validate_lesson};
 use crate::{malformed, unknown};
@@ -80,6 +79,76 @@ pub(super) struct RegradeRequest {
     had: Option<Vec<usize>>,
 }
 
+/// The next question of a session or a unit. There is none at the end.
+#[derive(Default, Serialize)]
+pub(super) struct ReviewStep {
+    seed: u32,
+    number: usize,
+    of: usize,
+    question: Option<QuizQuestion>,
+    reason: Option<String>,
+    /// In a unit: its status, and the number of units on which the learner is ready.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    status: Option<UnitStatus>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ready: Option<usize>,
+    /// In the placement test: the lowest number of questions, and the result at the end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at_least: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    placed: Option<PlacementResult>,
+}
+
+/// A question without its hint and its answer key.
+#[derive(Serialize)]
+struct QuizQuestion {
+    id: String,
+    revision: String,
+    seed: u64,
+    lesson: u8,
+    lesson_title: Option<&'static str>,
+    kind: &'static str,
+    difficulty: u8,
+    tags: Vec<String>,
+    stem: String,
+    script: Option<String>,
+    options: Vec<String>,
+    unit: Option<String>,
+    input: &'static str,
+    accepts: String,
+}
+
+#[derive(Serialize)]
+struct PlacementResult {
+    /// The lessons, and the titles of the units, that are done.
+    known: Vec<u8>,
+    units: Vec<&'static str>,
+    start: Option<PlacementStart>,
+}
+
+#[derive(Serialize)]
+struct PlacementStart {
+    lesson: u8,
+    title: &'static str,
+    href: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct QuestionHint {
+    hint: String,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(super) enum RegradeReply {
+    /// The reply to a request without `had`.
+    Correct {
+        attempt: i64,
+        right: bool,
+    },
+    Assessed(Box<SectionLinked<RecordedVerdict>>),
+}
+
 fn find_question<'b>(bank: &'b Bank, id: &str) -> Result<&'b Question, Declined> {
     path::find_question(bank, id).ok_or_else(|| {
         unknown(format!(
@@ -91,7 +160,7 @@ fn find_question<'b>(bank: &'b Bank, id: &str) -> Result<&'b Question, Declined>
 pub(super) fn next_question(
     context: &StudyContext<'_>,
     request: &NextRequest,
-) -> Result<Value, Declined> {
+) -> Result<ReviewStep, Declined> {
     let &StudyContext {
         bank,
         store,
@@ -118,28 +187,29 @@ pub(super) fn next_question(
             .iter()
             .filter(|(one, _)| one.id == question.id)
             .count();
-        question_json(&DrawnQuestion::in_session(
-            question,
-            seed.into(),
-            times as u64,
-        ))
+        let drawn = DrawnQuestion::in_session(question, seed.into(), times as u64);
+        Some(describe_question(&drawn))
     };
     let done = asked.len();
-    let mut step =
-        json!({ "seed": seed, "number": done + 1, "of": done, "question": null, "reason": null });
+    let mut step = ReviewStep {
+        seed,
+        number: done + 1,
+        of: done,
+        ..ReviewStep::default()
+    };
     if let Some(unit) = unit {
         let progress = load_progress(context)?;
         let asked = Vec::from_iter(asked.iter().map(|(it, _)| it.id.to_string()));
         let next = request.question.as_deref();
         if let Some(id) = next.or_else(|| progress.next_question(unit, &asked)) {
-            step["question"] = draw(find_question(bank, id)?);
-            step["of"] = json!(UNIT_QUESTIONS_MAX.max(done + 1));
+            step.question = draw(find_question(bank, id)?);
+            step.of = UNIT_QUESTIONS_MAX.max(done + 1);
         }
         if next.is_none() {
             path::mark_follow_up_asked(store, unit, now_ms).map_err(store_error)?;
         }
-        step["status"] = json!(progress.status(unit));
-        step["ready"] = json!(progress.ready_count());
+        step.status = Some(progress.status(unit));
+        step.ready = Some(progress.ready_count());
         return Ok(step);
     }
     let pool = match request.mode {
@@ -158,10 +228,10 @@ pub(super) fn next_question(
         QuestionPool::Practice | QuestionPool::Exam => chooser.candidate_count(),
     };
     if let Some(pick) = chooser.next(now_ms) {
-        step["question"] = draw(pick.question);
+        step.question = draw(pick.question);
         // Repeating missed questions can push the count above the estimate.
-        step["of"] = json!(of.max(done + 1));
-        step["reason"] = json!((pool != QuestionPool::Exam).then_some(pick.reason));
+        step.of = of.max(done + 1);
+        step.reason = (pool != QuestionPool::Exam).then_some(pick.reason);
     }
     Ok(step)
 }
@@ -190,16 +260,16 @@ fn requested_unit(request: &NextRequest) -> Result<Option<&'static Unit>, Declin
 fn placement_step(
     context: &StudyContext<'_>,
     asked: &Asked<'_>,
-    mut step: Value,
-    draw: impl Fn(&Question) -> Value,
-) -> Result<Value, Declined> {
+    mut step: ReviewStep,
+    draw: impl Fn(&Question) -> Option<QuizQuestion>,
+) -> Result<ReviewStep, Declined> {
     let learner = context.store.learner().map_err(store_error)?;
     if let Some(next) = next_placement(context.bank, &learner, asked) {
         let id = next.question.id.to_string();
         path::mark_placement_asked(context.store, &id, context.now_ms).map_err(store_error)?;
-        step["question"] = draw(next.question);
-        step["of"] = json!(next.of);
-        step["at_least"] = json!(next.at_least);
+        step.question = draw(next.question);
+        step.of = next.of;
+        step.at_least = Some(next.at_least);
         return Ok(step);
     }
     let progress = load_progress(context)?;
@@ -208,39 +278,54 @@ fn placement_step(
     let known = lessons.filter(|own| own.iter().all(|unit| progress.is_done(unit)));
     let done = short.iter().filter(|unit| progress.is_done(unit));
     let start = units().iter().find(|unit| !progress.is_done(unit));
-    step["placed"] = json!({
-        "known": Vec::from_iter(known.map(|own| own[0].lesson)),
-        "units": Vec::from_iter(done.map(|unit| &unit.title)),
-        "start": start.map(|it| json!({ "lesson": it.lesson, "title": it.title, "href": it.href() })),
+    step.placed = Some(PlacementResult {
+        known: known.map(|own| own[0].lesson).collect(),
+        units: done.map(|unit| unit.title.as_str()).collect(),
+        start: start.map(|it| PlacementStart {
+            lesson: it.lesson,
+            title: &it.title,
+            href: it.href(),
+        }),
     });
     Ok(step)
 }
 
-fn question_json(asked: &DrawnQuestion<'_>) -> Value {
-    let mut view = json!(asked.view());
-    view["lesson_title"] = json!(lesson_title(asked.question().lesson));
-    if let Some(fields) = view.as_object_mut() {
-        fields.remove("hint");
+fn describe_question(asked: &DrawnQuestion<'_>) -> QuizQuestion {
+    let view = asked.view();
+    QuizQuestion {
+        id: view.id,
+        revision: view.revision,
+        seed: view.seed,
+        lesson: view.lesson,
+        lesson_title: lesson_title(view.lesson),
+        kind: view.kind,
+        difficulty: view.difficulty,
+        tags: view.tags,
+        stem: view.stem,
+        script: view.script,
+        options: view.options,
+        unit: view.unit,
+        input: view.input,
+        accepts: view.accepts,
     }
-    view
 }
 
 pub(super) fn reveal_hint(
     context: &StudyContext<'_>,
     request: &HintRequest,
-) -> Result<Value, Declined> {
+) -> Result<SectionLinked<QuestionHint>, Declined> {
     let question = find_question(context.bank, &request.id)?;
     if question.is_exam {
         return Err(Declined::impossible("exam questions have no hints"));
     }
     let hint = DrawnQuestion::new(question, request.seed.into()).hint();
-    Ok(with_section_link(json!({ "hint": hint }), &question.anchor))
+    Ok(with_section_link(QuestionHint { hint }, &question.anchor))
 }
 
 pub(super) fn grade_answer(
     context: &StudyContext<'_>,
     request: &GradeRequest,
-) -> Result<Value, Declined> {
+) -> Result<SectionLinked<RecordedVerdict>, Declined> {
     let question = find_question(context.bank, &request.id)?;
     let asked = DrawnQuestion::new(question, request.seed.into());
     let circumstances = Circumstances {
@@ -263,13 +348,16 @@ pub(super) fn grade_answer(
 pub(super) fn record_self_assessment(
     context: &StudyContext<'_>,
     request: &RegradeRequest,
-) -> Result<Value, Declined> {
+) -> Result<RegradeReply, Declined> {
     let (store, attempt) = (context.store, request.attempt);
     let saved = store.kept(attempt)?.ok_or(QuizError::NoAnswer)?;
     let question = find_question(context.bank, &saved.item)?;
     let Some(had) = &request.had else {
         kvorum_quiz::regrade_as_correct(store, attempt)?;
-        return Ok(json!({ "attempt": attempt, "right": true }));
+        return Ok(RegradeReply::Correct {
+            attempt,
+            right: true,
+        });
     };
     let verdict = kvorum_quiz::save_self_assessment(
         store,
@@ -277,8 +365,6 @@ pub(super) fn record_self_assessment(
         attempt,
         had,
     )?;
-    Ok(with_section_link(
-        RecordedVerdict { attempt, verdict },
-        &question.anchor,
-    ))
+    let linked = with_section_link(RecordedVerdict { attempt, verdict }, &question.anchor);
+    Ok(RegradeReply::Assessed(Box::new(linked)))
 }

@@ -1,11 +1,13 @@
 //! The calls with which a page finishes the search behind a provisional pass.
 
 use kvorum_challenges::internal::{GoalResult, OpenSearch, search_goal};
-use kvorum_stage::{Declined, read};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use kvorum_page_calls::internal::dispatch_call;
+use kvorum_stage::Declined;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::{StudyContext, store_error};
+use crate::{malformed, unknown};
 
 #[derive(Deserialize)]
 pub(super) struct SearchesRequest {
@@ -27,6 +29,12 @@ enum SearchEvent {
     Dismissed,
 }
 
+/// The provisional passes that await their search, or that it has refuted.
+#[derive(Serialize)]
+pub(super) struct OpenSearches {
+    searches: Vec<OpenSearch>,
+}
+
 #[derive(Deserialize)]
 struct GoalRequest {
     text: String,
@@ -37,7 +45,7 @@ struct GoalRequest {
 pub(super) fn update_searches(
     context: &StudyContext<'_>,
     request: &SearchesRequest,
-) -> Result<Value, Declined> {
+) -> Result<OpenSearches, Declined> {
     let store = context.store;
     let load = || OpenSearch::load_all(store).map_err(store_error);
     if let Some(SearchUpdate { item, at_ms, event }) = &request.update
@@ -52,14 +60,18 @@ pub(super) fn update_searches(
         }
         .map_err(store_error)?;
     }
-    Ok(json!({ "searches": load()? }))
+    Ok(OpenSearches { searches: load()? })
 }
 
-/// Searches one goal. It takes long, so it runs outside the lock on the learner's progress.
+/// Handles a call that takes long, and so runs outside the lock on the learner's progress.
 ///
 /// # Errors
-/// Returns [`Declined`] if the request lacks `text` or `goal`.
-pub fn search_goal_json(sent: &Value) -> Result<Value, Declined> {
-    let GoalRequest { text, goal } = read(sent)?;
-    Ok(json!(search_goal(&text, &goal)))
+/// Returns [`Declined`] if the call is unknown or malformed.
+pub fn handle_search_call(name: &str, sent: &Value) -> Result<Value, Declined> {
+    dispatch_call!(Searches, name, sent, (), malformed)
+        .ok_or_else(|| unknown(format!("unknown call internal/{name}")))
+}
+
+fn search_store_goal(GoalRequest { text, goal }: &GoalRequest) -> Result<GoalResult, Declined> {
+    Ok(search_goal(text, goal))
 }

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use kvorum_quiz::internal::syllabus::prompts_to_practice;
 use kvorum_quiz::speak::{SpokenMark, choose, save_score};
-use kvorum_quiz::{Circumstances, lesson_title};
+use kvorum_quiz::{Circumstances, Prompt, lesson_title};
 use kvorum_stage::Declined;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
-use super::links::with_section_link;
+use super::links::{SectionLinked, with_section_link};
 use super::{ELAPSED_MS_MAX, StudyContext, store_error, validate_lesson};
 use crate::unknown;
 
@@ -33,10 +32,34 @@ pub(super) struct SpokenRequest {
     elapsed_ms: u64,
 }
 
+#[derive(Serialize)]
+pub(super) struct SpeakingSession {
+    /// The time for one answer.
+    seconds: u32,
+    prompts: Vec<SpeakingPrompt>,
+}
+
+#[derive(Serialize)]
+struct SpeakingPrompt {
+    #[serde(flatten)]
+    prompt: SectionLinked<Prompt>,
+    lesson_title: Option<&'static str>,
+    reason: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct SpokenScore {
+    mark: SpokenMark,
+    hit: usize,
+    of: usize,
+    /// The number of days until the prompt is due again.
+    due_days: u32,
+}
+
 pub(super) fn choose_prompts(
     context: &StudyContext<'_>,
     request: &PromptsRequest,
-) -> Result<Value, Declined> {
+) -> Result<SpeakingSession, Declined> {
     let (lesson, count) = (
         validate_lesson(request.lesson)?,
         request.count.unwrap_or(PROMPTS_USUAL),
@@ -45,19 +68,21 @@ pub(super) fn choose_prompts(
         .map_err(store_error)?;
     let picks =
         choose(&prompts, context.store, lesson, count, context.now_ms).map_err(store_error)?;
-    let prompts = picks.into_iter().map(|pick| {
-        let mut prompt = with_section_link(pick.prompt, &pick.prompt.anchor);
-        prompt["lesson_title"] = json!(lesson_title(pick.prompt.lesson));
-        prompt["reason"] = json!(pick.reason);
-        prompt
+    let prompts = picks.into_iter().map(|pick| SpeakingPrompt {
+        prompt: with_section_link(pick.prompt.clone(), &pick.prompt.anchor),
+        lesson_title: lesson_title(pick.prompt.lesson),
+        reason: pick.reason,
     });
-    Ok(json!({ "seconds": ANSWER_SECONDS, "prompts": Vec::from_iter(prompts) }))
+    Ok(SpeakingSession {
+        seconds: ANSWER_SECONDS,
+        prompts: prompts.collect(),
+    })
 }
 
 pub(super) fn record_spoken_answer(
     context: &StudyContext<'_>,
     request: &SpokenRequest,
-) -> Result<Value, Declined> {
+) -> Result<SpokenScore, Declined> {
     let id = request.id.parse().ok();
     let prompt = context
         .prompts
@@ -82,5 +107,10 @@ pub(super) fn record_spoken_answer(
         ..Circumstances::default()
     };
     let days = save_score(context.store, prompt, mark, &circumstances).map_err(store_error)?;
-    Ok(json!({ "mark": mark, "hit": hit, "of": of, "due_days": days.round() as u32 }))
+    Ok(SpokenScore {
+        mark,
+        hit,
+        of,
+        due_days: days.round() as u32,
+    })
 }

@@ -10,10 +10,12 @@ use kvorum_quiz::internal::work::{
     ExportedWork, ImportedWork, PlannedReset, WorkItems, WorkKey, export_work, merge_work,
     removed_versions_row, summarize, take_work,
 };
-use kvorum_quiz::store::{Imported, ParsedExport};
+use kvorum_quiz::store::{BadExportLine, Imported, ParsedExport};
 use kvorum_stage::{Declined, read};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
+use super::overview::load_plan;
 use super::whiteboard::design_error;
 use super::{StudyContext, store_error, validate_lesson};
 use crate::malformed;
@@ -29,29 +31,86 @@ const MODULES_NOTE: &str = "This site runs only the solution's own file. It keep
 type WorkImporter<'a> =
     &'a mut dyn FnMut(&ParsedExport, &ImportedWork) -> Result<(Imported, Vec<String>), Declined>;
 
-pub(super) fn export_progress(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(super) enum ExportReply {
+    Progress(ProgressExport),
+    Calendar { text: String },
+}
+
+/// The text of `kvorum progress export`.
+#[derive(Serialize)]
+pub struct ProgressExport {
+    text: String,
+    lines: usize,
+    /// The counts of the work in it.
+    summary: Option<String>,
+    /// The reasons for any work that it lacks.
+    omitted: Vec<String>,
+    /// The names of the learner's things that an export can't have.
+    left_out: Vec<String>,
+    /// The items that the static site has to store.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changes: Option<WorkItems>,
+}
+
+#[derive(Serialize)]
+pub struct ProgressImportReply {
+    #[serde(flatten)]
+    imported: Imported,
+    /// Sentences about the learner's work.
+    notes: Vec<String>,
+    is_cut: bool,
+    /// The number of designs that changed.
+    designs: usize,
+    is_imported: bool,
+    /// The number of lines that can't be imported, and the first of them.
+    bad_count: usize,
+    bad: Vec<BadExportLine>,
+    /// The items that the static site has to store.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changes: Option<WorkItems>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ResetReply {
+    removed: Option<String>,
+    /// The items that the static site has to store.
+    changes: WorkItems,
+}
+
+impl ProgressExport {
+    /// Describes an export.
+    #[must_use]
+    pub fn new(export: &ExportedWork, left_out: &[String]) -> Self {
+        Self {
+            text: export.text.clone(),
+            lines: export.text.lines().count(),
+            summary: export.summary.clone(),
+            omitted: export.omitted.clone(),
+            left_out: left_out.to_vec(),
+            changes: None,
+        }
+    }
+}
+
+pub(super) fn export_progress(
+    context: &StudyContext<'_>,
+    sent: &Value,
+) -> Result<ExportReply, Declined> {
+    if sent["calendar"] == true {
+        let text = load_plan(context)?.to_icalendar(sent["home"].as_str());
+        return Ok(ExportReply::Calendar { text });
+    }
     let items = read::<Option<WorkItems>>(&sent["work"])?.unwrap_or_default();
     let undoes = match sent.get("before_reset") {
         Some(reset) => plan_reset(context, reset)?.resets,
         None => Vec::new(),
     };
     let export = export_work(context.store, &items, Vec::new(), &undoes).map_err(store_error)?;
-    let mut response = export_json(&export, &[]);
-    response["changes"] = json!(export.versions);
-    Ok(response)
-}
-
-/// Returns the response to `export`. `left_out` names the learner's things that an export can't have.
-#[must_use]
-pub fn export_json(export: &ExportedWork, left_out: &[String]) -> Value {
-    let ExportedWork {
-        text,
-        summary,
-        omitted,
-        ..
-    } = export;
-    let lines = text.lines().count();
-    json!({ "text": text, "lines": lines, "summary": summary, "omitted": omitted, "left_out": left_out })
+    let mut reply = ProgressExport::new(&export, &[]);
+    reply.changes = Some(export.versions);
+    Ok(ExportReply::Progress(reply))
 }
 
 /// Returns the lesson that a reset names, or `None` for the whole course.
@@ -69,17 +128,24 @@ fn plan_reset(context: &StudyContext<'_>, sent: &Value) -> Result<PlannedReset, 
     PlannedReset::new(context.store, lesson_to_reset(sent)?, at_ms).map_err(store_error)
 }
 
-pub(super) fn reset_progress(context: &StudyContext<'_>, sent: &Value) -> Result<Value, Declined> {
+pub(super) fn reset_progress(
+    context: &StudyContext<'_>,
+    sent: &Value,
+) -> Result<ResetReply, Declined> {
     let (items, lesson): (WorkItems, _) = (read(&sent["work"])?, lesson_to_reset(sent)?);
     let planned = plan_reset(context, sent)?;
     planned.apply(context.store).map_err(store_error)?;
     let mut changes = reset_changes(&items, lesson);
     let removed = summarize(items.iter().filter(|it| changes.contains_key(it.0)));
     changes.extend(removed_versions_row(&items, &changes, &planned.resets));
-    Ok(json!({ "removed": removed, "changes": changes }))
+    Ok(ResetReply { removed, changes })
 }
 
-pub(super) fn import_progress(store: &dyn StudyStore, sent: &Value) -> Result<Value, Declined> {
+pub(super) fn import_progress(
+    context: &StudyContext<'_>,
+    sent: &Value,
+) -> Result<ProgressImportReply, Declined> {
+    let store = context.store;
     let Some(items) = read::<Option<WorkItems>>(&sent["work"])? else {
         return import_with(store, sent, None);
     };
@@ -98,7 +164,7 @@ pub(super) fn import_progress(store: &dyn StudyStore, sent: &Value) -> Result<Va
         Ok((imported, merge.notes))
     };
     let mut report = import_with(store, sent, Some(&mut import))?;
-    report["changes"] = json!(changes);
+    report.changes = Some(changes);
     Ok(report)
 }
 
@@ -111,7 +177,7 @@ pub fn import_with(
     store: &dyn StudyStore,
     sent: &Value,
     import_work: Option<WorkImporter<'_>>,
-) -> Result<Value, Declined> {
+) -> Result<ProgressImportReply, Declined> {
     let Some(text) = sent["text"].as_str() else {
         return Err(malformed(r#"send {"text": "..."}"#));
     };
@@ -133,13 +199,15 @@ pub fn import_with(
         Some((import, work)) => import(&export, &work)?,
         None => (store.merge(&export).map_err(store_error)?, Vec::new()),
     };
-    let mut report = json!(imported);
-    report["notes"] = json!(notes);
-    report["is_cut"] = json!(is_cut);
     let after = designs::list(store).map_err(design_error)?;
-    report["designs"] = json!(designs::changed_count(&before, &after));
-    report["is_imported"] = json!(is_imported);
-    report["bad_count"] = json!(bad.len());
-    report["bad"] = json!(bad[..bad.len().min(BAD_LINES_SHOWN_MAX)]);
-    Ok(report)
+    Ok(ProgressImportReply {
+        imported,
+        notes,
+        is_cut,
+        designs: designs::changed_count(&before, &after),
+        is_imported,
+        bad_count: bad.len(),
+        bad: bad[..bad.len().min(BAD_LINES_SHOWN_MAX)].to_vec(),
+        changes: None,
+    })
 }

@@ -1,10 +1,11 @@
 //! The calls that save the learner's designs and their attempts at challenges.
 
-use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
+use std::collections::BTreeMap;
+
+use kvorum_quiz::internal::challenges::{self, ChallengeAttempt, ChallengeState};
 use kvorum_quiz::internal::designs::{self, DesignError, SaveMode, SavedDesign};
 use kvorum_stage::Declined;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
 use super::{StudyContext, store_error, validate_lesson};
 use crate::malformed;
@@ -32,6 +33,23 @@ pub(super) struct DeleteRequest {
     name: String,
 }
 
+#[derive(Serialize)]
+pub(super) struct SavedDesigns {
+    /// The most recent one is first.
+    designs: Vec<SavedDesign>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ChangedDesign {
+    design: SavedDesign,
+    designs: Vec<SavedDesign>,
+}
+
+#[derive(Serialize)]
+pub(super) struct AttemptedChallenges {
+    challenges: BTreeMap<String, ChallengeState>,
+}
+
 pub(super) fn design_error(error: DesignError) -> Declined {
     let status = match error {
         DesignError::Store(_) => Declined::BROKEN,
@@ -42,24 +60,24 @@ pub(super) fn design_error(error: DesignError) -> Declined {
     Declined::new(status, error)
 }
 
-pub(super) fn designs_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
-    Ok(json!({ "designs": designs::list(context.store).map_err(design_error)? }))
+pub(super) fn list_designs(context: &StudyContext<'_>) -> Result<SavedDesigns, Declined> {
+    let designs = designs::list(context.store).map_err(design_error)?;
+    Ok(SavedDesigns { designs })
 }
 
-fn changed_design_json(
+fn describe_change(
     context: &StudyContext<'_>,
     changed: Result<SavedDesign, DesignError>,
-) -> Result<Value, Declined> {
+) -> Result<ChangedDesign, Declined> {
     let design = changed.map_err(design_error)?;
-    let mut response = designs_json(context)?;
-    response["design"] = json!(design);
-    Ok(response)
+    let designs = list_designs(context)?.designs;
+    Ok(ChangedDesign { design, designs })
 }
 
 pub(super) fn save_design(
     context: &StudyContext<'_>,
     request: &SaveRequest,
-) -> Result<Value, Declined> {
+) -> Result<ChangedDesign, Declined> {
     let mode = match (request.is_new, &request.version) {
         (true, None) => SaveMode::New,
         (false, Some(version)) => SaveMode::Edit(version),
@@ -71,34 +89,34 @@ pub(super) fn save_design(
     };
     let (name, text) = (&request.name, &request.text);
     let saved = designs::save(context.store, name, text, mode, context.now_ms);
-    changed_design_json(context, saved)
+    describe_change(context, saved)
 }
 
 pub(super) fn rename_design(
     context: &StudyContext<'_>,
     request: &RenameRequest,
-) -> Result<Value, Declined> {
+) -> Result<ChangedDesign, Declined> {
     let renamed = designs::rename(context.store, &request.name, &request.to, context.now_ms);
-    changed_design_json(context, renamed)
+    describe_change(context, renamed)
 }
 
 pub(super) fn delete_design(
     context: &StudyContext<'_>,
     request: &DeleteRequest,
-) -> Result<Value, Declined> {
+) -> Result<SavedDesigns, Declined> {
     designs::delete(context.store, &request.name, context.now_ms).map_err(design_error)?;
-    designs_json(context)
+    list_designs(context)
 }
 
-pub(super) fn challenges_json(context: &StudyContext<'_>) -> Result<Value, Declined> {
+pub(super) fn list_attempted(context: &StudyContext<'_>) -> Result<AttemptedChallenges, Declined> {
     let states = challenges::states(context.store, context.now_ms).map_err(store_error)?;
-    Ok(json!({ "challenges": states }))
+    Ok(AttemptedChallenges { challenges: states })
 }
 
 pub(super) fn record_challenge(
     context: &StudyContext<'_>,
     attempt: &ChallengeAttempt,
-) -> Result<Value, Declined> {
+) -> Result<AttemptedChallenges, Declined> {
     validate_lesson(Some(attempt.lesson.into()))?;
     if !(1..=CHALLENGE_ID_CHARS_MAX).contains(&attempt.id.chars().count()) {
         return Err(Declined::impossible(format!(
@@ -106,5 +124,5 @@ pub(super) fn record_challenge(
         )));
     }
     challenges::record(context.store, attempt, context.now_ms).map_err(store_error)?;
-    challenges_json(context)
+    list_attempted(context)
 }

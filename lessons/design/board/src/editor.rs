@@ -84,6 +84,9 @@ pub(super) struct ClaimRequest {
     /// One of the file's claims, as it is written there.
     #[serde(default)]
     claim: String,
+    /// Whether to leave out the random runs, and to look for no fix.
+    #[serde(default)]
+    provisional: Option<bool>,
 }
 
 /// A `ClaimFinding` whose example also has its steps, which that released type has no field for.
@@ -97,7 +100,7 @@ pub(super) struct ClaimReply {
 
 /// A scenario rewords and reorders its claims, so the claim's own index comes from a file that has only this one.
 pub(super) fn check_claim(
-    ClaimRequest { text, claim }: &ClaimRequest,
+    ClaimRequest { text, claim, .. }: &ClaimRequest,
 ) -> Result<ClaimReply, String> {
     let mut file = BoardFile::parse(text).map_err(|it| it.message)?;
     graph_file::set_claims(&mut file, std::slice::from_ref(claim));
@@ -143,9 +146,9 @@ pub(super) struct KindGuess {
 }
 
 /// Guesses a kind of box from its name.
-pub(super) fn guess(TextMessage { text }: &TextMessage) -> KindGuess {
+pub(super) fn guess(TextMessage { text }: &TextMessage) -> Result<KindGuess, String> {
     let kind = guess_kind(text).map(|it| it.name.as_str());
-    KindGuess { kind }
+    Ok(KindGuess { kind })
 }
 
 #[derive(Serialize)]

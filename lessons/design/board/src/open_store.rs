@@ -26,12 +26,25 @@ pub(super) struct StoreRequest {
     text: String,
     /// The ID of the store, or of one of its drawn nodes.
     store: String,
-    /// A part in any wording, a setting, or the ID of a requirement.
+    /// A part in any wording, or a setting.
     #[serde(default)]
     name: String,
     /// The setting's new value.
     #[serde(default)]
     value: String,
+}
+
+/// Asks whether a store meets one requirement.
+#[derive(Debug, Deserialize)]
+pub(super) struct RequirementRequest {
+    text: String,
+    store: String,
+    /// The requirement's ID.
+    #[serde(default)]
+    name: String,
+    /// Whether to leave out the random runs.
+    #[serde(default)]
+    provisional: Option<bool>,
 }
 
 /// The user's own requests and faults on one store.
@@ -188,7 +201,7 @@ pub(super) fn measure(request: &StoreRequest) -> Result<StoreFigures, String> {
     Ok(StoreFigures { figures })
 }
 
-pub(super) fn check(request: &StoreRequest) -> Result<RequirementResult, String> {
+pub(super) fn check(request: &RequirementRequest) -> Result<RequirementResult, String> {
     let requirement = store_requirements().iter().find(|it| it.id == request.name);
     let requirement = requirement.ok_or("a store has no such requirement")?;
     let effort = CheckEffort::default();

@@ -1,20 +1,11 @@
-//! Passes a request to the calls that answer it.
+//! Passes a request to its handler, which `lessons/page-calls/src/table.rs` names.
 
 use kvorum_design_check::internal::{RequirementResult, provisionally};
-use serde::de::{DeserializeOwned, IgnoredAny};
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use kvorum_page_calls::internal::dispatch_call;
+use serde::Deserialize;
+use serde_json::Value;
 
-use crate::editor::{
-    self, ClaimReply, ClaimRequest, EditRequest, ExampleDesigns, ImportReply, KindGuess, LoadReply,
-    QuestionsReply, ReviewRequest, TextMessage,
-};
-use crate::graph_view::BoardView;
-use crate::open_store::{
-    self, ExperimentReply, ExperimentRequest, PartEdit, StoreDescription, StoreFigures,
-    StoreRequest,
-};
-use crate::review::DesignReview;
+use crate::*;
 
 /// Applies the edits in `request` to a design file, and returns the new text with everything that the page shows.
 ///
@@ -34,39 +25,16 @@ pub fn call(request: &Value) -> Result<Value, String> {
     let Some(action) = request.get("action") else {
         return crate::compat::handle_older_request(request);
     };
-    // `book/modules/generate_types.py` turns these rows into the pages' types.
-    match action.as_str().unwrap_or_default() {
-        "edit" => answer::<EditRequest, BoardView>(request, editor::edit),
-        "load" => answer::<TextMessage, LoadReply>(request, editor::run_load),
-        "check" => answer::<ClaimRequest, ClaimReply>(request, editor::check_claim),
-        "import" => answer::<TextMessage, ImportReply>(request, editor::import),
-        "mermaid" => answer::<TextMessage, TextMessage>(request, editor::export_mermaid),
-        "guess" => answer::<TextMessage, KindGuess>(request, |it| Ok(editor::guess(it))),
-        "gallery" => answer::<IgnoredAny, ExampleDesigns>(request, |_| editor::list_examples()),
-        "questions" => answer::<ReviewRequest, QuestionsReply>(request, editor::ask_questions),
-        "review" => answer::<ReviewRequest, DesignReview>(request, editor::review),
-        "describe-store" => answer::<StoreRequest, StoreDescription>(request, open_store::describe),
-        "add-part" => answer::<StoreRequest, PartEdit>(request, open_store::add_part),
-        "remove-part" => answer::<StoreRequest, PartEdit>(request, open_store::remove_part),
-        "set-store-setting" => answer::<StoreRequest, PartEdit>(request, open_store::set),
-        "check-requirement" => {
-            answer::<StoreRequest, RequirementResult>(request, open_store::check)
-        }
-        "experiment" => {
-            answer::<ExperimentRequest, ExperimentReply>(request, open_store::experiment)
-        }
-        "store-figures" => answer::<StoreRequest, StoreFigures>(request, open_store::measure),
-        _ => Err(format!("the whiteboard has no action {action}")),
-    }
-}
-
-fn answer<Request: DeserializeOwned, Reply: Serialize>(
-    request: &Value,
-    handle: fn(&Request) -> Result<Reply, String>,
-) -> Result<Value, String> {
-    let request = Request::deserialize(request)
-        .map_err(|error| format!("the whiteboard request is not valid: {error}"))?;
-    Ok(json!(handle(&request)?))
+    let malformed =
+        |error: serde_json::Error| format!("the whiteboard request is not valid: {error}");
+    dispatch_call!(
+        Board,
+        action.as_str().unwrap_or_default(),
+        request,
+        (),
+        malformed
+    )
+    .ok_or_else(|| format!("the whiteboard has no action {action}"))
 }
 
 /// Answers a page's request. With `provisional`, a check runs only the short sweep, and looks for no fix.

@@ -1,5 +1,6 @@
 //! The transport to a Python interpreter that runs in the same thread, such as Pyodide in a web worker.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde_json::{Value as Json, json};
@@ -23,18 +24,27 @@ pub struct EmbeddedPython {
     pub clock: fn() -> Duration,
 }
 
+#[derive(serde::Serialize)]
+struct HarnessSetup {
+    /// The source of each Python module, by its file's name.
+    modules: BTreeMap<&'static str, &'static str>,
+    call_seconds_max: u32,
+    program_seconds_max: u64,
+    memory_mib_max: u32,
+}
+
 impl EmbeddedPython {
     /// Returns the Python modules that the embedding program must install, and the limits that it must enforce.
     #[must_use]
     pub fn setup() -> Json {
-        json!({
-            "modules": {
-                "kvorum_harness.py": PYTHON_HARNESS,
-                "kvorum_embedded.py": include_str!("embedded.py"),
-            },
-            "call_seconds_max": SLOWDOWN * CALL_SECONDS_MAX,
-            "program_seconds_max": PROGRAM_SECONDS_MAX,
-            "memory_mib_max": MEMORY_MIB_MAX,
+        json!(HarnessSetup {
+            modules: BTreeMap::from([
+                ("kvorum_harness.py", PYTHON_HARNESS),
+                ("kvorum_embedded.py", include_str!("embedded.py")),
+            ]),
+            call_seconds_max: SLOWDOWN * CALL_SECONDS_MAX,
+            program_seconds_max: PROGRAM_SECONDS_MAX,
+            memory_mib_max: MEMORY_MIB_MAX,
         })
     }
 

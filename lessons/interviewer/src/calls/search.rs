@@ -6,8 +6,9 @@
 use std::sync::{Mutex, PoisonError};
 
 use kvorum_design_check::internal::{is_canceled, provisionally};
-use serde_json::{Value, json};
+use serde_json::Value;
 
+use super::handlers::InterviewRunReply;
 use super::{optional_field, view};
 use crate::actions::InterviewRefusal;
 use crate::phase::Phase;
@@ -44,11 +45,11 @@ fn run_inputs(session: &Session) -> &[Entry] {
 }
 
 /// Handles a call for which [`is_search_call`] is true.
-pub(super) fn search(
-    mut copy: Session,
+pub(super) fn search<'a>(
+    copy: &'a mut Session,
     sent: &Value,
     now_ms: i64,
-) -> Result<Value, InterviewRefusal> {
+) -> Result<InterviewRunReply<'a>, InterviewRefusal> {
     // The run is still due behind a question that was asked meanwhile.
     if copy.unanswered_question().is_some() {
         copy.record_event(
@@ -61,12 +62,12 @@ pub(super) fn search(
     copy.require_run_due(now_ms)?;
     if let Some(index) = optional_field(sent, "check", "an index")? {
         copy.run_check_early(index);
-        return Ok(json!({}));
+        return Ok(InterviewRunReply::Checked {});
     }
     if sent["provisional"] == true {
         provisionally(|| copy.run_design(&|| now_ms, &mut |_| {}))?;
     } else {
-        let (inputs, known) = (run_inputs(&copy).to_vec(), copy.transcript.entries.len());
+        let (inputs, known) = (run_inputs(copy).to_vec(), copy.transcript.entries.len());
         copy.run_design(&|| now_ms, &mut |_| {})?;
         // A search that was cut short has no verdict.
         if !is_canceled() {
@@ -75,7 +76,8 @@ pub(super) fn search(
                 Some(FinishedSearch { inputs, events });
         }
     }
-    Ok(json!({ "run": view::unrecorded_run_json(&copy) }))
+    let run = view::describe_unrecorded_run(copy);
+    Ok(InterviewRunReply::Searched { run })
 }
 
 /// Asks the phase's next main question, if there is one and there is time. Those questions don't depend on any result.

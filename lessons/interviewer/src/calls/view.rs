@@ -1,68 +1,197 @@
-//! Builds the JSON that the interview page shows. It leaves out whatever would give an answer away.
+//! Describes an interview for its page. It leaves out whatever would give an answer away.
 
-use std::cell::OnceCell;
+mod line;
+mod step;
 
 use kvorum_design_board::internal::blank_file_text;
-use kvorum_design_check::internal::{steps_on_open_store, with_steps};
 use kvorum_design_scenarios::internal::methods::*;
-use kvorum_estimator::Catalog;
-use serde_json::{Value, json};
+use serde::Serialize;
 
-use crate::board_question::{BoardTurn, asked_questions};
-use crate::cost::estimate_questions;
 use crate::facts::{self, SheetFact};
-use crate::measure::{self, RecordedRun};
 use crate::phase::{Level, Phase};
-use crate::requirements::Requirements;
-use crate::rubric::{MARKS, rubric};
-use crate::session::{Session, Step};
+use crate::session::Session;
 use crate::transcript::Event;
-use crate::{estimates, practice, report, review, scenario, score};
+use crate::{practice, report, scenario, score};
+pub(super) use line::{InterviewRun, describe_unrecorded_run};
+use line::{TranscriptLine, describe_transcript};
+use step::{InterviewStep, describe_step};
 
-/// Returns what the page needs before an interview begins.
-pub(super) fn start_page_json(sessions: &[(String, Session)], interview: Value) -> Value {
-    let scenarios = scenario::all().iter().map(
-        |one| json!({ "id": one.id, "title": one.title, "designs_store": one.designs_store() }),
-    );
-    json!({
-        "scenarios": scenarios.collect::<Value>(),
-        "default": scenario::all()[0].id,
-        "phases": Phase::ALL.map(phase_json),
-        "levels": Level::ALL.map(Level::name),
-        "interview": interview,
-        "past": past_interviews_json(sessions),
-    })
+/// What the page needs before an interview begins.
+#[derive(Serialize)]
+pub(super) struct InterviewLobby<'a> {
+    scenarios: Vec<LobbyScenario>,
+    default: &'static str,
+    phases: Vec<InterviewNamed>,
+    levels: Vec<&'static str>,
+    interview: Option<InterviewState<'a>>,
+    #[serde(flatten)]
+    past: PastInterviews<'a>,
 }
 
-fn phase_json(phase: Phase) -> Value {
-    json!({ "id": phase.name(), "title": phase.title() })
+#[derive(Serialize)]
+struct LobbyScenario {
+    id: &'static str,
+    title: &'static str,
+    designs_store: bool,
 }
 
-/// Returns a summary of each interview.
-pub(super) fn past_interviews_json(sessions: &[(String, Session)]) -> Value {
-    let summary = |(id, session): &(String, Session)| {
+#[derive(Serialize)]
+pub(super) struct PastInterviews<'a> {
+    /// The newest one is first.
+    past: Vec<InterviewSummary<'a>>,
+}
+
+#[derive(Serialize)]
+struct InterviewSummary<'a> {
+    id: &'a str,
+    scenario: &'a str,
+    title: &'a str,
+    level: &'a str,
+    length: String,
+    begun_ms: i64,
+    finished: bool,
+    ended_early: bool,
+    verdict: Option<&'a str>,
+    scored: usize,
+    dimensions: usize,
+    legacy: bool,
+    /// The last run and each reader's verdict, unless an earlier version scored the interview.
+    outcome: Option<String>,
+}
+
+/// An interview's transcript, clock and next step.
+#[derive(Serialize)]
+pub(super) struct InterviewState<'a> {
+    id: &'a str,
+    scenario: &'a str,
+    title: &'a str,
+    prompt: &'a str,
+    /// Whether the candidate builds the store from parts.
+    builds_store: bool,
+    /// The design file of an empty board.
+    blank: String,
+    /// The requests per second that are now required.
+    peak_rate: f64,
+    settled: &'a str,
+    level: &'a str,
+    length: String,
+    /// Whether the candidate's own assistant holds the interview.
+    assistant: bool,
+    drill: bool,
+    practice: bool,
+    /// Whether self-assessments are checklists, as opposed to the scores of an older interview.
+    checklists: bool,
+    phase: Option<CurrentPhase>,
+    phases: Vec<TimedPhase>,
+    left_ms: i64,
+    spent_ms: u64,
+    total_ms: u64,
+    paused: bool,
+    clock_runs: bool,
+    topics: Vec<InterviewTopic>,
+    /// The topics closest to a question that the interviewer didn't understand.
+    offered: Vec<InterviewTopic>,
+    /// The phases that the candidate can go back to.
+    earlier: Vec<InterviewNamed>,
+    design: Option<&'a str>,
+    said: Vec<TranscriptLine<'a>>,
+    step: InterviewStep,
+}
+
+#[derive(Serialize)]
+struct InterviewNamed {
+    id: &'static str,
+    title: &'static str,
+}
+
+#[derive(Serialize)]
+struct CurrentPhase {
+    #[serde(flatten)]
+    named: InterviewNamed,
+    /// What the whiteboard should show by the end of the phase.
+    board: &'static str,
+}
+
+#[derive(Serialize)]
+struct TimedPhase {
+    #[serde(flatten)]
+    named: InterviewNamed,
+    minutes: u64,
+    spent_ms: u64,
+    state: PhaseState,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum PhaseState {
+    Done,
+    Current,
+    Ahead,
+}
+
+#[derive(Serialize)]
+struct InterviewTopic {
+    id: String,
+    topic: String,
+}
+
+pub(super) fn describe_lobby<'a>(
+    sessions: &'a [(String, Session)],
+    interview: Option<InterviewState<'a>>,
+) -> InterviewLobby<'a> {
+    let scenarios = scenario::all().iter().map(|one| LobbyScenario {
+        id: &one.id,
+        title: &one.title,
+        designs_store: one.designs_store(),
+    });
+    InterviewLobby {
+        scenarios: scenarios.collect(),
+        default: &scenario::all()[0].id,
+        phases: Phase::ALL.map(name_phase).into(),
+        levels: Level::ALL.map(Level::name).into(),
+        interview,
+        past: list_past_interviews(sessions),
+    }
+}
+
+fn name_phase(phase: Phase) -> InterviewNamed {
+    InterviewNamed {
+        id: phase.name(),
+        title: phase.title(),
+    }
+}
+
+pub(super) fn list_past_interviews(sessions: &[(String, Session)]) -> PastInterviews<'_> {
+    let past = sessions.iter().map(|(id, session)| {
         let card = score::score_card(session);
-        json!({
-            "id": id,
-            "scenario": session.scenario.id,
-            "title": session.scenario.title,
-            "level": session.level.name(),
-            "length": session.length.describe(),
-            "begun_ms": session.begun_ms(),
-            "finished": session.has_ended(),
-            "ended_early": session.transcript.has(&Event::EndedEarly),
-            "verdict": card.verdict.filter(|_| session.has_ended()),
-            "scored": card.scores_by_dimension().len(),
-            "dimensions": card.scores.len(),
-            "legacy": session.is_legacy(),
-            "outcome": report::outline::describe_outcome(session),
-        })
-    };
-    sessions.iter().map(summary).collect()
+        InterviewSummary {
+            id,
+            scenario: &session.scenario.id,
+            title: &session.scenario.title,
+            level: session.level.name(),
+            length: session.length.describe(),
+            begun_ms: session.begun_ms(),
+            finished: session.has_ended(),
+            ended_early: session.transcript.has(&Event::EndedEarly),
+            verdict: card.verdict.filter(|_| session.has_ended()),
+            scored: card.scores_by_dimension().len(),
+            dimensions: card.scores.len(),
+            legacy: session.is_legacy(),
+            outcome: report::outline::describe_outcome(session),
+        }
+    });
+    PastInterviews {
+        past: past.collect(),
+    }
 }
 
-/// Returns an interview's transcript, clock and next step. If `holds`, the interviewer hasn't responded yet.
-pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bool) -> Value {
+/// If `holds`, the interviewer hasn't responded yet.
+pub(super) fn describe_interview<'a>(
+    id: &'a str,
+    session: &'a Session,
+    now_ms: i64,
+    holds: bool,
+) -> InterviewState<'a> {
     let transcript = &session.transcript;
     let current = transcript.phase();
     let spent = transcript.phases_ms(now_ms);
@@ -71,310 +200,62 @@ pub(super) fn interview_json(id: &str, session: &Session, now_ms: i64, holds: bo
             .iter()
             .find(|(begun, _)| *begun == phase)
             .map(|(_, spent_ms)| *spent_ms);
-        let state = match spent_ms {
-            None => "ahead",
-            Some(_) if current == Some(phase) && !session.has_ended() => "current",
-            Some(_) => "done",
-        };
-        json!({
-            "id": phase.name(),
-            "title": phase.title(),
-            "minutes": session.length.minutes(phase),
-            "spent_ms": spent_ms.unwrap_or(0),
-            "state": state,
-        })
+        TimedPhase {
+            named: name_phase(phase),
+            minutes: session.length.minutes(phase),
+            spent_ms: spent_ms.unwrap_or(0),
+            state: match spent_ms {
+                None => PhaseState::Ahead,
+                Some(_) if current == Some(phase) && !session.has_ended() => PhaseState::Current,
+                Some(_) => PhaseState::Done,
+            },
+        }
     });
-    json!({
-        "id": id,
-        "scenario": session.scenario.id,
-        "title": session.scenario.title,
-        "prompt": session.scenario.prompt,
-        "builds_store": session.builds_store(),
-        "blank": blank_file_text(Some(session.scenario)),
-        "peak_rate": session.requirements().peak_rate(),
-        "settled": session.revealed_key_requirement().unwrap_or_default(),
-        "level": session.level.name(),
-        "length": session.length.describe(),
-        "assistant": session.is_held_by_assistant(),
-        "drill": session.is_drill(),
-        "practice": practice::is_practice(session),
-        "checklists": session.uses_checklists(),
-        "phase": current.map(|phase| json!({ "id": phase.name(), "title": phase.title(), "board": phase.expected_whiteboard_summary() })),
-        "phases": phases.collect::<Value>(),
-        "left_ms": session.left_ms(now_ms),
-        "spent_ms": transcript.spent_ms(now_ms),
-        "total_ms": session.length.total_minutes() * 60_000,
-        "paused": transcript.is_paused(),
-        "clock_runs": transcript.is_clock_running(),
-        "topics": topics_json(facts::sheet(session.scenario)),
-        "offered": topics_json(session.offered_topics()),
-        "earlier": Value::from_iter(session.earlier_phases().into_iter().map(phase_json)),
-        "design": transcript.design(),
-        "said": transcript_json(session),
-        "step": if holds { json!({ "kind": "wait" }) } else { step_json(session, now_ms) },
-    })
-}
-
-fn topics_json<'a>(facts: impl IntoIterator<Item = &'a SheetFact>) -> Value {
-    facts
-        .into_iter()
-        .map(|fact| json!({ "id": fact.id, "topic": fact.topic }))
-        .collect()
-}
-
-fn step_json(session: &Session, now_ms: i64) -> Value {
-    let design = |kind: &str, say: &str| {
-        let text = session
-            .transcript
-            .design()
-            .map_or_else(|| session.starting_design(), str::to_owned);
-        json!({ "kind": kind, "say": say, "text": text, "required": session.stated_requirements(), "titles": session.requirement_titles() })
-    };
-    match session.step(now_ms) {
-        Step::Begin(_) => json!({ "kind": "wait" }),
-        Step::Ask(say) => {
-            let mut step = json!({ "kind": "ask", "say": say, "topics": topics_json(session.offered_topics()) });
-            if let Some(BoardTurn::Choice(it)) = session.board_turn() {
-                let options = it
-                    .options
-                    .iter()
-                    .map(|it| json!({ "text": it.text, "boxes": it.boxes }));
-                step["board"] = json!({ "question": it.question, "given": it.given, "options": Value::from_iter(options), "wants_rate": it.rate.is_some() });
-            }
-            if let Some(it) = session.open_puzzle() {
-                step["puzzle"] = json!({ "id": it.id, "moves": it.moves });
-            }
-            if session.is_closing_phase() {
-                step["closing"] = true.into();
-            }
-            if session.is_confirming_paths() {
-                step["confirm"] = true.into();
-            }
-            if session.wants_estimates() {
-                let fields = estimate_questions(session.scenario).into_iter();
-                let fields = fields.map(|one| json!({ "id": one.id, "label": one.label, "unit": one.unit, "hint": one.hint }));
-                step["estimate"] = json!({ "given": estimates::describe_assumed_load(session.scenario), "fields": fields.collect::<Value>() });
-            }
-            step
-        }
-        Step::Design => design(
-            "design",
-            "Draw your design, and talk me through it as you go. Later, I'll test it against every requirement.",
-        ),
-        Step::Mend => {
-            let mut step = design("mend", session.revision_prompt());
-            step["twist"] = session.has_untested_twist().into();
-            step
-        }
-        Step::Run => {
-            let predictions = session.open_predictions();
-            let say = match predictions.is_empty() {
-                true => "Let's run your design.",
-                false => "Before I run your design, tell me what you expect it to do.",
-            };
-            json!({ "kind": "run", "say": say, "predictions": predictions, "checks": session.stated_requirements() })
-        }
-        Step::Mark(dimension) => {
-            json!({ "kind": "mark", "review": review::review_dimension(session, dimension).map(|one| review_json(session, &one)), "proposal": proposed_score_json(session, dimension) })
-        }
-        Step::OwnLimit => {
-            let say =
-                "Did you name a real limitation of your design before you were asked for one?";
-            json!({ "kind": "limit", "say": say, "quote": null })
-        }
-        Step::Over => final_step_json(session),
+    InterviewState {
+        id,
+        scenario: &session.scenario.id,
+        title: &session.scenario.title,
+        prompt: &session.scenario.prompt,
+        builds_store: session.builds_store(),
+        blank: blank_file_text(Some(session.scenario)),
+        peak_rate: session.requirements().peak_rate(),
+        settled: session.revealed_key_requirement().unwrap_or_default(),
+        level: session.level.name(),
+        length: session.length.describe(),
+        assistant: session.is_held_by_assistant(),
+        drill: session.is_drill(),
+        practice: practice::is_practice(session),
+        checklists: session.uses_checklists(),
+        phase: current.map(|phase| CurrentPhase {
+            named: name_phase(phase),
+            board: phase.expected_whiteboard_summary(),
+        }),
+        phases: phases.collect(),
+        left_ms: session.left_ms(now_ms),
+        spent_ms: transcript.spent_ms(now_ms),
+        total_ms: session.length.total_minutes() * 60_000,
+        paused: transcript.is_paused(),
+        clock_runs: transcript.is_clock_running(),
+        topics: list_topics(facts::sheet(session.scenario)),
+        offered: list_topics(session.offered_topics()),
+        earlier: session
+            .earlier_phases()
+            .into_iter()
+            .map(name_phase)
+            .collect(),
+        design: transcript.design(),
+        said: describe_transcript(session),
+        step: match holds {
+            true => InterviewStep::Wait,
+            false => describe_step(session, now_ms),
+        },
     }
 }
 
-fn review_json(session: &Session, review: &review::PhaseReview) -> Value {
-    let mut value = json!(review);
-    value["unanswered"] = (!review::has_evidence_for_checklist(session, review.dimension)).into();
-    value
-}
-
-/// Returns a dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects.
-fn proposed_score_json(session: &Session, id: &str) -> Option<Value> {
-    let dimension = rubric().dimension(id)?;
-    let score = score::score_dimension(session, dimension);
-    let grounds = score
-        .evidence
-        .iter()
-        .map(|found| json!({ "what": score.source_label, "quote": found.text }));
-    Some(json!({
-        "dimension": id,
-        "name": dimension.name,
-        "levels": dimension.levels,
-        "mark": score.score.unwrap_or(*MARKS.start()),
-        "range": score::allowed_self_score_range(session, dimension),
-        "grounds": grounds.collect::<Value>(),
-        "slips": [],
-        "missing": [],
-    }))
-}
-
-/// Returns the last step. The fields beside `report` are those that the page of version 0.1.0 expects.
-fn final_step_json(session: &Session) -> Value {
-    let report = report::build(session);
-    let marks = report.card.scores.iter();
-    let marks = marks.filter_map(|one| {
-        Some(json!({ "name": one.name, "mark": one.score?, "source": one.source }))
-    });
-    let practise =
-        report::study_material(report.study.iter().map(|place| place.dimension)).into_iter();
-    let practise = practise
-        .map(|one| json!({ "lesson": one.lesson, "read": one.read, "exercise": one.exercise }));
-    let mut whole = json!(report);
-    whole["reviews"] = report
-        .reviews
-        .iter()
-        .map(|one| review_json(session, one))
-        .collect();
-    let outline = report::outline::report_outline(session);
-    whole["fixes"] = json!(outline.fixes);
-    whole["outline"] = json!(outline);
-    let dimensions = session.dimensions();
-    whole["rubric"] = Value::from_iter(
-        dimensions.map(|it| json!({ "id": it.id, "name": it.name, "levels": it.levels })),
-    );
-    if session.can_reveal_answer(Phase::HighLevel) {
-        whole["reference"] = crate::requirements::reference_design(session.scenario, 0).into();
-    }
-    whole["comments"] = json!(score::model_comments(session));
-    whole["hints"] = json!(report::hints_received(session));
-    whole["replay"] = phase_json(report.replay);
-    whole["markdown"] = report::markdown(session).into();
-    json!({
-        "kind": "over",
-        "report": whole,
-        "verdict": report.card.verdict,
-        "marks": marks.collect::<Value>(),
-        "sayings": [],
-        "practise": practise.collect::<Value>(),
-        "replay": phase_json(report.replay),
-        "scenario": session.scenario.id,
-        "level": session.level.name(),
-    })
-}
-
-fn transcript_json(session: &Session) -> Vec<Value> {
-    let runs = measure::runs(session);
-    let mut runs = runs.iter();
-    let strong = practice::strong_points(session);
-    let mut has_spoken = false;
-    let mut lines = Vec::new();
-    let at_board = asked_questions(&session.transcript);
-    for (index, event) in session.transcript.events().enumerate() {
-        let mut line = match event {
-            Event::Asked { say } | Event::Told { say }
-                if let Some(it) = at_board
-                    .iter()
-                    .find(|it| say.starts_with(&it.question.question)) =>
-            {
-                json!({ "who": "interviewer", "text": say, "question": it.question.question })
-            }
-            Event::Told { say }
-                if let Some(it) = at_board.iter().find(|it| it.result_entry == Some(index)) =>
-            {
-                json!({ "who": "interviewer", "text": say, "credit": it.is_answered().then(|| it.credit()), "run": it.question.run })
-            }
-            Event::Phase { phase } => json!({ "who": "phase", "text": phase.title() }),
-            Event::Asked { say } | Event::Told { say } => {
-                json!({ "who": "interviewer", "text": say })
-            }
-            Event::ModelSaid { model, say, .. } => {
-                json!({ "who": "interviewer", "text": say, "model": model })
-            }
-            // An empty answer after clarifying questions only means that the candidate has no more of them.
-            Event::Said { text } if text.is_empty() && has_spoken => continue,
-            Event::Said { text } if text.is_empty() => json!({ "who": "you", "text": "(skipped)" }),
-            Event::Said { text } | Event::Inquired { text } => {
-                json!({ "who": "you", "text": text })
-            }
-            Event::Estimated { estimates } => {
-                let text: Vec<String> = estimates.iter().map(|one| one.sentence()).collect();
-                json!({ "who": "estimates", "text": text.join(" "), "estimates": estimates })
-            }
-            Event::Tried { .. } => runs
-                .next()
-                .map_or(Value::Null, |run| run_json(session, run)),
-            _ => continue,
-        };
-        line["entry"] = index.into();
-        if matches!(event, Event::Tried { .. }) {
-            let twists = session.twist_entries().filter(|&it| it < index).count();
-            line["peak_rate"] = json!(Requirements::new(session.scenario, twists).peak_rate());
-        }
-        if let Some((_, points)) = strong.iter().find(|(answer, _)| *answer == index) {
-            line["strong"] = json!(points);
-        }
-        lines.push(line);
-        match event {
-            Event::Inquired { .. } => has_spoken = true,
-            Event::Asked { .. } | Event::ModelSaid { asks: true, .. } => has_spoken = false,
-            _ => {}
-        }
-    }
-    lines
-}
-
-/// Returns the latest run, without the parts that have to wait until it's recorded.
-pub(super) fn unrecorded_run_json(session: &Session) -> Option<Value> {
-    let run = RecordedRun {
-        changes: &[],
-        predictions: Vec::new(),
-        hides_cures: true,
-        ..measure::runs(session).pop()?
+fn list_topics<'a>(facts: impl IntoIterator<Item = &'a SheetFact>) -> Vec<InterviewTopic> {
+    let topic = |fact: &SheetFact| InterviewTopic {
+        id: fact.id.clone(),
+        topic: fact.topic.clone(),
     };
-    Some(run_json(session, &run))
-}
-
-fn run_json(session: &Session, run: &RecordedRun<'_>) -> Value {
-    let (required, claimed) = (
-        measure::requirement_outcomes(session, run),
-        measure::design_claim_sentences(run),
-    );
-    let graph = OnceCell::new();
-    let store_steps = |claim| {
-        let steps = run
-            .steps(claim)
-            .filter(|_| session.scenario.designs_store())?;
-        let read = || {
-            session
-                .read_design(run.design?)?
-                .to_graph(Catalog::built_in())
-                .ok()
-        };
-        steps_on_open_store(graph.get_or_init(read).as_ref()?, &steps)
-    };
-    let claims = run.claims.iter().map(|claim| {
-        let search = run.search(claim);
-        let object = json!({
-            "store_steps": store_steps(claim),
-            "claim": claim.claim,
-            "held": claim.held,
-            "status": claim.outcome(),
-            "required": required.contains(&claim),
-            "claimed": claimed.contains(&claim.claim),
-            "load": run.is_load_model_outcome(claim),
-            "why": claim.why,
-            "script": claim.script,
-            "step": search.and_then(|search| search.step),
-            "runs": search.map(|search| search.runs),
-            "fault": search.map(|search| &search.fault_title),
-            "instead": claim.instead.as_ref().filter(|_| !run.hides_cures),
-            "cure_edits": search.filter(|_| !run.hides_cures).map(|search| &search.cure),
-            "cure_hidden": run.hides_cures && claim.is_refuted(),
-            "hit": search.and_then(|search| search.hit.as_ref()),
-        });
-        with_steps(object, run.steps(claim))
-    });
-    json!({
-        "who": "run",
-        "claims": claims.collect::<Value>(),
-        "changes": run.changes,
-        "unclaimed": measure::unclaimed(session.scenario, run.claims),
-        "predictions": run.predictions,
-        "costs": run.details.map_or(&[][..], |details| &details.costs),
-        "design": run.design,
-    })
+    facts.into_iter().map(topic).collect()
 }

@@ -1,6 +1,9 @@
 //! The calls with which the interview page uses a model. The page only carries the HTTP requests.
 
-use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use serde_json::Value;
 
 use super::chat::{
     ApiKey, ChatAttempt, ChatOutcome, ChatProgress, ChatResponse, ModelEndpoint,
@@ -8,7 +11,7 @@ use super::chat::{
     TIMEOUT_SECONDS_MAX,
 };
 use super::connection::{
-    connection_test_request, explain_connection_test, find_provider, model_providers,
+    ModelProvider, connection_test_request, explain_connection_test, find_provider, model_providers,
 };
 use super::context::ContextWindow;
 use super::exchange::ModelExchange;
@@ -17,6 +20,75 @@ use super::{FAILURES_MAX, ModelTask};
 use crate::actions::{InterviewRefusal, validate_model_name};
 use crate::calls::{optional_field, required_field};
 use crate::session::Session;
+
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(crate) enum ModelSetupReply {
+    /// The reply to `providers`.
+    Providers {
+        providers: &'static [ModelProvider],
+    },
+    Settings(ValidModelSettings),
+    /// The next request of a connection test.
+    Send {
+        send: ModelSend,
+    },
+    Tested {
+        ok: bool,
+        message: String,
+    },
+}
+
+#[derive(Serialize)]
+pub(crate) struct ValidModelSettings {
+    url: String,
+    model: String,
+    /// The extra headers that this endpoint requires of a browser.
+    headers: Option<&'static BTreeMap<String, String>>,
+    /// What the candidate must agree to.
+    disclosure: String,
+    timeout_seconds: u64,
+    tokens_max: u32,
+    context_tokens: u32,
+    response_bytes_max: usize,
+    failures_max: usize,
+}
+
+/// A request that the page has to send after a wait. The next call passes `tries` back, with the outcome.
+#[derive(Serialize)]
+pub(crate) struct ModelSend {
+    body: String,
+    wait_seconds: u64,
+    tries: ChatAttempt,
+}
+
+#[derive(Serialize)]
+pub(crate) struct TurnRequest {
+    #[serde(flatten)]
+    send: ModelSend,
+    /// The limit for the response, if it is streamed.
+    stream_bytes_max: Option<usize>,
+    exchange: ModelExchange,
+    progress: String,
+}
+
+#[derive(Serialize)]
+pub(crate) struct TurnResult {
+    used: bool,
+    /// Why the model wasn't used, if it was asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<Option<String>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+pub(crate) enum ModelReadReply {
+    /// The reply to `partial`.
+    Preview {
+        preview: String,
+    },
+    Outcome(ChatOutcome),
+}
 
 fn read_api_key(sent: &Value) -> Result<Option<ApiKey>, InterviewRefusal> {
     let text = optional_field::<String>(sent, "key", "text")?;
@@ -54,9 +126,11 @@ fn read_window(
 
 /// Handles `model-setup`, which validates the settings and returns what the candidate must agree to. It also lists
 /// the presets and tests the connection.
-pub(crate) fn handle_model_setup(sent: &Value) -> Result<Value, InterviewRefusal> {
+pub(crate) fn handle_model_setup(sent: &Value) -> Result<ModelSetupReply, InterviewRefusal> {
     if sent["providers"] == true {
-        return Ok(json!({ "providers": model_providers() }));
+        return Ok(ModelSetupReply::Providers {
+            providers: model_providers(),
+        });
     }
     let text = |name| required_field::<String>(sent, name, "text");
     let endpoint = ModelEndpoint::new(&text("url")?, &text("model")?);
@@ -68,16 +142,16 @@ pub(crate) fn handle_model_setup(sent: &Value) -> Result<Value, InterviewRefusal
     let (default, max) = (TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX);
     let requirement = "the timeout must be a whole number of seconds";
     let seconds = read_limit(&sent["timeout_seconds"], default, max, requirement)?;
-    Ok(json!({
-        "url": endpoint.url(),
-        "model": endpoint.model(),
-        "headers": find_provider(&endpoint).map(|it| &it.browser_headers),
-        "disclosure": endpoint.disclosure(has_key),
-        "timeout_seconds": seconds,
-        "tokens_max": read_tokens_max(sent)?,
-        "context_tokens": read_window(sent, Some(&endpoint))?.tokens,
-        "response_bytes_max": RESPONSE_BYTES_MAX,
-        "failures_max": FAILURES_MAX,
+    Ok(ModelSetupReply::Settings(ValidModelSettings {
+        url: endpoint.url().to_owned(),
+        model: endpoint.model().to_owned(),
+        headers: find_provider(&endpoint).map(|it| &it.browser_headers),
+        disclosure: endpoint.disclosure(has_key),
+        timeout_seconds: seconds,
+        tokens_max: read_tokens_max(sent)?,
+        context_tokens: read_window(sent, Some(&endpoint))?.tokens,
+        response_bytes_max: RESPONSE_BYTES_MAX,
+        failures_max: FAILURES_MAX,
     }))
 }
 
@@ -98,37 +172,51 @@ fn read_progress(
 }
 
 /// Returns the next request of a connection test, or the test's result.
-fn test_connection(sent: &Value, endpoint: &ModelEndpoint) -> Result<Value, InterviewRefusal> {
+fn test_connection(
+    sent: &Value,
+    endpoint: &ModelEndpoint,
+) -> Result<ModelSetupReply, InterviewRefusal> {
     Ok(match read_progress(sent, false)? {
         (tries, ChatProgress::Retry(seconds)) => {
             let body = tries.request_body(&connection_test_request(), endpoint.model());
-            json!({ "send": { "body": body, "wait_seconds": seconds, "tries": tries } })
+            let send = ModelSend {
+                body,
+                wait_seconds: seconds,
+                tries,
+            };
+            ModelSetupReply::Send { send }
         }
         (_, ChatProgress::Done(reply)) => match explain_connection_test(endpoint, reply) {
-            Ok(message) => json!({ "ok": true, "message": message }),
-            Err(message) => json!({ "ok": false, "message": message }),
+            Ok(message) => ModelSetupReply::Tested { ok: true, message },
+            Err(message) => ModelSetupReply::Tested { ok: false, message },
         },
     })
 }
 
 /// Handles `model-read`, which turns an HTTP response into a [`ChatOutcome`], or the start of one into a preview.
-pub(crate) fn handle_model_read(sent: &Value) -> Result<Value, InterviewRefusal> {
+pub(crate) fn handle_model_read(sent: &Value) -> Result<ModelReadReply, InterviewRefusal> {
     let status = required_field(sent, "status", "an HTTP status code")?;
     let key = read_api_key(sent)?;
     let mut response = ChatResponse::default();
     response.push(required_field::<String>(sent, "body", "text")?.as_bytes());
     Ok(match sent["partial"] == true {
-        true => json!({ "preview": response.question_preview(key.as_ref()) }),
-        false => json!(response.into_outcome(status, sent["retry_after"].as_str(), key.as_ref())),
+        true => ModelReadReply::Preview {
+            preview: response.question_preview(key.as_ref()),
+        },
+        false => ModelReadReply::Outcome(response.into_outcome(
+            status,
+            sent["retry_after"].as_str(),
+            key.as_ref(),
+        )),
     })
 }
 
 /// Where a `model-turn` call has left the model's turn.
 pub(crate) enum ModelTurn {
     /// The page has to send this request, and call again with its outcome.
-    Send(Value),
+    Send(TurnRequest),
     /// The turn is over. This says whether the model was used, and why not if it failed.
-    Over(Value),
+    Over(TurnResult),
 }
 
 /// Handles `model-turn`.
@@ -143,7 +231,10 @@ pub(crate) fn handle_model_turn(
         None => ModelTask::for_last_message(session),
     };
     let Some(task) = task else {
-        return Ok(ModelTurn::Over(json!({ "used": false })));
+        return Ok(ModelTurn::Over(TurnResult {
+            used: false,
+            failure: None,
+        }));
     };
     let wants_stream = sent["stream"] == true && task.is_streamable();
     let (mut tries, mut progress) = read_progress(sent, wants_stream)?;
@@ -154,14 +245,17 @@ pub(crate) fn handle_model_turn(
         match (progress, exchange.request(&task, session, tries.window)) {
             (ChatProgress::Retry(seconds), Ok(request)) => {
                 tries.wants_stream = wants_stream && exchange.is_at_last_part();
-                return Ok(ModelTurn::Send(json!({
-                    "body": tries.request_body(&request, &model),
-                    "stream_bytes_max": tries.is_streamed().then_some(STREAM_BYTES_MAX),
-                    "wait_seconds": seconds,
-                    "tries": tries,
-                    "exchange": exchange,
-                    "progress": exchange.progress(&task, &model),
-                })));
+                let body = tries.request_body(&request, &model);
+                return Ok(ModelTurn::Send(TurnRequest {
+                    stream_bytes_max: tries.is_streamed().then_some(STREAM_BYTES_MAX),
+                    progress: exchange.progress(&task, &model),
+                    send: ModelSend {
+                        body,
+                        wait_seconds: seconds,
+                        tries,
+                    },
+                    exchange,
+                }));
             }
             (ChatProgress::Done(reply), Ok(_)) => match exchange.take_reply(reply) {
                 Some(last) => break last,
@@ -172,7 +266,8 @@ pub(crate) fn handle_model_turn(
     };
     let failure = task.apply(session, now_ms, &model, reply).err();
     let message = failure.map(|failure| task.fallback(&failure));
-    Ok(ModelTurn::Over(
-        json!({ "used": message.is_none(), "failure": message }),
-    ))
+    Ok(ModelTurn::Over(TurnResult {
+        used: message.is_none(),
+        failure: Some(message),
+    }))
 }

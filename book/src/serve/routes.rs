@@ -1,0 +1,138 @@
+//! Builds the API's routes from the table in `lessons/page-calls/src/table.rs`.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::DefaultBodyLimit;
+use axum::routing::MethodRouter;
+use kvorum_page_calls::internal::{CallGroup, PageCall, page_calls};
+use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
+use kvorum_quiz::internal::work::ITEM_BYTES_MAX;
+
+use super::answer::Answers;
+use super::exercise::{self, Exercises};
+use super::interview::{self, Interviews};
+use super::live::{self, LiveRuns, json_route};
+use super::site::Site;
+use super::work::ServedWork;
+use super::{BODY_BYTES_MAX, Routes, model, study};
+
+/// The state behind the routes.
+pub(super) struct CallHandlers {
+    pub labs: Arc<LiveRuns>,
+    pub answers: Arc<Answers>,
+    pub work: Arc<ServedWork>,
+    pub interviews: Arc<Interviews>,
+    pub exercises: Arc<Exercises>,
+}
+
+pub(super) fn call_routes(handlers: &CallHandlers) -> Routes {
+    // The whiteboard's calls share one path.
+    let calls = BTreeMap::from_iter(page_calls().filter_map(|it| Some((it.path()?, it))));
+    calls
+        .into_iter()
+        .fold(Routes::new(), |routes, (path, call)| {
+            let limit = DefaultBodyLimit::max(body_bytes_max(call));
+            routes.route(&path, handlers.route(call).layer(limit))
+        })
+}
+
+impl CallHandlers {
+    fn route(&self, call: &'static PageCall) -> MethodRouter<Arc<Site>> {
+        let name = call.name;
+        match call.group {
+            CallGroup::Labs => live::lab_route(&self.labs, call),
+            CallGroup::Answers => json_route(&self.answers, move |it, sent, _| {
+                it.handle_grading_call(name, sent)
+            }),
+            CallGroup::Study => {
+                let state = Arc::new((Arc::clone(&self.answers), Arc::clone(&self.work)));
+                json_route(&state, move |it, sent, _| {
+                    study::handle_study_call(it, name, sent)
+                })
+            }
+            CallGroup::Searches => json_route(&Arc::new(()), move |(), sent, canceled| {
+                study::search(name, sent, canceled)
+            }),
+            CallGroup::Board => json_route(&Arc::new(()), |(), sent, canceled| {
+                interview::handle_board_call(sent, canceled)
+            }),
+            CallGroup::Interview => json_route(&self.interviews, move |it, sent, canceled| {
+                it.handle_call(name, sent, canceled)
+            }),
+            CallGroup::Exercises | CallGroup::ExerciseFiles => {
+                exercise::exercise_route(&self.exercises, call)
+            }
+            CallGroup::Work => {
+                json_route(&self.work, move |it, sent, _| it.handle_call(name, sent))
+            }
+            CallGroup::Model => model::model_route(name),
+            CallGroup::LessonMarks | CallGroup::ExerciseWorker => {
+                unreachable!("only the static site answers {name}")
+            }
+        }
+    }
+}
+
+/// Returns the maximum size of a request, in bytes.
+fn body_bytes_max(call: &PageCall) -> usize {
+    match (call.group, call.name) {
+        // Quoting an export as a JSON string at most doubles its size.
+        (CallGroup::Study, "import") => 2 * kvorum_study::quiz::IMPORT_BYTES_MAX + 1024,
+        // JSON can quote one byte as six.
+        (CallGroup::Study, "save-design") => 6 * DESIGN_BYTES_MAX + 1024,
+        // This fits an imported drawing with JSON's escapes.
+        (CallGroup::Board, _) => 2 * kvorum_design::internal::IMPORT_BYTES_MAX,
+        // This fits two versions of an item.
+        (CallGroup::Work, _) => 2 * ITEM_BYTES_MAX + 1024,
+        _ => BODY_BYTES_MAX,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use kvorum_page_calls::internal::{CallModule, CallRoute};
+
+    use super::*;
+
+    /// A script generates the pages' table, and has its own copy of the rule for paths.
+    #[test]
+    fn the_pages_send_each_call_to_its_route() {
+        let generated = include_str!("../../generated/calls.js");
+        for call in page_calls() {
+            let start = format!("  \"{}{}\": ", call.prefix, call.name);
+            let rows = Vec::from_iter(generated.lines().filter(|it| it.starts_with(&start)));
+            assert_eq!(rows.len(), 1, "{start}run npm run types");
+            let route = format!("route: {}", serde_json::json!(call.path()));
+            assert!(rows[0].contains(&route), "{route} in {}", rows[0]);
+            assert!(
+                call.module != CallModule::Server || call.route != CallRoute::Static,
+                "{call:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn the_released_lists_name_exactly_the_released_calls() {
+        let released = |group: CallGroup| {
+            let calls = group
+                .calls()
+                .iter()
+                .filter(|it| it.route == CallRoute::Released);
+            BTreeSet::from_iter(calls.map(|it| it.name))
+        };
+        assert_eq!(released(CallGroup::Labs), kvorum_stage::PERFORMED.into());
+        assert_eq!(
+            released(CallGroup::Answers),
+            kvorum_stage::Examiner::CALLS.into()
+        );
+        let mut interview = released(CallGroup::Interview);
+        interview.insert("board");
+        assert_eq!(interview, kvorum_lessons::interview::calls::CALLS.into());
+        assert!(
+            released(CallGroup::Study).is_superset(&kvorum_study::quiz::StudyCoach::CALLS.into())
+        );
+    }
+}

@@ -1,0 +1,327 @@
+//! Describes what an interview waits for.
+
+use serde::Serialize;
+
+use super::{InterviewNamed, InterviewTopic, list_topics, name_phase};
+use crate::board_question::BoardTurn;
+use crate::cost::{EstimateQuestion, estimate_questions};
+use crate::hint::GivenHint;
+use crate::measure::OpenPrediction;
+use crate::phase::Phase;
+use crate::report::fixes::NextFix;
+use crate::report::outline::ReportOutline;
+use crate::report::{self, InterviewReport};
+use crate::review::{self, PhaseReview};
+use crate::rubric::{MARKS, rubric};
+use crate::score::{ModelComment, ScoreSource};
+use crate::session::{Session, Step};
+use crate::{estimates, score};
+
+#[derive(Serialize)]
+#[serde(tag = "kind", rename_all = "lowercase")]
+pub(super) enum InterviewStep {
+    Wait,
+    Ask(Box<AskingStep>),
+    Design(DrawingStep),
+    Mend {
+        #[serde(flatten)]
+        drawing: DrawingStep,
+        twist: bool,
+    },
+    Run {
+        say: &'static str,
+        predictions: Vec<OpenPrediction>,
+        checks: Vec<String>,
+    },
+    Mark {
+        review: Option<Box<InterviewReview>>,
+        proposal: Option<ProposedScore>,
+    },
+    Limit {
+        say: &'static str,
+        quote: Option<String>,
+    },
+    Over(Box<FinalStep>),
+}
+
+#[derive(Serialize)]
+pub(super) struct AskingStep {
+    say: String,
+    topics: Vec<InterviewTopic>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    board: Option<InterviewBoardQuestion>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    puzzle: Option<InterviewPuzzle>,
+    /// Whether the candidate chooses between moving on and saying more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    closing: Option<bool>,
+    /// Whether the interviewer reads back the request paths.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    confirm: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    estimate: Option<InterviewEstimateForm>,
+}
+
+#[derive(Serialize)]
+struct InterviewBoardQuestion {
+    question: String,
+    given: Vec<String>,
+    options: Vec<OfferedOption>,
+    wants_rate: bool,
+}
+
+#[derive(Serialize)]
+struct OfferedOption {
+    text: String,
+    boxes: Vec<String>,
+}
+
+/// The open "Show me" puzzle, with the moves so far.
+#[derive(Serialize)]
+struct InterviewPuzzle {
+    id: String,
+    moves: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct InterviewEstimateForm {
+    given: Vec<String>,
+    fields: Vec<EstimateQuestion>,
+}
+
+#[derive(Serialize)]
+pub(super) struct DrawingStep {
+    say: &'static str,
+    text: String,
+    required: Vec<String>,
+    titles: Vec<String>,
+}
+
+#[derive(Serialize)]
+pub(super) struct InterviewReview {
+    #[serde(flatten)]
+    review: PhaseReview,
+    /// Whether the phase had no answer, so that nothing can be ticked.
+    unanswered: bool,
+}
+
+/// A dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects.
+#[derive(Serialize)]
+pub(super) struct ProposedScore {
+    dimension: &'static str,
+    name: &'static str,
+    levels: &'static [String],
+    mark: u8,
+    range: (u8, u8),
+    grounds: Vec<ScoreGround>,
+    slips: Vec<String>,
+    missing: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct ScoreGround {
+    what: String,
+    quote: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct FinalStep {
+    report: PageReport,
+    /// The path of the report, which only the server adds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    file: Option<String>,
+    /// This field and the rest are those that the page of version 0.1.0 expects.
+    verdict: Option<&'static str>,
+    marks: Vec<FinalMark>,
+    sayings: Vec<String>,
+    practise: Vec<FinalPractice>,
+    replay: InterviewNamed,
+    scenario: &'static str,
+    level: &'static str,
+}
+
+#[derive(Serialize)]
+struct FinalMark {
+    name: &'static str,
+    mark: u8,
+    source: Option<ScoreSource>,
+}
+
+#[derive(Serialize)]
+struct FinalPractice {
+    lesson: u8,
+    read: &'static str,
+    exercise: &'static str,
+}
+
+#[derive(Serialize)]
+struct PageReport {
+    #[serde(flatten)]
+    report: InterviewReport,
+    /// These replace the reviews of the plain report.
+    reviews: Vec<InterviewReview>,
+    fixes: Vec<NextFix>,
+    outline: ReportOutline,
+    rubric: Vec<RubricDimension>,
+    /// The design that the model answer describes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reference: Option<String>,
+    comments: Vec<ModelComment>,
+    hints: Vec<GivenHint>,
+    replay: InterviewNamed,
+    markdown: String,
+}
+
+#[derive(Serialize)]
+struct RubricDimension {
+    id: &'static str,
+    name: &'static str,
+    levels: &'static [String],
+}
+
+pub(super) fn describe_step(session: &Session, now_ms: i64) -> InterviewStep {
+    let drawing = |say| DrawingStep {
+        say,
+        text: session
+            .transcript
+            .design()
+            .map_or_else(|| session.starting_design(), str::to_owned),
+        required: session.stated_requirements(),
+        titles: session.requirement_titles(),
+    };
+    match session.step(now_ms) {
+        Step::Begin(_) => InterviewStep::Wait,
+        Step::Ask(say) => InterviewStep::Ask(Box::new(describe_question(session, say))),
+        Step::Design => InterviewStep::Design(drawing(
+            "Draw your design, and talk me through it as you go. Later, I'll test it against every requirement.",
+        )),
+        Step::Mend => InterviewStep::Mend {
+            drawing: drawing(session.revision_prompt()),
+            twist: session.has_untested_twist(),
+        },
+        Step::Run => {
+            let predictions = session.open_predictions();
+            let say = match predictions.is_empty() {
+                true => "Let's run your design.",
+                false => "Before I run your design, tell me what you expect it to do.",
+            };
+            InterviewStep::Run {
+                say,
+                predictions,
+                checks: session.stated_requirements(),
+            }
+        }
+        Step::Mark(dimension) => InterviewStep::Mark {
+            review: review::review_dimension(session, dimension)
+                .map(|it| Box::new(describe_review(session, it))),
+            proposal: propose_score(session, dimension),
+        },
+        Step::OwnLimit => InterviewStep::Limit {
+            say: "Did you name a real limitation of your design before you were asked for one?",
+            quote: None,
+        },
+        Step::Over => InterviewStep::Over(Box::new(describe_final_step(session))),
+    }
+}
+
+fn describe_question(session: &Session, say: String) -> AskingStep {
+    let board = match session.board_turn() {
+        Some(BoardTurn::Choice(it)) => Some(InterviewBoardQuestion {
+            question: it.question.clone(),
+            given: it.given.clone(),
+            options: Vec::from_iter(it.options.iter().map(|it| OfferedOption {
+                text: it.text.clone(),
+                boxes: it.boxes.clone(),
+            })),
+            wants_rate: it.rate.is_some(),
+        }),
+        _ => None,
+    };
+    AskingStep {
+        say,
+        topics: list_topics(session.offered_topics()),
+        board,
+        puzzle: session.open_puzzle().map(|it| InterviewPuzzle {
+            id: it.id,
+            moves: it.moves,
+        }),
+        closing: session.is_closing_phase().then_some(true),
+        confirm: session.is_confirming_paths().then_some(true),
+        estimate: session.wants_estimates().then(|| InterviewEstimateForm {
+            given: estimates::describe_assumed_load(session.scenario),
+            fields: estimate_questions(session.scenario),
+        }),
+    }
+}
+
+fn describe_review(session: &Session, review: PhaseReview) -> InterviewReview {
+    let unanswered = !review::has_evidence_for_checklist(session, review.dimension);
+    InterviewReview { review, unanswered }
+}
+
+fn propose_score(session: &Session, id: &'static str) -> Option<ProposedScore> {
+    let dimension = rubric().dimension(id)?;
+    let score = score::score_dimension(session, dimension);
+    let grounds = score.evidence.iter().map(|found| ScoreGround {
+        what: score.source_label.clone(),
+        quote: found.text.clone(),
+    });
+    Some(ProposedScore {
+        dimension: id,
+        name: &dimension.name,
+        levels: &dimension.levels,
+        mark: score.score.unwrap_or(*MARKS.start()),
+        range: score::allowed_self_score_range(session, dimension),
+        grounds: grounds.collect(),
+        slips: Vec::new(),
+        missing: Vec::new(),
+    })
+}
+
+fn describe_final_step(session: &Session) -> FinalStep {
+    let mut report = report::build(session);
+    let marks = report.card.scores.iter().filter_map(|one| {
+        Some(FinalMark {
+            name: one.name,
+            mark: one.score?,
+            source: one.source,
+        })
+    });
+    let material = report::study_material(report.study.iter().map(|place| place.dimension));
+    let practise = material.into_iter().map(|one| FinalPractice {
+        lesson: one.lesson,
+        read: &one.read,
+        exercise: &one.exercise,
+    });
+    let reviews = std::mem::take(&mut report.reviews).into_iter();
+    let rubric = session.dimensions().map(|it| RubricDimension {
+        id: &it.id,
+        name: &it.name,
+        levels: &it.levels,
+    });
+    let outline = report::outline::report_outline(session);
+    FinalStep {
+        file: None,
+        verdict: report.card.verdict,
+        marks: marks.collect(),
+        sayings: Vec::new(),
+        practise: practise.collect(),
+        replay: name_phase(report.replay),
+        scenario: &session.scenario.id,
+        level: session.level.name(),
+        report: PageReport {
+            reviews: reviews.map(|it| describe_review(session, it)).collect(),
+            fixes: outline.fixes.clone(),
+            outline,
+            rubric: rubric.collect(),
+            reference: session
+                .can_reveal_answer(Phase::HighLevel)
+                .then(|| crate::requirements::reference_design(session.scenario, 0)),
+            comments: score::model_comments(session),
+            hints: report::hints_received(session),
+            replay: name_phase(report.replay),
+            markdown: report::markdown(session),
+            report,
+        },
+    }
+}

@@ -1,0 +1,30 @@
+//! The released list of calls. Its length is part of its type, so it can't follow the table of calls.
+
+/// The names of all released calls.
+pub const CALLS: [&str; 25] = [
+    "look",
+    "list",
+    "begin",
+    "open",
+    "say",
+    "ask",
+    "topic",
+    "estimate",
+    "next",
+    "pause",
+    "resume",
+    "end",
+    "check",
+    "board",
+    "design",
+    "run",
+    "assess",
+    "mark",
+    "limit",
+    "model-line",
+    "model-score",
+    "model-setup",
+    "model-turn",
+    "model-read",
+    "prompt",
+];
