@@ -39,12 +39,15 @@ for (const path of readdirSync(MODULES, { recursive: true, encoding: "utf8" }).m
 
 // tsc applies one setting to all the files that import each other, so it runs twice, and each file gets one run's errors.
 for (const noImplicitAny of [true, false]) {
-  const { stdout, stderr, status } = spawnSync(`tsc --pretty false --noImplicitAny ${noImplicitAny}`, {
-    cwd: ROOT,
-    shell: true,
-    encoding: "utf8",
-    maxBuffer: Infinity,
-  });
+  const { stdout, stderr, status } = spawnSync(
+    `tsc --pretty false --noImplicitAny ${noImplicitAny} --skipLibCheck ${!noImplicitAny} --skipDefaultLibCheck`,
+    {
+      cwd: ROOT,
+      shell: true,
+      encoding: "utf8",
+      maxBuffer: Infinity,
+    },
+  );
   if (stderr || (status !== 0 && !stdout)) report(`error: tsc failed: ${stderr}`);
   for (const error of stdout.split(/\n(?! )/).filter(Boolean))
     if (isStrict(error.split("(")[0]) === noImplicitAny) report(error);

@@ -10,7 +10,7 @@ const LABELS = { begun: "Started", seen: "Solution seen", passed: "Passed", due:
 async function addMarks() {
   // The static site would have to download the study module to learn that nothing was tried.
   if (!(await progress.mayHave((all) => all.some(({ item }) => item.startsWith("challenge/"))))) return;
-  const { statuses } = await call("study/challenge-list");
+  const { statuses } = await call("study/challenge-list", {});
   for (const item of document.querySelectorAll("[data-challenge]")) {
     const status = statuses[item.getAttribute("data-challenge") ?? ""];
     if (!Object.hasOwn(LABELS, status)) continue;

@@ -23,10 +23,10 @@ function hasSearches(attempts) {
   );
 }
 
-/** Loads the open searches, after any event of one of them. @param {OpenSearch} [search] @param {object} [event] */
+/** Loads the open searches, after any event of one of them. @param {OpenSearch} [search] @param {SearchEvent} [event] */
 const update = (search, event) =>
   inTurn(async () => {
-    const sent = { update: search && { item: search.item, at_ms: search.at_ms, ...event } };
+    const sent = { update: search && event && { item: search.item, at_ms: search.at_ms, ...event } };
     open = (await call("study/searches", sent)).searches;
     await showNotice(open.find((it) => it.unmet));
   });
@@ -61,7 +61,7 @@ async function findUnmet({ text, goals }) {
   for (const goal of goals) {
     // This call has its own worker, so no call that the learner waits for is behind it.
     /** @type {GoalResult} */
-    const result = await call("search", { text, goal }, new AbortController().signal);
+    const result = await call("internal/search", { text, goal }, new AbortController().signal);
     if (result.status !== "met") return result;
   }
   return null;

@@ -65,11 +65,11 @@ export const brokenDraft = (error) => [
   element("p", {}, "Fix its file and reload this page, or start over. The Whiteboard page will keep a copy."),
 ];
 
-/** @param {ListedGoal} goal */
+/** @param {ShownGoal} goal */
 export const isMet = ({ status }) => status === "met" || status === "provisional";
 
 /**
- * @template {ListedGoal} Goal
+ * @template {ShownGoal} Goal
  * @param {Goal[]} goals @param {(goal: Goal) => (() => void) | undefined} [watcherOf] Returns what plays a goal's run.
  */
 export function goalList(goals, watcherOf) {

@@ -20,7 +20,7 @@ const SEARCHING = "This result is provisional. You can go on while Kvorum search
 const COVERED_PX_MIN = 8;
 const CONFIRMED = "Kvorum also searched for other ways to break these requirements, and found none.";
 
-/** A goal's run, and the design that it is from. @typedef {{ goal: ListedGoal, text: string }} ShownRun */
+/** A goal's run, and the design that it is from. @typedef {{ goal: ShownGoal, text: string }} ShownRun */
 /** A button's label and its action. @typedef {[string, () => unknown]} Command */
 
 /** @param {ChallengeVerdict} verdict */
@@ -56,7 +56,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   let playing;
   /** The failure that the story tells, once it has played. @type {ShownRun | undefined} */
   let failure;
-  /** What Kvorum remembers of its last question. @type {unknown} */
+  /** What Kvorum remembers of its last question. @type {ChallengeRequest["pending"]} */
   let pending;
   let [busy, error] = ["", ""];
   /** The model answer, if it made the latest change, and the reply to that change. */

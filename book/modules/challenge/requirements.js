@@ -3,14 +3,14 @@ import { element } from "../core/elements.js";
 import { words } from "../picture/narrator/words.js";
 import { goalList, isMet, titledList } from "./parts.js";
 
-/** @param {ListedGoal[]} goals @param {number} foldedCount */
+/** @param {ShownGoal[]} goals @param {number} foldedCount */
 function describeFold(goals, foldedCount) {
   if (goals.some((it) => !it.status)) return words.counted(foldedCount, "earlier requirement");
   const soFar = goals.some((it) => it.status === "provisional") ? " so far" : "";
   return `${foldedCount} of ${words.counted(goals.length, "requirement")} met${soFar}`;
 }
 
-/** @param {OpenedChallenge} challenge @param {(goal: ListedGoal) => (() => void) | undefined} watcherOf */
+/** @param {OpenedChallenge} challenge @param {(goal: ShownGoal) => (() => void) | undefined} watcherOf */
 export function createRequirements({ requirements, given_up }, watcherOf) {
   const [open, summary, folded] = [element("div"), element("summary"), element("div")];
   const fold = element("details", { className: "challenge-fold" }, summary, folded);
@@ -22,7 +22,7 @@ export function createRequirements({ requirements, given_up }, watcherOf) {
       /** A figure has no finding, and no search. @type {(goal: ChallengeGoal) => ChallengeGoal} */
       const mark = (goal) =>
         isProvisional && goal.status === "met" && goal.finding ? { ...goal, status: "provisional" } : goal;
-      /** @type {ListedGoal[]} */
+      /** @type {ShownGoal[]} */
       const goals = results.length > 0 ? results.map(mark) : requirements;
       const rows = goals.map((goal) => ({
         ...goal,
@@ -31,7 +31,7 @@ export function createRequirements({ requirements, given_up }, watcherOf) {
         finding: null,
         detail: goal.status === "unknown" || (goal.status === "missed" && !goal.run?.script) ? goal.detail : "",
       }));
-      const isFolded = (/** @type {ListedGoal} */ goal) => (goal.status ? isMet(goal) : !goal.is_new);
+      const isFolded = (/** @type {ShownGoal} */ goal) => (goal.status ? isMet(goal) : !goal.is_new);
       const [done, left] = [rows.filter(isFolded), rows.filter((it) => !isFolded(it))];
       open.replaceChildren(left.length > 0 ? goalList(left, watcherOf) : "");
       const dropped = given_up.length > 0 ? `, and ${given_up.length} given up` : "";

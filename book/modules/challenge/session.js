@@ -55,7 +55,10 @@ export async function openSession(id, isReview, signal) {
     await saveDraft();
   }
 
-  /** @template {keyof ChallengeReplies} Name @param {Name} name @param {object} request */
+  /**
+   * @template {"answer" | "hints" | "solution" | "check"} Name
+   * @param {Name} name @param {Omit<Calls[`study/challenge-${Name}`]["request"], "id" | "round">} request
+   */
   const callAbout = (name, request) => call(`study/challenge-${name}`, { id: challenge.id, round, ...request });
 
   let startedMs = Date.now();
@@ -101,6 +104,7 @@ export async function openSession(id, isReview, signal) {
       const sent = { hints: draft.hints, elapsed_ms: Date.now() - startedMs, ...request };
       if (!request.is_preview) replaced = "";
       const effort = challenge.store ? "defers_search" : "provisional";
+      /** @type {ChallengeVerdict} */
       let verdict = await callAbout("check", { ...sent, [effort]: !window.kvorumSkipsProvisional });
       if (verdict.provisional && !challenge.store) {
         for (const goal of verdict.goals.filter((it) => it.status === "met" && (it.finding || it.run)))

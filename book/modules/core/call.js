@@ -1,18 +1,22 @@
 // The one way to Rust. `kvorum learn` answers natively, and the static site runs WebAssembly in workers.
+
 import { live } from "./deployment.js";
 import { callServer } from "./served/call.js";
 import { callModule, PREPARATIONS } from "./static/call.js";
+import { CALLS } from "./table.js";
 
 /** @type {Transport} */
 let transport = live ? callServer : callModule;
 
 /**
- * Makes a call. `signal` stops its work. In the static site, a call with a signal doesn't delay those without one.
- * @param {string} name @param {object} [request] @param {AbortSignal} [signal] @param {CallOptions} [options]
- * @returns {Promise<any>}
+ * Makes one of the calls that `lessons/page-calls/src/table.rs` lists. `signal` stops its work.
+ * @template {keyof Calls} Name
+ * @param {Name} name @param {Calls[Name]["request"]} request @param {AbortSignal} [signal] @param {CallOptions} [options]
+ * @returns {Promise<Calls[Name]["reply"]>}
  */
-export function call(name, request = {}, signal = undefined, options = {}) {
-  return transport(name, request, signal, options);
+export function call(name, request, signal, options = {}) {
+  const { action } = CALLS[name];
+  return transport(name, action ? { ...request, action } : request, signal, options);
 }
 
 /** Starts the downloads that later calls need. If one fails, the call tries again and reports it. @param {keyof typeof PREPARATIONS} need */

@@ -2,7 +2,6 @@
 
 import { call } from "./call.js";
 import { live } from "./deployment.js";
-import { post } from "./served/post.js";
 
 /** The shortest time between two previews in the static site, where each one parses the whole response so far. */
 const PREVIEW_INTERVAL_MS = 100;
@@ -28,7 +27,7 @@ const readPieces = async (response, bytesMax, onText) => {
  */
 const readRelayed = async (response, onPreview) => {
   let unfinished = "";
-  /** @type {ModelOutcome} */
+  /** @type {ChatOutcome} */
   let outcome = { kind: "unreachable", detail: "Check that kvorum learn is still running." };
   await readPieces(response, Infinity, (text) => {
     const lines = (unfinished + text).split("\n");
@@ -74,7 +73,7 @@ export const send = async (
   const { body, stream_bytes_max } = request;
   if (live) {
     const sent = { url, model, key, timeout_seconds, body, stream: true };
-    return post("/api/model/send", sent, signal, (response) => readRelayed(response, onPreview));
+    return call("model/send", sent, signal, { readResponse: (response) => readRelayed(response, onPreview) });
   }
   const timeout = AbortSignal.timeout(timeout_seconds * 1000);
   let response;
@@ -84,7 +83,7 @@ export const send = async (
       if (text === shown) continue;
       shown = text;
       const { preview } = await call("interview/model-read", { status: 200, body: text, key, partial: true });
-      if (isReading) onPreview(preview);
+      if (isReading) onPreview(preview ?? "");
     }
   };
   try {
@@ -112,8 +111,10 @@ export const send = async (
   }
   // The browser hides a redirect's status code.
   const status = response.type === "opaqueredirect" ? 300 : response.status;
-  return call("interview/model-read", { status, retry_after: retryAfterInSeconds(response.headers), body: text, key });
+  return /** @type {ChatOutcome} */ (
+    await call("interview/model-read", { status, retry_after: retryAfterInSeconds(response.headers), body: text, key })
+  );
 };
 
 /** Returns the settings in the environment of `kvorum learn`. The static site has none. */
-export const readDefaults = async () => (live ? call("model/defaults") : {});
+export const readDefaults = async () => (live ? call("model/defaults", {}) : {});

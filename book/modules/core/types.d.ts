@@ -9,7 +9,7 @@ interface KvorumModule {
   /** Sends one request. If `bankCall` is given, that call first gives a new worker the question bank. */
   exchange(request: object, options?: { timeoutMs?: number; bankCall?: string; signal?: AbortSignal }): Promise<any>;
   /** Sends a request with the answer log, and saves what it adds. It is repeated if another tab wrote meanwhile. */
-  record(request: object, options?: { timeoutMs?: number; bankCall?: string }): Promise<any>;
+  record(request: object, options?: Parameters<KvorumModule["exchange"]>[1]): Promise<any>;
   /** Starts the worker with its data files, and with the question bank if `bankCall` is given. */
   preload(bankCall?: string): Promise<unknown>;
 }
@@ -93,10 +93,17 @@ interface CallOptions {
   lane?: number;
   /** Whether the call may finish in spite of its signal, because that is quicker than replacing its worker. */
   isQuick?: boolean;
+  /** Takes over the server's successful response, for example to read it as a stream. */
+  readResponse?(response: Response): Promise<unknown>;
 }
 
 /** Carries a call in one deployment. */
-type Transport = (name: string, request: any, signal: AbortSignal | undefined, options: CallOptions) => Promise<any>;
+type Transport = (
+  name: keyof Calls,
+  request: any,
+  signal: AbortSignal | undefined,
+  options: CallOptions,
+) => Promise<any>;
 
 /** Where the learner's progress and work are kept. */
 interface ProgressStore {

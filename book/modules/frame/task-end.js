@@ -22,7 +22,7 @@ function showPageEnd(task) {
     box.ariaBusy = "true";
     try {
       await call("study/read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
-      const { next, is_day_done } = await call("study/path");
+      const { next, is_day_done } = await call("study/path", {});
       // The path's page says that the day's plan, or the two-hour path, has ended.
       location.assign(is_day_done ? "index.html?path" : next.href);
     } catch (error) {

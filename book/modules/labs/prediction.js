@@ -28,7 +28,7 @@ function misconceptionNote({ name, truth, where }) {
  */
 export function createPrediction(lab, number, on) {
   const question = /** @type {HTMLElement} */ (lab.querySelector(".lab-question"));
-  const { path, ask, offered = "[]" } = lab.dataset;
+  const { path = "", ask = "", offered = "[]" } = lab.dataset;
   const result = lab.querySelector(".lab-result samp")?.textContent ?? "";
   const shownAt = performance.now();
   /** The words of each choice, by the output that it predicts. @type {Map<string, string>} */

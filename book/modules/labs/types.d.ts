@@ -29,12 +29,3 @@ interface LabAnimation {
 
 /** Adds a script line to the run at a simulated time. `summary` says what the reader did. */
 type LabFaultHandler = (line: string, at: number, summary: string) => void;
-
-interface GradedPrediction {
-  prediction: string;
-  right: boolean;
-  attempt: number;
-  tolerance: string | null;
-  feedback: string | null;
-  misconception: { name: string; truth: string; where: string } | null;
-}

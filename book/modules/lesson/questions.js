@@ -247,7 +247,14 @@ export const answerForm = (question, handlers) => {
     bar.replaceChildren(element("button", { type: "submit" }, "Confirm these points"));
     submit = async () => {
       const had = boxes.flatMap((box, at) => (box.checked ? [at + 1] : []));
-      show({ ...verdict, ...(await handlers.mark({ attempt: verdict.attempt, had })), line: verdict.line }, true);
+      show(
+        /** @type {Verdict} */ ({
+          ...verdict,
+          ...(await handlers.mark({ attempt: verdict.attempt, had })),
+          line: verdict.line,
+        }),
+        true,
+      );
     };
   };
 
@@ -344,7 +351,7 @@ const restoreAll = async (questions) => {
   const ids = questions.map(({ id }) => id);
   // The static site downloads the question bank only if there is an answer to restore.
   if (ids.length === 0 || !(await progress.mayHave((all) => all.some(({ item }) => ids.includes(item))))) return;
-  const saved = (await call("recall", { labs: [], questions: ids })).questions;
+  const { questions: saved = {} } = await call("recall", { labs: [], questions: ids });
   for (const { id, restore } of questions) if (saved[id]) restore(saved[id]);
 };
 

@@ -6,7 +6,7 @@ const STAR_PATH = "M0-6 1.6-2.2 5.7-1.9 2.6.8 3.5 4.9 0 2.7-3.5 4.9-2.6.8-5.7-1.
 
 /** Returns the parts that the learner can write. It runs none of their code. @returns {Promise<WritablePart[]>} */
 export async function loadWritableParts() {
-  return (await call("exercise/parts")).parts;
+  return (await call("exercise/parts", {})).parts;
 }
 
 /** Puts a star on the upper right corner of a part's chip. @param {Element} chip */

@@ -26,7 +26,7 @@ export const parts = {
     dialog.showModal();
     return dialog;
   },
-  reread: ({ href, heading }) =>
+  reread: ({ href = "", heading }) =>
     element("p", { className: "where" }, "Review this topic: ", parts.link(heading ?? "the lesson", href)),
 
   /** Reads a number from the page's address. */
@@ -100,7 +100,7 @@ export const parts = {
   /** Skipped questions save nothing, so Continue would offer this page's task again. This puts it off until tomorrow. */
   async leaveTask(id) {
     /** @type {StudyPath} */
-    const { next } = await call("study/path");
+    const { next } = await call("study/path", {});
     if (next.id === id || new URL(next.href, location.href).href === location.href)
       await call("study/plan", { put_off: next.id });
   },
@@ -111,7 +111,7 @@ export const parts = {
     // Browsers can treat a link to the current address as a reload, which would show the finished task again.
     link.onclick = () => void (link.href === location.href && history.replaceState(null, ""));
     if (!href)
-      call("study/path").then(
+      call("study/path", {}).then(
         (/** @type {StudyPath} */ { next }) => link.setAttribute("href", next.href),
         // The path's own page reports the failure.
         () => {},

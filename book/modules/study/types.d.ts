@@ -2,40 +2,9 @@
 
 /// <reference path="../../generated/calls.d.ts" />
 
-/** The reply to each call. The types of a page can add its own calls. */
-interface StudyReplies {
-  puzzle: PuzzleView;
-  path: StudyPath;
-  designs: { designs: SavedDesign[] };
-  "save-design": { design: SavedDesign };
-  "rename-design": { design: SavedDesign };
-}
-
-interface QuizQuestion {
-  id: string;
-  seed: number;
-  lesson: number;
-  lesson_title: string;
-  kind: string;
-  stem: string;
-  script: string | null;
-  options: string[];
-  accepts: string;
-}
-
-interface ReviewStep {
-  seed: number;
-  number: number;
-  of: number;
-  question: QuizQuestion | null;
-  reason: string | null;
-  /** At the end of the placement test: the titles of the units that are done. */
-  placed?: { units: string[] };
-}
-
 /** A round of questions. A result without a verdict is a skipped question. */
 interface ReviewRound {
-  mode: string;
+  mode: RoundMode;
   lesson?: number;
   count: number;
   seed?: number;
@@ -46,18 +15,6 @@ interface ReviewRound {
   hinted?: string;
   /** The verdict for the question of `step`, once it is answered. */
   verdict?: Verdict;
-}
-
-interface SpeakingPrompt {
-  id: string;
-  lesson: number;
-  lesson_title: string;
-  ask: string;
-  points: string[];
-  weak: string;
-  reason: string;
-  href: string;
-  heading: string | null;
 }
 
 interface Recording {
@@ -79,7 +36,7 @@ interface StudyParts {
   fold(title: string, ...children: Children): HTMLDetailsElement;
   clockText(seconds: number): string;
   openDialog(parent: Element, properties: Partial<HTMLDialogElement>, ...children: Children): HTMLDialogElement;
-  reread(place: { href: string; heading: string | null }): HTMLElement;
+  reread(place: { href?: string; heading?: string | null }): HTMLElement;
   wholeNumber(name: string, max: number): number | undefined;
   steps(label: string, done: number, total: number): HTMLElement;
   guarded(place: HTMLElement, work: () => Promise<unknown>): () => Promise<void>;

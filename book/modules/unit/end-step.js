@@ -55,7 +55,7 @@ export function createEndStep(unit) {
   const enter = async () => {
     standing.replaceChildren(mainAction("Loading…", () => {}));
     try {
-      const path = await call("study/path");
+      const path = await call("study/path", {});
       const { ready, units, is_day_done, interview } = path;
       const next = nextTask(path, unit);
       const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));

@@ -4,15 +4,13 @@ import { readPosition, writePosition } from "../preferences.js";
 import { storage } from "../storage.js";
 import { queue } from "../turns.js";
 
-/** @typedef {import("../preferences.js").ReadingPosition} ReadingPosition */
-
 const PLACE_PREFIX = "place/";
 
 let home = "";
 
 /** @type {ProgressStore["places"]} */
 function places(lesson) {
-  /** `cli/src/study/path/bookmarks.rs` has the same type. @type {Record<string, ReadingPosition | undefined>} */
+  /** `cli/src/study/path/bookmarks.rs` has the same type. @type {WorkItems} */
   let stored = {};
   const inTurn = queue();
 
@@ -20,7 +18,7 @@ function places(lesson) {
   const save = async (key, place) => {
     for (;;) {
       const expected = stored[key];
-      const value = /** @type {ReadingPosition | undefined} */ (place && { ...expected, ...place });
+      const value = place && { ...expected, ...place };
       const { is_saved, found } = await call("work/swap", { key, expected, value });
       stored[key] = is_saved ? value : (found ?? undefined);
       if (is_saved) return;
@@ -63,11 +61,11 @@ export const servedProgress = {
   mayHave: async () => true,
   async firstVisit() {
     // The server responds at once, so the welcome stays in place until it does. The path reports any failure.
-    const path = await call("study/path").catch(() => undefined);
+    const path = await call("study/path", {}).catch(() => undefined);
     return { isNew: !!path?.is_new, path };
   },
   finish: (lesson) => call("study/read", { lesson }),
-  finishedLessons: async () => (await call("study/finished")).finished,
+  finishedLessons: async () => (await call("study/finished", {})).finished,
   beforeClose: (save, saveInOneRequest = save) => void saveInOneRequest(),
   canSaveWhileClosing: true,
   kept: () => "Saved to your progress",

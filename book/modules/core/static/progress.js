@@ -19,7 +19,7 @@ async function finishedLessons() {
   if (count === 0) return [];
   const cached = await storage.get(FINISHED_KEY);
   if (cached?.count === count) return cached.finished;
-  const { finished } = await call((await hasResets()) ? "study/finished" : "finished");
+  const { finished } = await call((await hasResets()) ? "study/finished" : "finished", {});
   await storage.set(FINISHED_KEY, { count, finished });
   return finished;
 }

@@ -24,12 +24,15 @@ export async function loadRecording(name) {
   for (const { call, request, reply } of calls ?? []) replies.set(keyOf(call, request), reply);
 }
 
+/** @param {string} call @param {object} request */
+export const isRecorded = (call, request) => replies.size > 0 && replies.has(keyOf(call, request));
+
 /**
  * Returns the recorded reply to a request, or else that of `send`.
  * @template Reply
  * @param {string} call @param {object} request @param {() => Promise<Reply>} send @returns {Promise<Reply>}
  */
 export function recordedOr(call, request, send) {
-  const reply = replies.size > 0 && replies.get(keyOf(call, request));
-  return reply ? Promise.resolve(/** @type {Reply} */ (structuredClone(reply))) : send();
+  if (!isRecorded(call, request)) return send();
+  return Promise.resolve(/** @type {Reply} */ (structuredClone(replies.get(keyOf(call, request)))));
 }

@@ -191,8 +191,6 @@ export const makeModule = (name) => {
 
 export const modules = { engine: makeModule("engine"), plan: makeModule("plan"), study: makeModule("study") };
 
-/** The plan module only saves a download, so a page that already has the study module doesn't need it. @param {string} call */
-export const moduleFor = (call) =>
-  isHosted && !compiled.has("study") && data?.dataset.planCalls?.split(" ").includes(call)
-    ? modules.plan
-    : modules.study;
+/** The plan module only saves a download, so a page that already has the study module doesn't need it. @param {KvorumModuleName} name */
+export const moduleFor = (name) =>
+  name === "plan" && (!isHosted || compiled.has("study")) ? modules.study : modules[name];

@@ -99,7 +99,7 @@ export async function playSystemChallenge({ view, stage, body, actions }, sessio
       });
       latest = { text, verdict };
       if (text === draft.text) board.showLoad(verdict.load ?? undefined);
-      if (verdict.is_passed) next = (await call("study/path")).next;
+      if (verdict.is_passed) next = (await call("study/path", {})).next;
       else await session.loadHints();
     } catch (thrown) {
       error = thrown.message;

@@ -76,7 +76,7 @@ export async function start() {
     const wanted = [new URLSearchParams(location.search).get("brief"), parts.wholeNumber("lesson", LESSON_MAX)];
     const unfinished = drafts.names().map((it) => it.split("/"));
     const [brief, lesson] = unfinished.find((own) => wanted.every((it, at) => !it || `${it}` === own[at])) ?? wanted;
-    drill = await call("study/drill-open", { brief, lesson: lesson && Number(lesson) });
+    drill = await call("study/drill-open", { brief: brief?.toString(), lesson: lesson ? Number(lesson) : undefined });
     base = drafts.get(draftName());
     draft = drafts.get(draftName()) ?? { text: drill.text, is_drawn: false, traces: [], failures: [], elapsed_ms: 0 };
   };
@@ -263,7 +263,7 @@ export async function start() {
     /** @type {DrillResult} */
     const graded = await call("study/drill-check", {
       id: drill.id,
-      ...draft,
+      .../** @type {DrillDraft & Omit<DrillCheckRequest, "id">} */ (draft),
       defers_search: !window.kvorumSkipsProvisional,
     });
     history.replaceState({ drill: { drill, text: draft.text, questions, result: graded } }, "");

@@ -49,7 +49,7 @@ export const drillResult = async (drill, result, store, board, onward) => {
   const marks = Object.fromEntries(forgotten.map((it) => [it.name, "bad"]));
   const [model, path] = await Promise.all([
     stillStore({ text: result.model, store: drill.store, name: "Model", marks }),
-    onward ? undefined : call("study/path"),
+    onward ? undefined : call("study/path", {}),
   ]);
   // On a phone the picture is below the fold, so the first failure waits until it can be seen.
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && play(missed[0]), {

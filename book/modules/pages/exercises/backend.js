@@ -17,7 +17,7 @@ const obstacle = async ({ kind, language, needs_threads }) => {
 export const backend = {
   /** @param {{ exercise: string, language?: Language }} wanted @returns {Promise<ExerciseTask>} */
   async open(wanted) {
-    const task = await call("exercise/open", wanted);
+    const task = /** @type {ExerciseTask} */ (await call("exercise/open", wanted));
     return { ...task, obstacle: await obstacle(task) };
   },
   /** The reply's `found` is the stored draft, if it no longer has `version`. @param {ExerciseTask} task */

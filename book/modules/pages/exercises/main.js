@@ -1,8 +1,10 @@
 // The exercises page. It shows the list, or the workspace for the task in the address: `#2.1`, `#hunt-ID`,
 // `#playground` or `?exercise=ID`. `#store` runs the learner's parts together.
+
 import { call } from "../../core/call.js";
 import { element, refused } from "../../core/elements.js";
 import { load } from "../../core/files.js";
+import { progress } from "../../core/progress.js";
 import { coalesced } from "../../core/turns.js";
 import { backend } from "./backend.js";
 import { describeResult } from "./results.js";
@@ -36,7 +38,9 @@ export async function start() {
     tally.hidden = false;
   };
   const refreshMarks = async () => {
-    passed = new Set((await call("exercise/passed")).passed);
+    // A new visitor of the static site sees the list without downloading the study module.
+    const hasTried = await progress.mayHave((all) => all.some(({ kind }) => kind === "exercise"));
+    passed = new Set(hasTried ? (await call("exercise/passed", {})).passed : []);
     showMarks();
   };
 

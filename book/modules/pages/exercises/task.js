@@ -22,7 +22,7 @@ const instructions = ({ kind, task }) => {
       ),
     ];
   // The task is the course's own text.
-  const text = element("div", { innerHTML: task });
+  const text = element("div", { innerHTML: task ?? "" });
   if (kind === "exercise") return [text];
   return [
     element("p", {}, "The on-call engineer reports:"),
@@ -39,8 +39,8 @@ const instructions = ({ kind, task }) => {
 
 /**
  * Makes a call about a task. It passes the reply to `show`, or puts the error in `problem`.
- * @type {(task: ExerciseTask, problem: HTMLElement, name: string, show: (told: any) => void, more?: object) =>
- * Promise<void>}
+ * @type {(task: ExerciseTask, problem: HTMLElement, name: "hint" | "solution" | "incident" | "levels",
+ * show: (told: any) => void, more?: object) => Promise<void>}
  */
 export const requestFor = async ({ exercise, language }, problem, name, show, more) => {
   problem.textContent = "";
@@ -67,10 +67,10 @@ export const askToConfirm = (place, question, answer, act) => {
   cancel.focus();
 };
 
-/** @type {(task: ExerciseTask, hasPassed: () => boolean) => { parts: HTMLElement[], setHints(to: Hints): void }} */
+/** @type {(task: ExerciseTask, hasPassed: () => boolean) => { parts: HTMLElement[], setHints(to: RevealedHints): void }} */
 const aids = (task, hasPassed) => {
   const problem = refused();
-  /** @type {(name: string, show: (told: any) => void) => Promise<void>} */
+  /** @type {(name: "hint" | "solution" | "incident", show: (told: any) => void) => Promise<void>} */
   const request = (name, show) => requestFor(task, problem, name, show);
   const shown = element("div", {});
   /** @type {(title: string, content: HTMLElement) => void} */
@@ -112,7 +112,7 @@ const aids = (task, hasPassed) => {
       reveal("Incident trace", pictureOf(told.picture));
     }),
   );
-  showHints(task.revealed);
+  if (task.revealed) showHints(task.revealed);
   const buttons = task.kind === "hunt" ? [incident, hint, solution] : [hint, solution];
   return {
     parts: [hints, div("workspace-bar", ...buttons), question, problem, shown],

@@ -1,6 +1,5 @@
 // The types that the scripts of the exercises page share.
 
-type Language = "python" | "java";
 type WorkspaceAction = "check" | "run" | "replay";
 
 /** A stored draft. The text is null if the file was deleted. */
@@ -9,46 +8,8 @@ interface DraftVersion {
   version: unknown;
 }
 
-/** An open exercise, hunt or playground. See `PageTask::open` in `book/study`. */
-interface ExerciseTask {
-  kind: "exercise" | "hunt" | "playground";
-  /** The fragment that opens it. */
-  exercise: string;
-  /** Its id in the answer log. */
-  item?: string;
-  number: string;
-  title: string;
-  /** HTML. */
-  task: string;
-  language: Language;
-  file: string;
-  starter: string;
-  text: string;
-  version: unknown;
-  revealed: Hints;
-  levels?: LevelsState | null;
-  needs_threads?: boolean;
-  /** The title of its replay, if it has one. */
-  story?: string | null;
-  /** Why this site can't run it. */
-  obstacle?: string;
-}
-
-/** The hints that have been shown, and the number of others. */
-interface Hints {
-  hints: string[];
-  left: number;
-}
-
-/** The state of an exercise in levels. See `PageTask::levels` in `book/study`. */
-interface LevelsState {
-  count: number;
-  passed: number;
-  /** The revealed levels. Each task is HTML. */
-  shown: { title: string; task: string }[];
-  revealed: Hints;
-  clock: { minutes: number; status: string | null; left_ms: number | null };
-}
+/** An open exercise, hunt or playground, with its draft. `obstacle` says why this site can't run it. */
+type ExerciseTask = Omit<OpenedTask, "text" | "version"> & { text: string; version: any; obstacle?: string };
 
 interface LevelsView {
   parts: HTMLElement[];

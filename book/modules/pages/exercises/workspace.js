@@ -98,7 +98,7 @@ const workbench = (task, host, levels) => {
       if (replays) {
         // The dialog returns the focus to this button.
         starts.at(-1)?.focus();
-        await replays.play(told);
+        await replays.play(/** @type {CodeReplay} */ (told));
       }
     } catch (error) {
       outcome.replaceChildren(refusal(error));

@@ -21,7 +21,7 @@ async function showPath(known) {
   leaveTour();
   document.documentElement.classList.add("has-path");
   await parts.screen(root, async () => {
-    const path = known ?? (await call("study/path"));
+    const path = known ?? (await call("study/path", {}));
     view = createPathView(path);
     return view.render();
   });

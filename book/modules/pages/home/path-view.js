@@ -76,7 +76,7 @@ export function createPathView(path) {
   const store = createStorePanel();
 
   const reload = async () => {
-    const latest = await call("study/path");
+    const latest = await call("study/path", {});
     // Drawing the same path again would close the lesson that the learner has opened.
     if (JSON.stringify(latest) === JSON.stringify(path)) return;
     path = latest;

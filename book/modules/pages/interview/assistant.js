@@ -113,7 +113,7 @@ hooks.reportActions = (parent, context) => {
     placeholder: "Paste the whole reply here.",
   });
   const copy = parts.guarded(refusal, async () => {
-    const { text } = await context.call("prompt");
+    const { text = "" } = await context.call("prompt");
     try {
       await navigator.clipboard.writeText(text);
       message.textContent = "Copied the rubric, transcript and run results. Paste them into any chat assistant.";
@@ -126,7 +126,7 @@ hooks.reportActions = (parent, context) => {
   const add = parts.guarded(refusal, async () => {
     message.textContent = "";
     const reply = await context.call("prompt", { reply: field.value });
-    [field.value, message.textContent] = ["", reply.message];
+    [field.value, message.textContent] = ["", reply.message ?? ""];
     message.scrollIntoView({ block: "nearest" });
   });
   parent.append(

@@ -119,7 +119,7 @@ export const choicesCue = (choices, talk) => {
 
 /**
  * The returned function shows a run, or without one closes the last.
- * @type {(parent: HTMLElement, signal: AbortSignal) => (run?: InterviewQuestionRun) => Promise<unknown>}
+ * @type {(parent: HTMLElement, signal: AbortSignal) => (run?: QuestionRun) => Promise<unknown>}
  */
 export const createQuestionRun = (parent, signal) => {
   const inTurn = queue();

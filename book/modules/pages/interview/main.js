@@ -57,7 +57,7 @@ const route = async () => {
       ? call("interview/open", { id, away_ms: awayMsOf(id) })
       : call("interview/look", { lobby_only: true }));
     if (signal.aborted) return;
-    if (id) showInterview(reply);
+    if ("step" in reply) showInterview(reply);
     else showStart(reply);
   } catch (error) {
     if (signal.aborted) return;

@@ -35,12 +35,15 @@ const field = (label, properties) => {
 /** Text that isn't a number becomes 0, which `model-setup` rejects. @param {HTMLInputElement} input */
 const optionalNumber = ({ value }) => (value.trim() ? Number(value) || 0 : null);
 
+/** @param {ModelSetupRequest} typed */
+const validate = async (typed) => /** @type {ValidModelSettings} */ (await call("interview/model-setup", typed));
+
 /**
  * Sends a test message with the settings as typed, and shows the progress and the result in `status`.
  * @param {{ key: string }} typed @param {HTMLElement} status @param {AbortSignal} signal
  */
 const testConnection = async (typed, status, signal) => {
-  const setup = { ...(await call("interview/model-setup", typed)), key: typed.key };
+  const setup = { ...(await validate(typed)), key: typed.key };
   let reply = await call("interview/model-setup", { ...typed, test: true });
   while (reply.send && !signal.aborted) {
     const { wait_seconds, tries } = reply.send;
@@ -71,7 +74,7 @@ const providerMenu = (url, key) => {
     showMatch();
   };
   const fill = async () => {
-    ({ providers } = await call("interview/model-setup", { providers: true }));
+    ({ providers = [] } = await call("interview/model-setup", { providers: true }));
     select.replaceChildren(...providers.map((it) => new Option(it.name, it.url)), new Option("Other", ""));
     showMatch();
   };
@@ -130,8 +133,8 @@ hooks.settings = async (parent) => {
   });
   const review = parts.guarded(refusal, async () => {
     const typed = readFields();
-    let setup = await call("interview/model-setup", typed);
-    if (setup.url === defaults.key_url) setup = await call("interview/model-setup", { ...typed, has_key: true });
+    let setup = await validate(typed);
+    if (setup.url === defaults.key_url) setup = await validate({ ...typed, has_key: true });
     const agree = () =>
       choose({ ...setup, needs_key: typed.key !== "", typed_context: context.input.value }, typed.key);
     offer(setup.disclosure, action("Agree and turn on", agree), action("Cancel", draw));

@@ -33,6 +33,7 @@ const takeTurn = async (context, dimension) => {
     stream: true,
   };
   const preview = makePreview(setup.model);
+  /** @type {ChatAttempt} */
   let tries = { ...model.accepted, has_waited: false };
   let reply = await context.call("model-turn", { ...task, tries });
   if (reply.send && setup.needs_key && !model.key && !(await model.askForKey(setup, context.signal))) {

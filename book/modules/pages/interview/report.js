@@ -22,16 +22,16 @@ const paragraph = (text, className = "") => (text ? element("p", { className }, 
 /** @param {string[]} lines */
 const bullets = (lines) => (lines.length > 0 ? element("ul", {}, ...listItems(lines)) : "");
 
-/** @param {InterviewSection["items"]} items */
+/** @param {ReportSection["items"]} items */
 const itemList = (items) =>
   items.length > 0
     ? element("ul", {}, ...items.map(({ text, details }) => element("li", {}, text, bullets(details))))
     : "";
 
-/** @param {InterviewSection} section */
+/** @param {ReportSection} section */
 const sectionOf = ({ title, summary, items }) => div("iv-facts", heading(title), paragraph(summary), itemList(items));
 
-/** @param {InterviewSheet} sheet */
+/** @param {ScoreSheet} sheet */
 const sheetOf = ({ title, headline, unmet, note, scores, advice }) =>
   div(
     "iv-sheet",
@@ -48,7 +48,7 @@ const sheetOf = ({ title, headline, unmet, note, scores, advice }) =>
     advice.length > 0 ? div("iv-comments", element("h3", {}, "This reader's advice"), bullets(advice)) : "",
   );
 
-/** @param {InterviewOutline["study"][number]} place */
+/** @param {ReportOutline["study"][number]} place */
 const studyItem = ({ name, lesson, read, section, exercise, exercise_url }) => {
   const reading = link(section ? `lesson ${lesson}, ${section}` : `lesson ${lesson}`, read);
   const doing = link(`exercise ${exercise}`, exercise_url);
@@ -75,6 +75,7 @@ export const showReport = (first, signal) => {
       return interview;
     },
     async call(name, body) {
+      /** @type {any} */
       const reply = await call(`interview/${name}`, { ...body, id: first.id });
       if (reply.step && !signal.aborted) {
         interview = reply;
@@ -106,7 +107,7 @@ export const showReport = (first, signal) => {
     return item;
   };
 
-  /** @param {InterviewFix} fix */
+  /** @param {NextFix} fix */
   const fixItem = ({
     title,
     evidence,
@@ -262,7 +263,7 @@ export const showReport = (first, signal) => {
   const showRun = (at) => openRun(at).title.focus();
   const answerView = element("div");
   const playAnswer = createQuestionRun(answerView, signal);
-  /** @param {InterviewQuestionRun} run */
+  /** @param {QuestionRun} run */
   const watch = (run) => {
     const line = first.said.find((it) => it?.who === "interviewer" && it.run === run);
     document.getElementById(`moment-${line?.entry}`)?.after(answerView);

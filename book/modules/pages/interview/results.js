@@ -21,7 +21,7 @@ const tableSection = (title, headings, rows) => {
 const outcomeList = (items, ariaLabel = null) =>
   element("ul", { className: "iv-outcomes is-roomy", ariaLabel }, ...items);
 
-/** @param {InterviewPrediction} prediction */
+/** @param {CheckedPrediction} prediction */
 const predictionItem = ({ question, options, given, actual, right, why }) => {
   const yours = given === null ? "You didn't answer." : `You predicted "${options[given]}".`;
   return outcomeItem(
@@ -65,14 +65,14 @@ export const createResults = (parent, signal) => {
   let shown = "";
   signal.addEventListener("abort", () => mounted?.drawn.abort());
 
-  /** @param {InterviewClaim} claim */
+  /** @param {ShownClaim} claim */
   const play = async (claim) => {
     // The explanation goes below the picture, where it has room. A failure has its own card there.
     passed.textContent = claim.held ? `${sentence(claim.claim)}: ${nameNodes(claim.why, claim.store_steps)}` : "";
     return (await mounted?.board)?.play({ ...claim, why: "", steps: claim.store_steps ?? claim.steps });
   };
 
-  /** Returns the control that shows a claim's run. @param {InterviewClaim} claim @param {string} text @param {string} className */
+  /** Returns the control that shows a claim's run. @param {ShownClaim} claim @param {string} text @param {string} className */
   const player = (claim, text, className) => {
     const ariaLabel = `${text}: ${claim.claim}`;
     if (!claim.script && !claim.steps) return "";
@@ -81,14 +81,14 @@ export const createResults = (parent, signal) => {
     return element("a", { href, target: "_blank", className, ariaLabel }, text);
   };
 
-  /** @param {InterviewClaim} claim */
+  /** @param {ShownClaim} claim */
   const requirementRow = (claim) => [
     sentence(claim.claim),
     claimOutcome(claim),
     player(claim, claim.load ? "Open" : "Play", "iv-link"),
   ];
 
-  /** @param {InterviewClaim} claim */
+  /** @param {ShownClaim} claim */
   const claimItem = (claim) => {
     const { required, runs, why, script, instead, cure_hidden } = claim;
     const facts = [required ? "Required" : "", runs === null ? "" : `${counted(runs, "run")} tried`].filter(Boolean);
@@ -109,7 +109,7 @@ export const createResults = (parent, signal) => {
     return Object.assign(item, { className: `iv-claim is-${claim.status}` });
   };
 
-  /** Plays a check's counterexample, or else goes to its explanation. @param {InterviewClaim} claim @param {HTMLElement} item */
+  /** Plays a check's counterexample, or else goes to its explanation. @param {ShownClaim} claim @param {HTMLElement} item */
   const unmetChip = (claim, item) => {
     const hasFailed = claim.status === "fell";
     const show = () => (hasFailed && !claim.load ? play(claim) : item.scrollIntoView({ block: "nearest" }));
@@ -127,18 +127,20 @@ export const createResults = (parent, signal) => {
       if (key === shown) return;
       shown = key;
       passed.textContent = "";
-      if (mounted?.design !== run.design) {
+      const design = run.design ?? "";
+      if (mounted?.design !== design) {
         mounted?.drawn.abort();
         stage.replaceChildren();
         const drawn = new AbortController();
         mounted = {
-          design: run.design,
+          design,
           drawn,
-          board: showDrawing(stage, interview.scenario, run.design, drawn.signal),
+          board: showDrawing(stage, interview.scenario, design, drawn.signal),
         };
       }
       mounted.board.then((board) => board?.showRate(run.peak_rate ?? interview.peak_rate));
-      const { claims, unclaimed, changes, predictions, costs } = run;
+      const { claims, unclaimed, changes, predictions, costs } =
+        /** @type {Omit<InterviewRun, "claims"> & { claims: ShownClaim[] }} */ (run);
       const held = claims.filter(({ status }) => status === "held").length;
       const tally = claims.some(({ status }) => status === "provisional")
         ? "results so far"

@@ -7,7 +7,7 @@ const SCORE_MAX = 4;
 
 /**
  * Shows `points` out of 4, or no number if that is null.
- * @type {(score: InterviewScore, points?: number | null) => HTMLElement}
+ * @type {(score: DimensionScore, points?: number | null) => HTMLElement}
  */
 export const scoreCard = ({ name, score, source, source_label, summary, evidence, quote }, shown = score) => {
   const dots = "●".repeat(score ?? 0) + "○".repeat(SCORE_MAX - (score ?? 0));
@@ -45,7 +45,7 @@ export const scoreCard = ({ name, score, source, source_label, summary, evidence
 
 /**
  * Returns the form in which a friend chooses a level of each dimension.
- * @type {(rubric: InterviewReport["rubric"], context: InterviewContext) => HTMLElement}
+ * @type {(rubric: PageReport["rubric"], context: InterviewContext) => HTMLElement}
  */
 export const friendForm = (rubric, context) => {
   const groups = rubric.map(({ id, name, levels }) => {

@@ -29,7 +29,7 @@ const turnOf = ({ phase, step, design }) =>
     phase?.id,
     step.kind,
     "say" in step && step.say,
-    step.kind === "mark" && step.review.dimension,
+    step.kind === "mark" && step.review?.dimension,
     step.kind !== "ask" && design,
   ]);
 /** @param {InterviewState} interview @param {number} from The first line to include. */
@@ -174,7 +174,8 @@ export const showRoom = (first, signal) => {
   const isAssessedInReport = first.checklists && !first.drill;
   const hookedReview = () => {
     const { step } = room.interview;
-    const isDue = step.kind === "mark" && (isAssessedInReport || hasModel()) && !offered.has(step.review.dimension);
+    const isDue =
+      step.kind === "mark" && (isAssessedInReport || hasModel()) && !offered.has(step.review?.dimension ?? "");
     return isDue ? step.review : undefined;
   };
   /** Finishes the interviewer's turn. */
@@ -227,6 +228,7 @@ export const showRoom = (first, signal) => {
     notice: (text) => void Object.assign(feedback.notice, { textContent: text }),
     fail: (error) => void Object.assign(feedback.error, { textContent: parts.sentence(error.message) }),
     async call(name, body, canceled) {
+      /** @type {any} */
       const reply = await call(`interview/${name}`, { ...body, id }, canceled);
       if (reply.step && !signal.aborted) {
         room.interview = reply;
@@ -325,7 +327,7 @@ export const showRoom = (first, signal) => {
   const answerView = div("iv-board iv-answer-run");
   const answerTab = button("Last answer", () => room.showView("answer"), { hidden: true });
   const playAnswer = createQuestionRun(answerView, signal);
-  /** @param {InterviewQuestionRun} run */
+  /** @param {QuestionRun} run */
   const watch = async (run) => {
     switcher.hidden = answerTab.hidden = false;
     room.showView("answer");

@@ -28,11 +28,11 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
 
   /** @param {NonNullable<typeof current>} search @param {string[]} checks */
   const work = async (search, checks) => {
-    /** @param {object} body @returns {Promise<InterviewRun>} */
+    /** @param {Omit<InterviewRunRequest, "id">} body */
     const call = async (body) => {
       const { run } = await room.call("run", body, search.stopped.signal);
       search.stopped.signal.throwIfAborted();
-      return run;
+      return /** @type {InterviewRun} */ (run);
     };
     let soFar = "";
     if (!window.kvorumSkipsProvisional) {
@@ -74,7 +74,8 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
     stop,
     stage: () => current?.stage,
     async start(predictions) {
-      const { checks } = (await room.call("run", { predictions, prepare: true })).step;
+      const { step } = await room.call("run", { predictions, prepare: true });
+      const { checks } = /** @type {{ checks: string[] }} */ (step);
       const stopped = new AbortController();
       current = { stage: "sweep", stopped, runCount: runsOf(room.interview).length, hasPlayed: false };
       work(current, checks)

@@ -13,7 +13,7 @@ export const playPuzzle = async (room, { id, moves }) => {
   const play = async (request) => {
     const reply = await room.call("say", { puzzle: isFirst ? { id, moves } : request });
     isFirst = false;
-    return reply.puzzle;
+    return /** @type {PuzzleView} */ (reply.puzzle);
   };
   const onContinue = () => {
     sheet.close();

@@ -15,7 +15,7 @@ export const outcomeMark = (isGood, text) =>
 export const outcomeItem = (outcome, title, ...details) =>
   element("li", {}, outcome, element("div", {}, element("b", {}, title), ...details));
 
-/** @type {(claim: InterviewClaim) => HTMLElement} */
+/** @type {(claim: ShownClaim) => HTMLElement} */
 export const claimOutcome = ({ status }) =>
   status === "untested" || status === "provisional"
     ? outcomeMark(null, status === "untested" ? "Not tested" : "OK so far")
@@ -31,7 +31,7 @@ export const nameNodes = (text, storeSteps) => {
 /** @type {(interview: InterviewState) => InterviewRun[]} */
 export const runsOf = ({ said }) => said.filter((line) => line?.who === "run");
 
-/** @param {InterviewEstimate} estimate */
+/** @param {CheckedEstimate} estimate */
 const estimateItem = ({ label, given, expected, right, working }) =>
   outcomeItem(
     outcomeMark(right, right ? (given === expected ? "Right" : "Close") : given ? "Off" : "Blank"),

@@ -118,7 +118,7 @@ const mend = (room, say, required, isTwist) => {
   };
 };
 
-/** @param {InterviewRoom} room @param {string} say @param {InterviewQuestion[]} questions @param {AbortSignal} signal @returns {InterviewTask} */
+/** @param {InterviewRoom} room @param {string} say @param {OpenPrediction[]} questions @param {AbortSignal} signal @returns {InterviewTask} */
 const predict = (room, say, questions, signal) => {
   // The draft is keyed by question, because submitting a changed design can change the questions.
   const groups = questions.map(({ id, question, options }) => {
@@ -213,7 +213,7 @@ export const taskOf = (room, signal) => {
     case "run":
       return room.search.stage() ? undefined : predict(room, step.say, step.predictions, signal);
     case "mark":
-      return assess(room, step.review, signal);
+      return assess(room, /** @type {InterviewReview} */ (step.review), signal);
     case "limit":
       return {
         title: "One last question",

@@ -107,7 +107,7 @@ export function cheatSheet(hasStore) {
   // The picture needs the simulator, so the rest of the page doesn't wait for it.
   else
     studyParts.screen(box, async () => {
-      const [{ sheets }] = await Promise.all([call("study/drill-store"), loadKit()]);
+      const [{ sheets }] = await Promise.all([call("study/drill-store", {}), loadKit()]);
       return sheets.length > 0 ? renderSheet(box, sheets, sheets[0]) : invitation();
     });
   return box;

@@ -3,12 +3,12 @@
 import { div, element, listItems } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 
-/** @typedef {StudyDay & { interviews: number }} ChartDay */
+/** @typedef {HistoryDay & { interviews: number }} ChartDay */
 
 const SCALE_STEP_ANSWERS = 10;
 const format = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", timeZone: "UTC" });
 /** @param {ChartDay} day */
-const dateOf = ({ date }) => format.format(new Date(date));
+const dateOf = ({ date }) => format.format(new Date(date ?? ""));
 /** Returns the date in the browser's time zone as YYYY-MM-DD. @param {Date} time */
 const localDate = (time) =>
   new Date(Date.UTC(time.getFullYear(), time.getMonth(), time.getDate())).toISOString().slice(0, 10);
@@ -78,13 +78,13 @@ function chartOf(days) {
   return element("div", {}, chart, parts.fold("The numbers for each day", list));
 }
 
-/** @param {ProgressReport["interviews"][number]["sources"][number]} source */
+/** @param {ProgressReply["interviews"][number]["sources"][number]} source */
 function describeScores({ label, marks }) {
   const scores = marks.map(([dimension, score]) => `${dimension} ${score}`).join(", ");
   return label ? `${parts.sentence(label)}: ${scores}` : scores;
 }
 
-/** @param {ProgressReport} report @returns {Children} */
+/** @param {ProgressReply} report @returns {Children} */
 export function historySection({ history, interviews, totals }) {
   const { aside, counted } = parts;
   const sums = aside(

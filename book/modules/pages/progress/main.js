@@ -13,7 +13,7 @@ const root = /** @type {HTMLElement} */ (document.querySelector('[data-app="prog
 const section = (id, title, content) => element("section", { id }, parts.heading(title), ...content);
 
 async function render() {
-  const report = await call("study/progress");
+  const report = await call("study/progress", {});
   return [
     section("history", "History", historySection(report)),
     section("weak-topics", "Weak topics", weakTopics(report.weak)),

@@ -5,7 +5,7 @@ import { parts } from "../../study/parts.js";
 
 const SHOWN_MAX = 5;
 
-/** @param {ProgressReport["weak"]} weak @returns {Children} */
+/** @param {ProgressReply["weak"]} weak @returns {Children} */
 export function weakTopics(weak) {
   const { aside, fold, reread } = parts;
   if (weak.length === 0)

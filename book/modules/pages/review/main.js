@@ -28,14 +28,20 @@ export async function start() {
   // The round is part of the history entry, so it survives a reload and a visit to a lesson.
   const remember = () => history.replaceState({ round }, "");
 
-  /** @param {string} mode @returns {ReviewRound} */
+  /** @param {RoundMode} mode @returns {ReviewRound} */
   const newRound = (mode) => {
     if (!Object.hasOwn(MODES, mode))
       throw new Error(`In this page's address, mode must be one of these: ${Object.keys(MODES).join(", ")}.`);
     const count = mode === "placement" ? COUNT_MAX : (parts.wholeNumber("count", COUNT_MAX) ?? COUNT_DEFAULT);
     // The same seed and the same progress give the same round.
     const seed = parts.wholeNumber("seed", SEED_MAX);
-    return { mode, lesson: parts.wholeNumber("lesson", LESSON_MAX), count, seed, results: [] };
+    return {
+      mode: /** @type {RoundMode} */ (mode),
+      lesson: parts.wholeNumber("lesson", LESSON_MAX),
+      count,
+      seed,
+      results: [],
+    };
   };
 
   /** @param {string} script */
@@ -171,11 +177,11 @@ export async function start() {
 
   const render = async () => {
     const address = new URLSearchParams(location.search);
-    const [mode, named] = [address.get("mode") || "review", address.get("puzzle")];
+    const [mode, named] = [/** @type {RoundMode} */ (address.get("mode") || "review"), address.get("puzzle")];
     if (named !== null) {
       const again = link("Play it again", location.href);
       playPuzzle(named, "Puzzle").catch((error) => again.replaceWith(error.message));
-      return [element("h2", {}, "Show me"), element("p", {}, again), parts.nextStep(await call("study/path"))];
+      return [element("h2", {}, "Show me"), element("p", {}, again), parts.nextStep(await call("study/path", {}))];
     }
     round ??= history.state?.round ?? newRound(mode);
     if (!round.step?.question && !round.isOver) {
@@ -195,7 +201,7 @@ export async function start() {
       round.isOver = !round.step?.question;
       remember();
       // A puzzle that can't load mustn't hide the results.
-      const puzzle = round.isOver && mode === "review" && (await call("study/path")).puzzle;
+      const puzzle = round.isOver && mode === "review" && (await call("study/path", {})).puzzle;
       if (puzzle) await playPuzzle(puzzle, "Your review ends with a puzzle").catch(() => {});
     }
     return round.step?.question ? [questionCard(round.step, round.step.question)] : roundSummary(round, remember);

@@ -27,7 +27,7 @@ const otherPractice = () =>
 export const roundSummary = async (round, changed) => {
   const { results, mode } = round;
   /** @type {StudyPath} */
-  const path = await call("study/path");
+  const path = await call("study/path", {});
   const onward = [parts.nextStep(path), otherPractice()];
   if (results.length === 0)
     return [

@@ -15,7 +15,7 @@ export async function start() {
   // Exporting works even if the study module can't be loaded.
   root.replaceChildren(parts.heading("Export and import"), await transferSection(refreshVersions), versions, reset);
   await parts.screen(reset, async () => {
-    const { lessons } = await call("study/progress");
+    const { lessons } = await call("study/progress", {});
     return [resetSection(lessons, refreshVersions)];
   });
   document.getElementById(location.hash.slice(1))?.scrollIntoView();

@@ -6,19 +6,6 @@ import { progress } from "../../core/progress.js";
 import { storage } from "../../core/storage.js";
 import { parts } from "../../study/parts.js";
 
-/**
- * @typedef {object} ImportReport
- * @property {boolean} is_imported
- * @property {number} answers
- * @property {number} designs
- * @property {number} known The answers that the learner already had.
- * @property {number[]} restored The lessons whose reset was undone.
- * @property {boolean} is_cut Whether the file is shorter than its first line says. That line is then the first bad one.
- * @property {string[]} notes
- * @property {{ error: string }[]} bad The first of the `bad_count` lines that can't be read.
- * @property {number} bad_count
- */
-
 /** @param {() => Promise<void>} onImport */
 export async function transferSection(onImport) {
   const { action, aside, counted, guarded, row, sentence } = parts;
@@ -44,7 +31,7 @@ export async function transferSection(onImport) {
   const upload = (file, skip_bad) =>
     guarded(refusal, async () => {
       status.replaceChildren();
-      /** @type {ImportReport} */
+      /** @type {ProgressImportReply} */
       const report = await ledger.upload(file, { skip_bad });
       const { is_imported, is_cut, answers, designs, known, restored, notes, bad } = report;
       const badCount = report.bad_count - Number(is_cut);

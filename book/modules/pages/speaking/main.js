@@ -174,7 +174,7 @@ export async function start() {
     const { seconds = 0, prompts = [] } = session ?? {};
     if (position < prompts.length) return [promptCard(prompts[position], seconds, prompts.length)];
     await parts.leaveTask();
-    const path = await call("study/path");
+    const path = await call("study/path", {});
     const items = results.map(({ prompt, score }) =>
       element(
         "li",

@@ -14,7 +14,7 @@ const SAVE_PAUSE_MS = 20_000;
  * @typedef {{ name: string, text: string, isCopy?: boolean } & Partial<DrawingDraft>} OpenDesign
  */
 
-const savedDesigns = async () => (await call("study/designs")).designs;
+const savedDesigns = async () => (await call("study/designs", {})).designs;
 
 /** Returns the design that this tab had before a reload, or else the latest one. @returns {Promise<OpenDesign | undefined>} */
 export async function readDraft() {

@@ -88,10 +88,14 @@ const isStale = (replica, view) => replica?.role === "leader" && !!view && repli
  * With a view, a leader that has been replaced is called stale.
  * @type {(of: { role: string; term: number }, mode: string | undefined, view?: PartitionView) => string}
  */
-const role = ({ role, term }, mode, view) => {
-  const name = (mode === "primary" && { leader: "primary", follower: "replica" }[role]) || role;
-  return isStale({ role, term }, view) ? `stale ${name}` : name;
-};
+const role = (replica, mode, view) => (isStale(replica, view) ? "stale " : "") + roleName(replica.role, mode);
+
+/** The same for a narrow box. @type {typeof role} */
+const shortRole = (replica, mode, view) =>
+  replica.role === "pre-candidate" ? "candidate" : (isStale(replica, view) ? "ex-" : "") + roleName(replica.role, mode);
+
+/** @param {string} role @param {string | undefined} mode */
+const roleName = (role, mode) => (mode === "primary" && { leader: "primary", follower: "replica" }[role]) || role;
 
 /** A replica's vote, or the votes that it has as a candidate. @param {ReplicaState} replica @param {Scene} scene */
 const vote = ({ role, vote, votes, voters }, { leaders, nodes }) => {
@@ -131,6 +135,7 @@ export const words = {
   beliefs,
   term,
   role,
+  shortRole,
   vote,
   isRefusal,
   isStale,

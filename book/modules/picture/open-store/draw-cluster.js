@@ -75,7 +75,7 @@ function describeSeat(drawing, look) {
   const other = step.marksOthers && !look.isReplica && "not a replica";
   const usual = [plan.siteOf?.(node), slots || amount || other].filter(Boolean).join(" · ");
   return {
-    role: look.role.replace("stale ", "ex-").replace("pre-", ""),
+    role: look.role,
     holding: isMeasured ? percent(share) : holdingOf(drawing, look),
     note: value && logged ? `log: ${logged}` : value && awaited ? `update ${awaited}` : usual,
     warning: hintNote || (isBehind ? (value || logged ? "stale" : "missing") : ""),

@@ -115,7 +115,7 @@ export function readRecording(script, ran, keyName, wanted) {
       const trouble = faults.map(describeFault).at(-1);
       const isReplica = !!replica || !!home?.owners.includes(node);
       const plainRole = isReplica && settings.replication !== "1" ? "replica" : "";
-      const role = replica ? words.role(replica, scene.leaders?.mode, moment.view) : plainRole;
+      const role = replica ? words.shortRole(replica, scene.leaders?.mode, moment.view) : plainRole;
       // Only a restart shows what has survived such a crash. A Raft node loses no value if it has fsynced its log.
       const hasLostWrite = settings.mode !== "raft" && !!storage?.records.some((it) => it.isLost);
       const skipsFsync = faults.some((it) => it.event?.kind === "FsyncIgnored");

@@ -1,6 +1,5 @@
 // Makes the exercises' calls in the static site. The browser keeps drafts and settings, and WebAssembly runs the checks.
 import { isFromDisk } from "../../deployment.js";
-import { ledger } from "../../ledger.js";
 import { pythonObstacle } from "../../python.js";
 import { storage } from "../../storage.js";
 import { read, swap } from "../items.js";
@@ -68,11 +67,6 @@ const HANDLERS = {
     const task = await callWithSettings(...given);
     opened.set(task.exercise, task);
     return { ...task, ...found(task, await readDraft(task)) };
-  },
-  async "exercise/passed"(call) {
-    // A new visitor sees the list without downloading the study module.
-    const attempts = await ledger.read();
-    return attempts.some(({ kind }) => kind === "exercise") ? study.record({ call }) : { passed: [] };
   },
   async "exercise/look"(_call, { exercise, version }) {
     const stored = await readDraft(taskOf(exercise));

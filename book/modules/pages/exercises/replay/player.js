@@ -19,7 +19,7 @@ function describeStore({ parts }, nodes) {
   return call("board/describe-store", { text, store: STORE_ID });
 }
 
-/** @param {CodeReplayStep} step @returns {RequirementStep} */
+/** @param {ReplayStep} step @returns {RequirementStep} */
 function withBadge(step) {
   const { node, badge, searched, kind } = step;
   if (!node || !badge) return step;
@@ -27,7 +27,7 @@ function withBadge(step) {
   return { ...step, badges: [{ place: searched === null ? node : "sstables", text: badge, tone, count: searched }] };
 }
 
-/** @param {CodeReplayStep["calls"]} calls */
+/** @param {ReplayStep["calls"]} calls */
 function describeCalls({ summary, shown, printed }) {
   const items = shown.map(({ code, result, is_wrong }) =>
     element(
