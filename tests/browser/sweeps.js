@@ -5,8 +5,8 @@ import { join } from "node:path";
 export const EXHAUSTIVE = Boolean(process.env.EXHAUSTIVE || process.env.FULL);
 
 /**
- * Returns the ways to serve a page that a file's tests repeat over, as values of `isStatic`. The two run the same scripts,
- * so only an exhaustive run tries both.
+ * Returns the ways to serve a page that a file's tests repeat over, as values of `isStatic`. The two differ only inside
+ * `book/modules/core`, so only an exhaustive run tries both.
  * @param {"static" | "served"} usual
  */
 export const deployments = (usual) => (EXHAUSTIVE ? [false, true] : [usual === "static"]);

@@ -1,5 +1,5 @@
 //! Describes where keys are placed, for the picture of a lab that measures a placement (`KeyPlacement` in
-//! `book/theme.d.ts`).
+//! `book/modules/picture/types.d.ts`).
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Converts a cluster's recording to the JSON format that the player reads (`Scene` and `Frame` in `book/theme.d.ts`).
+//! Converts a cluster's recording to the JSON format that the player reads
+//! (`Scene` and `Frame` in `book/modules/picture/types.d.ts`).
 //! Times are in nanoseconds.
 
 use std::collections::BTreeSet;

@@ -23,7 +23,7 @@ const save = async ({ id, at, append, attempts }) => {
   return isSaved;
 };
 
-/** @param {string} name @param {{ id?: string }} body @param {(request: object) => Promise<any>} send */
+/** @param {keyof Calls} name @param {{ id?: string }} body @param {(request: object) => Promise<any>} send */
 export async function callWithJournals(name, body, send) {
   for (;;) {
     const { store, ...reply } = await send({ ...body, journals: await journals(body.id), now_ms: Date.now() });

@@ -36,7 +36,7 @@ export async function start() {
     // The same seed and the same progress give the same round.
     const seed = parts.wholeNumber("seed", SEED_MAX);
     return {
-      mode: /** @type {RoundMode} */ (mode),
+      mode,
       lesson: parts.wholeNumber("lesson", LESSON_MAX),
       count,
       seed,

@@ -1,4 +1,4 @@
-//! The functions that this module imports from `book/apps/exercises/runner.js`, which holds Pyodide.
+//! The functions that this module imports from `book/modules/core/static/exercises/runner.js`, which holds Pyodide.
 #![cfg_attr(
     target_arch = "wasm32",
     expect(unsafe_code, reason = "WebAssembly imports are foreign functions")

@@ -33,7 +33,7 @@ pub(super) struct Bookmark {
     at_ms: i64,
 }
 
-/// A place as it is stored. `book/modules/unit/places.js` has the same type, and names steps by the same anchors.
+/// A place as it is stored. `book/modules/core/served/progress.js` has the same type, and names steps by the same anchors.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct StoredPlace {

@@ -1,3 +1,3 @@
-// Gives the exercises page its replays. See types.d.ts.
+// Gives the exercises page its replays.
 export { play } from "./player.js";
 export { storePage } from "./store-page.js";
