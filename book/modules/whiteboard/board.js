@@ -98,7 +98,6 @@ let instances = 0;
  * @property {(key: string) => BoardLink | undefined} linkOf
  * @property {(id: string) => string} nameOf
  * @property {(link: BoardLink) => BoardMark["flow"]} flowOf
- * @property {(operation: BoardOperation) => string} operationName
  * @property {(problem: BoardProblem) => string} describeProblem
  * @property {(id: string | undefined) => string | undefined} problemOf
  * @property {() => LoadResult | undefined} shownLoad The latest load run, or the one before while the next is running.
@@ -326,7 +325,6 @@ export async function mountBoard(options) {
     linkOf: (key) => board.scene().links.find((it) => it.key === key),
     nameOf: (id) => board.shapeOf(`box:${id}`)?.name ?? id,
     flowOf: (link) => flowOf(design.view(), link),
-    operationName: ({ title }) => title.replace(/ \([^(]*$/, ""),
     describeProblem: ({ message, box }) =>
       sentence(box ? message.replace(`box '${box}': `, `${board.nameOf(box)}: `) : message),
     problemOf(id) {

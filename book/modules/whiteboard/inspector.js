@@ -110,7 +110,7 @@ export function createInspector(board) {
   /** @param {SketchArrow} arrow @param {number} index @returns {InspectorForm} */
   const arrowForm = (arrow, index) => {
     const view = design.view();
-    const operations = ["auto", "all", "reads", "writes", ...(view.reading?.operations.map(board.operationName) ?? [])];
+    const operations = ["auto", "all", "reads", "writes", ...(view.reading?.operations.map((it) => it.name) ?? [])];
     const listed = view.forms.arrow.map((it) =>
       it.name === "operations" ? { ...it, choices: [...new Set(operations)] } : it,
     );

@@ -45,7 +45,7 @@ export function createPicture(board) {
     const marks = state.playback?.marks() ?? marksOf(scene, board.shownLoad(), state.moment, board.flowOf);
     const operation = state.playback
       ? undefined
-      : design.view().reading?.operations.find((it) => board.operationName(it) === state.operation);
+      : design.view().reading?.operations.find((it) => it.name === state.operation);
     const numbers = operation ? stepsByArrow(scene.links, operation) : new Map();
     rebuildSteps([[...numbers], operation && scene.shapes], () =>
       canvas.layers.steps.replaceChildren(...drawStepNumbers(board, numbers)),

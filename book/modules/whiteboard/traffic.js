@@ -71,9 +71,9 @@ export function createPaths(board) {
     box,
     show() {
       const { operations = [], notes: remarks = [] } = design.view().reading ?? {};
-      const names = operations.map(board.operationName);
+      const names = operations.map((it) => it.name);
       box.hidden = operations.length === 0;
-      const titles = operations.map((it) => it.title.replace(" of requests", ""));
+      const titles = operations.map((it) => `${it.name} (${it.percent})`);
       rebuildChips(titles, () =>
         chips.replaceChildren(...titles.map((title, at) => textButton(title, () => toggle(names[at]), "is-chip"))),
       );
