@@ -1,4 +1,4 @@
-// A curve is measured anew when its knob is turned.
+// A curve is measured again when its knob is turned.
 import { call } from "../../core/call.js";
 import { hasEngine } from "../../core/capabilities.js";
 import { slider } from "../../core/elements.js";

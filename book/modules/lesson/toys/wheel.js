@@ -20,7 +20,7 @@ export const wheel = (grab, move) => {
     band,
     grips,
   );
-  // They stay while the rest is drawn anew, and with them the pointer and the focus.
+  // They stay while the rest is drawn again, and with them the pointer and the focus.
   const handles = new Map();
 
   const turnOf = ({ clientX, clientY }) => {
