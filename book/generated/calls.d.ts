@@ -1478,7 +1478,7 @@ type ChallengeCheckRequest = {
   text: string;
   /** Whether this is the run that shows the opening design, which isn't the learner's attempt. */
   is_preview?: boolean;
-  /** Whether to run only the short sweep. */
+  /** Whether to leave out the random runs. The page then asks again for the full verdict. */
   provisional?: boolean;
   /** Whether a store passes by its stories alone, until the page's search refutes it. */
   defers_search?: boolean;
@@ -2145,6 +2145,11 @@ type OperationStep = {
 /** The path of one operation. */
 type BoardOperation = {
   title: string;
+  /** Only pages get this field and the next two. */
+  name: string;
+  /** Its fraction of all requests, and that fraction as the title prints it. */
+  fraction: number;
+  percent: string;
   steps: Array<OperationStep>;
 };
 

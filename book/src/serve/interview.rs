@@ -7,7 +7,6 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
 use axum::http::StatusCode;
-use kvorum_design_board::internal::handle_page_call;
 use kvorum_design_check::internal::run_cancelable;
 use kvorum_lessons::interview::calls::{self, JournalChange, StoredJournal};
 use kvorum_lessons::interview::internal::{check_design_file_version, is_search_call};
@@ -18,9 +17,7 @@ use kvorum_stage::Declined;
 use serde_json::Value;
 
 use super::answer::Answers;
-use super::live::{
-    HttpError, http_error, lock_ignoring_poison, malformed_error, unavailable_error,
-};
+use super::live::{HttpError, http_error, lock_ignoring_poison, unavailable_error};
 
 /// The state of the interview API: the directory of saved interviews and the progress database.
 #[derive(Debug)]
@@ -43,8 +40,11 @@ pub(super) fn handle_board_call(
     sent: &Value,
     canceled: &Arc<AtomicBool>,
 ) -> Result<Value, HttpError> {
-    let reply = run_cancelable(canceled, || handle_page_call(sent));
-    reply.ok_or_else(canceled_error)?.map_err(malformed_error)
+    let reply = run_cancelable(canceled, || calls::call("board", sent, Vec::new(), &|| 0));
+    let reply = reply.ok_or_else(canceled_error)?;
+    Ok(reply
+        .map_err(|it| Declined::new(it.status, it.message))?
+        .body)
 }
 
 impl Interviews {

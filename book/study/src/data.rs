@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use kvorum_challenges::internal::CHALLENGE_DATA;
 use kvorum_data_files::internal::{DataFile, DataFiles};
+use kvorum_design::internal::WORDING_DATA;
 use kvorum_design_board::internal::BOARD_DATA;
 use kvorum_design_scenarios::internal::scenario::SCENARIO_DATA;
 use kvorum_interviewer::internal::INTERVIEW_DATA;
@@ -26,6 +27,7 @@ fn embedded_files() -> impl Iterator<Item = DataFile> {
         CHALLENGE_DATA,
         SCENARIO_DATA,
         BOARD_DATA,
+        WORDING_DATA,
         INTERVIEW_DATA,
     ];
     crates.into_iter().flat_map(DataFiles::all).copied()

@@ -7,7 +7,7 @@ use kvorum_quiz::internal::{HAS_SIMULATOR, with_script_outputs};
 use kvorum_stage::{Declined, buffer, read};
 use serde_json::{Value, json};
 
-use crate::{malformed, unknown};
+use crate::unknown;
 
 #[unsafe(no_mangle)]
 extern "C" fn stage_room(bytes: usize) -> *mut u8 {
@@ -29,9 +29,6 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
         Some(("data", "install")) => install_data(&request["sent"]),
         Some(("exercise", name)) if HAS_SIMULATOR => {
             crate::exercise::handle_page_call(name, request)
-        }
-        Some(("interview", "board")) if HAS_SIMULATOR => {
-            kvorum_design_board::internal::handle_page_call(request).map_err(malformed)
         }
         Some(("interview", name)) if HAS_SIMULATOR => {
             crate::interview::handle_page_call(name, request)

@@ -110,7 +110,7 @@ fn list(progress: &ChallengeProgress, terminal: &mut Terminal) -> Result<Exit, S
             ChallengeStatus::New => ("", ASIDE),
             ChallengeStatus::Begun => ("begun", Style::new()),
             ChallengeStatus::Seen => ("seen", Style::new()),
-            ChallengeStatus::Passed if progress.is_provisional(&each.id) => ("so far", GOOD),
+            ChallengeStatus::Passed if progress.awaits_search(&each.id) => ("so far", GOOD),
             ChallengeStatus::Passed => ("passed", GOOD),
             ChallengeStatus::Due => ("review", TITLE),
         };
@@ -247,10 +247,10 @@ fn print_task(open: &OpenChallenge<'_>, terminal: &mut Terminal) -> Result<(), S
         );
     }
     terminal.title("Requirements")?;
-    report::print_goals(&verdict.goals, verdict.is_provisional, terminal)?;
+    report::print_goals(&verdict.goals, verdict.awaits_search, terminal)?;
     report::print_given_up(challenge, terminal)?;
     writeln!(terminal)?;
-    let advice = if verdict.is_passed && verdict.is_provisional {
+    let advice = if verdict.is_passed && verdict.awaits_search {
         "This design meets the goals so far. For the full check, run "
     } else if verdict.is_passed {
         "This design already meets the goals. To count it, run "

@@ -3,7 +3,7 @@
 use kvorum::script::nearest;
 use kvorum_data_files::internal::DataFiles;
 use kvorum_design::internal::{DesignDrawing, PartSpec};
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
 use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, current_id};
 use serde::Serialize;
@@ -320,20 +320,24 @@ impl DesignChallenge {
     /// Judges the text of a design file. Only the runs decide, so any design that meets every goal passes.
     #[must_use]
     pub fn judge(&self, text: &str) -> ChallengeVerdict {
+        self.judge_with(text, &CheckEffort::default())
+    }
+
+    #[must_use]
+    pub fn judge_with(&self, text: &str, effort: &CheckEffort) -> ChallengeVerdict {
         match &self.subject {
-            Subject::Store(it) => it
-                .judge(text)
-                .unwrap_or_else(ChallengeVerdict::from_problems),
-            Subject::System(it) => it.judge(text),
+            Subject::Store(it) => it.judge(text, effort),
+            Subject::System(it) => it.try_judge(text, effort),
         }
+        .unwrap_or_else(ChallengeVerdict::from_problems)
     }
 
     /// Judges a store by its stories alone, for a learner who is waiting. A system challenge gets its full verdict.
     #[must_use]
-    pub fn judge_quickly(&self, text: &str) -> ChallengeVerdict {
+    pub fn judge_without_search(&self, text: &str) -> ChallengeVerdict {
         match &self.subject {
-            Subject::Store(_) => provisionally(|| self.judge(text)),
-            Subject::System(it) => it.judge(text),
+            Subject::Store(_) => self.judge_with(text, &CheckEffort::WithoutRandomRuns),
+            Subject::System(_) => self.judge(text),
         }
     }
 }

@@ -32,7 +32,7 @@ mod verdict;
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use kvorum_design_check::internal::ClaimStatus;
+    pub use kvorum_design_check::internal::{CheckEffort, ClaimStatus};
     pub use kvorum_load_model::LoadResult;
 
     pub use crate::challenge::{
@@ -51,7 +51,7 @@ pub mod internal {
     pub use crate::store::answer::{AnswerEdit, apply_answer};
     pub use crate::store::choice::HelpRequest;
     pub use crate::store::course::{
-        CourseStage, course_stages, model_design, part_origins, stage_exercise,
+        CourseStage, course_stages, course_words, model_design, part_origins, stage_exercise,
     };
     pub use crate::store::exchange::{ChallengeReply, PendingQuestion};
     pub use crate::store::judge_store;

@@ -72,7 +72,7 @@ impl ChallengeProgress {
 
     /// Returns whether the search behind a pass of this challenge is unfinished.
     #[must_use]
-    pub fn is_provisional(&self, id: &str) -> bool {
+    pub fn awaits_search(&self, id: &str) -> bool {
         self.unconfirmed(id).any(|it| it.counterexample.is_none())
     }
 
@@ -319,7 +319,7 @@ impl DesignChallenge {
             summary: verdict.design.clone(),
         };
         let mut attempt = attempt.to_attempt(now_ms);
-        if verdict.is_provisional && verdict.is_passed {
+        if verdict.awaits_search && verdict.is_passed {
             let ids = Vec::from_iter(verdict.goals.iter().map(|it| it.id.as_str()));
             attempt = awaiting_search(attempt, &ids);
         }
@@ -330,7 +330,7 @@ impl DesignChallenge {
             .iter()
             .find(|it| it.status != ClaimStatus::Held);
         let passes_stories = || self.store().is_some_and(|it| it.passes(&verdict.design));
-        match unmet.filter(|_| !verdict.is_provisional && passes_stories()) {
+        match unmet.filter(|_| !verdict.awaits_search && passes_stories()) {
             Some(goal) => save_unmet(store, &attempt, goal),
             None => Ok(()),
         }

@@ -1,7 +1,7 @@
 //! Finishes the search behind a provisional pass, for both the page and the terminal. Each runs [`search_goal`] in the
 //! background, for one goal at a time, and saves the outcome with [`OpenSearch::finish`].
 
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design_check::internal::{CheckEffort, ClaimStatus};
 use kvorum_quiz::internal::challenges::challenge_id;
 use kvorum_quiz::internal::drills::drill_brief;
 use kvorum_quiz::internal::provisional::{UnconfirmedAttempt, save_counterexample};
@@ -43,7 +43,7 @@ pub struct OpenSearch {
 /// Gives the full verdict on one goal. It reads no progress, so it needs no lock.
 #[must_use]
 pub fn search_goal(text: &str, id: &str) -> GoalResult {
-    match judge_store(text, &[id]) {
+    match judge_store(text, &[id], &CheckEffort::default()) {
         Ok(mut results) => results.remove(0),
         Err(problem) => undecided(id, problem),
     }

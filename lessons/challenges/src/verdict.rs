@@ -22,7 +22,7 @@ pub struct ChallengeVerdict {
     pub design: String,
     /// Whether only a store's stories have run, so that the search can still refute a goal that is met.
     #[serde(skip)]
-    pub is_provisional: bool,
+    pub awaits_search: bool,
 }
 
 #[derive(Clone, Debug, Serialize)]

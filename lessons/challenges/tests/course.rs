@@ -14,7 +14,7 @@ use kvorum_challenges::internal::{
     chosen_branch, course_stages, empty_store, find_outline, fork_json, judge_store, model_design,
 };
 use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::internal::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
 use kvorum_quiz::internal::challenges::{ChallengeAttempt, branch_of, course_order, record};
 use kvorum_quiz::store::{ParsedExport, export_lines};
@@ -42,17 +42,15 @@ fn sample<T>(items: impl IntoIterator<Item = T>, turn: usize) -> impl Iterator<I
 }
 
 /// Runs only each requirement's story, which is all that a learner waits for.
-fn briefly<T>(work: impl FnOnce() -> T) -> T {
-    provisionally(work)
+const BRIEFLY: CheckEffort = CheckEffort::WithoutRandomRuns;
+
+fn fully() -> CheckEffort {
+    CheckEffort::default()
 }
 
 /// Searches every requirement if `EXHAUSTIVE` is set, as in `tests/run all`. Otherwise, it runs only their stories.
-fn thoroughly<T>(work: impl FnOnce() -> T) -> T {
-    if is_exhaustive() {
-        work()
-    } else {
-        provisionally(work)
-    }
+fn thoroughly() -> CheckEffort {
+    if is_exhaustive() { fully() } else { BRIEFLY }
 }
 
 fn stage(id: &str) -> &'static CourseStage {
@@ -71,8 +69,8 @@ fn parts(text: &str) -> Vec<&'static str> {
     running.map(|it| it.part.name.as_str()).collect()
 }
 
-fn missed(challenge: &DesignChallenge, text: &str) -> Vec<String> {
-    let verdict = challenge.judge(text);
+fn missed(challenge: &DesignChallenge, text: &str, effort: &CheckEffort) -> Vec<String> {
+    let verdict = challenge.judge_with(text, effort);
     assert_eq!(verdict.problems, [""; 0], "{text}");
     let unmet = verdict
         .goals
@@ -108,20 +106,26 @@ impl Learner {
         self.progress().challenge(id, 0).unwrap()
     }
 
-    fn pass(&mut self, challenge: &DesignChallenge, text: &str) {
+    fn pass(&mut self, challenge: &DesignChallenge, text: &str, effort: &CheckEffort) {
         assert_eq!(
-            missed(challenge, text),
+            missed(challenge, text, effort),
             [""; 0],
             "{}: {text}",
             challenge.outline.id
         );
         self.now_ms += 1;
         challenge
-            .record(&self.store, &challenge.judge(text), 0, 0, self.now_ms)
+            .record(
+                &self.store,
+                &challenge.judge_with(text, effort),
+                0,
+                0,
+                self.now_ms,
+            )
             .unwrap();
     }
 
-    fn answer(&mut self, id: &str, words: &str) {
+    fn answer(&mut self, id: &str, words: &str, effort: &CheckEffort) {
         let challenge = self.open(id);
         self.pass(
             &challenge,
@@ -129,11 +133,12 @@ impl Learner {
                 .reply(&challenge.opening().text, words, None)
                 .edit
                 .text,
+            effort,
         );
     }
 
     fn pass_provisionally(&mut self, id: &str, text: &str) {
-        briefly(|| self.pass(&self.open(id), text));
+        self.pass(&self.open(id), text, &BRIEFLY);
     }
 
     /// Returns the number of refuted passes.
@@ -164,7 +169,7 @@ impl Learner {
 }
 
 /// Plays every challenge. `attempt` returns the learner's own words, after which the hints have to finish the job.
-fn play(mut attempt: impl FnMut(&CourseStage) -> String) -> Learner {
+fn play(mut attempt: impl FnMut(&CourseStage) -> String, effort: &CheckEffort) -> Learner {
     let mut learner = Learner::default();
     for outline in course_order() {
         let (id, challenge) = (&outline.id, learner.open(&outline.id));
@@ -173,7 +178,7 @@ fn play(mut attempt: impl FnMut(&CourseStage) -> String) -> Learner {
             Vec::from_iter(stage(id).goals.iter().map(String::as_str)),
         );
         let fails = |text: &str| {
-            judge_store(text, &goals)
+            judge_store(text, &goals, effort)
                 .unwrap()
                 .iter()
                 .any(|it| it.status == ClaimStatus::Fell && it.run.is_some())
@@ -192,15 +197,15 @@ fn play(mut attempt: impl FnMut(&CourseStage) -> String) -> Learner {
             .edit;
         println!("{id}: {:?} {}", opening.changes, edit.message);
         let hinted = follow_hint(&challenge, &edit.text);
-        if missed(&challenge, &hinted).is_empty() {
-            learner.pass(&challenge, &hinted);
+        if missed(&challenge, &hinted, effort).is_empty() {
+            learner.pass(&challenge, &hinted, effort);
             continue;
         }
         // Only the search refutes this mix of answers, so the hints get a second try.
         learner.pass_provisionally(id, &hinted);
         assert_eq!(learner.finish_searches(), 1, "{id}: {hinted}");
         let challenge = learner.open(id);
-        learner.pass(&challenge, &follow_hint(&challenge, &hinted));
+        learner.pass(&challenge, &follow_hint(&challenge, &hinted), effort);
     }
     assert!(
         learner
@@ -265,7 +270,7 @@ fn the_hints_build_all_three_stores() {
     let course: toml::Table = toml::from_str(COURSE_FILE).unwrap();
     let drawn =
         ["leaderless", "leader", "cache"].map(|it| course["finished"][it].as_str().unwrap());
-    let progress = thoroughly(|| play(|_| String::new())).progress();
+    let progress = play(|_| String::new(), &thoroughly()).progress();
     for (store, drawn) in progress.stores().iter().zip(drawn) {
         assert_eq!(
             [&store.text, &store.model].map(|it| parts(it).join(", ")),
@@ -283,7 +288,10 @@ fn no_choice_of_answers_leads_to_a_dead_end() {
     for seed in seeds {
         println!("SEED={seed}");
         let mut rng = Rng::from_seed(seed);
-        thoroughly(|| play(|it| it.answers[rng.index(it.answers.len())].0.clone()));
+        play(
+            |it| it.answers[rng.index(it.answers.len())].0.clone(),
+            &thoroughly(),
+        );
     }
 }
 
@@ -292,7 +300,7 @@ const LUCKY_ANSWER: &str = "a primary with W = 2";
 
 fn learner_with_provisional_pass(id: &str, words: &str) -> Learner {
     let mut learner = Learner::default();
-    briefly(|| learner.answer(id, words));
+    learner.answer(id, words, &BRIEFLY);
     learner
 }
 
@@ -354,7 +362,10 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
         (opening.origin, &opening.text),
         (DesignOrigin::Refuted, &search.text)
     );
-    let replayed = challenge.judge_quickly(&opening.text).goals.remove(0);
+    let replayed = challenge
+        .judge_without_search(&opening.text)
+        .goals
+        .remove(0);
     assert_eq!(replayed.status, ClaimStatus::Fell);
     assert!(replayed.run.is_some() && replayed.run == search.unmet.unwrap().run);
     let model = challenge.model_answer(&opening.text).1.text;
@@ -363,7 +374,7 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
         challenge.solution(&opening.text),
         follow_hint(&challenge, &opening.text),
     ] {
-        learner.pass(&challenge, &text);
+        learner.pass(&challenge, &text, &fully());
     }
     assert!(learner.open(id).refuted_opening().is_none());
 }
@@ -385,7 +396,7 @@ fn the_hints_know_a_failure_that_only_a_full_check_found() {
         .record(&learner.store, &challenge.judge(&text), 0, 0, 0)
         .unwrap();
     assert_eq!(
-        missed(&challenge, &follow_hint(&learner.open(id), &text)),
+        missed(&challenge, &follow_hint(&learner.open(id), &text), &fully()),
         [""; 0]
     );
     assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
@@ -422,8 +433,8 @@ fn every_known_answer_passes_and_every_mistake_fails() {
                 let edit = challenge.reply(&challenge.opening().text, words, None).edit;
                 // A mistake has to fail in the story that the learner watches.
                 let missed = match should_pass {
-                    true => thoroughly(|| missed(&challenge, &edit.text)),
-                    false => briefly(|| missed(&challenge, &edit.text)),
+                    true => missed(&challenge, &edit.text, &thoroughly()),
+                    false => missed(&challenge, &edit.text, &BRIEFLY),
                 };
                 if !edit.is_changed || missed.is_empty() != should_pass {
                     flaws.push(format!(
@@ -442,12 +453,12 @@ fn a_final_store_passes_the_full_check_and_needs_each_of_its_parts() {
     for branch in [Leaderless, Leader, Cache] {
         let challenge = Learner::default().open(&course_stages(branch, "").pop().unwrap().id);
         let text = model_design(branch, "").to_toml();
-        assert_eq!(missed(&challenge, &text), [""; 0]);
+        assert_eq!(missed(&challenge, &text, &fully()), [""; 0]);
         let is_spare = |part: &&str| {
             let without = apply_answer(&text, &format!("remove {part}")).text;
             let mut goals = challenge.goals().into_iter().rev();
             goals.all(|it| {
-                briefly(|| judge_store(&without, &[&it.id])).unwrap()[0].status != ClaimStatus::Fell
+                judge_store(&without, &[&it.id], &BRIEFLY).unwrap()[0].status != ClaimStatus::Fell
             })
         };
         // A partition map can place the keys by itself.
@@ -471,7 +482,9 @@ fn size_tiered_compaction_passes_on_either_branch() {
             apply_answer(&text, "fixed partitions, bloom filters").text,
             text,
         ] {
-            let goal = judge_store(&text, &["overwrites"]).unwrap().remove(0);
+            let goal = judge_store(&text, &["overwrites"], &fully())
+                .unwrap()
+                .remove(0);
             assert_eq!(goal.status, ClaimStatus::Held, "{:?}", goal.run);
         }
     }
@@ -485,17 +498,18 @@ fn an_earlier_requirement_still_counts_and_the_hints_name_it() {
         "conflict = lww-wall",
     )
     .text;
-    briefly(|| {
-        assert!(missed(&challenge, &text).contains(&"edits".to_owned()));
-        let hints = challenge.hints(&text, HintStyle::Terminal);
-        assert!(hints[0].contains("concurrent edits"), "{hints:?}");
-        assert!(hints[1].starts_with("Last write wins caused"), "{hints:?}");
-        assert_eq!(
-            hints[2],
-            "Run `kvorum challenge answer \"add version vectors\"`."
-        );
-        assert_eq!(missed(&challenge, &follow_hint(&challenge, &text)), [""; 0]);
-    });
+    assert!(missed(&challenge, &text, &BRIEFLY).contains(&"edits".to_owned()));
+    let hints = challenge.hints(&text, HintStyle::Terminal);
+    assert!(hints[0].contains("concurrent edits"), "{hints:?}");
+    assert!(hints[1].starts_with("Last write wins caused"), "{hints:?}");
+    assert_eq!(
+        hints[2],
+        "Run `kvorum challenge answer \"add version vectors\"`."
+    );
+    assert_eq!(
+        missed(&challenge, &follow_hint(&challenge, &text), &BRIEFLY),
+        [""; 0]
+    );
 }
 
 #[test]
@@ -551,8 +565,8 @@ fn no_wrong_or_negated_answer_passes() {
         for words in sample(listed.map(str::to_owned).chain(negated), at) {
             let edit = insist(&challenge, &words).0.edit;
             if edit.is_changed
-                && briefly(|| missed(&challenge, &edit.text)).is_empty()
-                && missed(&challenge, &edit.text).is_empty()
+                && missed(&challenge, &edit.text, &BRIEFLY).is_empty()
+                && missed(&challenge, &edit.text, &fully()).is_empty()
             {
                 flaws.push(format!("{id}: {words}: {}", edit.message));
             }
@@ -565,7 +579,7 @@ fn no_wrong_or_negated_answer_passes() {
 #[test]
 fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
     let text = Learner::default().open("dead-node").opening().text;
-    let script = judge_store(&text, &["outage"])
+    let script = judge_store(&text, &["outage"], &fully())
         .unwrap()
         .remove(0)
         .run
@@ -587,7 +601,7 @@ fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
 #[test]
 fn a_store_keeps_what_the_learner_built_and_announces_what_it_gains() {
     let mut learner = Learner::default();
-    briefly(|| learner.answer("uneven-ring", "100 virtual nodes, gossip"));
+    learner.answer("uneven-ring", "100 virtual nodes, gossip", &BRIEFLY);
     let [next, later] = ["dead-disk", "stale-read"].map(|it| learner.open(it).opening());
     for opening in [&next, &later] {
         assert!(opening.text.contains("vnodes = 100") && parts(&opening.text).contains(&"gossip"));
@@ -606,22 +620,20 @@ fn the_storage_challenges_continue_the_cart_store_whichever_store_came_first() {
         fork_json(&learner.progress(), "last-item")[1]["branch"],
         "leader"
     );
-    briefly(|| {
-        learner.answer("stale-read", "quorums, gossip");
-        learner.answer("last-item", "raft");
-        learner.answer("full-memory", "sstables, size-tiered compaction");
-    });
+    learner.answer("stale-read", "quorums, gossip", &BRIEFLY);
+    learner.answer("last-item", "raft", &BRIEFLY);
+    learner.answer("full-memory", "sstables, size-tiered compaction", &BRIEFLY);
     assert_eq!(fork_json(&learner.progress(), "accept-writes"), json!([]));
     assert_eq!(chosen_branch(&learner.progress()), Some(Leader));
     for id in ["accept-writes", "cold-reads", "dead-node"] {
-        let text = briefly(|| learner.open(id).opening().text);
+        let text = learner.open(id).opening().text;
         assert!(
             parts(&text).contains(&"gossip") && !parts(&text).contains(&"raft"),
             "{id}"
         );
         assert_eq!(text.contains("tiered"), id != "accept-writes", "{id}");
     }
-    let orders = briefly(|| parts(&learner.open("extra-hop").opening().text));
+    let orders = parts(&learner.open("extra-hop").opening().text);
     assert!(orders.contains(&"raft") && orders.contains(&"sstables"));
 }
 
@@ -634,14 +646,16 @@ fn storage_that_a_release_added_to_the_order_store_stays_there() {
     }
     let progress = learner.progress();
     assert_eq!(progress.stores()[1].text, design("full-memory"));
-    briefly(|| {
-        let challenge = learner.open("full-memory");
-        assert_eq!(
-            missed(&challenge, &progress.opening_design(&challenge).text),
-            [""; 0]
-        );
-        assert!(!learner.open("cold-reads").opening().text.contains("raft"));
-    });
+    let challenge = learner.open("full-memory");
+    assert_eq!(
+        missed(
+            &challenge,
+            &progress.opening_design(&challenge).text,
+            &BRIEFLY
+        ),
+        [""; 0]
+    );
+    assert!(!learner.open("cold-reads").opening().text.contains("raft"));
 }
 
 /// Returns a learner with the passes in `earlier-order.jsonl` up to `last_id`. Release 0db0bad0 made them, in its own order.
@@ -672,13 +686,11 @@ fn a_finished_store_from_the_earlier_order_keeps_every_part() {
     }
     assert!(stores[0].text.contains("tiered"));
     for id in ["compaction", "stale-replica", "deleted-key", "full-cache"] {
-        briefly(|| {
-            let challenge = learner.open(id);
-            let opening = progress.opening_design(&challenge);
-            assert_eq!(opening.origin, DesignOrigin::Solved);
-            assert!(opening.changes[0].contains("haven't played"), "{id}");
-            assert_eq!(missed(&challenge, &opening.text), [""; 0], "{id}");
-        });
+        let challenge = learner.open(id);
+        let opening = progress.opening_design(&challenge);
+        assert_eq!(opening.origin, DesignOrigin::Solved);
+        assert!(opening.changes[0].contains("haven't played"), "{id}");
+        assert_eq!(missed(&challenge, &opening.text, &BRIEFLY), [""; 0], "{id}");
     }
 }
 
@@ -695,24 +707,26 @@ fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
         ("deleted-key", "lost-write", None, "tombstones"),
         ("full-cache", "old-sessions", None, "eviction"),
     ] {
-        briefly(|| {
-            let mut learner = learner_of_earlier_order(last);
-            let fails_only_its_own = |learner: &Learner, id: &str| {
-                let challenge = learner.open(id);
-                let opening = challenge.opening();
-                assert_eq!(missed(&challenge, &opening.text), stage(id).goals, "{id}");
-                assert!(parts(&opening.text).contains(&kept), "{id}");
-                opening.changes
-            };
-            assert_eq!(fails_only_its_own(&learner, moved), [""; 0]);
-            // A learner who skips the moved challenge is told that the store has gained its part.
-            assert!(next.is_none_or(|it| !fails_only_its_own(&learner, it).is_empty()));
-            learner.answer(moved, &stage(moved).answers[0].0);
-            assert!(next.is_none_or(|it| fails_only_its_own(&learner, it).is_empty()));
-            let stores = learner.progress().stores();
-            let store = stores.iter().find(|it| it.last == Some(moved)).unwrap();
-            assert!(parts(&store.text).contains(&kept));
-        });
+        let mut learner = learner_of_earlier_order(last);
+        let fails_only_its_own = |learner: &Learner, id: &str| {
+            let challenge = learner.open(id);
+            let opening = challenge.opening();
+            assert_eq!(
+                missed(&challenge, &opening.text, &BRIEFLY),
+                stage(id).goals,
+                "{id}"
+            );
+            assert!(parts(&opening.text).contains(&kept), "{id}");
+            opening.changes
+        };
+        assert_eq!(fails_only_its_own(&learner, moved), [""; 0]);
+        // If a learner skips the moved challenge, the next one says that the store has gained its part.
+        assert!(next.is_none_or(|it| !fails_only_its_own(&learner, it).is_empty()));
+        learner.answer(moved, &stage(moved).answers[0].0, &BRIEFLY);
+        assert!(next.is_none_or(|it| fails_only_its_own(&learner, it).is_empty()));
+        let stores = learner.progress().stores();
+        let store = stores.iter().find(|it| it.last == Some(moved)).unwrap();
+        assert!(parts(&store.text).contains(&kept));
     }
 }
 
@@ -741,7 +755,7 @@ fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
             "{note}"
         );
     }
-    learner.answer("zone-outage", "zones, N = 5");
+    learner.answer("zone-outage", "zones, N = 5", &fully());
     for (learner, words, said) in [
         (&learner, "", "the course's own store"),
         (&Learner::default(), "N = 5", "taken back"),
@@ -753,11 +767,11 @@ fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
             model == "Set W = 2 and R = 2" && edit.message.contains(said),
             "{edit:?}"
         );
-        assert_eq!(missed(&challenge, &edit.text), [""; 0]);
+        assert_eq!(missed(&challenge, &edit.text, &fully()), [""; 0]);
     }
     let challenge = learner.open("stale-read");
     let hinted = follow_hint(&challenge, &challenge.opening().text);
-    assert!(!hinted.contains("raft") && missed(&challenge, &hinted).is_empty());
+    assert!(!hinted.contains("raft") && missed(&challenge, &hinted, &fully()).is_empty());
 }
 
 #[test]
@@ -765,7 +779,7 @@ fn more_replicas_do_not_replace_zones() {
     let challenge = Learner::default().open("zone-outage");
     for words in ["N = 4", "N = 5", "N = 7"] {
         let text = converse(&challenge, [words]).edit.text;
-        assert_eq!(missed(&challenge, &text), ["zone"], "{words}");
+        assert_eq!(missed(&challenge, &text, &fully()), ["zone"], "{words}");
     }
 }
 
@@ -791,14 +805,12 @@ fn an_early_answer_is_named_and_the_failure_plays_without_it() {
             "it has Bloom filters.",
         ),
     ] {
-        briefly(|| {
-            let mut learner = Learner::default();
-            learner.answer(earlier, words);
-            let challenge = learner.open(id);
-            assert!(challenge.ask().contains(reason), "{}", challenge.ask());
-            assert_eq!(challenge.judge_failure()[0].status, ClaimStatus::Fell);
-            learner.pass(&challenge, &challenge.opening().text);
-        });
+        let mut learner = Learner::default();
+        learner.answer(earlier, words, &BRIEFLY);
+        let challenge = learner.open(id);
+        assert!(challenge.ask().contains(reason), "{}", challenge.ask());
+        assert_eq!(challenge.judge_failure()[0].status, ClaimStatus::Fell);
+        learner.pass(&challenge, &challenge.opening().text, &BRIEFLY);
     }
 }
 
@@ -812,7 +824,7 @@ fn an_unreadable_answer_gets_choices_that_pass_and_more_that_do_not() {
             offer.choices.len() >= 3 + HELP_CHOICES.len() && !offer.edit.is_changed,
             "{id}"
         );
-        let passes = briefly(|| passing_choices(&challenge, &offer));
+        let passes = passing_choices(&challenge, &offer, &BRIEFLY);
         assert!(
             !passes.is_empty() && 2 * passes.len() <= offer.choices.len() - HELP_CHOICES.len(),
             "{id}: {passes:?}"
@@ -828,7 +840,11 @@ fn an_unreadable_answer_gets_choices_that_pass_and_more_that_do_not() {
 }
 
 /// Returns the numbers of the choices that pass, either at once or through a further question.
-fn passing_choices(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<usize> {
+fn passing_choices(
+    challenge: &DesignChallenge,
+    asked: &ChallengeReply,
+    effort: &CheckEffort,
+) -> Vec<usize> {
     let passes = |number: &usize| {
         let choose = |words: &str| challenge.reply(&asked.edit.text, words, asked.pending.as_ref());
         let (reply, by_text) = (
@@ -837,7 +853,7 @@ fn passing_choices(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<u
         );
         assert_eq!(json!(reply), json!(by_text));
         match &reply.pending {
-            None if missed(challenge, &reply.edit.text).is_empty() => {
+            None if missed(challenge, &reply.edit.text, effort).is_empty() => {
                 // With the course's own store, the later challenges pass with their model answers.
                 let model = challenge.model_answer(&challenge.opening().text).1.text;
                 assert_eq!(reply.edit.text, model, "{}", asked.choices[number - 1]);
@@ -845,7 +861,7 @@ fn passing_choices(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<u
             }
             None => false,
             same if *same == asked.pending => false,
-            _ => !passing_choices(challenge, &reply).is_empty(),
+            _ => !passing_choices(challenge, &reply, effort).is_empty(),
         }
     };
     (1..=asked.choices.len()).filter(passes).collect()
@@ -888,7 +904,7 @@ fn a_partial_answer_gets_a_question_whose_right_choices_pass() {
         let asked = challenge.reply(&challenge.opening().text, words, None);
         assert!(asked.edit.message.ends_with('?'), "{words}: {asked:?}");
         assert_eq!(
-            briefly(|| passing_choices(&challenge, &asked)),
+            passing_choices(&challenge, &asked, &BRIEFLY),
             right,
             "{words}"
         );
@@ -940,7 +956,7 @@ fn an_exchange_ends_as_its_script_says() {
             .entry(id)
             .or_insert_with(|| Learner::default().open(id));
         let reply = converse(challenge, answers.split(" > "));
-        let is_passed = || briefly(|| missed(challenge, &reply.edit.text)).is_empty();
+        let is_passed = || missed(challenge, &reply.edit.text, &BRIEFLY).is_empty();
         let is_untouched = reply.edit.text == challenge.opening().text;
         let actual = match () {
             () if reply.wants_help.is_some() && is_untouched => "help",
@@ -1065,7 +1081,11 @@ fn a_shown_solution_counts_as_seen_and_the_challenge_returns() {
     let (mut learner, id) = (Learner::default(), "power-failure");
     let challenge = learner.open(id);
     challenge.record_solution(&learner.store, 0).unwrap();
-    learner.pass(&challenge, &challenge.solution(&challenge.opening().text));
+    learner.pass(
+        &challenge,
+        &challenge.solution(&challenge.opening().text),
+        &fully(),
+    );
     assert_eq!(learner.progress().status(id), ChallengeStatus::Seen);
     assert_eq!(learner.progress().recommend().unwrap().id, "double-charge");
     learner.now_ms += DAY_MS;
@@ -1079,7 +1099,7 @@ fn a_shown_solution_counts_as_seen_and_the_challenge_returns() {
         progress.opening_design(&challenge).origin,
         DesignOrigin::Start
     );
-    learner.answer(id, "wal");
+    learner.answer(id, "wal", &fully());
     assert_eq!(learner.progress().status(id), ChallengeStatus::Passed);
 }
 
@@ -1112,7 +1132,10 @@ fn a_design_that_cannot_be_continued_is_replaced_with_a_note() {
         learner.import_pass("power-failure", earlier);
         let challenge = learner.open("double-charge");
         assert!(challenge.opening().changes[0].contains(note));
-        assert_eq!(missed(&challenge, &challenge.opening().text), ["retry"]);
+        assert_eq!(
+            missed(&challenge, &challenge.opening().text, &fully()),
+            ["retry"]
+        );
         assert_eq!(
             learner
                 .progress()
@@ -1150,21 +1173,20 @@ fn a_store_of_39ab512e_accepts_the_taught_answer_and_so_does_the_next_challenge(
              db = {{ kind = 'store', hardware = 'ssd', {settings} }}",
             id != "double-charge"
         );
-        briefly(|| {
-            let mut learner = Learner::default();
-            let challenge = learner.open(id);
-            learner.pass(
-                &challenge,
-                &challenge
-                    .reply(&text, &stage(id).answers[0].0, None)
-                    .edit
-                    .text,
-            );
-            let opening = learner.open(next).opening();
-            assert!(opening.changes[0].contains("settings instead of parts"));
-            assert_eq!(opening.text, Learner::default().open(next).opening().text);
-            learner.answer(next, &stage(next).answers[0].0);
-        });
+        let mut learner = Learner::default();
+        let challenge = learner.open(id);
+        learner.pass(
+            &challenge,
+            &challenge
+                .reply(&text, &stage(id).answers[0].0, None)
+                .edit
+                .text,
+            &BRIEFLY,
+        );
+        let opening = learner.open(next).opening();
+        assert!(opening.changes[0].contains("settings instead of parts"));
+        assert_eq!(opening.text, Learner::default().open(next).opening().text);
+        learner.answer(next, &stage(next).answers[0].0, &BRIEFLY);
     }
 }
 
@@ -1181,7 +1203,7 @@ fn a_part_can_be_drawn_or_described_in_the_file_but_other_boxes_are_rejected() {
         text.replace("parts =", "durability = 'synced', parts ="),
         with_box("users -> db -> log", "log = 'wal'"),
     ] {
-        assert_eq!(missed(&challenge, &design), [""; 0]);
+        assert_eq!(missed(&challenge, &design, &fully()), [""; 0]);
     }
     for (design, advice) in [
         (
@@ -1226,7 +1248,7 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
     ] {
         let challenge = Learner::default().open(id);
         let edit = challenge.reply(&challenge.opening().text, words, None).edit;
-        let missed = briefly(|| missed(&challenge, &edit.text));
+        let missed = missed(&challenge, &edit.text, &BRIEFLY);
         if !missed.is_empty() || !edit.message.contains(reply) {
             flaws.push(format!("{words}: {} {missed:?}", edit.message));
         }
@@ -1234,7 +1256,10 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
     assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 
     let challenge = Learner::default().open("power-failure");
-    let verdict = briefly(|| challenge.judge(&challenge.opening().text.replace("memory", "magic")));
+    let verdict = challenge.judge_with(
+        &challenge.opening().text.replace("memory", "magic"),
+        &BRIEFLY,
+    );
     assert!(verdict.debrief.is_none() && !verdict.goals.is_empty());
     assert!(
         verdict
@@ -1248,7 +1273,7 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
         .opening()
         .text
         .replace("parts = [", "parts = ['LFU', ");
-    let debrief = briefly(|| challenge.judge(&file)).debrief.unwrap();
+    let debrief = challenge.judge_with(&file, &BRIEFLY).debrief.unwrap();
     assert!(debrief.solutions[0].contains("only by LRU"));
 }
 
@@ -1273,7 +1298,7 @@ fn a_run_shows_the_failure_that_its_story_tells() {
             .reply(&challenge.opening().text, words, None)
             .edit
             .text;
-        let goal = briefly(|| judge_store(&text, &[&stage(id).goals[0]]));
+        let goal = judge_store(&text, &[&stage(id).goals[0]], &BRIEFLY);
         let run = goal.unwrap().remove(0).run.unwrap();
         assert!(
             run.steps.iter().any(|it| it.caption.contains(caption)),

@@ -13,7 +13,7 @@ use kvorum_challenges::internal::{
     store_sheets,
 };
 use kvorum_design::internal::{DesignDrawing, part_table};
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
 use kvorum_quiz::internal::path::{mark_unit_read, units};
 use kvorum_quiz::learner::ItemState;
@@ -23,6 +23,9 @@ use crate::sample::OneIn as _;
 
 const DAY_MS: i64 = 86_400_000;
 const TRUNK: &str = "wal, idempotency keys, ring, vnodes, replication, zones";
+
+/// Runs only each requirement's story.
+const BRIEFLY: CheckEffort = CheckEffort::WithoutRandomRuns;
 
 fn open(brief: &str, lesson: u8) -> Drill {
     Drill::new(DrillId {
@@ -54,17 +57,19 @@ fn names(notes: &[PartNote]) -> Vec<&'static str> {
 }
 
 fn grade(drill: &Drill, text: String) -> DrillResult {
-    provisionally(|| {
-        drill.grade(&DrillAnswers {
-            text,
-            ..DrillAnswers::default()
-        })
-    })
-    .unwrap()
+    drill
+        .grade(
+            &DrillAnswers {
+                text,
+                ..DrillAnswers::default()
+            },
+            &BRIEFLY,
+        )
+        .unwrap()
 }
 
 fn misses(text: &str, goal: &str) -> bool {
-    provisionally(|| judge_store(text, &[goal])).unwrap()[0].status == ClaimStatus::Fell
+    judge_store(text, &[goal], &BRIEFLY).unwrap()[0].status == ClaimStatus::Fell
 }
 
 fn traces(text: &str) -> [RequestTrace; 2] {
@@ -121,12 +126,11 @@ fn every_model_meets_its_brief_at_every_lesson() {
             let drill = open(brief, lesson);
             let (model, mut goals) = (drill.model(), drill.goal_ids());
             goals.retain(|it| checked.insert((model.clone(), *it)));
-            let judge = || judge_store(&model, &goals).unwrap();
-            let results = if is_exhaustive() {
-                judge()
-            } else {
-                provisionally(judge)
+            let effort = match is_exhaustive() {
+                true => CheckEffort::default(),
+                false => BRIEFLY,
             };
+            let results = judge_store(&model, &goals, &effort).unwrap();
             let unmet = results.iter().filter(|it| it.status != ClaimStatus::Held);
             wrong.extend(
                 unmet.map(|it| format!("{brief}, lesson {lesson}, {}: {}", it.id, it.detail)),
@@ -292,6 +296,7 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
         ),
         ("a WAL, so that a replica can recover", "write-ahead log"),
         ("wal, and don't use gossip and replicas", "write-ahead log"),
+        ("any node can coordinate, W=2 R=2", "replication, quorums"),
         ("Dynamo", ""),
         ("I'd use an LSM tree", ""),
         (
@@ -434,7 +439,7 @@ fn finish(store: &MemoryStudyStore, drill: &Drill, text: String, now_ms: i64) ->
         .record(
             store,
             &answers,
-            &provisionally(|| drill.grade(&answers)).unwrap(),
+            &drill.grade(&answers, &BRIEFLY).unwrap(),
             now_ms,
         )
         .unwrap();
@@ -449,7 +454,7 @@ fn a_wrong_trace_is_a_weak_topic_and_a_skipped_one_is_not() {
         traces: [Vec::new(), vec!["no such step".to_owned()]],
         ..DrillAnswers::default()
     };
-    let result = provisionally(|| drill.grade(&answers)).unwrap();
+    let result = drill.grade(&answers, &BRIEFLY).unwrap();
     drill.record(&store, &answers, &result, 0).unwrap();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     let report = kvorum_quiz::internal::path::ProgressReport::load(&store, &bank, 0).unwrap();
@@ -569,13 +574,12 @@ fn the_challenges_of_a_lesson_open_its_drill_and_give_one_sheet() {
 fn the_other_side_of_the_fork_waits_until_the_learner_has_met_it() {
     let store = MemoryStudyStore::default();
     let challenge = DesignChallenge::load("accept-writes", 0).unwrap();
-    let verdict = provisionally(|| {
-        challenge.judge(
-            &open("carts", 4)
-                .model()
-                .replace("\"zones\"", "\"zones\", \"request ids\""),
-        )
-    });
+    let verdict = challenge.judge_with(
+        &open("carts", 4)
+            .model()
+            .replace("\"zones\"", "\"zones\", \"request ids\""),
+        &BRIEFLY,
+    );
     challenge.record(&store, &verdict, 0, 0, 0).unwrap();
     let needs_raft = |day| {
         let drill = Drill::choose(
@@ -626,6 +630,27 @@ fn a_list_can_describe_quorums_and_name_an_alternative() {
         assert!(
             said.contains(reply) && !said.contains("Nothing"),
             "{words}: {said}"
+        );
+    }
+}
+
+#[test]
+fn a_number_that_sets_nothing_is_reported() {
+    let reply = |words| answer_from_memory(&empty_store(), words, 9).message;
+    let said = reply("expire sessions after 30 minutes of inactivity");
+    assert!(
+        said.contains("didn't use the number 30, so the setting ttl is 30d"),
+        "{said}"
+    );
+    for words in [
+        "expire sessions after a while",
+        "TTLs, ttl = 30m",
+        "3 replicas with TTLs",
+    ] {
+        let said = reply(words);
+        assert!(
+            said.contains("TTLs") && !said.contains("didn't use"),
+            "{said}"
         );
     }
 }

@@ -1,11 +1,13 @@
-//! A sentence means the same in an author's notes, a challenge, the drill and a design file's list of parts.
+//! A sentence means the same in an author's notes, a challenge, the drill, the whiteboard and a design file's list of parts.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use kvorum_challenges::internal::{answer_from_memory, apply_answer, empty_store};
+use kvorum_challenges::internal::{answer_from_memory, apply_answer, course_words, empty_store};
 use kvorum_design::internal::Stance::{self, Affirmed, Denied, Planned};
 use kvorum_design::internal::{
     DesignDrawing, PartLookup, look_up_part, mentioned_parts, mentioned_phrase, part_table,
 };
+use kvorum_design_board::internal::handle_page_call;
+use serde_json::json;
 
 fn stance(text: &str, part: &str) -> Option<Stance> {
     let mut mentions = mentioned_parts(text).into_iter();
@@ -102,5 +104,65 @@ fn notes_have_one_stance_on_a_part() {
         ("We don't use Postgres.", Denied),
     ] {
         assert_eq!(mentioned_phrase(notes, &["postgres"]), Some(expected));
+    }
+}
+
+fn part_names(design: &str) -> Vec<&'static str> {
+    let listed = DesignDrawing::parse(design).unwrap().list_parts("db");
+    let own = listed
+        .unwrap()
+        .into_iter()
+        .filter(|it| !it.part.is_built_in);
+    own.map(|it| it.part.name.as_str()).collect()
+}
+
+/// Types into the whiteboard's field for parts, and returns the new design and the message.
+fn add_on_whiteboard(text: &str, words: &str) -> (String, String) {
+    let call = |request| handle_page_call(&request, course_words).unwrap();
+    let reply = call(json!({ "action": "add-part", "text": text, "store": "db", "name": words }));
+    let view = call(json!({ "action": "edit", "text": text, "fix": reply["edits"] }));
+    [&view["text"], &reply["message"]]
+        .map(|it| it.as_str().unwrap().to_owned())
+        .into()
+}
+
+#[test]
+fn words_that_add_a_part_in_a_drawing_from_memory_add_it_on_the_whiteboard() {
+    let answers = [
+        include_str!("answers.txt"),
+        include_str!("wrong-answers.txt"),
+    ];
+    let lines = answers.iter().flat_map(|it| it.lines());
+    let replicated = answer_from_memory(&empty_store(), "hash ring, replicas", 10).text;
+    let (mut flaws, mut count) = (Vec::new(), 0);
+    for words in lines.filter_map(|it| it.split(" | ").nth(1)) {
+        for text in [&empty_store(), &replicated] {
+            let mut added = part_names(&answer_from_memory(text, words, 10).text);
+            added.retain(|it| !part_names(text).contains(it));
+            if !added.is_empty() {
+                let (edited, message) = add_on_whiteboard(text, words);
+                added.retain(|it| !part_names(&edited).contains(it));
+                flaws.extend(
+                    (!added.is_empty()).then(|| format!("{words}: no {added:?}: {message}")),
+                );
+                count += 1;
+            }
+        }
+    }
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
+    assert!(count > 100, "only {count} answers added a part");
+}
+
+#[test]
+fn the_whiteboard_adds_nothing_for_a_mistake_or_a_repeated_description() {
+    let words = "give each request a unique id";
+    let (text, message) = add_on_whiteboard(&empty_store(), words);
+    assert_eq!(message, "Added: Idempotency keys.");
+    assert_eq!(
+        add_on_whiteboard(&text, words).1,
+        "The store already has that."
+    );
+    for words in ["three copies on the same disk", "don't add a WAL", "xyzzy"] {
+        assert_eq!(add_on_whiteboard(&text, words).0, text, "{words}");
     }
 }

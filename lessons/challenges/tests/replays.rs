@@ -5,7 +5,7 @@ use kvorum_challenges::internal::{
     ChallengeProgress, ClaimStatus, DesignChallenge, course_stages, judge_store, model_design,
 };
 use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::{RequirementResult, provisionally};
+use kvorum_design_check::internal::{CheckEffort, RequirementResult};
 use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::internal::challenges::StoreBranch::{Cache, Leader, Leaderless};
 use kvorum_quiz::internal::challenges::branch_of;
@@ -33,8 +33,8 @@ fn parts(text: &str, are_idle: bool) -> Vec<&'static str> {
 fn replay(id: &str, answers: &[&str]) -> RequirementResult {
     let challenge = open(id);
     let text = answer(&challenge, &challenge.opening().text, answers);
-    let goal = challenge.judge_quickly(&text).goals.remove(0);
-    let plain = provisionally(|| judge_store(&text, &[&goal.id])).unwrap();
+    let goal = challenge.judge_without_search(&text).goals.remove(0);
+    let plain = judge_store(&text, &[&goal.id], &CheckEffort::WithoutRandomRuns).unwrap();
     let run = goal.run.unwrap();
     assert_eq!(
         (run.status, &goal.detail),

@@ -7,6 +7,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use kvorum_design_check::internal::CheckEffort;
+
 use super::board_question::{PREPARING, build_predictions};
 use super::facts::{self, SheetFact};
 use super::measure::{self, OpenPrediction, PosedPrediction};
@@ -532,9 +534,18 @@ impl Session {
         clock: &dyn Fn() -> i64,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Result<(), InterviewRefusal> {
+        self.run_design_with(&CheckEffort::default(), clock, progress)
+    }
+
+    pub(crate) fn run_design_with(
+        &mut self,
+        effort: &CheckEffort,
+        clock: &dyn Fn() -> i64,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> Result<(), InterviewRefusal> {
         self.predict(clock(), BTreeMap::new())?;
-        let events =
-            measure::test_latest_design(self, progress).ok_or_else(no_design_to_run_error)?;
+        let events = measure::test_latest_design(self, effort, progress)
+            .ok_or_else(no_design_to_run_error)?;
         let now_ms = clock();
         for event in events {
             self.record_event(now_ms, event);

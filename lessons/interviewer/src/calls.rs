@@ -45,6 +45,7 @@ mod requests;
 pub(crate) mod search;
 mod view;
 
+use kvorum_challenges::internal::course_words;
 use kvorum_design_board::internal::handle_page_call;
 use kvorum_page_calls::internal::{CallEnvelope, CallGroup, dispatch_call};
 use serde::de::DeserializeOwned;
@@ -110,7 +111,7 @@ pub fn call(
     clock: &dyn Fn() -> i64,
 ) -> Result<InterviewReply, InterviewRefusal> {
     if name == BOARD_CALL {
-        let body = handle_page_call(sent).map_err(InterviewRefusal::malformed)?;
+        let body = handle_page_call(sent, course_words).map_err(InterviewRefusal::malformed)?;
         return Ok(InterviewReply { body, change: None });
     }
     let mut call = InterviewCall::new(journals, clock);

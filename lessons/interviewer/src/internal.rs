@@ -2,7 +2,7 @@
 
 use kvorum_challenges::internal::{PuzzleRequest, PuzzleView};
 use kvorum_design::internal::check_graph_version;
-use kvorum_design_check::internal::CounterexampleStep;
+use kvorum_design_check::internal::{CheckEffort, CounterexampleStep};
 
 pub use crate::assisted::questions::{GuideQuestion, all_deep_dives, fitting_questions};
 pub use crate::assisted::summary::{describe_assisted_design, summarize_latest_run};
@@ -61,6 +61,17 @@ pub fn check_design_file_version(journal: &crate::journal::Journal) -> Result<()
         kvorum::live::text::read_text_leniently(&path, kvorum_design::internal::IMPORT_BYTES_MAX)
             .unwrap_or_default();
     check_graph_version(&text).map_err(|newer| format!("{}: {newer}", path.display()))
+}
+
+/// Does the same as [`Session::run_design`](crate::session::Session::run_design), without the random runs, fixes and causes.
+///
+/// # Errors
+/// Fails if no run is due.
+pub fn run_design_without_random_runs(
+    session: &mut crate::session::Session,
+    now_ms: i64,
+) -> Result<(), crate::actions::InterviewRefusal> {
+    session.run_design_with(&CheckEffort::WithoutRandomRuns, &|| now_ms, &mut |_| {})
 }
 
 /// Returns whether the open question is the choice between moving on and saying more.

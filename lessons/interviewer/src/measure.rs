@@ -2,7 +2,7 @@
 
 use kvorum::base::time::Pretty;
 use kvorum_design::internal::format_count;
-use kvorum_design_check::internal::{CounterexampleStep, counterexample_steps};
+use kvorum_design_check::internal::{CheckEffort, CounterexampleStep, counterexample_steps};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::{Catalog, format_quantity};
 use serde::{Deserialize, Serialize};
@@ -318,6 +318,7 @@ pub fn unclaimed(scenario: &Scenario, claims: &[Claimed]) -> Vec<String> {
 /// Tests the latest design's claims and the requirements, and returns the events that record the result.
 pub(crate) fn test_latest_design(
     session: &Session,
+    effort: &CheckEffort,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<Vec<Event>> {
     let design = session.design()?;
@@ -326,13 +327,14 @@ pub(crate) fn test_latest_design(
         &session.requirements(),
         session.rules().checks_requirements,
         &early_findings(&design, session.twist_count()),
+        effort,
         progress,
     );
     let findings = findings.claims;
     let review = session
         .rules()
         .reviews_runs
-        .then(|| review_run(session, &design, &findings).encode());
+        .then(|| review_run(session, &design, &findings, effort).encode());
     let claims: Vec<Claimed> = findings.iter().map(to_claim_record).collect();
     let details = RunDetails {
         searches: findings.into_iter().map(to_search_record).collect(),

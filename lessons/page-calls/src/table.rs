@@ -90,6 +90,7 @@ macro_rules! call_table {
     } };
 
     // The whiteboard and the open store. They share the name `interview/board` and its route, and send their own as `action`.
+    // A handler gets a `CourseSource`.
     // Dispatched in lessons/design/board/src/request.rs.
     (Board $($mode:tt)*) => { $crate::expand_calls! { ($($mode)*) Board "board/"
         "edit"              Study Long Flat Internal editor::edit(editor::EditRequest) -> graph_view::BoardView;

@@ -5,3 +5,5 @@ pub(crate) mod design_challenges;
 pub(crate) mod first_release;
 #[cfg(feature = "study")]
 pub(crate) mod placement;
+#[cfg(feature = "study")]
+pub(crate) mod study_block;

@@ -22,13 +22,14 @@ pub use reading::ReadingLength;
 pub(crate) use reading::WORDS_PER_MINUTE;
 pub use report::{
     CourseCompletion, CoursePart, DailyPlan, LessonOutlook, StudyBlock, StudyKind, StudyPlan,
-    mark_reading_task_done, render_plan, render_today,
+    render_plan, render_today,
 };
 
 use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
 
 pub use crate::compat::aliases::plan::interview_on;
 pub use crate::compat::first_release::plan::{Block, Outlook};
+pub use crate::compat::study_block::mark_reading_task_done;
 
 /// The daily study time of a learner who hasn't set one, in minutes.
 pub const MINUTES_USUAL: u32 = 30;

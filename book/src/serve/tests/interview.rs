@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use kvorum_lessons::interview::calls::CALLS;
 use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
 use kvorum_lessons::interview::phase::{Length, Level};
 use kvorum_lessons::interview::scenario;
+use kvorum_page_calls::internal::CallGroup;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
@@ -61,7 +61,8 @@ fn an_interview_leaves_its_journal_design_report_and_scores() {
 #[test]
 fn refused_interview_calls_have_a_status_and_store_nothing() {
     let server = Running::with_one_page();
-    for name in CALLS {
+    let names = CallGroup::Interview.calls().iter().map(|it| it.name);
+    for name in names.chain(["board"]) {
         let (status, reply) = server.post(&format!("/api/interview/{name}"), &json!({}));
         assert!(
             status == 200 || status < 500 && reply["error"].is_string(),

@@ -8,7 +8,7 @@ use kvorum_challenges::internal::{
     LoadResult, OpeningDesign, PendingQuestion, PuzzleRequest, PuzzleView, chosen_branch,
     find_outline, fork_json, guess_json, next_challenge, part_origins, prediction_json,
 };
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::design_challenges::{ChallengeOutline, ChallengeTrack, challenge_outlines};
 use kvorum_quiz::internal::challenges::StoreBranch;
 use kvorum_stage::Declined;
@@ -50,7 +50,7 @@ pub(super) struct ChallengeCheckRequest {
     /// Whether this is the run that shows the opening design, which isn't the learner's attempt.
     #[serde(default)]
     is_preview: bool,
-    /// Whether to run only the short sweep.
+    /// Whether to leave out the random runs. The page then asks again for the full verdict.
     #[serde(default)]
     provisional: bool,
     /// Whether a store passes by its stories alone, until the page's search refutes it.
@@ -306,8 +306,8 @@ pub(super) fn check_challenge(
     let challenge = load_challenge(&load_progress(context)?, &request.id, request.round)?;
     let verdict = match (request.provisional, request.defers_search) {
         (false, false) => challenge.judge(&request.text),
-        (true, false) => provisionally(|| challenge.judge(&request.text)),
-        (false, true) => challenge.judge_quickly(&request.text),
+        (true, false) => challenge.judge_with(&request.text, &CheckEffort::WithoutRandomRuns),
+        (false, true) => challenge.judge_without_search(&request.text),
         (true, true) => {
             return Err(Declined::impossible(
                 "send either provisional or defers_search, but not both",
@@ -315,13 +315,13 @@ pub(super) fn check_challenge(
         }
     };
     // Random runs can't change a missed goal, or one that the load run decides.
-    let is_provisional = request.provisional
+    let awaits_random_runs = request.provisional
         && verdict.goals.iter().any(|goal| match goal.status {
             ClaimStatus::Held => goal.finding.is_some() || verdict.load.is_none(),
             ClaimStatus::Fell => false,
             ClaimStatus::Untested => true,
         });
-    if is_provisional {
+    if awaits_random_runs {
         return Ok(ChallengeCheck::WithoutRandomRuns {
             provisional: true,
             goals: verdict.goals,
@@ -338,7 +338,7 @@ pub(super) fn check_challenge(
     let guess = request.guess.as_ref();
     Ok(ChallengeCheck::Decided(Box::new(DecidedChallenge {
         guess: guess.and_then(|it| guess_json(&challenge, &verdict, it)),
-        provisional: request.defers_search.then_some(verdict.is_provisional),
+        provisional: request.defers_search.then_some(verdict.awaits_search),
         changes: challenge.changes(&request.text),
         status: load_progress(context)?.status(&request.id),
         verdict,

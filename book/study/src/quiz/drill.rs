@@ -4,7 +4,7 @@ use kvorum_challenges::internal::{
     AnswerEdit, ChallengeProgress, Drill, DrillAnswers, DrillId, DrillQuestions, DrillResult,
     StoreSheet, answer_from_memory, empty_store, store_sheets,
 };
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::LESSON_COUNT;
 use kvorum_quiz::internal::drills::DrillHistory;
 use kvorum_stage::Declined;
@@ -103,10 +103,11 @@ pub(super) fn check_drill(
     request: &DrillCheckRequest,
 ) -> Result<DrillResult, Declined> {
     let drill = Drill::new(request.id.clone()).map_err(Declined::impossible)?;
-    let result = match request.defers_search {
-        true => provisionally(|| drill.grade(&request.answers)),
-        false => drill.grade(&request.answers),
+    let effort = match request.defers_search {
+        true => CheckEffort::WithoutRandomRuns,
+        false => CheckEffort::default(),
     };
+    let result = drill.grade(&request.answers, &effort);
     let result = result.map_err(Declined::impossible)?;
     drill
         .record(context.store, &request.answers, &result, context.now_ms)

@@ -153,7 +153,7 @@ fn render_page(text: &str, catalog: &Catalog, results: &[ClaimResult]) -> Result
     let mut view = board::call(&json!({ "action": "edit", "text": text }))?;
     // The whiteboard knows only the built-in catalog, so it would mark the caller's own hardware as a mistake.
     if let Ok(runnable) = parse_runnable(text, catalog) {
-        (view["problems"], view["reading"]) = (json!([]), runnable.reading_json());
+        (view["problems"], view["reading"]) = (json!([]), board::page_reading_json(&runnable));
     }
     let outcomes = results.iter().filter_map(|result| {
         let example = result.counterexample.as_ref()?;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anstyle::Style;
 use kvorum_challenges::internal::{Drill, DrillResult, answer_from_memory, empty_store};
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::internal::drills::DrillHistory;
 use kvorum_quiz::{Clock as _, SystemClock};
 
@@ -79,17 +79,18 @@ fn play_drill(
     let answers = saved.answers();
     let spinner = terminal.spinner("Running your store".to_owned());
     // A script reads the exit code, so it gets the full verdict.
-    let result = match is_on_path || terminal.is_interactive() {
-        true => provisionally(|| drill.grade(&answers)),
-        false => drill.grade(&answers),
+    let effort = match is_on_path || terminal.is_interactive() {
+        true => CheckEffort::WithoutRandomRuns,
+        false => CheckEffort::default(),
     };
+    let result = drill.grade(&answers, &effort);
     spinner.finish_and_clear();
     let result = result.map_err(Stop::Usage)?;
     drill
         .record(&record, &answers, &result, SystemClock.now_ms())
         .map_err(database_error)?;
     saved.remove()?;
-    if result.is_provisional {
+    if result.awaits_search {
         searches::resume(db)?;
     }
     print_result(&answers.text, &result, terminal)?;
@@ -201,7 +202,7 @@ fn draw(
 
 fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Result<(), Stop> {
     terminal.title("The run")?;
-    report::print_goals(&result.goals, result.is_provisional, terminal)?;
+    report::print_goals(&result.goals, result.awaits_search, terminal)?;
     writeln!(terminal)?;
     terminal.title("Your traces and explanations")?;
     for trace in &result.traces {
@@ -254,7 +255,7 @@ fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Re
         if result.is_passed { GOOD } else { BAD },
         &format!("{}.", result.headline),
     )?;
-    if result.is_passed && result.is_provisional {
+    if result.is_passed && result.awaits_search {
         terminal.print_item("", 0, ASIDE, report::PROVISIONAL_NOTE)?;
     }
     terminal.print_prose(&result.scores)

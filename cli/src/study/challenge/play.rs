@@ -189,7 +189,7 @@ impl Attempt<'_> {
         match &verdict.debrief {
             Some(debrief) => {
                 let status = load_progress(self.db, terminal)?.status(&self.challenge.outline.id);
-                report::print_pass(status, debrief, verdict.is_provisional, terminal)?;
+                report::print_pass(status, debrief, verdict.awaits_search, terminal)?;
                 report::offer_exercise(&self.challenge.outline.id, terminal)?;
                 searches::resume(self.db)?;
             }

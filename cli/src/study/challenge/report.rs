@@ -89,14 +89,14 @@ fn failing_steps(goal: &GoalResult) -> Option<Vec<(Style, String)>> {
 /// Prints each goal with its result, and the steps of the first counterexample.
 pub(super) fn print_goals(
     goals: &[GoalResult],
-    is_provisional: bool,
+    awaits_search: bool,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let mut has_steps = false;
     for goal in goals {
         let (status, style) = match goal.status {
             // A figure has no search.
-            ClaimStatus::Held if is_provisional && goal.finding.is_some() => (MET_SO_FAR, GOOD),
+            ClaimStatus::Held if awaits_search && goal.finding.is_some() => (MET_SO_FAR, GOOD),
             ClaimStatus::Held => ("met", GOOD),
             ClaimStatus::Fell => ("missed", BAD),
             ClaimStatus::Untested => ("unknown", TITLE),
@@ -137,11 +137,11 @@ pub(super) fn print_new_goals(
     verdict: &ChallengeVerdict,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    let (goals, is_provisional) = (&verdict.goals, verdict.is_provisional);
-    let met = if is_provisional { MET_SO_FAR } else { "met" };
+    let (goals, awaits_search) = (&verdict.goals, verdict.awaits_search);
+    let met = if awaits_search { MET_SO_FAR } else { "met" };
     let is_shown = |it: &&GoalResult| it.is_new || it.status != ClaimStatus::Held;
     let shown = Vec::from_iter(goals.iter().filter(is_shown).cloned());
-    print_goals(&shown, is_provisional, terminal)?;
+    print_goals(&shown, awaits_search, terminal)?;
     match goals.len() - shown.len() {
         0 => Ok(()),
         1 => print_status(met, GOOD, "1 earlier requirement", terminal),
@@ -276,18 +276,18 @@ pub(super) fn offer_exercise(challenge: &str, terminal: &mut Terminal) -> Result
 pub(super) fn print_pass(
     status: ChallengeStatus,
     debrief: &ChallengeDebrief,
-    is_provisional: bool,
+    awaits_search: bool,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let outcome = match status {
         ChallengeStatus::Seen => {
             "This works. You saw the solution, so the challenge will come back."
         }
-        _ if is_provisional => "Passed so far.",
+        _ if awaits_search => "Passed so far.",
         _ => "Passed.",
     };
     terminal.print_item("", 0, GOOD, outcome)?;
-    if is_provisional {
+    if awaits_search {
         terminal.print_item("", 0, ASIDE, PROVISIONAL_NOTE)?;
     }
     if let Some(cost) = debrief.cost_usd {

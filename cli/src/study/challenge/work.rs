@@ -38,7 +38,7 @@ pub(super) fn judge(
     let spinner = terminal.spinner("Running the design".to_owned());
     let verdict = match is_full {
         true => challenge.judge(text),
-        false => challenge.judge_quickly(text),
+        false => challenge.judge_without_search(text),
     };
     spinner.finish_and_clear();
     verdict
@@ -197,7 +197,7 @@ impl<'a> OpenChallenge<'a> {
             terminal.print_json(&json!(verdict))?;
         } else {
             terminal.title(&self.challenge.outline.title)?;
-            report::print_goals(&verdict.goals, verdict.is_provisional, terminal)?;
+            report::print_goals(&verdict.goals, verdict.awaits_search, terminal)?;
             writeln!(terminal)?;
             self.print_outcome(&verdict, mode, terminal)?;
         }
@@ -225,11 +225,11 @@ impl<'a> OpenChallenge<'a> {
         report::print_pass(
             progress.status(id),
             debrief,
-            verdict.is_provisional,
+            verdict.awaits_search,
             terminal,
         )?;
         report::offer_exercise(id, terminal)?;
-        if verdict.is_provisional && mode == InputMode::ByCommand {
+        if verdict.awaits_search && mode == InputMode::ByCommand {
             terminal.suggest_command("\nTo finish the search now: ", "kvorum challenge check")?;
         }
         match (next_challenge(id).or(progress.recommend()), mode) {

@@ -5,6 +5,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_lessons::interview::actions::InterviewRefusal;
 use kvorum_lessons::interview::internal::{
     AttemptRequest, announce_assisted_twist, describe_assisted_design, fitting_questions,
@@ -182,7 +183,7 @@ fn run(journal: &Journal, session: &mut Session, terminal: &mut Terminal) -> Res
         let spinner = terminal.spinner("Running the design".to_owned());
         let count = session.stated_requirements().len();
         test_in_parallel(&|index| (index < count).then(|| session.run_check_early(index)));
-        run_assisted_design(session, &now_ms, &mut |_| {});
+        run_assisted_design(session, &CheckEffort::default(), &now_ms, &mut |_| {});
         spinner.finish_and_clear();
     }
     write_file(&journal.path(SEEN_DESIGN), &text)?;

@@ -1,14 +1,14 @@
 //! The store that the learner draws.
 
 use kvorum_design::internal::{
-    ListedPart, PartBundle, Stance, find_part, find_parts, mentioned_parts, part_table,
+    ANSWER_CHARS_MAX, ListedPart, PartBundle, companion_notes, find_part, find_parts, named_parts,
+    part_table, substitute_notes,
 };
 
-use super::brief::{DRILLS, PartNote};
-use crate::store::answer::{ANSWER_CHARS_MAX, AnswerEdit, apply_answer};
-use crate::store::course::COURSE;
+use super::brief::PartNote;
+use crate::store::answer::{AnswerEdit, apply_answer};
+use crate::store::course::{COURSE, course_words};
 use crate::store::design::StoreDesign;
-use crate::store::wording::{companion_notes, named_parts, substitute_notes};
 use crate::trace::{RequestTrace, TracedRequest};
 
 /// The most words in the name of a bundle, such as "Raft group per partition".
@@ -78,68 +78,6 @@ fn implied_parts(design: &StoreDesign, bundles: &[&PartBundle]) -> Vec<String> {
     implied
 }
 
-/// A sentence counts only for its most explicit part, but each entry of a list counts. Adds the entries that the whole
-/// answer left out of `design`, and returns those that mean nothing.
-fn add_entries<'a>(
-    design: &mut StoreDesign,
-    before: &StoreDesign,
-    phrases: &'a [String],
-) -> Vec<&'a str> {
-    let read = |store: &StoreDesign, entry| {
-        let edit = apply_answer(&store.drawing.to_toml(), entry);
-        edit.is_changed
-            .then(|| StoreDesign::parse(&edit.text, "").ok())?
-    };
-    let keeps = |new: &StoreDesign, old: &StoreDesign| {
-        old.listed_parts()
-            .iter()
-            .all(|it| it.part.is_built_in || new.has(&it.part.name))
-    };
-    let (mut unread, mut unexplained) = (Vec::new(), design.parts_beyond(before));
-    let mut denied = mentioned_parts(&phrases.join(","));
-    denied.retain(|it| it.stance == Stance::Denied);
-    for phrase in phrases {
-        // The words after "no X and" or "so that X and" aren't entries.
-        for entry in phrase
-            .trim()
-            .trim_start_matches("and ")
-            .split(" and ")
-            .map(str::trim)
-        {
-            let first = entry.split_whitespace().next().map(str::to_lowercase);
-            if first.is_none_or(|it| DRILLS.asides.contains(&it)) {
-                break;
-            }
-            let Some(alone) = read(before, entry) else {
-                // In "reads and writes wait for two", the first word isn't an entry.
-                let is_request =
-                    ["read", "write"].contains(&entry.to_lowercase().trim_end_matches('s'));
-                if is_request || find_parts(entry).is_some() {
-                    continue;
-                }
-                unread.push(phrase[phrase.find(entry).unwrap_or(0)..].trim());
-                break;
-            };
-            unexplained.retain(|it| !alone.has(&it.name));
-            let mut added = alone.listed_parts();
-            added.retain(|it| !it.part.is_built_in && !before.has(&it.part.name));
-            if added.iter().any(|it| !design.has(&it.part.name))
-                && added
-                    .iter()
-                    .all(|own| denied.iter().all(|it| it.part != own.part))
-                && let Some(more) = read(design, entry).filter(|it| keeps(it, design))
-            {
-                *design = more;
-            }
-        }
-    }
-    // Entries that mean nothing alone can describe a part together.
-    if !unexplained.is_empty() {
-        unread.clear();
-    }
-    unread
-}
-
 /// Adds the parts that another one brings, because `lesson` hasn't taught them yet.
 fn add_untaught_parts(mut design: StoreDesign, lesson: u8) -> StoreDesign {
     for part in &part_table().parts {
@@ -186,7 +124,7 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
     }
     if let [Ok(before), Ok(read)] = [text, &edit.text].map(|it| StoreDesign::parse(it, "")) {
         let mut after = read.clone();
-        let unread = add_entries(&mut after, &before, &phrases);
+        let unread = after.add_entries(&before, &phrases, course_words());
         if let Some(objection) = find_objection(&before, &after, words) {
             return AnswerEdit::declined(text, &objection);
         }

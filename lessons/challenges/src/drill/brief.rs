@@ -9,15 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::challenge::CHALLENGE_DATA;
 
-pub(super) static DRILLS: LazyLock<DrillFile> = LazyLock::new(|| {
+pub(crate) static DRILLS: LazyLock<DrillFile> = LazyLock::new(|| {
     toml::from_str(CHALLENGE_DATA.text("lessons/challenges/drills.toml"))
         .expect("drills.toml must be valid")
 });
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct DrillFile {
-    pub(super) asides: Vec<String>,
+pub(crate) struct DrillFile {
+    pub(crate) asides: Vec<String>,
     pub(super) needs: BTreeMap<String, Need>,
     pub(super) briefs: Vec<Brief>,
 }

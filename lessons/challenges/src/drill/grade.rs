@@ -1,6 +1,6 @@
 //! Grades a drill, and records what the learner remembered.
 
-use kvorum_design_check::internal::{CheckEffort, ClaimStatus, provisionally};
+use kvorum_design_check::internal::{CheckEffort, ClaimStatus};
 use kvorum_quiz::internal::drills::{
     PartSkill, drill_attempt, replaced_part_attempt, trace_attempt,
 };
@@ -34,7 +34,8 @@ pub struct DrillResult {
     /// Whether the store meets every goal. Only the runs decide this.
     pub is_passed: bool,
     /// Whether only the stories have run, so that the search can still refute a goal that is met.
-    pub is_provisional: bool,
+    #[serde(rename = "is_provisional")]
+    pub awaits_search: bool,
     pub headline: String,
     pub scores: String,
     pub goals: Vec<GoalResult>,
@@ -88,7 +89,11 @@ fn grade_explanation((name, chosen): &(String, String)) -> Result<GradedExplanat
 }
 
 impl Drill {
-    pub fn grade(&self, answers: &DrillAnswers) -> Result<DrillResult, String> {
+    pub fn grade(
+        &self,
+        answers: &DrillAnswers,
+        effort: &CheckEffort,
+    ) -> Result<DrillResult, String> {
         if answers.failures.len() > EXPLAINED_PARTS {
             return Err(format!(
                 "a drawing asks about at most {EXPLAINED_PARTS} parts; start it again"
@@ -100,7 +105,7 @@ impl Drill {
             .map(grade_explanation)
             .collect::<Result<Vec<_>, _>>()?;
         let design = StoreDesign::parse(&answers.text, "")?;
-        let goals = judge_store(&answers.text, &self.goal_ids())?;
+        let goals = judge_store(&answers.text, &self.goal_ids(), effort)?;
         let (forgotten, completed) = self.find_forgotten(&design, &goals)?;
         let recalled = Vec::from_iter(
             self.model
@@ -135,12 +140,12 @@ impl Drill {
             .filter(|ids| ids.iter().all(|it| is_met(it)))
             .count();
         let is_passed = goals.iter().all(|it| it.status == ClaimStatus::Held);
-        let is_provisional = CheckEffort::default() == CheckEffort::Provisional;
+        let awaits_search = *effort == CheckEffort::WithoutRandomRuns;
         Ok(DrillResult {
             is_passed,
-            is_provisional,
+            awaits_search,
             headline: match is_passed {
-                true if is_provisional => "Your store meets the brief so far".to_owned(),
+                true if awaits_search => "Your store meets the brief so far".to_owned(),
                 true => "Your store meets the brief".to_owned(),
                 false => format!("Your store meets {met} of {} needs", self.need_goals.len()),
             },
@@ -193,7 +198,11 @@ impl Drill {
             };
             let results = match forgotten.is_empty() {
                 true => goals,
-                false => &provisionally(|| judge_store(&store.drawing.to_toml(), &[goal]))?,
+                false => &judge_store(
+                    &store.drawing.to_toml(),
+                    &[goal],
+                    &CheckEffort::WithoutRandomRuns,
+                )?,
             };
             if results
                 .iter()
@@ -237,7 +246,7 @@ impl Drill {
             .iter()
             .filter(|it| it.lesson() <= self.id.lesson);
         attempts.extend(taught.map(|it| recall(it, true)));
-        if result.is_passed && !result.is_provisional {
+        if result.is_passed && !result.awaits_search {
             self.record_replaced_parts(store, &answers.text, now_ms)?;
         }
         for GradedExplanation { part, is_right, .. } in &result.explanations {
@@ -257,7 +266,7 @@ impl Drill {
             elapsed_ms: answers.elapsed_ms.min(ELAPSED_MS_MAX),
             ..drill_attempt(&self.id.brief, self.id.lesson, now_ms)
         };
-        attempts.push(match result.is_passed && result.is_provisional {
+        attempts.push(match result.is_passed && result.awaits_search {
             true => awaiting_search(own, &self.goal_ids()),
             false => own,
         });

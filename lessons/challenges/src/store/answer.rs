@@ -1,16 +1,15 @@
 //! Applies an answer to a store, and says what it changed.
 
 use kvorum_design::internal::{
-    DesignDrawing, DrawingError, PartChange, PartLookup, PartSpec, find_parts, look_up_part,
+    ANSWER_CHARS_MAX, PartLookup, PartSpec, StoreEdit, companion_notes, has_negation, look_up_part,
+    readings, unused_number_note, with_substitutes,
 };
 use kvorum_design_check::internal::join_with_and;
 use serde::Serialize;
 
+use super::course::course_words;
 use super::design::StoreDesign;
-use super::wording::{StoreEdit, companion_notes, has_negation, readings, with_substitutes};
 
-/// The maximum length of an answer, in characters.
-pub(crate) const ANSWER_CHARS_MAX: usize = 600;
 /// A longer answer gets no suggestions, because a sentence shares words with unrelated parts.
 const MISSPELLED_WORDS_MAX: usize = 3;
 
@@ -79,8 +78,7 @@ impl StoreDesign {
                 ),
             );
         }
-        let store = self.graph.boxes[self.index].as_store();
-        let readings = readings(words, challenge, store.map_or(1, |it| it.replication));
+        let readings = readings(words, challenge, self.replication(), course_words());
         // A sound idea gets its note, rather than a guess from the words around it.
         let idea = readings[0].iter().find_map(|edit| match edit {
             StoreEdit::Add(wording) => match look_up_part(wording) {
@@ -99,7 +97,9 @@ impl StoreDesign {
                 edits.extend(self.resizing_edits(&edits));
                 notes.extend(edited.apply_in_challenge(&edits, challenge));
             }
-            notes.extend(companion_notes(&edited.parts_beyond(self), words));
+            let added = edited.parts_beyond(self);
+            notes.extend(companion_notes(&added, words));
+            notes.extend(unused_number_note(&added, &edits, words));
             let changes = edited.changes_since(self);
             let asks = edits.iter().find_map(|edit| match edit {
                 StoreEdit::Ask(id) => Some(id.clone()),
@@ -153,98 +153,6 @@ impl StoreDesign {
             suggestions: missing.map(|it| it.name.clone()).collect(),
             is_unread: true,
             ..AnswerEdit::declined("", message)
-        }
-    }
-
-    /// Makes the edits that are possible. Returns notes on their side effects, and on those that aren't.
-    pub(super) fn apply(&mut self, edits: &[StoreEdit], with_needs: bool) -> Vec<String> {
-        let (id, mut edits, mut notes) = (self.id().to_owned(), edits.to_vec(), Vec::new());
-        let (original, mut settings) = (self.clone(), Vec::<(&str, &str)>::new());
-        edits.sort_by_cached_key(StoreEdit::rank);
-        let mut passing = Vec::new();
-        for edit in &edits {
-            passing.extend(self.idle_reasons());
-            match edit {
-                StoreEdit::Remove(wording) => {
-                    // Removing a part that isn't there needs no comment.
-                    let mut drawing = self.drawing.clone();
-                    if drawing.remove_part(&id, wording).is_ok() {
-                        notes.extend(self.edit(&|it| it.remove_part(&id, wording)));
-                    }
-                }
-                StoreEdit::Reset(name) => notes.extend(self.edit(&|drawing| {
-                    drawing
-                        .box_index(&id)
-                        .and_then(|it| drawing.boxes[it].settings.remove(name));
-                    Ok(PartChange::default())
-                })),
-                StoreEdit::Add(wording) if find_parts(wording).is_some() => {
-                    let add = |it: &mut DesignDrawing| match with_needs {
-                        true => it.add_part_with_needs(&id, wording),
-                        false => it.add_part(&id, wording),
-                    };
-                    // A mention of what the store had already mustn't undo the rest of the answer.
-                    let mut alone = original.clone();
-                    if !alone.edit(&add).is_empty() || !alone.changes_since(&original).is_empty() {
-                        notes.extend(self.edit(&add));
-                    }
-                }
-                StoreEdit::Set(name, value) if settings.iter().all(|it| it.0 != name) => {
-                    settings.push((name, value))
-                }
-                StoreEdit::Reply(reply) => notes.push(reply.clone()),
-                _ => {}
-            }
-        }
-        // Setting one of W and R turns quorums on, which must not change the other.
-        if settings.iter().any(|it| ["write", "read"].contains(&it.0))
-            && matches!(self.quorum_sizes(), Some([_, 1, 1]))
-        {
-            settings.splice(..0, [("write", "1"), ("read", "1")]);
-        }
-        // A majority is the default, so it needs no setting that a later change would have to remove.
-        if let Some([count, ..]) = self.quorum_sizes()
-            && settings.iter().all(|it| ["write", "read"].contains(&it.0))
-        {
-            let majorities = settings
-                .iter_mut()
-                .filter(|it| it.1.parse() == Ok(count / 2 + 1));
-            majorities.for_each(|it| it.1 = "default");
-        }
-        if !settings.is_empty() {
-            notes.extend(self.edit(&|it| it.set_store_settings(&id, &settings)));
-        }
-        // A later edit can give an idle part something to do, as Raft's replicas do for zones.
-        let lasting = self.idle_reasons();
-        passing.retain(|it| !lasting.contains(it));
-        notes.retain(|note| !passing.iter().any(|it| note.ends_with(it)));
-        notes.dedup();
-        notes
-    }
-
-    fn idle_reasons(&self) -> Vec<String> {
-        let parts = self.graph.store_parts(self.index).into_iter();
-        parts.filter_map(|it| it.idle).collect()
-    }
-
-    fn edit(
-        &mut self,
-        change: &dyn Fn(&mut DesignDrawing) -> Result<PartChange, DrawingError>,
-    ) -> Vec<String> {
-        let mut drawing = self.drawing.clone();
-        let result = change(&mut drawing).map_err(|it| it.message);
-        match result.and_then(|change| Ok((Self::new(drawing)?, change))) {
-            Ok((edited, change)) => {
-                *self = edited;
-                change.reasons
-            }
-            Err(problem) => {
-                let prefix = DrawingError::at_box(self.id(), "").message;
-                vec![format!(
-                    "That change isn't possible: {}.",
-                    problem.trim_start_matches(&prefix)
-                )]
-            }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Carries the learner's store to the next challenge, and announces every change to it.
 
-use kvorum_design::internal::PARTS_SETTING;
+use kvorum_design::internal::{EditedStore, PARTS_SETTING, StoreEdit};
 
 use super::StoreChallenge;
 use super::answer::answer_in;
@@ -8,7 +8,6 @@ use super::course::{COURSE, CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::first_unmet;
 use super::hint::find_answer;
-use super::wording::StoreEdit;
 use crate::challenge::{DesignOrigin, OpeningDesign};
 
 /// Returns the store to continue after the stages in `path`.
@@ -103,9 +102,9 @@ impl StoreChallenge {
 }
 
 fn model_with_name(path: &[&CourseStage], name: &str) -> Result<StoreDesign, String> {
-    let StoreDesign {
+    let EditedStore {
         mut drawing, index, ..
-    } = build_model(path);
+    } = build_model(path).store;
     name.clone_into(&mut drawing.boxes[index].id);
     name.clone_into(&mut drawing.arrows[0].to);
     StoreDesign::new(drawing)

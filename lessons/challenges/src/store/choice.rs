@@ -1,10 +1,9 @@
 //! The questions in `data/store-course.toml`, and the comparison of a reply with their choices.
 
-use kvorum_design::internal::phrase_key;
+use kvorum_design::internal::{has_negation, is_padding, phrase_key, split_answer};
 use serde::{Deserialize, Serialize};
 
 use super::course::COURSE;
-use super::wording::{has_negation, is_padding, split_clauses};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -74,7 +73,7 @@ fn key_clauses(text: &str) -> Vec<Vec<String>> {
     let keys = |clause: &Vec<String>| {
         Vec::from_iter(clause.iter().filter(|it| !is_padding(it)).map(to_key))
     };
-    split_clauses(text).iter().map(keys).collect()
+    split_answer(text).iter().map(keys).collect()
 }
 
 pub(super) fn key_words(text: &str) -> Vec<String> {

@@ -4,7 +4,7 @@ use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{DesignDrawing, split_words};
+use kvorum_design::internal::{ChallengeStory, CourseWords, DesignDrawing, split_words};
 use kvorum_quiz::internal::challenges::{StoreBranch, branch_path};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -13,9 +13,7 @@ use super::choice::{Choice, Question};
 use super::design::StoreDesign;
 use super::goal::StoreGoal;
 use crate::challenge::CHALLENGE_DATA;
-
-/// Words that start with this many equal letters count as the same. A shorter word says little about a subject.
-const STEM_LETTERS: usize = 4;
+use crate::drill::brief::DRILLS;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -61,16 +59,25 @@ pub struct CourseStage {
     pub mistakes: Vec<(String, String)>,
 }
 
-impl CourseStage {
-    /// Returns how many of these lowercase words the challenge's own texts have, in any inflection.
-    pub(super) fn count_shared_words(&self, words: &[String]) -> usize {
-        let [first, second] = &self.hints;
-        let own = split_words(&format!("{} {first} {second} {}", self.story, self.say));
-        let stems = words.iter().filter_map(|it| it.get(..STEM_LETTERS));
-        stems
-            .filter(|stem| own.iter().any(|it| it.starts_with(stem)))
-            .count()
-    }
+/// Returns the words with which the reader finds the topic of an answer.
+#[must_use]
+pub fn course_words() -> &'static CourseWords {
+    static WORDS: LazyLock<CourseWords> = LazyLock::new(|| {
+        let stories = COURSE.challenges.values().map(|stage| {
+            let goals = stage.goals.iter().map(|it| &COURSE.goals[it].text);
+            let [first, second] = &stage.hints;
+            ChallengeStory {
+                id: stage.id.clone(),
+                told: Vec::from_iter(goals.chain([&stage.story]).flat_map(|it| split_words(it))),
+                subject: split_words(&format!("{} {first} {second} {}", stage.story, stage.say)),
+            }
+        });
+        CourseWords {
+            stories: stories.collect(),
+            asides: DRILLS.asides.clone(),
+        }
+    });
+    &WORDS
 }
 
 pub(crate) static COURSE: LazyLock<StoreCourse> = LazyLock::new(|| {
@@ -153,5 +160,5 @@ pub fn stage_exercise(id: &str) -> Option<&'static str> {
 /// Returns the course's own store after a challenge.
 #[must_use]
 pub fn model_design(branch: StoreBranch, last_id: &str) -> DesignDrawing {
-    build_model(&course_stages(branch, last_id)).drawing
+    build_model(&course_stages(branch, last_id)).store.drawing
 }

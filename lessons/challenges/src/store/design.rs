@@ -1,28 +1,40 @@
 //! A design with one store, as the main challenges have it.
 
-use kvorum_design::internal::{
-    BehaviorKind, BoxIndex, DesignDrawing, DesignGraph, PARTS_SETTING, PartLookup, PartSpec,
-    WrittenSettings, look_up_part,
-};
-use kvorum_design_check::internal::join_with_and;
+use core::ops::{Deref, DerefMut};
 
-use super::wording::{StoreEdit, substitute_notes};
+use kvorum_design::internal::{
+    BehaviorKind, DesignDrawing, EditedStore, PARTS_SETTING, PartLookup, StoreEdit, look_up_part,
+    substitute_notes,
+};
+
 use crate::challenge::{DESIGN_CHARS_MAX, without_workload};
 
 #[derive(Clone, Debug)]
 pub(crate) struct StoreDesign {
-    pub(crate) drawing: DesignDrawing,
-    pub(crate) graph: DesignGraph,
-    pub(crate) index: BoxIndex,
+    pub(crate) store: EditedStore,
     /// What runs in the place of the ideas in its file.
     pub(super) substitutions: Vec<String>,
+}
+
+impl Deref for StoreDesign {
+    type Target = EditedStore;
+
+    fn deref(&self) -> &EditedStore {
+        &self.store
+    }
+}
+
+impl DerefMut for StoreDesign {
+    fn deref_mut(&mut self) -> &mut EditedStore {
+        &mut self.store
+    }
 }
 
 impl StoreDesign {
     pub(crate) fn new(drawing: DesignDrawing) -> Result<Self, String> {
         let graph = drawing.read().map_err(|it| it.message)?;
         match graph.boxes_of_kind(BehaviorKind::Store)[..] {
-            [index] => Ok(Self { drawing, graph, index, substitutions: Vec::new() }),
+            [index] => Ok(Self { store: EditedStore { drawing, graph, index }, substitutions: Vec::new() }),
             _ => Err("This challenge is about one store, so the design needs exactly one box of that kind.".to_owned()),
         }
     }
@@ -113,27 +125,6 @@ impl StoreDesign {
         }
     }
 
-    pub(crate) fn id(&self) -> &str {
-        &self.graph.boxes[self.index].id
-    }
-
-    /// Returns the store's settings as they are written.
-    pub(super) fn settings(&self) -> &WrittenSettings {
-        &self.graph.drawing.boxes[self.index].settings
-    }
-
-    pub(super) fn parts(&self) -> Vec<&'static PartSpec> {
-        self.graph
-            .store_parts(self.index)
-            .iter()
-            .map(|it| it.part)
-            .collect()
-    }
-
-    pub(crate) fn has(&self, name: &str) -> bool {
-        self.parts().iter().any(|it| it.name == name)
-    }
-
     /// Returns whether a leader or Paxos puts each key's writes in one order.
     pub(crate) fn orders_writes(&self) -> bool {
         let conflict = self.settings().get("conflict");
@@ -143,12 +134,6 @@ impl StoreDesign {
     /// Returns whether a write needs only one of its replicas.
     pub(crate) fn stays_writable(&self) -> bool {
         self.has("sloppy quorums") || matches!(self.quorum_sizes(), Some([_, 1, _]))
-    }
-
-    /// Returns the parts that `other` lacks.
-    pub(crate) fn parts_beyond(&self, other: &Self) -> Vec<&'static PartSpec> {
-        let (own, others) = (self.parts().into_iter(), other.parts());
-        own.filter(|it| !others.contains(it)).collect()
     }
 
     /// Returns this store with enough nodes for one zone to hold all of a key's replicas, unless it has that many or states
@@ -164,56 +149,5 @@ impl StoreDesign {
         let settings = &mut drawing.boxes[self.index].settings;
         settings.insert("nodes".to_owned(), nodes.to_string());
         Self::new(drawing).ok()
-    }
-
-    pub(crate) fn quorum_sizes(&self) -> Option<[usize; 3]> {
-        self.graph.boxes[self.index].quorum_sizes()
-    }
-
-    /// Returns a sentence for each kind of difference from an earlier store.
-    pub(crate) fn changes_since(&self, earlier: &Self) -> Vec<String> {
-        let mut sentences = Vec::new();
-        for (verb, one, other) in [("Added", self, earlier), ("Removed", earlier, self)] {
-            let titles = Vec::from_iter(one.parts_beyond(other).iter().map(|it| it.title.clone()));
-            sentences.extend(
-                (!titles.is_empty()).then(|| format!("{verb}: {}.", join_with_and(&titles))),
-            );
-        }
-        let mut covered = vec![PARTS_SETTING];
-        if earlier.quorum_sizes().is_some() && self.quorum_sizes().is_none() {
-            // The sentence about the parts already says that the quorums are gone.
-            covered.extend(
-                ["write", "read"]
-                    .into_iter()
-                    .filter(|it| !self.settings().contains_key(*it)),
-            );
-        }
-        if let Some(sizes @ [n, w, r]) = self.quorum_sizes() {
-            covered.extend(["replication", "write", "read"]);
-            // W and R mean nothing to a learner who has only asked for copies.
-            match earlier.quorum_sizes() {
-                Some(old) if old == sizes => {}
-                None | Some([_, 1, 1]) if [w, r] == [1, 1] => {
-                    sentences.push(format!("Each key now has {n} copies."))
-                }
-                _ if [w, r] == [1, 1] => sentences.push(format!(
-                    "Now N = {n}, W = 1 and R = 1. No request waits for a quorum."
-                )),
-                _ => sentences.push(format!("Now N = {n}, W = {w} and R = {r}.")),
-            }
-        }
-        let (old, new) = (earlier.settings(), self.settings());
-        for name in new
-            .keys()
-            .chain(old.keys().filter(|it| !new.contains_key(*it)))
-        {
-            if old.get(name) != new.get(name) && !covered.contains(&name.as_str()) {
-                sentences.push(format!(
-                    "The setting {name} is now {}.",
-                    new.get(name).map_or("at its default", |it| it)
-                ));
-            }
-        }
-        sentences
     }
 }

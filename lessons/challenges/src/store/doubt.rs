@@ -5,11 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{phrase_key, split_words, stem};
+use kvorum_design::internal::{ignored_words, phrase_key, split_words, stem};
 
 use super::choice::{Choice, key_words, standing_choices};
-use super::course::{COURSE, CourseStage};
-use super::wording::ignored_words;
+use super::course::{COURSE, CourseStage, course_words};
 
 /// A word that this many challenges use, such as "each" or "node", says nothing about an idea.
 const COMMON_CHALLENGES_MIN: usize = 6;
@@ -66,7 +65,7 @@ impl CourseStage {
     pub(super) fn unknown_words(&self, answer: &str, choices: &[Choice]) -> Vec<String> {
         let mut known = stems(&self.explanation());
         known.extend(choices.iter().flat_map(|it| stems(&it.text)));
-        let mut words = ignored_words(answer, &self.id);
+        let mut words = ignored_words(answer, &self.id, course_words());
         words.retain(|it| !COMMON_STEMS.contains(&stem(it)) && known.insert(stem(it)));
         words
     }

@@ -1,17 +1,19 @@
 //! The exchange about one answer. A challenge can ask something back, and the caller keeps that question for the next words.
 
-use kvorum_design::internal::{PartSpec, find_part, find_parts};
+use kvorum_design::internal::{
+    ANSWER_CHARS_MAX, PartSpec, find_part, find_parts, has_other_numbers, named_parts,
+    negates_a_name,
+};
 use kvorum_design_check::internal::join_with_and;
 use serde::{Deserialize, Serialize};
 
-use super::answer::{ANSWER_CHARS_MAX, AnswerEdit, answer_in};
+use super::answer::{AnswerEdit, answer_in};
 use super::choice::{
     Choice, HelpRequest, find_question, match_choice, match_standing_choice, standing_choices,
 };
 use super::course::CourseStage;
 use super::design::StoreDesign;
 use super::doubt::{is_question, without_ambiguous_names};
-use super::wording::{has_other_numbers, named_parts, negates_a_name};
 
 /// The IDs of the questions that confirm an answer, and a removal.
 const INTENT_QUESTION: &str = "intent";

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{RecentResults, SystemClaim};
+use kvorum_design::internal::{EditedStore, RecentResults, SystemClaim};
 use kvorum_design_check::internal::{
     CheckContext, CheckEffort, ClaimFinding, ClaimStatus, RequirementResult, check, is_canceled,
     measure_figure, retell_with_story, search_requirement, store_requirements,
@@ -109,7 +109,7 @@ impl StoreGoal {
     ) -> Result<(RequirementResult, Option<ClaimFinding>), String> {
         let larger = self.has_large_zones.then(|| design.with_large_zones());
         let larger = larger.flatten();
-        let StoreDesign { graph, index, .. } = larger.as_ref().unwrap_or(design);
+        let EditedStore { graph, index, .. } = &larger.as_ref().unwrap_or(design).store;
         if let Some(figure) = &self.figure {
             let (_, result) = measure_figure(graph, *index, figure, self.limit)
                 .ok_or("A store has no such figure.")?;
@@ -162,6 +162,6 @@ impl StoreGoal {
 pub(super) fn first_unmet(goals: &[&StoreGoal], design: &StoreDesign) -> Option<GoalResult> {
     let mut results = goals
         .iter()
-        .map(|it| it.judge(design, &CheckEffort::Provisional));
+        .map(|it| it.judge(design, &CheckEffort::WithoutRandomRuns));
     results.find(|it| it.status != ClaimStatus::Held)
 }

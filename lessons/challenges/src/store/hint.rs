@@ -1,13 +1,12 @@
 //! Finds what the learner's own design still needs. An answer is run before it becomes a hint.
 
-use kvorum_design::internal::{PARTS_SETTING, SystemClaim};
+use kvorum_design::internal::{PARTS_SETTING, StoreEdit, SystemClaim};
 use kvorum_design_check::internal::{DesignHarm, find_cause, store_requirements};
 
 use super::answer::AnswerEdit;
 use super::course::{CourseStage, build_model};
 use super::design::StoreDesign;
 use super::goal::{StoreGoal, first_unmet};
-use super::wording::StoreEdit;
 use super::{StoreChallenge, goals_after};
 use crate::challenge::{HINT_COUNT, HintStyle};
 

@@ -1,11 +1,10 @@
 //! Keeps a challenge's store free of parts that have nothing to do.
 
-use kvorum_design::internal::{PartSpec, find_parts};
+use kvorum_design::internal::{PartSpec, StoreEdit, find_parts};
 use kvorum_quiz::internal::challenges::branch_of;
 
 use super::course::{build_model, course_stages};
 use super::design::StoreDesign;
-use super::wording::StoreEdit;
 
 impl StoreDesign {
     /// Makes the edits of an answer to a challenge, and returns the notes on them.

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `course` | Reads the stories and the model answers. |
 //! | `design` | Reads the learner's design. |
-//! | `wording`, `description`, `answer` | Turn the learner's words into changes to it. |
+//! | `answer` | Changes it as the design crate's reader understands the learner's words. |
 //! | `idle` | Removes the parts that an answer leaves with nothing to do. |
 //! | `doubt` | Finds the answers that have to be confirmed. |
 //! | `exchange`, `choice` | Ask something back, and read the learner's choice. |
@@ -16,14 +16,12 @@ pub(crate) mod answer;
 mod carry;
 pub(crate) mod choice;
 pub(crate) mod course;
-mod description;
 pub(crate) mod design;
 mod doubt;
 pub(crate) mod exchange;
 mod goal;
 mod hint;
 mod idle;
-pub(crate) mod wording;
 
 use kvorum_design::internal::{DesignGraph, PartSpec, part_table};
 use kvorum_design_check::internal::{CheckEffort, join_with_and};
@@ -90,7 +88,11 @@ fn with_reported_workload(design: &StoreDesign) -> DesignGraph {
 }
 
 /// Checks the requirements with these IDs in `data/store-course.toml`.
-pub fn judge_store(text: &str, ids: &[&str]) -> Result<Vec<GoalResult>, String> {
+pub fn judge_store(
+    text: &str,
+    ids: &[&str],
+    effort: &CheckEffort,
+) -> Result<Vec<GoalResult>, String> {
     let design = StoreDesign::parse(text, "")?;
     design.check_rules()?;
     let judge = |id: &&str| {
@@ -98,7 +100,7 @@ pub fn judge_store(text: &str, ids: &[&str]) -> Result<Vec<GoalResult>, String> 
             .goals
             .get(*id)
             .ok_or_else(|| format!("There is no requirement '{id}'."))?;
-        Ok(goal.judge(&design, &CheckEffort::default()))
+        Ok(goal.judge(&design, effort))
     };
     ids.iter().map(judge).collect()
 }
@@ -174,7 +176,8 @@ impl StoreChallenge {
 
     pub(crate) fn judge_failure(&self) -> Vec<GoalResult> {
         let (design, goals) = (self.failing_store(), self.stage.new_goals());
-        let judge = |it: &StoreGoal| it.judge_for_replay(&design, &CheckEffort::Provisional, true);
+        let judge =
+            |it: &StoreGoal| it.judge_for_replay(&design, &CheckEffort::WithoutRandomRuns, true);
         goals.into_iter().map(judge).collect()
     }
 
@@ -238,11 +241,15 @@ impl StoreChallenge {
         design.check_rules().map(|()| design)
     }
 
-    pub(crate) fn judge(&self, text: &str) -> Result<ChallengeVerdict, Vec<String>> {
+    pub(crate) fn judge(
+        &self,
+        text: &str,
+        effort: &CheckEffort,
+    ) -> Result<ChallengeVerdict, Vec<String>> {
         let design = self.read(text).map_err(|it| vec![it])?;
-        let effort = CheckEffort::default();
-        let is_provisional = effort == CheckEffort::Provisional;
-        let known = self.known_failure(&design).filter(|_| is_provisional);
+        // Without its random runs, a store's requirement runs only its story, so nothing has searched it.
+        let awaits_search = *effort == CheckEffort::WithoutRandomRuns;
+        let known = self.known_failure(&design).filter(|_| awaits_search);
         let goals = self.goals().into_iter().map(|it| {
             let is_new = self.stage.goals.contains(&it.id);
             match known {
@@ -250,13 +257,13 @@ impl StoreChallenge {
                     is_new,
                     ..goal.clone()
                 },
-                _ => it.judge_for_replay(&design, &effort, is_new),
+                _ => it.judge_for_replay(&design, effort, is_new),
             }
         });
         let reasons = |all: &[(String, String)]| all.iter().map(|it| it.1.clone()).collect();
         let drawing = without_workload(&design.drawing);
         // No goal depends on the load run or on the costs, so a provisional verdict doesn't wait for them.
-        let graph = (!is_provisional).then(|| with_reported_workload(&design));
+        let graph = (!awaits_search).then(|| with_reported_workload(&design));
         let solutions = || self.known_solutions().map(|it| with_reported_workload(&it));
         let debrief = || ChallengeDebrief {
             cost_usd: None,
@@ -270,7 +277,7 @@ impl StoreChallenge {
             mistakes: reasons(&self.stage.mistakes),
         };
         let mut verdict = ChallengeVerdict::new(goals.collect(), debrief, &drawing);
-        verdict.is_provisional = is_provisional;
+        verdict.awaits_search = awaits_search;
         verdict.load = graph.and_then(|it| run_or_reuse(&it, Catalog::built_in()).ok());
         Ok(verdict)
     }

@@ -2,8 +2,8 @@
 
 use kvorum_design::internal::{DesignGraph, SystemClaim, format_dollars};
 use kvorum_design_check::internal::{
-    CheckContext, ClaimFinding, ClaimStatus, FaultClass, LoadDemand, LoadMeasure, LoadVerdict,
-    check,
+    CheckContext, CheckEffort, ClaimFinding, ClaimStatus, FaultClass, LoadDemand, LoadMeasure,
+    LoadVerdict, check,
 };
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
@@ -79,6 +79,7 @@ impl ChallengeGoal {
         graph: &DesignGraph,
         load: &LoadResult,
         demand: LoadDemand,
+        effort: &CheckEffort,
     ) -> GoalResult {
         let result = match self {
             Self::Claim {
@@ -86,7 +87,7 @@ impl ChallengeGoal {
                 waived,
                 needs,
                 ..
-            } => self.search(graph, claim, waived, needs.as_ref()),
+            } => self.search(graph, claim, waived, needs.as_ref(), effort),
             Self::Table { table, limit } => table
                 .compare(graph, limit)
                 .map(|it| GoalResult::new(self.text(), it)),
@@ -106,6 +107,7 @@ impl ChallengeGoal {
         sentence: &str,
         waived: &[String],
         needs: Option<&NeededFault>,
+        effort: &CheckEffort,
     ) -> Result<GoalResult, String> {
         let claim = SystemClaim {
             text: self.text(),
@@ -113,6 +115,7 @@ impl ChallengeGoal {
         };
         let mut context = CheckContext {
             catalog: Some(Catalog::built_in()),
+            effort: effort.clone(),
             ..CheckContext::default()
         };
         for id in waived {

@@ -1,7 +1,7 @@
 //! Runs a design against a challenge. Only the runs decide, so any design that meets every goal passes.
 
 use kvorum_design::internal::{BehaviorKind, DesignDrawing, DesignGraph};
-use kvorum_design_check::internal::{LoadDemand, judge_budget};
+use kvorum_design_check::internal::{CheckEffort, LoadDemand, judge_budget};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
 use kvorum_load_model::internal::run_or_reuse;
@@ -23,11 +23,15 @@ impl SystemChallenge {
     /// Judges the text of a design file.
     #[must_use]
     pub fn judge(&self, text: &str) -> ChallengeVerdict {
-        self.try_judge(text)
+        self.try_judge(text, &CheckEffort::default())
             .unwrap_or_else(ChallengeVerdict::from_problems)
     }
 
-    fn try_judge(&self, text: &str) -> Result<ChallengeVerdict, Vec<String>> {
+    pub(crate) fn try_judge(
+        &self,
+        text: &str,
+        effort: &CheckEffort,
+    ) -> Result<ChallengeVerdict, Vec<String>> {
         let design = DesignDrawing::parse(text).map_err(|error| vec![error.message])?;
         let (graph, load) = self.run_under_load(&design)?;
         let limiter = BehaviorKind::Limiter.word();
@@ -35,7 +39,11 @@ impl SystemChallenge {
             includes_space: true,
             may_rate_limit: self.offer.kinds.iter().any(|it| it == limiter),
         };
-        let mut goals = Vec::from_iter(self.goals.iter().map(|it| it.judge(&graph, &load, demand)));
+        let mut goals = Vec::from_iter(
+            self.goals
+                .iter()
+                .map(|it| it.judge(&graph, &load, demand, effort)),
+        );
         goals.push(GoalResult::new(
             CAPACITY_GOAL.to_owned(),
             demand.judge(&load),

@@ -15,6 +15,7 @@ use serde_json::Value;
 use super::file::BoardFile;
 use super::graph_file::{self, GraphSketch};
 use super::graph_view::{self, BoardView};
+use super::request::{CourseSource, requested_effort};
 use super::review::{
     DesignReview, ReviewAnswers, ReviewQuestions, ask_about_design, review_design,
 };
@@ -44,7 +45,7 @@ pub(super) struct EditRequest {
 }
 
 /// Applies a sketch or a fix to a design file, and describes the result.
-pub(super) fn edit(request: &EditRequest) -> Result<BoardView, String> {
+pub(super) fn edit(_: CourseSource, request: &EditRequest) -> Result<BoardView, String> {
     let interview = request.scenario.as_deref().map(find_scenario).transpose()?;
     let text = apply_edits(interview, request)?;
     Ok(graph_view::view(interview, &text))
@@ -74,7 +75,10 @@ impl LoadReply {
     }
 }
 
-pub(super) fn run_load(TextMessage { text }: &TextMessage) -> Result<LoadReply, String> {
+pub(super) fn run_load(
+    _: CourseSource,
+    TextMessage { text }: &TextMessage,
+) -> Result<LoadReply, String> {
     LoadReply::new(&parse_runnable(text)?)
 }
 
@@ -100,7 +104,12 @@ pub(super) struct ClaimReply {
 
 /// A scenario rewords and reorders its claims, so the claim's own index comes from a file that has only this one.
 pub(super) fn check_claim(
-    ClaimRequest { text, claim, .. }: &ClaimRequest,
+    _: CourseSource,
+    ClaimRequest {
+        text,
+        claim,
+        provisional,
+    }: &ClaimRequest,
 ) -> Result<ClaimReply, String> {
     let mut file = BoardFile::parse(text).map_err(|it| it.message)?;
     graph_file::set_claims(&mut file, std::slice::from_ref(claim));
@@ -110,7 +119,9 @@ pub(super) fn check_claim(
         .claim_sentences()
         .iter()
         .position(|it| wanted.contains(it))
-        .and_then(|index| runnable.test_claim(index, &mut |_| {}))
+        .and_then(|index| {
+            runnable.test_claim_with(index, &requested_effort(*provisional), &mut |_| {})
+        })
         .ok_or("the design has no such claim")?;
     Ok(ClaimReply {
         why: finding.explanation(),
@@ -124,7 +135,10 @@ pub(super) struct ImportReply {
     import: Option<ImportedDesign>,
 }
 
-pub(super) fn import(TextMessage { text }: &TextMessage) -> Result<ImportReply, String> {
+pub(super) fn import(
+    _: CourseSource,
+    TextMessage { text }: &TextMessage,
+) -> Result<ImportReply, String> {
     let is_drawing = text.len() > IMPORT_BYTES_MAX
         || DrawingFormat::detect(text).is_some()
         || unreadable_format(text.as_bytes()).is_some();
@@ -133,7 +147,10 @@ pub(super) fn import(TextMessage { text }: &TextMessage) -> Result<ImportReply, 
     Ok(ImportReply { import })
 }
 
-pub(super) fn export_mermaid(TextMessage { text }: &TextMessage) -> Result<TextMessage, String> {
+pub(super) fn export_mermaid(
+    _: CourseSource,
+    TextMessage { text }: &TextMessage,
+) -> Result<TextMessage, String> {
     let graph = convert::to_graph_file(text, BoardMode::Sandbox)?;
     let document = DesignDocument::parse(&graph).map_err(|it| it.message)?;
     let text = document.to_mermaid();
@@ -146,7 +163,10 @@ pub(super) struct KindGuess {
 }
 
 /// Guesses a kind of box from its name.
-pub(super) fn guess(TextMessage { text }: &TextMessage) -> Result<KindGuess, String> {
+pub(super) fn guess(
+    _: CourseSource,
+    TextMessage { text }: &TextMessage,
+) -> Result<KindGuess, String> {
     let kind = guess_kind(text).map(|it| it.name.as_str());
     Ok(KindGuess { kind })
 }
@@ -165,7 +185,7 @@ struct ExampleDesign {
     description: String,
 }
 
-pub(super) fn list_examples() -> Result<ExampleDesigns, String> {
+pub(super) fn list_examples(_: CourseSource) -> Result<ExampleDesigns, String> {
     let mut designs = Vec::new();
     for each in GALLERY {
         let document = DesignDocument::parse(each.text).map_err(|it| it.message)?;
@@ -196,13 +216,19 @@ pub(super) struct QuestionsReply {
 }
 
 /// Applies the answers so far, and lists the questions about the design.
-pub(super) fn ask_questions(request: &ReviewRequest) -> Result<QuestionsReply, String> {
+pub(super) fn ask_questions(
+    _: CourseSource,
+    request: &ReviewRequest,
+) -> Result<QuestionsReply, String> {
     let (asked, import) = ask_about_design(&request.text, &request.answers, Catalog::built_in())?;
     Ok(QuestionsReply { asked, import })
 }
 
-pub(super) fn review(request: &ReviewRequest) -> Result<DesignReview, String> {
-    let design = ask_questions(request)?.asked.design;
+pub(super) fn review(
+    course: CourseSource,
+    request: &ReviewRequest,
+) -> Result<DesignReview, String> {
+    let design = ask_questions(course, request)?.asked.design;
     review_design(&design, Catalog::built_in(), &mut || {})
 }
 

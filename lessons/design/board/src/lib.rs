@@ -41,7 +41,8 @@ use scenario::Scenario;
 pub mod internal {
     pub use crate::data::BOARD_DATA;
     pub use crate::editor::blank_file_text;
-    pub use crate::request::{call, handle_page_call};
+    pub use crate::reading::page_reading_json;
+    pub use crate::request::{CourseSource, call, handle_page_call};
     pub use crate::review::*;
     pub use crate::runnable::{RunnableDesign, test_store_requirement};
 }

@@ -1,17 +1,19 @@
 //! The calls of the open store, which shows one store's parts and requirements.
 
 use kvorum_design::internal::{
-    BoxIndex, DesignDocument, DesignDrawing, DesignGraph, DrawingError, PartChange, PartLookup,
-    PartSpec, WrittenSettings, find_equivalent, look_up_part, part_table,
+    BoxIndex, DesignDocument, DesignDrawing, DesignGraph, DrawingError, EditedStore, PartChange,
+    PartLookup, PartSpec, WrittenSettings, find_equivalent, find_node_count, look_up_part,
+    part_table, phrase_key,
 };
 use kvorum_design_check::internal::{
-    CheckEffort, Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, NodeNames,
-    RequirementResult, SCALE_NOTE, StoreFigure, StoreMove, check_requirement, opening_script,
-    store_figures, store_requirements,
+    Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, NodeNames, RequirementResult,
+    SCALE_NOTE, StoreFigure, StoreMove, check_requirement, opening_script, store_figures,
+    store_requirements,
 };
 use kvorum_estimator::Catalog;
 use serde::{Deserialize, Serialize};
 
+use super::request::{CourseSource, requested_effort};
 use super::{BoardMode, RunnableDesign, convert, cure_edits};
 use crate::design::SettingEdit;
 use crate::design::graph::with_scenario_operations;
@@ -155,11 +157,17 @@ pub(super) struct StoreFigures {
     figures: Vec<StoreFigure>,
 }
 
-pub(super) fn describe(request: &StoreRequest) -> Result<StoreDescription, String> {
+pub(super) fn describe(
+    _: CourseSource,
+    request: &StoreRequest,
+) -> Result<StoreDescription, String> {
     with_store(&request.text, &request.store, describe_store)
 }
 
-pub(super) fn experiment(request: &ExperimentRequest) -> Result<ExperimentReply, String> {
+pub(super) fn experiment(
+    _: CourseSource,
+    request: &ExperimentRequest,
+) -> Result<ExperimentReply, String> {
     let play = |text: &str| {
         let store = with_store(text, &request.store, describe_store)?;
         let words = [store.write_verb, store.write_suffix];
@@ -194,27 +202,30 @@ pub(super) fn experiment(request: &ExperimentRequest) -> Result<ExperimentReply,
     })
 }
 
-pub(super) fn measure(request: &StoreRequest) -> Result<StoreFigures, String> {
+pub(super) fn measure(_: CourseSource, request: &StoreRequest) -> Result<StoreFigures, String> {
     let figures = with_store(&request.text, &request.store, |graph, index| {
         Some(store_figures(graph, index))
     })?;
     Ok(StoreFigures { figures })
 }
 
-pub(super) fn check(request: &RequirementRequest) -> Result<RequirementResult, String> {
+pub(super) fn check(
+    _: CourseSource,
+    request: &RequirementRequest,
+) -> Result<RequirementResult, String> {
     let requirement = store_requirements().iter().find(|it| it.id == request.name);
     let requirement = requirement.ok_or("a store has no such requirement")?;
-    let effort = CheckEffort::default();
+    let effort = requested_effort(request.provisional);
     with_store(&request.text, &request.store, |graph, index| {
         Some(check_requirement(graph, index, requirement, &effort))
     })
 }
 
-pub(super) fn remove_part(request: &StoreRequest) -> Result<PartEdit, String> {
+pub(super) fn remove_part(_: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
     edit(request, &|it| it.remove_part(&request.store, &request.name))
 }
 
-pub(super) fn set(request: &StoreRequest) -> Result<PartEdit, String> {
+pub(super) fn set(_: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
     let setting = (request.name.as_str(), request.value.as_str());
     edit(request, &|it| {
         it.set_store_settings(&request.store, &[setting])
@@ -304,24 +315,78 @@ fn describe_store(graph: &DesignGraph, index: BoxIndex) -> Option<StoreDescripti
     })
 }
 
-/// Returns the number in a wording such as "57 nodes" or "12 servers".
-fn read_node_count(wording: &str) -> Option<&str> {
-    let note = |wording| match look_up_part(wording) {
-        PartLookup::NotRun { note, .. } => Some(note),
-        _ => None,
-    };
-    let mut words = wording.split_whitespace();
-    let count = words.find(|it| it.parse::<usize>().is_ok())?;
-    (note(wording)? == note("40 nodes")?).then_some(count)
+/// What the reader of answers made of the entries that aren't names.
+struct DescribedParts {
+    drawing: DesignDrawing,
+    /// The entries that it accounts for, and the sentences about its changes.
+    entries: Vec<String>,
+    sentences: Vec<String>,
 }
 
-pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
+fn read_drawing(text: &str) -> Result<DesignDrawing, String> {
+    let text = convert::to_graph_file(text, BoardMode::Sandbox)?;
+    let document = DesignDocument::parse(&text).map_err(|it| it.message)?;
+    Ok(document.drawing)
+}
+
+/// Returns the request's store, unless the drawing is unfinished.
+fn open_for_words(request: &StoreRequest) -> Option<EditedStore> {
+    let mut drawing = read_drawing(&request.text).ok()?;
+    with_scenario_operations(&mut drawing, |it| {
+        EditedStore::new(it.clone(), &request.store).ok()
+    })
+}
+
+/// Returns whether an entry says more than its names and settings, as "the leader waits for a majority" describes Raft.
+fn needs_reader(store: &EditedStore, entry: &String, course: CourseSource) -> bool {
+    let Ok(named) = store.drawing.clone().add_part(store.id(), entry) else {
+        return matches!(look_up_part(entry), PartLookup::Unclear { .. });
+    };
+    let read = store.after_description(core::slice::from_ref(entry), course());
+    let added = read.map(|it| it.0.parts_beyond(store)).unwrap_or_default();
+    added
+        .iter()
+        .any(|it| !it.is_built_in && !named.added.contains(it))
+}
+
+fn read_descriptions(
+    course: CourseSource,
+    request: &StoreRequest,
+    entries: &[&str],
+) -> Option<DescribedParts> {
+    let phrases = entries.iter().filter(|it| find_node_count(it).is_none());
+    let phrases = Vec::from_iter(phrases.map(ToString::to_string));
+    let mut entries = phrases.clone();
+    let is_name = |entry: &str| phrase_key(entry).is_some() && !entry.contains('=');
+    entries.retain(|it| !is_name(it) && !matches!(look_up_part(it), PartLookup::NotRun { .. }));
+    entries.first()?;
+    let store = open_for_words(request)?;
+    entries.retain(|it| needs_reader(&store, it, course));
+    entries.first()?;
+    let (edited, sentences, unread) = store.after_description(&phrases, course())?;
+    entries.retain(|entry| !unread.contains(&entry.trim_start_matches("and ")));
+    (!entries.is_empty()).then_some(DescribedParts {
+        drawing: edited.drawing,
+        entries,
+        sentences,
+    })
+}
+
+pub(super) fn add_part(course: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
     // In a list, an entry that isn't a part mustn't cost the learner the other entries.
     let entries = Vec::from_iter(request.name.split(',').map(str::trim));
+    let described = read_descriptions(course, request, &entries);
+    let is_described = |entry: &str| {
+        described
+            .iter()
+            .flat_map(|it| &it.entries)
+            .any(|it| it == entry)
+    };
     let (mut parts, mut count, mut notes) = (Vec::new(), None, Vec::new());
     for &entry in &entries {
         match look_up_part(entry) {
-            _ if let Some(nodes) = read_node_count(entry) => {
+            _ if is_described(entry) => {}
+            _ if let Some(nodes) = find_node_count(entry) => {
                 count = Some(nodes);
                 notes.push(format!("The number of nodes is now {nodes}."));
             }
@@ -346,6 +411,9 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
     }
     let wording = &parts.join(", ");
     let mut added = edit(request, &|it| {
+        if let Some(described) = &described {
+            it.clone_from(&described.drawing);
+        }
         let mut change = match parts.is_empty() {
             true => PartChange::default(),
             false => it.add_part(&request.store, wording)?,
@@ -353,8 +421,10 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
         if let Some(count) = count {
             it.set_store_settings(&request.store, &[("nodes", count)])?;
         }
-        // With W = R = 1, the picture has no part that shows the quorum sizes.
-        if wording.contains('=') {
+        if let Some(described) = &described {
+            change.notes.splice(..0, described.sentences.clone());
+        } else if wording.contains('=') {
+            // With W = R = 1, the picture has no part that shows the quorum sizes.
             change
                 .notes
                 .splice(..0, describe_quorums(it, &request.store));
@@ -372,6 +442,13 @@ pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
     Ok(match look_up_part(wording) {
         PartLookup::NotRun { note, nearest } if find_equivalent(wording).is_none() => {
             PartEdit::declined(&note, &nearest)
+        }
+        PartLookup::Unclear { .. }
+            if added.edits.is_empty()
+                && open_for_words(request)
+                    .is_some_and(|it| it.has_described_parts(wording, course())) =>
+        {
+            PartEdit::declined("The store already has that.", &[])
         }
         PartLookup::Unclear { nearest } if added.edits.is_empty() => PartEdit::declined(
             match nearest.is_empty() {
@@ -401,21 +478,12 @@ fn edit(
     StoreRequest { text, store, .. }: &StoreRequest,
     change: &dyn Fn(&mut DesignDrawing) -> Result<PartChange, DrawingError>,
 ) -> Result<PartEdit, String> {
-    let text = convert::to_graph_file(text, BoardMode::Sandbox)?;
-    let old = DesignDocument::parse(&text)
-        .map_err(|it| it.message)?
-        .drawing;
+    let old = read_drawing(text)?;
     let mut new = old.clone();
-    // The picture shows only this store, so its messages needn't name it.
-    let prefix = DrawingError::at_box(store, "").message;
     let change = match with_scenario_operations(&mut new, change) {
         Ok(change) => change,
-        Err(error) => {
-            return Ok(PartEdit::declined(
-                error.message.trim_start_matches(&prefix),
-                &[],
-            ));
-        }
+        // The picture shows only this store, so its messages needn't name it.
+        Err(error) => return Ok(PartEdit::declined(error.message_inside(store), &[])),
     };
     // The notes already name the parts that a new one replaces.
     let (verb, parts) = match change.added.is_empty() {
@@ -434,7 +502,13 @@ fn edit(
 
 #[cfg(test)]
 mod tests {
-    use super::{StoreRequest, add_part};
+    use kvorum_design::internal::CourseWords;
+
+    use super::{PartEdit, StoreRequest};
+
+    fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
+        super::add_part(CourseWords::none, request)
+    }
 
     #[test]
     fn a_number_of_machines_sets_the_size_of_the_store() {
@@ -472,7 +546,7 @@ mod tests {
         let reply = add_part(&StoreRequest {
             text: "arrows = ['users -> db']\n[boxes]\nusers = { kind = 'client' }\ndb = { parts = ['hash ring'] }".to_owned(),
             store: "db".to_owned(),
-            name: "3 replicas, load shedding, WAL, newest timestamp wins, W=2 R=1, 57 nodes".to_owned(),
+            name: "3 replicas, load shedding, WAL, last arrival wins, W=2 R=1, 57 nodes".to_owned(),
             value: String::new(),
         });
         let message = reply.unwrap().message;
@@ -480,7 +554,7 @@ mod tests {
             "Write-ahead log",
             "Replication",
             "Not added: 'load shedding'",
-            "Not added: 'newest timestamp wins', which Kvorum doesn't know. Did you mean Last write wins?",
+            "Not added: 'last arrival wins', which Kvorum doesn't know. Did you mean Last write wins?",
             "Quorums",
             "is now 57.",
         ] {

@@ -1,8 +1,9 @@
 //! Describes a design as it was understood, for the page and for `--json`.
 
-use kvorum_design::internal::ArrowIndex;
+use kvorum_design::internal::{ArrowIndex, format_percent};
 use kvorum_load_model::internal::{TableReview, review_tables};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::RunnableDesign;
 
@@ -29,6 +30,11 @@ struct BoxReading {
 #[derive(Serialize)]
 struct BoardOperation {
     title: String,
+    /// Only pages get this field and the next two.
+    name: String,
+    /// Its fraction of all requests, and that fraction as the title prints it.
+    fraction: f64,
+    percent: String,
     steps: Vec<OperationStep>,
 }
 
@@ -49,6 +55,9 @@ impl BoardReading {
         };
         let operations = reading.operations.into_iter().map(|it| BoardOperation {
             title: it.title,
+            name: it.name,
+            fraction: it.fraction,
+            percent: format_percent(it.fraction),
             steps: it.steps.into_iter().map(step).collect(),
         });
         let describe_box = |(index, (id, text)): (usize, _)| {
@@ -66,4 +75,19 @@ impl BoardReading {
             tables: (!graph.tables.is_empty()).then(|| review_tables(graph, runnable.catalog)),
         }
     }
+}
+
+/// Returns the reading as a page gets it.
+#[must_use]
+pub fn page_reading_json(runnable: &RunnableDesign<'_>) -> Value {
+    json!(BoardReading::new(runnable))
+}
+
+/// Returns the reading in its released form, which lacks the fields that only pages need.
+pub(crate) fn released_reading_json(runnable: &RunnableDesign<'_>) -> Value {
+    let mut reading = page_reading_json(runnable);
+    for operation in reading["operations"].as_array_mut().into_iter().flatten() {
+        *operation = json!({ "title": operation["title"], "steps": operation["steps"] });
+    }
+    reading
 }

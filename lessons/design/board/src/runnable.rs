@@ -1,16 +1,18 @@
 //! Prepares a design file for its two runs. The whiteboard page and `kvorum design` both start here.
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
-use kvorum_design_check::internal::{GoalPriority, StoreRequirement, store_requirements};
+use kvorum_design_check::internal::{
+    CheckEffort, GoalPriority, StoreRequirement, store_requirements,
+};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::{review_tables, run_graph, validate_graph};
 use kvorum_load_model::{DesignError, LoadResult};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::{BoardMode, BoardProblem, convert};
 use crate::design::{Design, Problem, find_setting_line_number};
-use crate::reading::BoardReading;
+use crate::reading::released_reading_json;
 use crate::trial::{ClaimFinding, DesignGoal, DesignUnderTest, SearchProgress, reopen_graph_file};
 
 /// A valid design file, with or without a scenario.
@@ -168,7 +170,9 @@ pub fn test_store_requirement(
         |claim: &&SystemClaim| store_requirements().iter().all(|it| it.claim != claim.text);
     let claims = runnable.claims.iter().filter(is_own);
     goals.extend(claims.cloned().map(DesignGoal::Claimed));
-    runnable.under_test(&goals).test_and_fix(0, progress)
+    runnable
+        .under_test(&goals, &CheckEffort::default())
+        .test_and_fix(0, progress)
 }
 
 /// The interface for the whiteboard and `kvorum design`. It is hidden but released, so it must stay compatible.
@@ -192,17 +196,34 @@ impl RunnableDesign<'_> {
         index: usize,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<ClaimFinding> {
-        let goals = Vec::from_iter(self.claims.iter().cloned().map(DesignGoal::Claimed));
-        (index < goals.len()).then(|| self.under_test(&goals).test_and_fix(index, progress))
+        self.test_claim_with(index, &CheckEffort::default(), progress)
     }
 
-    fn under_test<'g>(&'g self, goals: &'g [DesignGoal<'g>]) -> DesignUnderTest<'g> {
+    pub(crate) fn test_claim_with(
+        &self,
+        index: usize,
+        effort: &CheckEffort,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> Option<ClaimFinding> {
+        let goals = Vec::from_iter(self.claims.iter().cloned().map(DesignGoal::Claimed));
+        (index < goals.len()).then(|| {
+            self.under_test(&goals, effort)
+                .test_and_fix(index, progress)
+        })
+    }
+
+    fn under_test<'g>(
+        &'g self,
+        goals: &'g [DesignGoal<'g>],
+        effort: &CheckEffort,
+    ) -> DesignUnderTest<'g> {
         DesignUnderTest {
             design: self.design.clone(),
             written: self.written.clone(),
             graph: self.graph.clone(),
             goals,
             catalog: Some(self.catalog),
+            effort: effort.clone(),
             reopen: reopen_graph_file,
         }
     }
@@ -231,6 +252,6 @@ impl RunnableDesign<'_> {
     /// Describes the design as it was understood.
     #[must_use]
     pub fn reading_json(&self) -> Value {
-        json!(BoardReading::new(self))
+        released_reading_json(self)
     }
 }

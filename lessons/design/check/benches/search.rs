@@ -10,7 +10,7 @@ fn main() -> Result<(), Box<dyn core::error::Error>> {
     for text in [include_str!("six-boxes.toml"), include_str!("design.toml")] {
         let (start, graph) = (Instant::now(), DesignDrawing::parse(text)?.read()?);
         // The full check reuses the sweep, so its time counts from the same start.
-        for effort in [CheckEffort::Provisional, CheckEffort::default()] {
+        for effort in [CheckEffort::WithoutRandomRuns, CheckEffort::default()] {
             let (mut runs, context) = (
                 0,
                 CheckContext {

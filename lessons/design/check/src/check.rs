@@ -295,7 +295,7 @@ impl CheckParts<'_, '_> {
         let searched = searched_claim(graph, claim, context);
         // A script may have nothing to check where the search does, for example if its fault rejects every write.
         let mut scripted = context.clone();
-        (scripted.catalog, scripted.effort) = (None, CheckEffort::Provisional);
+        (scripted.catalog, scripted.effort) = (None, CheckEffort::WithoutRandomRuns);
         let input = (&graph.drawing, claim, scripted);
         self.add(|progress| {
             reuse_or_run(&RECENT_SCRIPTS, &input, &context.effort, progress, |it| {

@@ -1,7 +1,7 @@
 //! Decides how long a check searches, and lets a caller stop it. Kvorum aborts on panic, so a canceled search has to
 //! return by itself.
 
-use core::cell::{Cell, RefCell};
+use core::cell::RefCell;
 use core::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, LazyLock};
 
@@ -17,29 +17,27 @@ static BUDGET: LazyLock<AtomicU32> =
 
 thread_local! {
     static FLAG: RefCell<Option<Arc<AtomicBool>>> = const { RefCell::new(None) };
-    static IS_PROVISIONAL: Cell<bool> = const { Cell::new(false) };
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum CheckEffort {
     /// Repeats only the run that refuted a similar design, to see quickly whether a change helps.
     Replay(RefutingRun),
-    /// Leaves out the random runs. A failure is final, but a pass isn't.
-    Provisional,
+    /// Runs only the short sweep of a claim, or the story of a store's requirement, and looks for no fix. A failure is final,
+    /// but a pass isn't.
+    WithoutRandomRuns,
     Full {
         runs: u32,
         seed: u64,
     },
 }
 
+/// The default is the full search, with the number of random runs that is set for the process.
 impl Default for CheckEffort {
     fn default() -> Self {
-        match IS_PROVISIONAL.get() {
-            true => Self::Provisional,
-            false => Self::Full {
-                runs: BUDGET.load(Ordering::Relaxed),
-                seed: 0,
-            },
+        Self::Full {
+            runs: BUDGET.load(Ordering::Relaxed),
+            seed: 0,
         }
     }
 }
@@ -61,14 +59,6 @@ pub fn check_random_runs_variable() -> Result<(), String> {
 /// Sets the number of random runs for the whole process, which a page can't do with the variable.
 pub fn set_random_runs(count: u32) {
     BUDGET.store(count.clamp(1, RANDOM_RUNS_MAX), Ordering::Relaxed);
-}
-
-/// Runs `work`, whose checks on this thread are provisional and look for no fixes.
-pub fn provisionally<T>(work: impl FnOnce() -> T) -> T {
-    let outer = IS_PROVISIONAL.replace(true);
-    let result = work();
-    IS_PROVISIONAL.set(outer);
-    result
 }
 
 /// Runs `work`, whose searches end early once `flag` is set. It then returns `None`, because a search that was cut

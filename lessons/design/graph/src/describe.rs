@@ -25,6 +25,9 @@ pub struct DesignReading {
 #[derive(Clone, Debug, PartialEq)]
 pub struct OperationReading {
     pub title: String,
+    pub name: String,
+    /// The fraction of all requests.
+    pub fraction: f64,
     /// The steps to number, each with the arrows that it follows.
     pub steps: Vec<(String, Vec<ArrowIndex>)>,
 }
@@ -81,6 +84,8 @@ impl DesignGraph {
                     operation.name,
                     format_percent(operation.fraction)
                 ),
+                name: operation.name.clone(),
+                fraction: operation.fraction,
                 steps: writer.steps,
             });
         }

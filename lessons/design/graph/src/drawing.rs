@@ -162,6 +162,8 @@ pub struct DrawingError {
     pub arrow_target: Option<String>,
     /// What is wrong, and how to fix it.
     pub message: String,
+    /// The length of the start of `message` that names the box, in bytes.
+    box_name_bytes: usize,
 }
 
 impl DrawingError {
@@ -174,14 +176,26 @@ impl DrawingError {
             box_id: None,
             arrow_target: None,
             message,
+            box_name_bytes: 0,
         }
     }
 
     #[must_use]
     pub fn at_box(id: &str, message: &str) -> Self {
+        let name = Self::new(format!("box '{id}': ")).message;
         Self {
             box_id: Some(id.to_owned()),
-            ..Self::new(format!("box '{id}': {message}"))
+            box_name_bytes: name.len(),
+            ..Self::new(name + message)
+        }
+    }
+
+    /// Returns the message for a view that shows only the box `id`, and so needn't name it.
+    #[must_use]
+    pub fn message_inside(&self, id: &str) -> &str {
+        match self.box_id.as_deref() == Some(id) {
+            true => &self.message[self.box_name_bytes..],
+            false => &self.message,
         }
     }
 

@@ -18,7 +18,7 @@
 //! `describe` shows the result as numbered steps. The kinds of box are data, in `presets.toml`.
 //! `part` converts a store's list of parts to its settings, and back.
 //! `data` matches each operation with the keys of the tables.
-//! `text` reads people's words, and finds the parts that they affirm or deny.
+//! `text` reads people's words, and finds the parts that they affirm or deny. `answer` turns such words into changes to a store.
 //! `claim` is the grammar of what a design promises.
 //! `import` reads Mermaid and Excalidraw, and `guess` picks a box's kind from its label.
 
@@ -27,6 +27,7 @@
     reason = "every item is internal, and many names need no comment"
 )]
 
+mod answer;
 mod cache_shards;
 mod claim;
 mod close_up;
@@ -59,6 +60,7 @@ mod zookeeper;
 /// The interface for Kvorum's other crates. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::answer::*;
     pub use crate::claim::*;
     pub use crate::data::*;
     pub use crate::describe::{DesignReading, OperationReading};
@@ -79,8 +81,8 @@ pub mod internal {
     pub use crate::options::*;
     pub use crate::part::{
         CheckSubject, ListedPart, PARTS_SETTING, PartBundle, PartChange, PartLookup, PartName,
-        PartPlace, PartRule, PartSpec, PartTable, UnrunPart, find_equivalent, find_name, find_part,
-        find_parts, is_filler, look_up_part, part_table, phrase_key,
+        PartPlace, PartRule, PartSpec, PartTable, UnrunPart, find_equivalent, find_name,
+        find_node_count, find_part, find_parts, is_filler, look_up_part, part_table, phrase_key,
     };
     pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
     pub use crate::product::{BoxProduct, ProductFigures, StoreLimits};

@@ -6,6 +6,8 @@
 pub(crate) mod questions;
 pub(crate) mod summary;
 
+use kvorum_design_check::internal::CheckEffort;
+
 use crate::actions::{InterviewRefusal, TEXT_BYTES_MAX, check_length};
 use crate::design::Design;
 use crate::measure;
@@ -77,10 +79,11 @@ pub fn submit_assisted_design(
 /// Runs the latest design against the current requirements, and records the result.
 pub fn run_assisted_design(
     session: &mut Session,
+    effort: &CheckEffort,
     clock: &dyn Fn() -> i64,
     progress: &mut dyn FnMut(SearchProgress),
 ) {
-    let events = measure::test_latest_design(session, progress);
+    let events = measure::test_latest_design(session, effort, progress);
     let now_ms = clock();
     for event in events.into_iter().flatten() {
         session.record_event(now_ms, event);

@@ -12,7 +12,7 @@ use super::template::SavingOption;
 use super::{BoardQuestion, QuestionRun};
 use crate::design::Design;
 use crate::design::board::RunnableDesign;
-use crate::requirements::{LOAD_FAULT_PREFIX, LoadCase, RequirementTest, Requirements};
+use crate::requirements::{LOAD_FAULT_PREFIX, LoadCase, RequirementTest};
 use crate::trial::{ClaimFinding, ClaimStatus};
 
 /// The most savings that one question offers.
@@ -42,12 +42,12 @@ fn lacks_headroom(finding: &ClaimFinding) -> bool {
 
 /// The checks under load are last in the list and the quickest, so they run first. The plain peak leads them, because a
 /// design that fails it also fails the others, whose names would suggest the wrong cause.
-fn judge_saving(design: &Design, requirements: &Requirements) -> SavingOutcome {
+fn judge_saving(design: &Design, subject: &QuestionSubject) -> SavingOutcome {
     let mut outcome = SavingOutcome::Affordable;
-    let mut checks = Vec::from_iter(requirements.checks().iter().rev());
+    let mut checks = Vec::from_iter(subject.requirements.checks().iter().rev());
     checks.sort_by_key(|it| !matches!(it.test(), RequirementTest::Load(LoadCase::Peak)));
     for check in checks {
-        let finding = check.run(design, &mut |_| {});
+        let finding = ClaimFinding::from(check.check(design, subject.effort.clone(), &mut || {}));
         match finding.status {
             ClaimStatus::Fell => return SavingOutcome::Fails(finding.into()),
             ClaimStatus::Held if lacks_headroom(&finding) => outcome = SavingOutcome::Unclear,
@@ -67,7 +67,7 @@ pub(super) fn find_affordable_saving(
     for (text, design) in savings.iter().filter_map(|it| subject.with_saving(it)) {
         let (verb, rest) = text.split_once(' ').unwrap_or((&text, ""));
         let condition = format!("If you {} {rest}", verb.to_lowercase());
-        match judge_saving(&design, &subject.requirements) {
+        match judge_saving(&design, subject) {
             SavingOutcome::Affordable if !has_affordable => {
                 has_affordable = true;
                 results.push(format!("{condition}, every requirement still holds."));

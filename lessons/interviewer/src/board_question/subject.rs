@@ -27,6 +27,7 @@ pub(super) struct QuestionSubject {
     pub(super) unstated_faults: Vec<FaultClass>,
     /// Whether to look for the cause of each counterexample, which takes further runs.
     pub(super) finds_causes: bool,
+    pub(super) effort: CheckEffort,
     /// The positions of the boxes, so that a run looks like the candidate's drawing.
     layout: BTreeMap<String, [i32; 2]>,
 }
@@ -52,6 +53,7 @@ impl QuestionSubject {
                 graph: drawing.read().ok()?,
                 unstated_faults: Vec::new(),
                 finds_causes: true,
+                effort: CheckEffort::default(),
                 layout: document.unwrap_or_default().layout,
                 design,
                 requirements,
@@ -335,7 +337,7 @@ impl QuestionSubject {
 
     /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.
     pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<CheckResult> {
-        let result = self.check(graph, text, CheckEffort::default());
+        let result = self.check(graph, text, self.effort.clone());
         result.filter(|it| it.status != ClaimStatus::Untested)
     }
 

@@ -1,4 +1,4 @@
-use kvorum_design_check::internal::{FAULT_TABLE, provisionally};
+use kvorum_design_check::internal::{CheckEffort, FAULT_TABLE};
 
 use super::experiment::build_question;
 use super::saving::find_affordable_saving;
@@ -314,8 +314,9 @@ fn a_saving_without_headroom_is_not_offered() {
     for (nodes, is_offered) in [("120", false), ("180", false), ("228", true)] {
         let design = reference_design(scenario::find("kv").unwrap(), 1).replace("114", nodes);
         let session = meet_twist("kv", 1, [&design, &design], None);
-        let subject = QuestionSubject::new(&session).unwrap();
-        let question = provisionally(|| find_affordable_saving(&subject, &savings()[..1]));
+        let mut subject = QuestionSubject::new(&session).unwrap();
+        subject.effort = CheckEffort::WithoutRandomRuns;
+        let question = find_affordable_saving(&subject, &savings()[..1]);
         assert_eq!(
             question.options.len(),
             1 + usize::from(is_offered),
@@ -331,8 +332,9 @@ fn a_saving_that_fills_the_disks_is_not_blamed_on_a_hot_key() {
     let design =
         "scenario = 'kv'\narrows = ['client -> db']\nboxes.client = {}\nboxes.db = { nodes = 12 }";
     let session = begin("kv", design, Length::Minutes45, 0);
-    let subject = QuestionSubject::new(&session).unwrap();
-    let why = provisionally(|| find_affordable_saving(&subject, &savings()[..1])).why;
+    let mut subject = QuestionSubject::new(&session).unwrap();
+    subject.effort = CheckEffort::WithoutRandomRuns;
+    let why = find_affordable_saving(&subject, &savings()[..1]).why;
     assert!(why.contains("fails \"stores the data"), "{why}");
 }
 

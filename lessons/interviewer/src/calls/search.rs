@@ -1,16 +1,17 @@
 //! Runs a design beside the conversation, so that the interview goes on during a long search.
 //!
 //! The slow calls work on a copy of the interview, and store nothing. The full search's result waits in memory until the
-//! page asks to record it. If it's gone by then, the design runs again. A provisional result is never kept.
+//! page asks to record it. If it's gone by then, the design runs again. A result without random runs is never kept.
 
 use std::sync::{Mutex, PoisonError};
 
-use kvorum_design_check::internal::{is_canceled, provisionally};
+use kvorum_design_check::internal::is_canceled;
 use serde_json::Value;
 
 use super::handlers::InterviewRunReply;
 use super::{optional_field, view};
 use crate::actions::InterviewRefusal;
+use crate::internal::run_design_without_random_runs;
 use crate::phase::Phase;
 use crate::probe;
 use crate::session::Session;
@@ -65,7 +66,7 @@ pub(super) fn search<'a>(
         return Ok(InterviewRunReply::Checked {});
     }
     if sent["provisional"] == true {
-        provisionally(|| copy.run_design(&|| now_ms, &mut |_| {}))?;
+        run_design_without_random_runs(copy, now_ms)?;
     } else {
         let (inputs, known) = (run_inputs(copy).to_vec(), copy.transcript.entries.len());
         copy.run_design(&|| now_ms, &mut |_| {})?;

@@ -22,17 +22,18 @@ const WASTEFUL_FACTOR: f64 = 2.0;
 /// A store that fails this requirement needs to use its disks, so more nodes are the wrong fix for its lack of space.
 const DISK_CLAIM: &str = "the store holds more data than fits in memory";
 
-/// Reviews the findings of a run.
+/// Reviews the findings of a run. Only a full search is worth the further runs that find causes.
 pub(crate) fn review_run(
     session: &Session,
     design: &Design,
     findings: &[ClaimFinding],
+    effort: &CheckEffort,
 ) -> RunReview {
     let mut review = RunReview {
         is_product: session.drew_product(),
         ..RunReview::default()
     };
-    let is_final = CheckEffort::default() != CheckEffort::Provisional;
+    let is_final = *effort != CheckEffort::WithoutRandomRuns;
     let find = |name: &str| findings.iter().find(|it| it.claim == name);
     let lacks_disk = find(DISK_CLAIM).is_some_and(|it| it.status == ClaimStatus::Fell);
     for check in session.requirements().checks() {
@@ -169,7 +170,7 @@ impl Session {
                     .iter()
                     .map(|it| it.run(&design, &mut |_| {})),
             );
-            let review = review_run(self, &design, &findings);
+            let review = review_run(self, &design, &findings, &CheckEffort::default());
             self.record_event(now_ms, review.encode());
         }
     }

@@ -1,6 +1,6 @@
 //! Tests the interview that an assistant holds.
 
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::requirements::scenario_twists;
 use kvorum_interviewer::internal::{
     all_deep_dives, announce_assisted_twist, describe_assisted_design, fitting_questions,
@@ -39,7 +39,7 @@ fn store_design(parts: &str) -> String {
 
 fn run(session: &mut Session, design: &str) -> String {
     assert!(submit_assisted_design(session, 0, design).unwrap());
-    provisionally(|| run_assisted_design(session, &|| 0, &mut |_| {}));
+    run_assisted_design(session, &CheckEffort::WithoutRandomRuns, &|| 0, &mut |_| {});
     summarize_latest_run(session).unwrap()
 }
 

@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 use std::env;
 
 use kvorum_design::internal::{PartLookup, find_part, find_preset, look_up_part};
-use kvorum_design_check::internal::provisionally;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_interviewer::calls::{self, StoredJournal};
 use kvorum_interviewer::design::Design;
-use kvorum_interviewer::internal::{is_closing_phase, validated_editions};
+use kvorum_interviewer::internal::{
+    is_closing_phase, run_design_without_random_runs, validated_editions,
+};
 use kvorum_interviewer::measure::{self, OpenPrediction, PosedPrediction};
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::{Requirements, reference_design, scenario_twists};
@@ -167,7 +169,7 @@ fn answer_everything(session: &mut Session, with_runs: bool) -> Vec<String> {
             _ => return questions,
         }
         match with_runs {
-            true => provisionally(|| session.advance(0)),
+            true => session.advance(0),
             false => advance_without_runs(session),
         }
     }
@@ -508,7 +510,7 @@ fn the_interviewer_and_the_report_say_what_runs_differently() {
     }
     let design = session.design().unwrap();
     for check in Requirements::new(session.scenario, 0).checks() {
-        let finding = provisionally(|| check.run(&design, &mut |_| {}));
+        let finding = check.check(&design, CheckEffort::WithoutRandomRuns, &mut || {});
         let is_about_one_node = ["memory", "space", "is kept"]
             .iter()
             .any(|it| check.name().contains(it));
@@ -947,7 +949,7 @@ fn the_board_and_the_costs_follow_a_tenfold_twist() {
         }
         say(&mut session, "I'd add nodes.");
         session.submit_design(0, None).unwrap();
-        provisionally(|| session.run_design(&|| 0, &mut |_| {})).unwrap();
+        run_design_without_random_runs(&mut session, 0).unwrap();
         let nodes = measure::runs(&session)[0].details.unwrap().costs[0]
             .value
             .clone();
@@ -1010,7 +1012,7 @@ fn a_protocol_that_does_not_run_gets_no_default_quorums_and_no_praise() {
         "{reading}"
     );
     say(&mut session, "Yes");
-    provisionally(|| session.run_design(&|| 0, &mut |_| {})).unwrap();
+    run_design_without_random_runs(&mut session, 0).unwrap();
     let next = probe::question(&session, Phase::Failures).unwrap_or_default();
     assert!(!next.contains("All your claims"), "{next}");
     let run = kvorum_interviewer::measure::runs(&session).remove(0);

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-pub use block::{StudyBlock, StudyKind, mark_reading_task_done};
+pub use block::{StudyBlock, StudyKind};
 pub use completion::{CourseCompletion, CoursePart};
 pub use render::{render_plan, render_today};
 

@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use kvorum_design::internal::DesignDrawing;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_estimator::Catalog;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -54,20 +55,23 @@ impl BoardRequest {
 }
 
 /// Answers a request without an `action`, as [`crate::request::call`] describes it.
-pub(crate) fn handle_older_request(request: &Value) -> Result<Value, String> {
+pub(crate) fn handle_older_request(request: &Value, effort: &CheckEffort) -> Result<Value, String> {
     let invalid = |error| format!("the whiteboard request is not valid: {error}");
     let request = BoardRequest::deserialize(request).map_err(invalid)?;
     let is_for_editor = matches!(request.sandbox, None | Some(sandbox::SandboxCall::Edit));
     let Some(text) = convert::to_older_file(&request.text).filter(|_| is_for_editor) else {
-        return handle_older_call(request);
+        return handle_older_call(request, effort);
     };
-    let mut reply = handle_older_call(BoardRequest {
-        text,
-        ..request.clone()
-    })?;
+    let mut reply = handle_older_call(
+        BoardRequest {
+            text,
+            ..request.clone()
+        },
+        effort,
+    )?;
     // Only an edit changes the file's format. Until then, the reply describes it as a graph too.
     if !request.has_edits()
-        && let Value::Object(graph) = handle_older_call(request)?
+        && let Value::Object(graph) = handle_older_call(request, effort)?
     {
         for (key, value) in graph.into_iter().filter(|it| it.0 != "claims") {
             reply[key] = value;
@@ -76,9 +80,9 @@ pub(crate) fn handle_older_request(request: &Value) -> Result<Value, String> {
     Ok(reply)
 }
 
-fn handle_older_call(request: BoardRequest) -> Result<Value, String> {
+fn handle_older_call(request: BoardRequest, effort: &CheckEffort) -> Result<Value, String> {
     if let Some(call) = request.sandbox {
-        return sandbox::handle_call(call, request);
+        return sandbox::handle_call(call, request, effort);
     }
     let scenario = find_scenario(&request.scenario)?;
     let mut text = match request.text.trim().is_empty() {

@@ -1,6 +1,7 @@
 //! The calls behind the whiteboard's own page, where a design runs outside any interview.
 
 use kvorum::base::internal::units;
+use kvorum_design_check::internal::CheckEffort;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -28,7 +29,11 @@ pub(super) enum SandboxCall {
     Claim(usize),
 }
 
-pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Result<Value, String> {
+pub(super) fn handle_call(
+    call: SandboxCall,
+    mut request: BoardRequest,
+    effort: &CheckEffort,
+) -> Result<Value, String> {
     let text = core::mem::take(&mut request.text);
     Ok(match call {
         SandboxCall::Edit if request.has_edits() => {
@@ -53,7 +58,7 @@ pub(super) fn handle_call(call: SandboxCall, mut request: BoardRequest) -> Resul
         SandboxCall::Claim(index) => {
             let runnable = parse_runnable(&text)?;
             let finding = runnable
-                .test_claim(index, &mut |_| {})
+                .test_claim_with(index, effort, &mut |_| {})
                 .ok_or("the design has no such claim")?;
             json!({ "why": finding.explanation(), "finding": kvorum_design_check::internal::finding_json(&finding), "count": runnable.claim_sentences().len() })
         }

@@ -139,7 +139,9 @@ impl<'a> GoalOutcome<'a> {
             ..
         } = match busiest {
             Some(busiest) => find_cause(subject, &is_suspect, &mut |it| {
-                goal.check(it, CheckEffort::Provisional, progress).status != Fell
+                goal.check(it, CheckEffort::WithoutRandomRuns, progress)
+                    .status
+                    != Fell
                     || bottleneck(goal, it) != busiest
             }),
             None => find_cause_of_run(subject, result, &is_suspect, &mut |it, effort| {
@@ -198,7 +200,7 @@ impl<'a> GoalOutcome<'a> {
         let mut changed = self.subject.clone();
         changed.graph.drawing.workload.extend(to_settings(workload));
         self.goal
-            .check(&changed, CheckEffort::Provisional, &mut || {})
+            .check(&changed, CheckEffort::WithoutRandomRuns, &mut || {})
             .status
             == Fell
     }
@@ -477,8 +479,11 @@ impl<'a> GoalOutcome<'a> {
         let mut others = held
             .iter()
             .filter(|it| !subject.is_sketch() || !matches!(it, ReviewGoal::Peak));
-        let broken =
-            others.find(|it| it.check(fixed, CheckEffort::Provisional, progress).status == Fell);
+        let broken = others.find(|it| {
+            it.check(fixed, CheckEffort::WithoutRandomRuns, progress)
+                .status
+                == Fell
+        });
         sentences.extend(
             broken.map(|it| format!("The price is that \"{}\" then fails.", it.name(fixed))),
         );

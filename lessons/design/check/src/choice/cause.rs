@@ -84,9 +84,9 @@ pub fn find_cause_of_run<D: EditableDesign>(
         status => status == Held,
     };
     // The sweep can miss what a random run found, and every edit would then seem to help.
-    let effort = match check(design, CheckEffort::Provisional).is_some_and(avoids_fault) {
+    let effort = match check(design, CheckEffort::WithoutRandomRuns).is_some_and(avoids_fault) {
         true => CheckEffort::default(),
-        false => CheckEffort::Provisional,
+        false => CheckEffort::WithoutRandomRuns,
     };
     // An edit can get past the run by luck, as when it moves a replica. The same fault then breaks the claim elsewhere.
     find_cause(design, is_suspect, &mut |changed| {

@@ -78,9 +78,9 @@ pub trait FixableDesign: EditableDesign {
         GoalPriority::Essential
     }
 
-    /// Returns whether a goal passes a provisional check.
+    /// Returns whether a goal passes a check without random runs.
     fn seems_met(&self, goal: usize, progress: &mut dyn FnMut()) -> bool {
-        let result = self.check_goal(goal, CheckEffort::Provisional, progress);
+        let result = self.check_goal(goal, CheckEffort::WithoutRandomRuns, progress);
         result.status == Held
     }
 }
@@ -133,14 +133,14 @@ pub fn complete_fix<D: FixableDesign>(
             .iter()
             .all(|&it| design.check_goal(it, effort.clone(), progress).status == Held)
     };
-    if hints.is_empty() || meets(design, CheckEffort::Provisional) {
+    if hints.is_empty() || meets(design, CheckEffort::WithoutRandomRuns) {
         return None;
     }
     let drawings = edits::candidates(design.drawing(), design.graph(), None, hints, true);
     drawings
         .iter()
         .filter_map(|it| design.edited(&it.1))
-        .find(|it| meets(it, CheckEffort::Provisional) && meets(it, CheckEffort::default()))
+        .find(|it| meets(it, CheckEffort::WithoutRandomRuns) && meets(it, CheckEffort::default()))
 }
 
 /// An edited design that may be a fix.
@@ -212,7 +212,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             return;
         }
         self.known.push(candidate.design.drawing().clone());
-        let result = self.check(&candidate, CheckEffort::Provisional);
+        let result = self.check(&candidate, CheckEffort::WithoutRandomRuns);
         if result.status != Held {
             return self.queue_further_edits(&candidate, result);
         }

@@ -120,7 +120,7 @@ fn another_operation_takes_no_random_runs_from_the_first() {
         let lines = format!("operations = {{ get = 'read', {operations} }}");
         let graph = crate::design_with("users -> db", "db = { kind = 'raft' }", &lines);
         let [sweep, full] = [
-            CheckEffort::Provisional,
+            CheckEffort::WithoutRandomRuns,
             CheckEffort::Full { runs: 24, seed: 0 },
         ]
         .map(|effort| {

@@ -123,7 +123,7 @@ impl Bench {
             !self.holds(worse, requirement, effort)
                 && better.is_none_or(|it| self.holds(it, requirement, effort))
         };
-        match !is_full && judge(&CheckEffort::Provisional) == is_written {
+        match !is_full && judge(&CheckEffort::WithoutRandomRuns) == is_written {
             true => is_written,
             false => judge(&FULL_EFFORT),
         }

@@ -99,7 +99,7 @@ fn a_random_set_of_parts_runs_or_is_explained() {
         Err(_) => Vec::from_iter(0..std::env::var_os("FULL").map_or(8, |_| 500)),
     };
     let context = CheckContext {
-        effort: CheckEffort::Provisional,
+        effort: CheckEffort::WithoutRandomRuns,
         ..CheckContext::default()
     };
     let (mut explained, mut untested) = (0, Vec::new());

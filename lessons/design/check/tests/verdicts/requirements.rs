@@ -74,7 +74,7 @@ fn each_store_fails_exactly_the_requirements_that_theory_predicts() {
         let predicted = Vec::from_iter(failing.map(|it| it.id.as_str())).join(" ");
         let (graph, mut failed) = (store(settings), Vec::new());
         for requirement in store_requirements() {
-            let result = check_requirement(&graph, 0, requirement, &CheckEffort::Provisional);
+            let result = check_requirement(&graph, 0, requirement, &CheckEffort::WithoutRandomRuns);
             let story =
                 Vec::from_iter(result.steps.iter().map(|it| it.caption.as_str())).join(" | ");
             println!(
@@ -295,7 +295,7 @@ fn a_full_check_also_searches_for_harder_runs() {
         .iter()
         .find(|it| it.id == "failover")
         .unwrap();
-    let [quick, full] = [CheckEffort::Provisional, CheckEffort::default()]
+    let [quick, full] = [CheckEffort::WithoutRandomRuns, CheckEffort::default()]
         .map(|it| check_requirement(&graph, 0, failover, &it));
     assert_eq!((quick.status, full.status), (Held, Fell));
     assert_eq!(search(&graph, &failover.claim).status, Fell);
@@ -352,7 +352,7 @@ fn hints_alone_never_cover_a_long_outage() {
         "grace = '10d', sloppy = true",
     ] {
         let graph = store(&format!("antientropy = false, {settings}"));
-        let result = check_requirement(&graph, 0, day, &CheckEffort::Provisional);
+        let result = check_requirement(&graph, 0, day, &CheckEffort::WithoutRandomRuns);
         assert_eq!(result.status, Fell, "{settings}");
     }
 }

@@ -148,7 +148,7 @@ fn search_outcome(graph: &DesignGraph, claim: &str, runs_max: u32) -> (u64, bool
 fn script_outcome(graph: &DesignGraph, claim: &str) -> impl PartialEq + use<> {
     let context = CheckContext {
         faults: &[parse_fault("one-day", ONE_DAY_OUTAGE)],
-        effort: CheckEffort::Provisional,
+        effort: CheckEffort::WithoutRandomRuns,
         ..CheckContext::default()
     };
     let result = search_in(graph, claim, &context);

@@ -15,7 +15,12 @@ const DYNAMODB: &str = "nodes = 9, parts = ['Multi-Paxos', 'B-trees', 'write-ahe
 
 fn story(graph: &DesignGraph, id: &str) -> RequirementResult {
     let requirement = store_requirements().iter().find(|it| it.id == id);
-    check_requirement(graph, 0, requirement.expect(id), &CheckEffort::Provisional)
+    check_requirement(
+        graph,
+        0,
+        requirement.expect(id),
+        &CheckEffort::WithoutRandomRuns,
+    )
 }
 
 /// Lists the requirements that have this status.
@@ -26,7 +31,7 @@ fn with_status(graph: &DesignGraph, status: ClaimStatus) -> String {
 
 fn provisional() -> CheckContext<'static> {
     CheckContext {
-        effort: CheckEffort::Provisional,
+        effort: CheckEffort::WithoutRandomRuns,
         catalog: Some(Catalog::built_in()),
         ..CheckContext::default()
     }

@@ -32,7 +32,8 @@ pub use table::{PartBundle, PartPlace, PartRule, PartSpec, PartTable, find_part,
 pub use unrun::{CheckSubject, UnrunPart, find_equivalent};
 pub(crate) use wording::find_whole_name;
 pub use wording::{
-    PartLookup, PartName, find_name, find_parts, is_filler, look_up_part, phrase_key,
+    PartLookup, PartName, find_name, find_node_count, find_parts, is_filler, look_up_part,
+    phrase_key,
 };
 
 /// The setting of a store that lists its parts, separated by commas.

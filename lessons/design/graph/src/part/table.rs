@@ -166,6 +166,7 @@ pub(super) struct SoundIdea {
     pub(super) unless: Vec<String>,
     pub(super) remainder: Option<IdeaRemainder>,
     pub(super) hides: Vec<String>,
+    pub(super) is_node_count: bool,
     pub(super) nearest: Vec<String>,
 }
 

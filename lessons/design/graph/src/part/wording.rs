@@ -349,6 +349,17 @@ pub fn find_parts(text: &str) -> Option<Vec<&'static PartSpec>> {
     (list.others.is_empty() && !list.parts.is_empty()).then_some(list.parts)
 }
 
+/// Returns the number in a wording such as "57 nodes" or "12 servers".
+#[must_use]
+pub fn find_node_count(text: &str) -> Option<&str> {
+    let count = text
+        .split_whitespace()
+        .find(|it| it.parse::<usize>().is_ok())?;
+    let others = PartList::parse(text).ok()?.others;
+    let is_known = others.iter().all(|it| it.idea.is_some());
+    (is_known && others.first()?.idea?.is_node_count).then_some(count)
+}
+
 /// Returns what a wording such as "commit log" or "LSM tree" stands for.
 #[must_use]
 pub fn look_up_part(text: &str) -> PartLookup {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kvorum_design::internal::{DesignDrawing, WrittenSettings};
-use kvorum_design_check::internal::{CheckEffort, FixableDesign, complete_fix, find_fix};
+use kvorum_design_check::internal::{FixableDesign, complete_fix, find_fix};
 use kvorum_estimator::Catalog;
 
 use super::{OlderDesign, OlderFormat, SETTINGS, older_design};
@@ -42,7 +42,7 @@ fn fix(
         false => Vec::new(),
     };
     let progress = &mut count_runs(goals[goal].name(), true, progress);
-    let mut fix = find_fix(subject, goal, &hints, &CheckEffort::default(), progress)?;
+    let mut fix = find_fix(subject, goal, &hints, &subject.effort, progress)?;
     // The fix meets the other requirements too. The load checks go first, because they are quick.
     let is_kept = |&it: &usize| {
         it == goal
@@ -77,6 +77,7 @@ fn reopen_older_file<'a>(
         design: Some(design),
         written: graph.drawing.clone(),
         graph,
+        effort: subject.effort.clone(),
         ..*subject
     })
 }

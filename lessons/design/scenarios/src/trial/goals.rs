@@ -76,6 +76,8 @@ pub struct DesignUnderTest<'a> {
     pub graph: DesignGraph,
     pub goals: &'a [DesignGoal<'a>],
     pub catalog: Option<&'a Catalog>,
+    /// The effort of its tests. Only a full search looks for fixes.
+    pub effort: CheckEffort,
     /// Opens the file again with an edited drawing.
     pub reopen: for<'b> fn(&DesignUnderTest<'b>, &DesignDrawing) -> Option<DesignUnderTest<'b>>,
 }
@@ -91,6 +93,7 @@ impl<'a> DesignUnderTest<'a> {
             graph,
             goals,
             catalog: design.has_machines.then(Catalog::built_in),
+            effort: CheckEffort::default(),
             reopen: reopen_graph_file,
         })
     }
@@ -101,7 +104,7 @@ impl<'a> DesignUnderTest<'a> {
         progress: &mut dyn FnMut(SearchProgress),
     ) -> ClaimFinding {
         let count = &mut count_runs(self.goals[goal].name(), false, progress);
-        self.check_goal(goal, CheckEffort::default(), count).into()
+        self.check_goal(goal, self.effort.clone(), count).into()
     }
 
     pub fn test_and_fix(
@@ -154,7 +157,7 @@ impl<'a> DesignUnderTest<'a> {
             cures.extend(self.fix(goal, progress).map(|it| (goal, it)));
             return cures;
         }
-        let (mut fixed, mut costly, effort) = (None, Vec::new(), CheckEffort::default());
+        let (mut fixed, mut costly, effort) = (None, Vec::new(), self.effort.clone());
         for &goal in failed {
             let count = &mut count_runs(self.goals[goal].name(), true, progress);
             match find_fix(fixed.as_ref().unwrap_or(self), goal, &[], &effort, count) {
@@ -216,7 +219,7 @@ impl<'a> DesignUnderTest<'a> {
 
     fn fix(&self, goal: usize, progress: &mut dyn FnMut(SearchProgress)) -> Option<VerifiedCure> {
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
-        let fix = find_fix(self, goal, &[], &CheckEffort::default(), progress)?;
+        let fix = find_fix(self, goal, &[], &self.effort, progress)?;
         let (before, after) = (self.drawing(), fix.design.drawing());
         let text = format!("The claim holds if you {}.", describe_edits(before, after));
         let changes = cure_edits(before, after);
@@ -287,6 +290,7 @@ pub fn reopen_graph_file<'a>(
         design,
         written: drawing.clone(),
         graph: graph.ok()?,
+        effort: subject.effort.clone(),
         ..*subject
     })
 }

@@ -7,7 +7,7 @@ mod goals;
 use kvorum::script::ScriptError;
 use kvorum_design::internal::{AvailableTo, SystemGuarantee};
 use kvorum_design_check::internal::{
-    CheckResult, InterviewFault, RunSpec, ScriptCheck, find_script_error,
+    CheckEffort, CheckResult, InterviewFault, RunSpec, ScriptCheck, find_script_error,
 };
 pub use kvorum_design_check::internal::{
     ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
@@ -28,7 +28,14 @@ use crate::scenario::{OperationKind, Scenario};
 /// after every simulator run.
 pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
     let requirements = Requirements::new(design.scenario, 0);
-    test_claims_and_requirements(design, &requirements, false, &[], progress)
+    test_claims_and_requirements(
+        design,
+        &requirements,
+        false,
+        &[],
+        &CheckEffort::default(),
+        progress,
+    )
 }
 
 /// Like [`search`], but the design's claims are followed by every check of `requirements` that it doesn't claim.
@@ -37,7 +44,14 @@ pub fn search_with_requirements(
     requirements: &Requirements,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
-    test_claims_and_requirements(design, requirements, true, &[], progress)
+    test_claims_and_requirements(
+        design,
+        requirements,
+        true,
+        &[],
+        &CheckEffort::default(),
+        progress,
+    )
 }
 
 /// Searches for a counterexample to one claim. It calls `progress` after each run, and doesn't look for a cure.
@@ -115,6 +129,7 @@ pub fn test_claims_and_requirements(
     requirements: &Requirements,
     reports_requirements: bool,
     known: &[ClaimFinding],
+    effort: &CheckEffort,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
     let mut runs = 0;
@@ -130,7 +145,11 @@ pub fn test_claims_and_requirements(
             _ => goals.push(DesignGoal::Required(check)),
         }
     }
-    let (subject, mut claims) = (DesignUnderTest::new(design, &goals), Vec::new());
+    let subject = DesignUnderTest::new(design, &goals).map(|it| DesignUnderTest {
+        effort: effort.clone(),
+        ..it
+    });
+    let mut claims = Vec::new();
     for index in (0..goals.len()).filter(|&it| reports_requirements || it < claimed) {
         let known = known.iter().find(|it| it.claim == goals[index].name());
         claims.push(match (&subject, known) {

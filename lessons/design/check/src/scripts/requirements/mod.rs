@@ -263,7 +263,7 @@ impl StoreRequirement {
         verdict.faults.iter_mut().for_each(|it| it.runs = runs);
         if let Some(claim) = &self.search
             && verdict.status == Held
-            && context.effort != CheckEffort::Provisional
+            && context.effort != CheckEffort::WithoutRandomRuns
             && let Some(found) = claim.search(graph, store, context, progress)
         {
             verdict = verdict.and(found);

@@ -1,29 +1,31 @@
-//! Reads an answer in the learner's own words, with the vocabulary in `data/wordings.toml`.
+//! Reads an answer in the learner's own words, with the vocabulary in `wordings.toml`.
 //!
 //! "Append each write to a WAL, so that a replica can recover" mentions two parts, but asks for one. So an answer has
 //! several readings, from the most explicit to the least, and the first one that changes the store counts.
 
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{
-    ClauseMood, PartLookup, PartSpec, SpanRole, Spellings, find_equivalent, find_name, find_parts,
-    grammar, is_filler, look_up_part, part_table, phrase_key, read_clause, split_words,
-};
 use serde::Deserialize;
 
-use super::course::COURSE;
 use super::description::{AnswerWord, CLAUSE_END, Description, DescriptionRank, NEGATION, Terms};
-use crate::challenge::CHALLENGE_DATA;
-use crate::system::offer::find_spec;
+use super::{ChallengeStory, CourseWords, WORDING_DATA, WORDINGS};
+use crate::options::BehaviorKind;
+use crate::part::{
+    PartLookup, PartSpec, find_equivalent, find_name, find_parts, is_filler, look_up_part,
+    part_table, phrase_key,
+};
+use crate::text::{ClauseMood, SpanRole, Spellings, grammar, read_clause, split_clauses};
 
 /// With more words than this beside the names, an incidental name doesn't answer a challenge.
 const UNREAD_WORDS_MAX: usize = 1;
 /// Outside a challenge, a shorter answer such as "merge them" says too little to tell which challenge it would answer.
 const STANDALONE_WORDS_MIN: usize = 4;
+/// Words that start with this many equal letters count as the same. A shorter word says little about a subject.
+const STEM_LETTERS: usize = 4;
 
 /// One change to a store. A part can have any wording that a design file accepts.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum StoreEdit {
+pub enum StoreEdit {
     Remove(String),
     Reset(String),
     Add(String),
@@ -62,7 +64,7 @@ struct Substitute {
 }
 
 static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
-    let text = CHALLENGE_DATA.text("lessons/challenges/data/wordings.toml");
+    let text = WORDING_DATA.text(WORDINGS);
     let mut all: Vocabulary = toml::from_str(text).expect("wordings.toml must be valid");
     all.descriptions
         .iter()
@@ -91,10 +93,26 @@ struct Mentions {
 }
 
 /// Returns the readings of an answer, starting with the most explicit. `replicas` is the store's replication factor.
-pub(super) fn readings(answer: &str, challenge: &str, replicas: usize) -> Vec<Vec<StoreEdit>> {
+pub fn readings(
+    answer: &str,
+    challenge: &str,
+    replicas: usize,
+    course: &CourseWords,
+) -> Vec<Vec<StoreEdit>> {
+    readings_on_topic(answer, challenge, replicas, course, 0)
+}
+
+/// Does the same. Outside a challenge, an answer must share `shared_words_min` words with a story to take its topic.
+pub(super) fn readings_on_topic(
+    answer: &str,
+    challenge: &str,
+    replicas: usize,
+    course: &CourseWords,
+    shared_words_min: usize,
+) -> Vec<Vec<StoreEdit>> {
     let found = Mentions::find(answer, replicas);
     let (mut named, mut described) = (found.named, Vec::new());
-    named.retain(|it| !repeats_the_story(it, answer, challenge));
+    named.retain(|it| !repeats_the_story(it, answer, challenge, course));
     let mut descriptions = Vec::from_iter(
         VOCABULARY
             .descriptions
@@ -160,7 +178,12 @@ pub(super) fn readings(answer: &str, challenge: &str, replicas: usize) -> Vec<Ve
         is_answered |= is_answer;
     }
     if challenge.is_empty() && named.is_empty() && described.is_empty() {
-        described.extend(read_as_in_a_challenge(answer, replicas));
+        described.extend(read_as_in_a_challenge(
+            answer,
+            replicas,
+            course,
+            shared_words_min,
+        ));
     }
     let incidental =
         match challenge.is_empty() || !is_answered && found.unread.len() <= UNREAD_WORDS_MAX {
@@ -171,7 +194,7 @@ pub(super) fn readings(answer: &str, challenge: &str, replicas: usize) -> Vec<Ve
 }
 
 /// Returns the words beside an answer's names and settings that its reading ignores. An answer without names has none.
-pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
+pub fn ignored_words(answer: &str, challenge: &str, course: &CourseWords) -> Vec<String> {
     let Vocabulary {
         descriptions,
         terms,
@@ -183,7 +206,7 @@ pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
     }
     let is_name = |edit: &StoreEdit| {
         (!matches!(edit, StoreEdit::Add(_)) || !edit.added_parts().is_empty())
-            && !repeats_the_story(edit, answer, challenge)
+            && !repeats_the_story(edit, answer, challenge, course)
     };
     if phrase_key(answer).is_some() || !found.named.iter().chain(&found.asides).any(is_name) {
         return Vec::new();
@@ -208,8 +231,8 @@ pub(super) fn ignored_words(answer: &str, challenge: &str) -> Vec<String> {
 
 /// Returns whether Kvorum may have misread an answer's numbers, as when "wait for fewer, say 2" would set W = 1.
 /// `before` and `after` hold the store's N, W and R on each side of the edit.
-pub(super) fn has_other_numbers(answer: &str, before: [usize; 3], after: [usize; 3]) -> bool {
-    let clauses = split_clauses(answer);
+pub fn has_other_numbers(answer: &str, before: [usize; 3], after: [usize; 3]) -> bool {
+    let clauses = split_answer(answer);
     let numbers =
         |words: &[String]| Vec::from_iter(words.iter().flat_map(|it| it.parse::<usize>()));
     let words = clauses.concat();
@@ -236,12 +259,17 @@ pub(super) fn has_other_numbers(answer: &str, before: [usize; 3], after: [usize;
 
 /// Returns whether an edit only comes from a word that the challenge itself uses, as "zone" does in "use the safest zone".
 /// Such a word names a part only in a clause without other ideas.
-fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
-    let (StoreEdit::Add(word), Some(stage)) = (edit, COURSE.challenges.get(challenge)) else {
+fn repeats_the_story(
+    edit: &StoreEdit,
+    answer: &str,
+    challenge: &str,
+    course: &CourseWords,
+) -> bool {
+    let story = course.stories.iter().find(|it| it.id == challenge);
+    let (StoreEdit::Add(word), Some(story)) = (edit, story) else {
         return false;
     };
-    let goals = stage.goals.iter().map(|it| &COURSE.goals[it].text);
-    let mut told = goals.chain([&stage.story]).flat_map(|it| split_words(it));
+    let mut told = story.told.iter();
     let is_plain = |clause: &Vec<String>| {
         let words = Vec::from_iter(
             clause
@@ -253,24 +281,30 @@ fn repeats_the_story(edit: &StoreEdit, answer: &str, challenge: &str) -> bool {
     };
     // "One zone" is never such a clause, because it describes a store without that part.
     let stem = word.trim_start_matches("1 ").trim_end_matches('s');
-    told.any(|it| it.trim_end_matches('s') == stem) && !split_clauses(answer).iter().any(is_plain)
+    told.any(|it| it.trim_end_matches('s') == stem) && !split_answer(answer).iter().any(is_plain)
 }
 
 /// Returns what a challenge would add for an answer. Of those that can read it, the one with the nearest subject decides.
-fn read_as_in_a_challenge(answer: &str, replicas: usize) -> Option<Vec<StoreEdit>> {
-    let words = split_clauses(answer).concat();
+fn read_as_in_a_challenge(
+    answer: &str,
+    replicas: usize,
+    course: &CourseWords,
+    shared_words_min: usize,
+) -> Option<Vec<StoreEdit>> {
+    let words = split_answer(answer).concat();
     if words.len() < STANDALONE_WORDS_MIN {
         return None;
     }
-    let meanings = Vec::from_iter(COURSE.challenges.values().filter_map(|stage| {
-        let mut all = readings(answer, &stage.id, replicas);
+    let meanings = Vec::from_iter(course.stories.iter().filter_map(|story| {
+        let mut all = readings(answer, &story.id, replicas, course);
         // The last reading has only the names that were used in passing.
         all.pop();
         let mut first = all.into_iter().find(|it| !it.is_empty())?;
         first.retain(|it| matches!(it, StoreEdit::Add(_) | StoreEdit::Set(..)));
-        Some((stage.count_shared_words(&words), first))
+        Some((count_shared_words(story, &words), first))
     }));
-    let most = meanings.iter().map(|it| it.0).max()?;
+    let most = meanings.iter().map(|it| it.0).max();
+    let most = most.filter(|it| *it >= shared_words_min)?;
     let mut nearest = meanings
         .into_iter()
         .filter(|it| it.0 == most)
@@ -279,9 +313,16 @@ fn read_as_in_a_challenge(answer: &str, replicas: usize) -> Option<Vec<StoreEdit
     nearest.all(|it| it == first).then_some(first)
 }
 
+fn count_shared_words(story: &ChallengeStory, words: &[String]) -> usize {
+    let stems = words.iter().filter_map(|it| it.get(..STEM_LETTERS));
+    stems
+        .filter(|stem| story.subject.iter().any(|it| it.starts_with(stem)))
+        .count()
+}
+
 /// Returns the parts that the first clause of an answer names, and whether it has no other words.
-pub(crate) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
-    let first = split_clauses(answer).into_iter().next().unwrap_or_default();
+pub fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
+    let first = split_answer(answer).into_iter().next().unwrap_or_default();
     let found = Mentions::find(&first.join(" "), 1);
     let edits = found.named.iter().chain(&found.incidental);
     (
@@ -291,9 +332,9 @@ pub(crate) fn named_parts(answer: &str) -> (Vec<&'static PartSpec>, bool) {
 }
 
 /// Returns whether an answer negates a part's name, as "not the WAL" does, rather than an action, as in "don't write to disk".
-pub(super) fn negates_a_name(answer: &str) -> bool {
+pub fn negates_a_name(answer: &str) -> bool {
     let (negated, verbs) = (&grammar().negated, &grammar().verbs);
-    split_clauses(answer).into_iter().any(|mut words| {
+    split_answer(answer).into_iter().any(|mut words| {
         words.retain(|it| !is_padding(it));
         (1..words.len()).any(|at| {
             negated.contains(&words[at - 1])
@@ -309,12 +350,12 @@ fn counts_replicas(phrase: &str) -> bool {
         .contains(&phrase_key(phrase))
 }
 
-pub(super) fn is_padding(word: &str) -> bool {
+pub fn is_padding(word: &str) -> bool {
     grammar().padding.contains(word)
 }
 
 /// Returns whether an answer says what not to do.
-pub(super) fn has_negation(answer: &str) -> bool {
+pub fn has_negation(answer: &str) -> bool {
     Mentions::find(answer, 1)
         .words
         .iter()
@@ -342,10 +383,7 @@ fn are_unrelated(named: &[StoreEdit], described: &[StoreEdit]) -> bool {
 }
 
 /// Replaces each idea that the engine lacks with what runs in its place. Also returns the notes that say so.
-pub(super) fn with_substitutes(
-    edits: &[StoreEdit],
-    challenge: &str,
-) -> (Vec<StoreEdit>, Vec<String>) {
+pub fn with_substitutes(edits: &[StoreEdit], challenge: &str) -> (Vec<StoreEdit>, Vec<String>) {
     let (mut replaced, mut notes) = (Vec::new(), Vec::new());
     for edit in edits {
         let StoreEdit::Add(wording) = edit else {
@@ -371,12 +409,12 @@ pub(super) fn with_substitutes(
 }
 
 /// Returns the notes on the substitutes for the ideas that an answer names.
-pub(crate) fn substitute_notes(answer: &str, challenge: &str) -> Vec<String> {
+pub fn substitute_notes(answer: &str, challenge: &str) -> Vec<String> {
     with_substitutes(&Mentions::find(answer, 1).named, challenge).1
 }
 
 /// Says why some of the `added` parts came with another one, unless the answer names them.
-pub(crate) fn companion_notes(added: &[&PartSpec], answer: &str) -> Vec<String> {
+pub fn companion_notes(added: &[&PartSpec], answer: &str) -> Vec<String> {
     let companions = added.iter().flat_map(|it| &it.brings);
     let is_unasked = |name: &str| {
         added.iter().any(|it| it.name == name) && !answer.to_lowercase().contains(name)
@@ -387,7 +425,29 @@ pub(crate) fn companion_notes(added: &[&PartSpec], answer: &str) -> Vec<String> 
         .collect()
 }
 
-pub(super) fn split_clauses(answer: &str) -> Vec<Vec<String>> {
+/// Says so if an answer has a number that it didn't use, and one of the `added` parts came with a quantity of its own.
+pub fn unused_number_note(
+    added: &[&PartSpec],
+    edits: &[StoreEdit],
+    answer: &str,
+) -> Option<String> {
+    let starts_with_digit = |text: &str| text.starts_with(|it: char| it.is_ascii_digit());
+    let is_set = |name: &String| {
+        edits
+            .iter()
+            .any(|it| matches!(it, StoreEdit::Set(own, _) if own == name))
+    };
+    let (name, value) = added.iter().flat_map(|it| &it.sets).find(|(name, value)| {
+        starts_with_digit(value) && value.ends_with(char::is_alphabetic) && !is_set(name)
+    })?;
+    let mut unread = Mentions::find(answer, 1).unread.into_iter();
+    let number = unread.find(|it| starts_with_digit(it) && answer.contains(it.as_str()))?;
+    Some(format!(
+        "Kvorum didn't use the number {number}, so the setting {name} is {value}. To change it, write \"{name} = \" and a value."
+    ))
+}
+
+pub fn split_answer(answer: &str) -> Vec<Vec<String>> {
     // Unless it follows a number, a percent sign is the remainder operator.
     let mut text = String::new();
     for piece in answer.split_inclusive('%') {
@@ -398,7 +458,7 @@ pub(super) fn split_clauses(answer: &str) -> Vec<Vec<String>> {
             _ => text += piece,
         }
     }
-    kvorum_design::internal::split_clauses(&text, &VOCABULARY.spellings)
+    split_clauses(&text, &VOCABULARY.spellings)
 }
 
 impl Mentions {
@@ -411,7 +471,7 @@ impl Mentions {
     }
 
     fn find(answer: &str, replicas: usize) -> Self {
-        let (mut found, clauses) = (Self::default(), split_clauses(answer));
+        let (mut found, clauses) = (Self::default(), split_answer(answer));
         found.has_leader = clauses
             .iter()
             .flatten()
@@ -497,7 +557,10 @@ impl Mentions {
 /// Reads "R = W = 2", "W from 1 to 2", "vnodes = 64" or "reset vnodes" at the start of `words`, and returns its length.
 fn read_setting(words: &[String]) -> Option<(usize, Vec<StoreEdit>)> {
     let words = Vec::from_iter(words.iter().map(String::as_str));
-    let is_setting = |name| name != "parts" && find_spec("store", name).is_some();
+    let is_setting = |name| {
+        let mut specs = BehaviorKind::Store.tables().into_iter().flatten();
+        name != "parts" && specs.any(|it| it.name == name)
+    };
     let set = |name: &str, value: &str| StoreEdit::Set(name.to_owned(), value.to_owned());
     match words[..] {
         ["reset", name, ..] if is_setting(name) => {
@@ -635,7 +698,7 @@ impl StoreEdit {
         matches!((self, other), (Self::Set(own, _), Self::Set(other, _)) if own == other)
     }
 
-    pub(super) fn added_parts(&self) -> Vec<&'static PartSpec> {
+    pub fn added_parts(&self) -> Vec<&'static PartSpec> {
         let Self::Add(wording) = self else {
             return Vec::new();
         };
@@ -646,7 +709,7 @@ impl StoreEdit {
     }
 
     /// Returns the edit's place in the order of application. Parts follow the table, where Raft comes after a primary.
-    pub(super) fn rank(&self) -> usize {
+    pub fn rank(&self) -> usize {
         match self {
             Self::Remove(_) | Self::Reset(_) | Self::Reply(_) | Self::Ask(_) => 0,
             Self::Add(wording) => match look_up_part(wording) {
@@ -664,7 +727,7 @@ impl StoreEdit {
     }
 
     /// Returns words that are read as this edit.
-    pub(super) fn to_words(&self) -> String {
+    pub fn to_words(&self) -> String {
         match self {
             Self::Remove(part) => format!("remove {part}"),
             Self::Reset(name) => format!("reset {name}"),

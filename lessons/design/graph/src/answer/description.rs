@@ -1,4 +1,4 @@
-//! Recognizes an idea from what the learner says that it does. `data/wordings.toml` explains the patterns.
+//! Recognizes an idea from what the learner says that it does. `wordings.toml` explains the patterns.
 
 use std::collections::BTreeMap;
 
