@@ -19,7 +19,8 @@ pub use wording::{
     with_substitutes,
 };
 
-const WORDINGS: &str = "lessons/design/graph/wordings.toml";
+/// The checked-in study module still asks the page for the file by its former path.
+const WORDINGS: &str = "lessons/challenges/data/wordings.toml";
 
 pub const WORDING_DATA: DataFiles =
     DataFiles::new(&[(WORDINGS, include_bytes!("../../wordings.toml"))]);
