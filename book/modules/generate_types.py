@@ -257,7 +257,8 @@ class Declarations:
 
     def variants(self, enum: Definition) -> list[tuple[str, Shape | None]]:
         """Returns each variant's type, and its shape if it is an object."""
-        container, variants = read_serde(enum.prefix), []
+        container = read_serde(enum.prefix)
+        variants: list[tuple[str, Shape | None]] = []
         for member in split(enum.body):
             prefix, name, inner, body = re.findall(rf"{PREFIX}\s*(\w+)(?:\((.+)\)| \{{((?s:.*))\}})?", member)[0]
             serde, is_unit = read_serde(prefix), member.endswith(name)
