@@ -19,8 +19,7 @@ pub use wording::{
     with_substitutes,
 };
 
-/// The checked-in study module still asks the page for the file by its former path.
-const WORDINGS: &str = "lessons/challenges/data/wordings.toml";
+const WORDINGS: &str = "lessons/design/graph/wordings.toml";
 
 pub const WORDING_DATA: DataFiles =
     DataFiles::new(&[(WORDINGS, include_bytes!("../../wordings.toml"))]);
