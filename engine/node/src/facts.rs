@@ -15,6 +15,7 @@ use crate::base::id::{Nodes, OpId, RequestId};
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Dot, Stamp};
 use crate::membership::Liveness;
+use crate::messages::{Message, PaxosMessage, ReadMessage, ScanMessage, WriteMessage};
 use crate::types::Edit;
 use kvorum_base::Code;
 
@@ -123,6 +124,13 @@ impl KeyCopy {
         self.values.is_empty() && !self.cell.is_empty()
     }
 
+    /// Returns whether all that the node has of the key has expired by `now`.
+    #[must_use]
+    pub fn is_expired(&self, now: Wall) -> bool {
+        let mut deadlines = self.cell.live().iter().map(|(_, it)| it.deadline);
+        !self.cell.live().is_empty() && deadlines.all(|it| it.is_some_and(|it| it <= now))
+    }
+
     /// Returns whether both copies have the same versions, even if one has discarded an expired value's bytes.
     #[must_use]
     pub fn agrees_with(&self, other: &Self) -> bool {
@@ -226,4 +234,32 @@ pub struct FactBuffer {
     pub keys: Arc<BTreeSet<Bytes>>,
     pub events: Vec<(Bytes, Option<RequestId>, FactEvent)>,
     pub causes: Vec<(OpId, OpCause)>,
+}
+
+/// Returns the request that a message names. The messages of Paxos rounds and of replicated logs name none.
+#[must_use]
+pub fn request_named_by(message: &Message) -> Option<RequestId> {
+    use {PaxosMessage as P, ReadMessage as R, ScanMessage as S, WriteMessage as W};
+    match message {
+        Message::Write(
+            W::Put(id, ..)
+            | W::Ack(id)
+            | W::Hold(id, ..)
+            | W::Holding(id, _)
+            | W::Busy(id)
+            | W::Ask(id, _)
+            | W::Accept(id, _)
+            | W::Forward(id, ..)
+            | W::Outcome(id, _)
+            | W::Declined(id, _),
+        )
+        | Message::Read(
+            R::Read(id, ..) | R::Value(id, _) | R::Busy(id) | R::Mend(id, ..) | R::Mended(id),
+        )
+        | Message::Scan(S::Ask(id, ..) | S::Part(id, _))
+        | Message::Paxos(P::Query(id, _) | P::Holds(id, ..) | P::Report(id, ..))
+        | Message::Stale(_, Some(id)) => Some(*id),
+        Message::Partition(message) => message.request(),
+        _ => None,
+    }
 }

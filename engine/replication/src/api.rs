@@ -239,6 +239,12 @@ pub trait Replicator: fmt::Debug + Send {
         None
     }
 
+    /// Returns the candidate to which this replica last refused its vote, and why.
+    #[doc(hidden)]
+    fn latest_vote_refusal(&self) -> Option<(NodeId, crate::internal::VoteRefusal)> {
+        None
+    }
+
     /// Reports the cluster's nodes, and how many of them (including this one) the host has heard from within the election
     /// timeout. The host calls this before every tick. Raft ignores this method and the five that follow.
     fn set_cluster(&mut self, _now: Mono, _nodes: &[NodeId], _reachable: usize) {}

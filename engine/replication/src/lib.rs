@@ -98,6 +98,8 @@ pub use transfer::{SNAPSHOT_CHUNK_BYTES_MAX, SnapshotChunk, SnapshotReceipt};
 /// Items that only Kvorum's own crates use.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::raft::election::VoteRefusal;
+
     /// Returns the epoch that a vote is for, which is 0 for a poll, and whether the voter can reach the primary.
     #[must_use]
     pub fn vote_details(vote: &crate::primary::FailoverVote) -> (u64, bool) {

@@ -15,6 +15,7 @@ mod former_wording;
 mod lease;
 mod limits;
 mod mode;
+mod narration;
 mod nearest;
 mod nodes;
 mod outline;

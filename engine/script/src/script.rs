@@ -38,6 +38,7 @@ pub use crate::verbs::{VERBS, Verb};
 /// Items that only Kvorum's own crates use.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::narration::{StepNarration, narrate_steps};
     pub use crate::outline::{LineAction, LineOutline, ServiceLine, outline_line};
 }
 

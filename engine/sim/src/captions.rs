@@ -3,7 +3,7 @@
 use kvorum_node::internal::FailoverMessage;
 
 use crate::node::{Message, PartitionId, describe_entry};
-use crate::replication::internal::vote_details;
+use crate::replication::internal::{VoteRefusal, vote_details};
 use crate::replication::primary::PrimaryMessage;
 use crate::replication::{GroupMessage, LogEntry, RaftMessage};
 use crate::trace::GroupCaption;
@@ -35,6 +35,17 @@ pub(crate) fn message_caption(message: &Message) -> Option<GroupCaption> {
         phrase,
         ballot,
     })
+}
+
+/// Returns a clause about the voter that can follow "because".
+#[must_use]
+pub fn describe_vote_refusal(refusal: VoteRefusal) -> String {
+    match refusal {
+        VoteRefusal::BetterLog => "its own log is more up to date".to_owned(),
+        VoteRefusal::LaterTerm(term) => format!("it is already in term {term}"),
+        VoteRefusal::Voted(node) => format!("it has already voted for {node}"),
+        VoteRefusal::HasLeader => "it already follows a leader".to_owned(),
+    }
 }
 
 fn election_term(message: &RaftMessage) -> Option<u64> {

@@ -197,6 +197,9 @@ impl World {
         }
         self.trace
             .push(self.now, EventKind::Deliver { message, from, to });
+        if let Some(recording) = self.trace.recording_mut() {
+            recording.origins.begin_delivery(message);
+        }
         self.handle_input(to, Input::Peer(from, arrival.epoch, arrival.body));
     }
 

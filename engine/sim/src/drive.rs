@@ -300,6 +300,9 @@ impl World {
         if let Some(log) = &self.facts {
             log.request_facts(&mut out);
         }
+        if let Some(recording) = self.trace.recording_mut() {
+            recording.origins.begin_input(id, &input);
+        }
         process.node.handle(now, input, &mut out);
         self.skew
             .record_offset(mono, wall_offset_ms(process.node.now().wall, mono));
@@ -319,7 +322,8 @@ impl World {
         }
         self.out = out;
         self.report_replicas_to_monitor(id);
-        if self.trace.recording().is_some() {
+        if let Some(recording) = self.trace.recording_mut() {
+            recording.origins.end_input();
             recorder::snapshot_node(self, id);
         }
     }
@@ -396,6 +400,9 @@ impl World {
     fn queue_storage_op(&mut self, id: NodeId, op: OpId, store_op: StoreOp) {
         let changes = disk_effect(&store_op);
         self.first_timestamps.observe(&store_op);
+        if let Some(recording) = self.trace.recording_mut() {
+            recording.origins.record_operation(id, op);
+        }
         let now = self.now;
         let Some(host) = self.hosts.get_mut(id) else {
             return;

@@ -11,6 +11,7 @@ use kvorum_node::internal::{
     ChangeCause, CopyChange, Fact, FactBuffer, FactEvent, HeldHint, HintFate, KeyCopy, LoggedWrite,
     OpCause, RequestedWork, eviction_count, fact_buffer, hint_lifetime, unhinted_writes,
 };
+use kvorum_storage::internal::without_read_statistics;
 
 use crate::NodeId;
 use crate::base::id::{OpId, RequestId};
@@ -213,7 +214,13 @@ impl FactLog {
             let has_evicted =
                 core::mem::replace(&mut self.known(node, key).evictions, evictions) < evictions;
             // An unreadable copy is the run's own problem, which its requests report.
-            if let Ok(copy) = KeyCopy::read(replica.store(), &settings.tables, key) {
+            let (copy, hints) = without_read_statistics(replica.store(), || {
+                (
+                    KeyCopy::read(replica.store(), &settings.tables, key),
+                    HeldHint::read_all(replica, key, hint_lifetime(settings)),
+                )
+            });
+            if let Ok(copy) = copy {
                 let is_evicted = has_evicted && copy.values.is_empty() && !copy.is_tombstone();
                 let origin = if is_evicted {
                     ChangeCause::Eviction.into()
@@ -222,7 +229,7 @@ impl FactLog {
                 };
                 self.note_copy(node, key, copy, origin);
             }
-            if let Ok(hints) = HeldHint::read_all(replica, key, hint_lifetime(settings)) {
+            if let Ok(hints) = hints {
                 self.note_hints(node, key, hints, origin);
             }
         }
@@ -347,7 +354,7 @@ impl FactLog {
 
 /// Starts to collect facts about a table-prefixed key. Its first facts say what each node already has.
 ///
-/// Watching changes no result and no trace hash. Its reads do count in the storage engine's statistics, as `peek` does.
+/// Watching changes no result and no trace hash. Its reads aren't counted as lookups, but do pass through the block cache.
 pub fn watch_key(world: &mut World, key: Bytes) {
     let log = world.facts.get_or_insert_default();
     if !log.is_cut_short() && Arc::make_mut(&mut log.keys).insert(key) {
@@ -435,7 +442,9 @@ impl World {
             .filter(|_| leaders.mode.has_leaders())
         {
             let read = self.with_store(id, |store| {
-                LoggedWrite::read_all(store, key, leaders.partitions)
+                without_read_statistics(store, || {
+                    LoggedWrite::read_all(store, key, leaders.partitions)
+                })
             });
             if let Ok((logged, applied)) = read {
                 log.note_logged(id, key, (logged, cause), &|it| it.position.index <= applied);

@@ -8,11 +8,14 @@ use crate::base::time::{Mono, Wall};
 use crate::captions::{message_caption, message_partition};
 use crate::causal::Cell;
 use crate::clusters::ClusterId;
+use crate::facts::watch_key;
 use crate::membership::Liveness;
 use crate::node::contents::{CarriedState, display_bytes};
 use crate::node::{
     Answer, Message, PartitionId, Policy, RegisterState, Request, RequestKind, read_partitions,
 };
+use crate::replication::internal::VoteRefusal;
+use crate::replication::{GroupMessage, RaftMessage};
 use crate::trace::internal::{ClientRequest, ResponseEvent, ScriptNote, ServiceRequest};
 use crate::trace::{
     Cargo, MessageId, NodeSight, Recording, ShownVersion, StoreCause, StoreSight, decode_node_note,
@@ -82,6 +85,12 @@ pub(crate) fn record_request(world: &mut World, id: RequestId, request: &Request
             recording.try_record_request(id, &request.key, of_key)
         }
     };
+    // Reading a copy can call a learner's own parts, whose replays list every call.
+    if recording.is_worth_watching(&request.key)
+        && world.cluster(ClusterId::FIRST).config.parts.is_none()
+    {
+        watch_key(world, request.key.clone());
+    }
     if tracks_new_key {
         snapshot_all_nodes(world);
     }
@@ -145,10 +154,25 @@ pub(crate) fn record_message(
         return;
     }
     let cargo = NodeObserver::for_node(world, from).map(|lens| lens.message_payload(message));
+    let refusal = vote_refusal(world, from, to, message);
     if let (Some(cargo), Some(recording)) = (cargo, world.trace.recording_mut()) {
         let caption = message_caption(message);
         recording.record_message(id, cargo, caption);
+        recording.origins.record_message(id, message, refusal);
     }
+}
+
+/// Returns the voter's own reason, if a message refuses a vote.
+fn vote_refusal(world: &World, from: NodeId, to: NodeId, message: &Message) -> Option<VoteRefusal> {
+    let (partition, Some(GroupMessage::Raft(RaftMessage::Vote { granted: false, .. }))) =
+        message_partition(message)?
+    else {
+        return None;
+    };
+    let mut replicas = world.node(from)?.partition_replicas();
+    let voter = replicas.find(|it| it.range.id == partition)?;
+    let (candidate, reason) = voter.replicator.latest_vote_refusal()?;
+    (candidate == to).then_some(reason)
 }
 
 /// In the leader-based modes, the topology protocol counts as routine too, because the partitions' own messages show

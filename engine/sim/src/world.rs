@@ -350,11 +350,11 @@ impl World {
             render,
         };
         self.outstanding.insert(id, outstanding);
-        if let Some(log) = self.fact_log() {
-            log.note_request(node, id, &request);
-        }
         if recorder::is_drawn(self, node) {
             recorder::record_request(self, id, &request);
+        }
+        if let Some(log) = self.fact_log() {
+            log.note_request(node, id, &request);
         }
         let text = match self.trace.will_keep_next_event() {
             true => text(&request),

@@ -37,3 +37,9 @@ pub mod wal;
 mod seeded;
 
 pub use kvorum_base::{Code, Error, Result, base};
+
+/// Items for Kvorum's other crates. They can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::store::stats::without_read_statistics;
+}

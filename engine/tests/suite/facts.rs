@@ -7,9 +7,10 @@ use kvorum::NodeId;
 use kvorum::blocking::Cluster;
 use kvorum::blocking::internal::{
     ChangeCause, FACT_BYTES_MAX, Fact, FactEvent, HintFate, KeyCopy, Narrator, NodeNames, fact_log,
-    watch_key,
+    storage_usage, watch_key,
 };
 use kvorum::node::{ReplicationMode, full_key};
+use kvorum::script::internal::narrate_steps;
 use kvorum::script::{RunOptions, Session, run, torture};
 use proptest::prelude::*;
 
@@ -289,7 +290,34 @@ fn a_run_that_reaches_the_limit_says_so() {
     assert_eq!(fact_log(cluster.world()).unwrap().facts().len(), count);
     let told = narrator.tell(cluster, &NodeNames::default());
     assert!(
-        told.requests.is_empty() && told.background[0].contains("reached its limit"),
+        told.requests.is_empty() && told.background[0].text.contains("reached its limit"),
         "{told:?}"
+    );
+}
+
+#[test]
+fn watching_adds_no_lookups_to_the_statistics() {
+    let script =
+        "cluster nodes=3 memtable=4KiB bloom=off\nput k 1\nload 200 mix=0% size=200\nget k";
+    let searched = |keys: BTreeSet<Bytes>| {
+        let cluster = run_watched(script, &keys, |_, _| {});
+        storage_usage(&cluster, NodeId(1))
+            .unwrap()
+            .sstables_searched
+    };
+    let plain = searched(BTreeSet::new());
+    assert!(plain > 0);
+    assert_eq!(searched(BTreeSet::from([full_key(0, b"k")])), plain);
+}
+
+#[test]
+fn a_step_gets_the_evidence_of_the_request_that_it_sent() {
+    let script =
+        "cluster nodes=3 detector=off\nkill n3\nstart w: put k 1 via n1\nrun 1ms\nrun 1s\nwait w";
+    let told = narrate_steps(script, "k", &[2, 3, 5], &NodeNames::default());
+    let evidence = Vec::from_iter(told.iter().map(|it| it.evidence.as_str()));
+    assert_eq!(
+        evidence,
+        ["", " n1 and n2 confirmed it, which meets W = 2.", ""]
     );
 }

@@ -153,6 +153,16 @@ impl PartitionMessage {
         matches!(*self.0, PartitionPacket::Heartbeat { .. })
     }
 
+    /// Returns the request that this message forwards or answers.
+    pub(crate) fn request(&self) -> Option<RequestId> {
+        match &*self.0 {
+            PartitionPacket::Forward(ForwardedCall { call, .. })
+            | PartitionPacket::Reply(call, ..)
+            | PartitionPacket::Reject(call, ..) => Some(call.request),
+            _ => None,
+        }
+    }
+
     /// Returns the partition that this message is about, and its contents if it is a message between two replicas.
     #[must_use]
     pub fn group(&self) -> Option<(PartitionId, Option<&GroupMessage>)> {

@@ -1,7 +1,9 @@
 //! Leader election (§3.4), with pre-vote (§9.6), check-quorum (§6.2) and leadership transfer (§3.10).
 
+use core::hash::{Hash, Hasher};
 use core::time::Duration;
 
+use kvorum_base::NodeId;
 use kvorum_base::hash::hash64_with;
 use kvorum_base::time::{Mono, nanos};
 use smallvec::SmallVec;
@@ -11,6 +13,33 @@ use crate::{LogPosition, Rejected, ReplicaId};
 
 /// The number of election timeouts for which a leader's disk can hang before the leader steps down.
 const DISK_STALL_TIMEOUTS_MAX: u32 = 3;
+
+/// Why a replica has refused a vote or a pre-vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VoteRefusal {
+    /// The voter is already in this term, so the candidate's is too old.
+    LaterTerm(u64),
+    /// The voter's log is more up to date than the candidate's.
+    BetterLog,
+    /// The voter has already voted for this node in the candidate's term.
+    Voted(NodeId),
+    /// The voter already follows a leader of the candidate's term.
+    HasLeader,
+}
+
+/// The candidate that a replica refused last, and why. No decision reads it, so it doesn't make two states different.
+#[derive(Clone, Copy, Debug, Default, Eq)]
+pub(super) struct LatestRefusal(pub(super) Option<(NodeId, VoteRefusal)>);
+
+impl PartialEq for LatestRefusal {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Hash for LatestRefusal {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
 
 /// The state of a replica that is asking for votes or pre-votes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -122,6 +151,14 @@ impl Raft {
         last >= self.log.last() || self.bugs.votes_for_stale_log()
     }
 
+    /// Returns whether a vote is granted, and otherwise remembers the reason.
+    fn grant_unless(&mut self, candidate: ReplicaId, refusal: Option<VoteRefusal>) -> bool {
+        if let Some(reason) = refusal {
+            self.latest_refusal.0 = Some((candidate.node, reason));
+        }
+        refusal.is_none()
+    }
+
     pub(super) fn on_request_pre_vote(
         &mut self,
         now: Mono,
@@ -129,7 +166,12 @@ impl Raft {
         term: u64,
         last: LogPosition,
     ) {
-        let granted = term > self.hard.term && self.is_candidate_log_up_to_date(last);
+        let refusal = if !self.is_candidate_log_up_to_date(last) {
+            Some(VoteRefusal::BetterLog)
+        } else {
+            (term <= self.hard.term).then_some(VoteRefusal::LaterTerm(self.hard.term))
+        };
+        let granted = self.grant_unless(from, refusal);
         // Two replicas that time out together would both pass the pre-vote and then split the real vote, which costs
         // another timeout. So one of them yields. The tie-break lasts for one tick, in case its winner can't be elected.
         if granted
@@ -159,8 +201,14 @@ impl Raft {
         last: LogPosition,
     ) {
         let has_leader = matches!(&self.role, RaftRole::Follower(f) if f.leader.is_some());
-        let available = self.hard.vote.map_or(!has_leader, |vote| vote == from);
-        let granted = term == self.hard.term && available && self.is_candidate_log_up_to_date(last);
+        let refusal = match self.hard.vote {
+            _ if !self.is_candidate_log_up_to_date(last) => Some(VoteRefusal::BetterLog),
+            _ if term != self.hard.term => Some(VoteRefusal::LaterTerm(self.hard.term)),
+            Some(vote) if vote != from => Some(VoteRefusal::Voted(vote.node)),
+            None if has_leader => Some(VoteRefusal::HasLeader),
+            _ => None,
+        };
+        let granted = self.grant_unless(from, refusal);
         if granted && self.hard.vote.is_none() {
             self.hard.vote = Some(from);
             self.become_follower(now);

@@ -16,7 +16,7 @@
 //! A condition of the form `self.bugs.something()` is always false unless a test has injected that bug.
 
 mod disk;
-mod election;
+pub(crate) mod election;
 mod follower;
 mod injected_bugs;
 mod leader;
@@ -77,6 +77,7 @@ pub struct Raft {
     /// One election timeout after this replica last heard from a leader. Until then, the replica doesn't help a
     /// candidate replace that leader (leader stickiness).
     sticky_until: Mono,
+    latest_refusal: election::LatestRefusal,
 
     messages: Vec<(ReplicaId, GroupMessage)>,
     heartbeats: Vec<(ReplicaId, GroupMessage)>,
@@ -122,6 +123,7 @@ impl Raft {
             election_deadline: now,
             attempts: 0,
             sticky_until,
+            latest_refusal: election::LatestRefusal::default(),
             messages: Vec::new(),
             heartbeats: Vec::new(),
             finished_reads: Vec::new(),
@@ -437,5 +439,9 @@ impl Replicator for Raft {
 
     fn election_deadline(&self) -> Option<Mono> {
         self.can_campaign().then_some(self.election_deadline)
+    }
+
+    fn latest_vote_refusal(&self) -> Option<(kvorum_base::NodeId, election::VoteRefusal)> {
+        self.latest_refusal.0
     }
 }

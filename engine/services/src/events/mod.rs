@@ -1,7 +1,7 @@
 //! What the services report about their work.
 //!
 //! The text beside each event is its line in a trace, and is part of the trace's hash. The player never reads that
-//! text: its captions are in `book/modules/narrator/events.js`. Keys and values are shortened for display.
+//! text: its captions are in `book/modules/picture/narrator/events.js`. Keys and values are shortened for display.
 
 pub(crate) mod data;
 

@@ -84,7 +84,7 @@ impl Cluster {
     }
 
     /// The owners of a key that includes its table. A custom placement that failed for the key is called again.
-    pub(super) fn owners_of_prefixed_key(&self, full: &[u8]) -> Vec<NodeId> {
+    pub(crate) fn owners_of_prefixed_key(&self, full: &[u8]) -> Vec<NodeId> {
         if self.mode().has_leaders() {
             return self.partition_members(full);
         }

@@ -47,7 +47,9 @@ pub mod internal {
     pub use super::storage_usage::{StorageUsage, storage_usage};
     pub use super::switches::{SWITCH_SPECS, all_setting_specs};
     pub use crate::facts::{FACT_BYTES_MAX, FactLog, fact_log, watch_key};
-    pub use crate::narrator::{Narration, Narrator, NodeNames, RequestNarration, join_with_and};
+    pub use crate::narrator::{
+        Happening, Narration, Narrator, NodeNames, RequestNarration, join_with_and,
+    };
     pub use kvorum_node::internal::{
         ChangeCause, CompactionKind, CopyChange, CountedReplies, Fact, FactEvent, HeldHint,
         HintFate, KeyCopy, LoggedWrite, Refusal, RequestedWork, StoreSwitches,

@@ -7,15 +7,17 @@ use kvorum_node::internal::{ChangeCause, CopyChange, Fact, FactEvent, HintFate};
 
 use super::names::{describe_copy, describe_values, group_nodes};
 use super::requests::{OpenRequest, describe_edit};
-use super::{Narrator, Telling};
+use super::{Happening, Narrator, Telling};
 use crate::NodeId;
 use crate::base::id::RequestId;
-use crate::node::{Purge, ReplicationMode};
+use crate::base::time::Mono;
+use crate::node::{Policy, Purge, ReplicationMode};
 
 /// Something that a node did. Nodes with the same topic share a sentence.
 #[derive(Debug)]
 pub(super) struct News {
     node: NodeId,
+    at: Mono,
     request: Option<RequestId>,
     topic: Topic,
 }
@@ -32,7 +34,9 @@ enum Topic {
     },
     Logged(String),
     Discarded(String),
-    /// A sentence about one node.
+    /// A sentence about one node's hint, with the replica to which the node has sent it, if any.
+    Hint(String, Option<NodeId>),
+    /// Any other sentence about one node.
     Sentence(String),
 }
 
@@ -85,10 +89,14 @@ pub(super) fn is_visible(change: &CopyChange) -> bool {
     describe_copy(&change.before) != describe_copy(&change.after)
 }
 
-fn topic_of_change(change: &CopyChange) -> Option<Topic> {
+/// With `merges_values`, a copy can get a value that neither it nor the sender had, such as the sum of two counters.
+fn topic_of_change(change: &CopyChange, merges_values: bool) -> Option<Topic> {
     let (before, after) = (describe_copy(&change.before), describe_copy(&change.after));
     let is_new = |value: &&Bytes| !change.before.values.contains(value);
-    let added = Vec::from_iter(change.after.values.iter().filter(is_new).cloned());
+    let mut added = Vec::from_iter(change.after.values.iter().filter(is_new).cloned());
+    if merges_values && added == change.after.values && !change.before.values.is_empty() {
+        added.clear();
+    }
     (before != after && change.cause != ChangeCause::Earlier).then(|| Topic::Copy {
         cause: change.cause,
         sender: change.sender,
@@ -124,7 +132,9 @@ impl Narrator {
                 }) {
                     // A replica doesn't fsync what it applies, because it can apply its log again.
                     Some(_) => Topic::Sentence(format!("{name}'s log keeps {had}")),
-                    None => topic_of_change(change)?,
+                    None => {
+                        topic_of_change(change, matches!(self.policy(telling), Policy::Crdt(_)))?
+                    }
                 }
             }
             FactEvent::Logged(write, ChangeCause::Log)
@@ -139,7 +149,9 @@ impl Narrator {
                 Topic::Sentence(format!("{name}'s log loses {}", describe_edit(&write.edit)))
             }
             FactEvent::Hint { target, fate } => {
-                Topic::Sentence(self.describe_hint(fact.node, *target, fate, telling)?)
+                let is_sent = matches!(fate, HintFate::Removed(_, ChangeCause::Hint));
+                let sentence = self.describe_hint(fact.node, *target, fate, telling)?;
+                Topic::Hint(sentence, is_sent.then_some(*target))
             }
             FactEvent::Leads(None) => Topic::Sentence(format!("{name} steps down as the {title}")),
             FactEvent::Leads(Some(term)) => Topic::Sentence(match self.leader {
@@ -154,6 +166,7 @@ impl Narrator {
         };
         Some(News {
             node: fact.node,
+            at: fact.at,
             request: fact.request,
             topic,
         })
@@ -180,9 +193,11 @@ impl Narrator {
                 ));
             }
             HintFate::Abandoned => {
-                return Some(format!(
-                    "{name} hadn't stored a hint for {replica} yet, and now never will"
-                ));
+                // The replica may have the write, with its acknowledgment still on the way.
+                let [own, other] = [holder, target].map(|it| self.copy_on(it).cell);
+                return (!other.seen().includes(own.seen())).then(|| {
+                    format!("{name} hadn't stored a hint for {replica} yet, and now never will")
+                });
             }
             HintFate::Removed(number, cause) => {
                 let mut hints = self.hints.iter().filter(|it| !it.is_over);
@@ -213,8 +228,9 @@ impl Narrator {
             it.is_over = it.is_expired(telling.cluster);
             news.extend(it.is_over.then(|| News {
                 node: it.holder,
+                at: telling.cluster.now(),
                 request: None,
-                topic: Topic::Sentence(describe_expiry(it.holder, it.target, telling)),
+                topic: Topic::Hint(describe_expiry(it.holder, it.target, telling), None),
             }));
         }
         news
@@ -260,7 +276,7 @@ impl Narrator {
 }
 
 /// Joins the news into sentences, in the order in which their topics came up.
-pub(super) fn describe_news(mut news: Vec<News>, telling: &Telling<'_>) -> Vec<String> {
+pub(super) fn describe_news(mut news: Vec<News>, telling: &Telling<'_>) -> Vec<Happening> {
     // A node that has also applied a write needs no sentence about its log.
     let applied = Vec::from_iter(news.iter().filter_map(|it| match &it.topic {
         Topic::Copy {
@@ -282,7 +298,7 @@ pub(super) fn describe_news(mut news: Vec<News>, telling: &Telling<'_>) -> Vec<S
             (*sender, *before) = (None, String::new());
         }
     }
-    let mut groups: Vec<(Topic, Vec<NodeId>)> = Vec::new();
+    let mut groups: Vec<(Topic, Vec<NodeId>, Mono)> = Vec::new();
     for (index, it) in news.iter().enumerate() {
         // Of several log entries that a node applies in a row, only the last matters.
         let mut later = news[index + 1..].iter().filter(|next| next.node == it.node);
@@ -293,15 +309,29 @@ pub(super) fn describe_news(mut news: Vec<News>, telling: &Telling<'_>) -> Vec<S
         let latest = groups.iter().rposition(|group| group.1.contains(&it.node));
         let mut candidates = groups.iter_mut().skip(latest.unwrap_or(0));
         match candidates.find(|group| group.0 == it.topic) {
-            Some((_, nodes)) if nodes.contains(&it.node) => {}
-            Some((_, nodes)) => nodes.push(it.node),
-            None => groups.push((it.topic.clone(), vec![it.node])),
+            Some((_, nodes, _)) if nodes.contains(&it.node) => {}
+            Some((_, nodes, at)) => {
+                nodes.push(it.node);
+                *at = it.at;
+            }
+            None => groups.push((it.topic.clone(), vec![it.node], it.at)),
         }
     }
-    groups
-        .into_iter()
-        .map(|(topic, nodes)| describe_topic(topic, &nodes, telling))
-        .collect()
+    let happenings = groups.into_iter().map(|(topic, nodes, at)| {
+        let (changed, sender) = match topic {
+            Topic::Copy { sender, .. } => (nodes.clone(), sender),
+            Topic::Hint(_, Some(target)) => (vec![target], nodes.first().copied()),
+            Topic::Hint(_, None) => (nodes.clone(), None),
+            _ => (Vec::new(), None),
+        };
+        Happening {
+            text: describe_topic(topic, &nodes, telling),
+            at,
+            nodes: changed,
+            sender,
+        }
+    });
+    happenings.collect()
 }
 
 fn describe_topic(topic: Topic, nodes: &[NodeId], telling: &Telling<'_>) -> String {
@@ -310,7 +340,7 @@ fn describe_topic(topic: Topic, nodes: &[NodeId], telling: &Telling<'_>) -> Stri
         names.with_verb(nodes, one, many)
     });
     let (cause, sender, before, added, after) = match topic {
-        Topic::Sentence(sentence) => return sentence,
+        Topic::Hint(sentence, _) | Topic::Sentence(sentence) => return sentence,
         Topic::Logged(value) => return format!("{} {value} to the log", verb("appends", "append")),
         Topic::Discarded(value) => {
             return format!("{} {value} from the log", verb("discards", "discard"));
@@ -337,6 +367,10 @@ fn describe_topic(topic: Topic, nodes: &[NodeId], telling: &Telling<'_>) -> Stri
     };
     let is_gone = after == "nothing";
     match cause {
+        ChangeCause::Write if sender.is_none() => format!(
+            "{} the write, and {now_has} {after}",
+            verb("applies", "apply")
+        ),
         ChangeCause::Write if !is_gone => moved("The write brings"),
         ChangeCause::Hint if !is_gone => moved("Hinted handoff delivers"),
         ChangeCause::ReadRepair if !is_gone => moved("Read repair sends"),

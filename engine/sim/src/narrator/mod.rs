@@ -18,10 +18,15 @@ pub use self::names::{NodeNames, join_with_and};
 use self::requests::OpenRequest;
 use crate::NodeId;
 use crate::base::id::RequestId;
+use crate::base::time::Mono;
 use crate::blocking::Cluster;
 use crate::facts::{fact_log, watch_key};
 use crate::membership::Liveness;
-use crate::node::{ReplicationMode, client_key};
+use crate::node::ReplicationMode;
+use crate::recorder::is_drawn;
+
+const LIMIT_NOTICE: &str =
+    "This run has reached its limit on recorded facts, so Kvorum can't explain the rest";
 
 /// What happened to a key during one step of a run. Each string is a sentence without its period.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,12 +34,41 @@ pub struct Narration {
     /// The requests that were answered.
     pub requests: Vec<RequestNarration>,
     /// What the store did apart from answering them, in order.
-    pub background: Vec<String>,
+    pub background: Vec<Happening>,
+    /// Whether the key has several replicas. With one, the evidence for a request has no quorum to explain.
+    pub is_replicated: bool,
+}
+
+/// Something that the store did on its own.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Happening {
+    pub text: String,
+    /// When it was complete.
+    pub at: Mono,
+    /// The nodes whose copies or hints it changed. There are none if it is about roles, logs or failure detection.
+    pub nodes: Vec<NodeId>,
+    /// The peer that sent them the data.
+    pub sender: Option<NodeId>,
+}
+
+impl Happening {
+    fn general(text: String, at: Mono) -> Self {
+        Self {
+            text,
+            at,
+            ..Self::default()
+        }
+    }
 }
 
 /// A request's result, and the evidence for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestNarration {
+    pub id: RequestId,
+    /// The step in which the request arrived, as the number of earlier calls to [`Narrator::tell`].
+    pub step: usize,
+    pub is_read: bool,
+    pub has_failed: bool,
     pub claim: String,
     pub evidence: Vec<String>,
 }
@@ -46,10 +80,14 @@ pub struct Narrator {
     key: Bytes,
     /// The number of facts that have been told.
     told: usize,
+    /// The number of steps that have been told.
+    steps: usize,
     /// Each node's copy, and the cause of the last change to its values.
     copies: BTreeMap<NodeId, (KeyCopy, ChangeCause)>,
     logged: Vec<(NodeId, LoggedWrite)>,
     hints: Vec<KnownHint>,
+    /// The nodes that have dropped a hint because it had expired, and have stored none since.
+    dropped_expired: BTreeSet<NodeId>,
     /// The leader of the latest term.
     leader: Option<(u64, NodeId)>,
     /// Each node, with each peer that it considers dead.
@@ -94,18 +132,30 @@ impl Narrator {
     #[must_use]
     pub fn watch(cluster: &mut Cluster, key: Bytes) -> Self {
         watch_key(cluster.world_mut(), key.clone());
-        let mut narrator = Self {
+        let mut narrator = Self::new(key);
+        narrator.tell(cluster, &NodeNames::default());
+        Self {
+            steps: 0,
+            ..narrator
+        }
+    }
+
+    /// Follows a table-prefixed key that something else watches, such as a recording. The first narration covers all of
+    /// its facts.
+    #[must_use]
+    pub fn new(key: Bytes) -> Self {
+        Self {
             key,
             told: 0,
+            steps: 0,
             copies: BTreeMap::new(),
             logged: Vec::new(),
             hints: Vec::new(),
+            dropped_expired: BTreeSet::new(),
             leader: None,
             dead: BTreeSet::new(),
             requests: BTreeMap::new(),
-        };
-        narrator.tell(cluster, &NodeNames::default());
-        narrator
+        }
     }
 
     /// Returns the holder and the target of each hint that can still be delivered.
@@ -114,7 +164,7 @@ impl Narrator {
         pending.map(|it| (it.holder, it.target))
     }
 
-    /// Returns the nodes that still store hints, all of which have expired.
+    /// Returns the nodes whose hints have all expired, whether or not they have dropped them yet.
     #[must_use]
     pub fn holders_of_expired_hints(&self, cluster: &Cluster) -> BTreeSet<NodeId> {
         let is_spent = |&holder: &NodeId| {
@@ -125,6 +175,7 @@ impl Narrator {
         self.hints
             .iter()
             .map(|it| it.holder)
+            .chain(self.dropped_expired.iter().copied())
             .filter(is_spent)
             .collect()
     }
@@ -144,19 +195,26 @@ impl Narrator {
         let telling = Telling {
             cluster,
             names,
-            replicas: cluster.owners(client_key(&self.key)),
+            replicas: cluster.owners_of_prefixed_key(&self.key),
         };
         let facts = &log.facts()[core::mem::replace(&mut self.told, log.facts().len())..];
         if log.is_cut_short() {
-            let notice = "This run has reached its limit on recorded facts, so Kvorum can't explain the rest";
+            let notice = Happening {
+                nodes: telling.replicas,
+                ..Happening::general(LIMIT_NOTICE.to_owned(), cluster.now())
+            };
             return Narration {
-                requests: Vec::new(),
-                background: vec![notice.to_owned()],
+                background: vec![notice],
+                ..Narration::default()
             };
         }
         let (mut dead_before, mut news, mut answered) = (self.dead.clone(), Vec::new(), Vec::new());
         let key = self.key.clone();
-        for fact in facts.iter().filter(|it| it.key.is_empty() || it.key == key) {
+        // A migration's new cluster has copies too, but they aren't this store's.
+        let is_ours = |fact: &&Fact| {
+            (fact.key.is_empty() || fact.key == key) && is_drawn(cluster.world(), fact.node)
+        };
+        for fact in facts.iter().filter(is_ours) {
             news.extend(self.news_of(fact, &telling));
             self.follow_request(fact, &telling);
             self.apply(fact);
@@ -170,7 +228,10 @@ impl Narrator {
         let answered = Vec::from_iter(answered.iter().filter_map(|it| self.requests.remove(it)));
         // A request's own narration says where its write is.
         background::remove_writes_of(&answered, &mut news);
-        let mut background = self.describe_liveness(&dead_before, &telling);
+        self.steps += 1;
+        let liveness = self.describe_liveness(&dead_before, &telling).into_iter();
+        let mut background =
+            Vec::from_iter(liveness.map(|it| Happening::general(it, cluster.now())));
         background.extend(background::describe_news(news, &telling));
         Narration {
             requests: answered
@@ -178,6 +239,7 @@ impl Narrator {
                 .filter_map(|it| self.describe_request(it, &telling))
                 .collect(),
             background,
+            is_replicated: telling.replicas.len() > 1,
         }
     }
 
@@ -215,16 +277,21 @@ impl Narrator {
             FactEvent::Hint {
                 target,
                 fate: HintFate::Stored(hint),
-            } => self.hints.push(KnownHint {
-                holder: node,
-                target: *target,
-                hint: (**hint).clone(),
-                is_over: false,
-            }),
+            } => {
+                self.dropped_expired.remove(&node);
+                self.hints.push(KnownHint {
+                    holder: node,
+                    target: *target,
+                    hint: (**hint).clone(),
+                    is_over: false,
+                });
+            }
             FactEvent::Hint {
                 target,
-                fate: HintFate::Removed(number, _),
+                fate: HintFate::Removed(number, cause),
             } => {
+                self.dropped_expired
+                    .extend((*cause == ChangeCause::HintExpiry).then_some(node));
                 self.hints.retain(|it| {
                     (it.holder, it.target, it.hint.number) != (node, *target, *number)
                 });

@@ -7,6 +7,8 @@ use bytes::Bytes;
 use kvorum_node::internal::KeyCopy;
 
 use crate::NodeId;
+use crate::base::time::Wall;
+use crate::node::contents::display_bytes;
 
 /// Returns a phrase such as "a, b and c".
 #[must_use]
@@ -23,15 +25,14 @@ pub fn join_with_and<T: Borrow<str>>(parts: &[T]) -> String {
 pub(super) fn describe_values(values: &[Bytes]) -> String {
     match values {
         [] => "nothing".to_owned(),
-        _ => join_with_and(&Vec::from_iter(
-            values.iter().map(|it| String::from_utf8_lossy(it)),
-        )),
+        _ => join_with_and(&Vec::from_iter(values.iter().map(|it| display_bytes(it)))),
     }
 }
 
 /// Returns a phrase that can follow "has".
 pub(super) fn describe_copy(copy: &KeyCopy) -> String {
     match copy.is_tombstone() {
+        true if copy.is_expired(Wall(u64::MAX)) => "an expired value".to_owned(),
         true => "a tombstone".to_owned(),
         false => describe_values(&copy.values),
     }

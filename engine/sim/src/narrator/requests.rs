@@ -18,6 +18,7 @@ const CLOCK_LEAD_MS_MIN: i64 = 1_000;
 #[derive(Debug)]
 pub(super) struct OpenRequest {
     pub(super) id: RequestId,
+    step: usize,
     via: NodeId,
     at: Mono,
     work: RequestedWork,
@@ -103,12 +104,23 @@ impl Narrator {
                     .filter(|it| it.logged_text() == text);
                 return requests.for_each(|it| it.stored.push(fact.node));
             }
+            // The node has lost whatever it hadn't made durable.
+            FactEvent::Changed(change)
+                if matches!(
+                    change.cause,
+                    ChangeCause::Crash | ChangeCause::Wipe | ChangeCause::FailedSync
+                ) && !telling.cluster.mode().has_leaders() =>
+            {
+                let requests = self.requests.values_mut();
+                return requests.for_each(|it| it.stored.retain(|node| *node != fact.node));
+            }
             _ => Vec::new(),
         };
         let Some(id) = fact.request else { return };
         if let FactEvent::Requested(work) = &fact.event {
             let request = OpenRequest {
                 id,
+                step: self.steps,
                 via: fact.node,
                 at: fact.at,
                 work: work.clone(),
@@ -141,7 +153,7 @@ impl Narrator {
         }
     }
 
-    fn policy<'a>(&self, telling: &Telling<'a>) -> &'a Policy {
+    pub(super) fn policy<'a>(&self, telling: &Telling<'a>) -> &'a Policy {
         let world = telling.cluster.world();
         &world
             .cluster(world.serving)
@@ -275,11 +287,22 @@ impl Narrator {
                     _ => "The store rejects the write",
                 };
                 let mut evidence = explain_refusal(request, telling);
-                evidence.extend(self.describe_failed_write(request, telling));
+                // A replica can log a write, and then reject it when it applies the entry.
+                let may_apply = *code == Code::Ambiguous || !telling.cluster.mode().has_leaders();
+                if may_apply || request.stored.is_empty() {
+                    evidence.extend(self.describe_failed_write(request, telling));
+                }
                 (claim.to_owned(), evidence)
             }
         };
-        Some(RequestNarration { claim, evidence })
+        Some(RequestNarration {
+            id: request.id,
+            step: request.step,
+            is_read,
+            has_failed: request.result.as_ref()?.is_err(),
+            claim,
+            evidence,
+        })
     }
 
     fn explain_read(
@@ -299,7 +322,12 @@ impl Narrator {
         let has_winner = copies
             .clone()
             .any(|it| it.values == values && !it.cell.is_empty());
+        let now = telling.cluster.world().wall(request.via);
+        let mut held = copies.clone().filter(|it| !it.cell.is_empty());
+        let has_expired =
+            has_loser && held.all(|it| now.as_ref().is_ok_and(|now| it.is_expired(*now)));
         let rule = match self.policy(telling) {
+            _ if has_expired && values.is_empty() => Some("The value has expired"),
             Policy::Siblings if values.len() > 1 => {
                 Some("These are siblings, because no write of one had seen another")
             }
@@ -379,6 +407,14 @@ impl Narrator {
                 node,
             )
         });
+        // A crashed replica's values are behind its own log, so they say nothing about what it has.
+        let (down, others): (Vec<_>, Vec<_>) = others.partition(|(_, node)| {
+            telling.cluster.mode().has_leaders() && !telling.cluster.is_up(*node)
+        });
+        if !down.is_empty() {
+            let down = Vec::from_iter(down.into_iter().map(|it| it.1));
+            evidence.push(format!("{} down", names.with_verb(&down, "is", "are")));
+        }
         for ((held, is_overruled, missing), nodes) in group_nodes(others) {
             let still = names.with_verb(&nodes, "still has", "still have");
             let subject = if nodes.len() == 1 {
@@ -457,8 +493,11 @@ fn explain_refusal(request: &OpenRequest, telling: &Telling<'_>) -> Vec<String> 
                 let counted = request.counted.as_ref()?;
                 let (verb, quorum) = match (counted.is_write, &request.work) {
                     (true, _) => ("confirmed it", "W is"),
-                    (false, RequestedWork::Read) => ("replied", "R is"),
-                    (false, _) => ("replied to the read that precedes it", "that needs"),
+                    (false, RequestedWork::Read) => ("gave a usable reply", "R is"),
+                    (false, _) => (
+                        "gave a usable reply to the read that precedes it",
+                        "that needs",
+                    ),
                 };
                 let subject = match counted.replicas.len() + counted.fallback_nodes.len() {
                     0 => "No node".to_owned(),

@@ -8,6 +8,7 @@ mod election_timers;
 mod encode;
 mod events;
 mod node_notes;
+mod origins;
 mod recording;
 mod replicas;
 mod requests;
@@ -43,7 +44,9 @@ pub mod internal {
     };
 
     pub use super::events::*;
+    pub use super::origins::MessageOrigin;
     pub use super::requests::{ClientRequest, ServiceRequest};
+    pub use crate::captions::describe_vote_refusal;
     pub use crate::recorder::echo_script_line;
 }
 

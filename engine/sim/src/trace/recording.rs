@@ -10,6 +10,7 @@ use bytes::Bytes;
 
 use super::election_timers::{ElectionTimerChange, ElectionTimerTracker};
 use super::internal::{EventData, EventType, RecorderEvent};
+use super::origins::{MessageOrigin, OriginTracker};
 use super::replicas::{GroupCaption, ReplicaChange, ReplicaTracker};
 use super::stores::{StoreCause, StoreChange, StoreSight, StoreTracker};
 use super::what::{EventKind, MessageId};
@@ -55,6 +56,7 @@ pub struct Recording {
     /// The number of heartbeats from each leader to each follower in the current segment.
     heartbeats: BTreeMap<(NodeId, NodeId), usize>,
     captions: BTreeMap<MessageId, GroupCaption>,
+    pub(crate) origins: OriginTracker,
     /// The sum of the applied indexes of each node's replicas. When it changes, the node's data may have changed.
     applied: BTreeMap<NodeId, u64>,
     pub(crate) stores: StoreTracker,
@@ -155,6 +157,13 @@ impl Recording {
         self.captions.get(&message)
     }
 
+    /// Returns why `message` was sent, if it was recorded.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn message_origin(&self, message: MessageId) -> MessageOrigin {
+        self.origins.of(message)
+    }
+
     /// Returns the changes to the replicas' roles and logs, in order. A leaderless cluster has none.
     #[must_use]
     pub fn replica_changes(&self) -> &[ReplicaChange] {
@@ -252,6 +261,11 @@ impl Recording {
         }
         self.requests.insert(request, key.clone());
         of_key && self.try_track_key(key)
+    }
+
+    /// Returns whether `key` is tracked, and the current segment isn't a workload, which tracks only one key.
+    pub(crate) fn is_worth_watching(&self, key: &Bytes) -> bool {
+        self.keys_max > 1 && !self.is_full() && self.keys.contains(key)
     }
 
     /// Like [`try_record_request`](Self::try_record_request), for a key in a reserved table. Such a key is never tracked, but

@@ -313,3 +313,9 @@ impl Store {
         self.views.load().levels.to_text()
     }
 }
+
+/// Runs `read` without adding its lookups to the statistics. No other thread may use the store meanwhile.
+pub fn without_read_statistics<T>(store: &Store, read: impl FnOnce() -> T) -> T {
+    let context = store.tables.cache.context();
+    context.counters.without_counting(read)
+}

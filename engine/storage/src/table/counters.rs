@@ -67,6 +67,17 @@ impl TableCounters {
         self.counts.add(BLOCK_BYTES_READ, bytes);
     }
 
+    /// Runs `read`, and then takes back all that was counted meanwhile.
+    pub(crate) fn without_counting<T>(&self, read: impl FnOnce() -> T) -> T {
+        let before: [u64; 6] = core::array::from_fn(|index| self.counts.sum(index));
+        let result = read();
+        for (index, count) in before.into_iter().enumerate() {
+            let added = self.counts.sum(index) - count;
+            self.counts.add(index, added.wrapping_neg());
+        }
+        result
+    }
+
     /// Remembers `error` if it reports a corrupt SSTable.
     #[cold]
     pub(crate) fn record_corruption(&self, table: FileId, error: &Error) {
