@@ -40,6 +40,8 @@ type EventHandlers<Event extends { kind: string }, Result> = {
 
 /** A script line. Its text is only for display: `verb` and the fields after it say what the line does. */
 interface Step {
+  /** For each key of the scene, the nodes whose hints of it have all expired after this line. */
+  expired_hints?: number[][];
   line: number;
   label: string | null;
   source: string;
@@ -229,6 +231,14 @@ interface Frame {
   partition: string;
   phrase?: string;
   ballot?: number | null;
+  /** The ID of the call that a message serves. */
+  request?: number;
+  /** Why the voter refused its vote. */
+  reason?: string;
+  /** The narrator's sentence about what happened to a key, on the message that caused it or on a note of its own. */
+  effect?: string;
+  /** The narrator's sentences about how a request got this answer. */
+  evidence?: string[];
   state?: ReplicaState;
   /** Set if a data service makes this call: the name of the service's own record, or else empty. */
   record?: string;
@@ -239,8 +249,6 @@ interface Frame {
   view?: PartitionView;
   headline?: string;
   summary?: string;
-  /** Why a vote is refused. */
-  reason?: string;
   // What `film.js` adds.
   index: number;
   place: number;
@@ -305,7 +313,6 @@ interface Narrator {
     dropped: LogCell[],
     mode: string,
   ): { text: string; summary: string; headline?: string };
-  refusal(voter: ReplicaState, candidate: ReplicaState): string | undefined;
   otherElection(frame: Frame, mode: string): string;
   store(change: StoreChange): { text: string; summary: string; label: string };
   start(scene: Scene): string;

@@ -97,9 +97,9 @@ const GENERAL_STATEMENTS: &[(&str, &str)] = &[
 ];
 
 /// A lab, with everything that it tells the reader after a prediction.
-struct Lab {
-    path: String,
-    script: String,
+pub(crate) struct Lab {
+    pub(crate) path: String,
+    pub(crate) script: String,
     feedback: Vec<String>,
 }
 
@@ -141,7 +141,7 @@ fn labs_in(file: &Path) -> Vec<Lab> {
     labs
 }
 
-fn all_labs() -> Vec<Lab> {
+pub(crate) fn all_labs() -> Vec<Lab> {
     let entries = |folder: &str| {
         fs::read_dir(root().join(folder))
             .unwrap()

@@ -4,6 +4,7 @@
 mod built;
 mod course_structure;
 mod interactive_figures;
+mod lab_captions;
 mod lab_feedback;
 mod questions_in_steps;
 mod the_book_builds;

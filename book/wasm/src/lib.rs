@@ -15,6 +15,7 @@ mod examiner;
 pub mod guesses;
 pub mod html;
 mod layout;
+mod narration;
 #[cfg(any(feature = "exports", test))]
 mod page;
 mod placement;

@@ -12,6 +12,7 @@ use kvorum::sim::trace::{EventKind, MessagePurpose, Recording, Trace};
 use serde_json::{Value, json};
 
 use crate::events::{MachineEvent, typed_json};
+use crate::narration::SceneNarration;
 use crate::run::step_json;
 use crate::scene::{animation_json, event_json, node_ids_json};
 
@@ -23,7 +24,10 @@ const EVENTS_MAX: usize = 10_000;
 /// Returns the steps and the scene of a cluster that has recorded its run.
 #[must_use]
 pub fn run_json_from_cluster(steps: &[Step], cluster: &Cluster) -> Option<Value> {
-    Some(recorded_run_json(steps, animation_json(cluster)?))
+    Some(recorded_run_json(
+        steps,
+        animation_json(cluster, &SceneNarration::default())?,
+    ))
 }
 
 /// Converts a trace to the player's steps and scene. For each step, `starts` holds the number of earlier events and the

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use crate::Declined;
 use crate::events::{result_json, typed_json};
 use crate::layout::cluster_layout_json;
+use crate::narration::SceneNarration;
 use crate::placement::{self, count_operations};
 use crate::scene::animation_json;
 use crate::steps::{focused_step_index, one_line_result, steps_html};
@@ -51,6 +52,7 @@ pub(crate) fn run_script(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
         mut report,
         results,
         layouts,
+        expired_hints,
         scenes,
         placement,
     } = run_and_record(script, is_edited, sent["open"] == true, focus, stop)?;
@@ -74,6 +76,9 @@ pub(crate) fn run_script(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
     });
     for (index, layout) in layouts.into_iter().enumerate() {
         ran["steps"][index]["layout"] = layout;
+    }
+    for (index, holders) in expired_hints {
+        ran["steps"][index]["expired_hints"] = holders;
     }
     if let Some(at) = focus.and_then(|label| focused_step_index(&report.steps, label)) {
         let step = &report.steps[at];
@@ -107,6 +112,8 @@ struct RecordedRun {
     results: Vec<Value>,
     /// The layout after each step, or null if it hasn't changed. It is empty unless the request asks for layouts.
     layouts: Vec<Value>,
+    /// For each step after which hints have expired, its index and the holders of each tracked key's hints.
+    expired_hints: Vec<(usize, Value)>,
     /// The scene of each cluster.
     scenes: Vec<Value>,
     /// The placement that the focused line measures, if any.
@@ -129,6 +136,7 @@ fn run_and_record(
     let (mut steps, mut results, mut scenes) = (Vec::new(), Vec::new(), Vec::new());
     let (mut shown_bytes, mut placement) = (0, None);
     let (mut layouts, mut last_layout) = (Vec::new(), String::new());
+    let (mut narration, mut expired_hints) = (SceneNarration::default(), Vec::new());
     for (number, line) in (1..).zip(script.lines()) {
         let operations = session.cluster().map(count_operations).unwrap_or_default();
         let (step, result) = match session.execute_typed(FILE, number, line) {
@@ -137,9 +145,22 @@ fn run_and_record(
             Err(wrong) if is_edited => (skipped_step(line, wrong), None),
             Err(wrong) => return Err(Declined::impossible(wrong)),
         };
-        if let Some(ended) = session.take_replaced().as_ref().and_then(animation_json) {
+        let ended = session.take_replaced();
+        if let Some(ended) =
+            ended.and_then(|it| animation_json(&it, &std::mem::take(&mut narration)))
+        {
             shown_bytes += ended.to_string().len();
             scenes.push(ended);
+        }
+        if let Some(cluster) = session.cluster() {
+            narration.add_line(&step.source, cluster);
+            let holders = narration.expired_hints(cluster);
+            if holders.iter().any(|it| !it.is_empty()) {
+                let ids = holders
+                    .iter()
+                    .map(|it| it.iter().map(|node| node.0).collect::<Value>());
+                expired_hints.push((steps.len(), ids.collect()));
+            }
         }
         shown_bytes +=
             step.printed.len() + step.picture.as_ref().map_or(0, |picture| picture.svg.len());
@@ -167,11 +188,12 @@ fn run_and_record(
         results.push(result.as_ref().map_or(Value::Null, result_json));
     }
     let cluster = session.into_cluster()?;
-    scenes.extend(animation_json(&cluster));
+    scenes.extend(animation_json(&cluster, &narration));
     Ok(RecordedRun {
         report: Report { steps, cluster },
         results,
         layouts,
+        expired_hints,
         scenes,
         placement,
     })
@@ -202,7 +224,8 @@ impl OpenRunRecorder {
     /// Returns the steps and the scene as the `run` call does, or `None` if there is nothing to draw.
     #[must_use]
     pub fn finish(self, cluster: &Cluster) -> Option<Value> {
-        let scene = animation_json(cluster).filter(|_| !self.last_layout.is_null())?;
+        let scene = animation_json(cluster, &SceneNarration::default())
+            .filter(|_| !self.last_layout.is_null())?;
         Some(json!({ "steps": self.steps, "scenes": [scene] }))
     }
 }

@@ -11,6 +11,7 @@ use kvorum::node::contents::display_bytes;
 use kvorum::node::service_call::{KEY_CALLS, PARTITION_CALLS, SERVICE_DATA};
 use kvorum::node::{PartitionId, client_key};
 use kvorum::ring::Token;
+use kvorum::sim::trace::internal::describe_vote_refusal;
 use kvorum::sim::trace::{
     EventKind, Lost, NodeSight, Recording, RecordingFrame, ReplicaChange, ShownVersion, StoreCause,
     StoreChange,
@@ -18,9 +19,10 @@ use kvorum::sim::trace::{
 use serde_json::{Value, json};
 
 use crate::events::{MachineEvent, data_json, typed_json};
+use crate::narration::SceneNarration;
 
 /// Returns the cluster's recording as JSON, or `None` if no script line ran on the cluster.
-pub(crate) fn animation_json(cluster: &Cluster) -> Option<Value> {
+pub(crate) fn animation_json(cluster: &Cluster, narration: &SceneNarration) -> Option<Value> {
     let recording = cluster.trace().recording()?;
     let nodes = nodes_in_ring_order(cluster, recording);
     let mut changes = recording.replica_changes().iter().peekable();
@@ -45,7 +47,19 @@ pub(crate) fn animation_json(cluster: &Cluster) -> Option<Value> {
         if let Some(data) = recording.event_data(index) {
             told["event"] = data_json(data);
         }
+        if let RecordingFrame::Event(EventKind::Answer { request, .. }) = frame
+            && let Some(evidence) = narration.evidence.get(request)
+        {
+            told["evidence"] = json!(evidence);
+        }
+        if let Some(effect) = narration.effects.get(&index) {
+            told["effect"] = effect.as_str().into();
+        }
         frames.push(told);
+        let notes = narration.notes.get(&index).into_iter().flatten();
+        frames.extend(
+            notes.map(|it| json!({ "kind": "note", "at": at.0, "text": it, "effect": it })),
+        );
     }
     frames.extend(changes.map(replica_json));
     for change in snapshots {
@@ -289,6 +303,13 @@ pub(crate) fn event_json(recording: &Recording, nodes: &[NodeId], what: &EventKi
                 "text": cargo.text, "versions": versions_json(&cargo.versions),
                 "is_routine": cargo.is_routine, "repairs": cargo.repairs,
             });
+            let origin = recording.message_origin(*message);
+            if let Some(request) = origin.request {
+                told["request"] = request.0.into();
+            }
+            if let Some(refusal) = origin.refusal {
+                told["reason"] = describe_vote_refusal(refusal).into();
+            }
             if let Some(caption) = recording.caption(*message) {
                 told["partition"] = caption.partition.to_string().into();
                 told["label"] = caption.label.into();

@@ -90,15 +90,6 @@ const replica = (frame, was, is, dropped, mode) => {
   return told;
 };
 
-/** Says which of Raft's voting rules a candidate fails. @param {ReplicaState} voter @param {ReplicaState} candidate */
-const refusal = (voter, candidate) => {
-  const [own, other] = [voter, candidate].map((it) => it.entries.at(-1));
-  if (own && other && (own.term - other.term || own.index - other.index) > 0) return "its own log is more up to date";
-  if (voter.term > candidate.term) return `it is already in term ${voter.term}`;
-  const hasVoted = candidate.role === "candidate" && voter.term === candidate.term && voter.vote;
-  return hasVoted ? `it has already voted for n${voter.vote}` : undefined;
-};
-
 /** Describes flushes and compactions. @param {StoreChange} change */
 const maintenance = ({ was, is, added, removed }) => {
   const moved = is.tables.filter((it) => was.tables.some(({ id, level }) => id === it.id && level !== it.level));
@@ -163,4 +154,4 @@ const store = (change) => {
 const otherElection = ({ partition, node }, mode) =>
   `In ${partition}, n${node} becomes the ${mode === "raft" ? "leader" : "primary"}`;
 
-export const changes = { replica, refusal, otherElection, store };
+export const changes = { replica, otherElection, store };

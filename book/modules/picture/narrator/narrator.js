@@ -1,4 +1,5 @@
-// The one place that turns events into captions, for labs, the player, counterexamples and a learner's own store.
+// Turns events into captions, for labs, the player, counterexamples and a learner's own store. What happens to a key, and why,
+// comes worded from the engine's narrator, as a frame's `effect` or `evidence`. This words the moves and the other events.
 // `describe` gives every detail of a frame, and `summarizer` gives only what a first-time reader needs. Typed data decides
 // what is said, and recorded text is only quoted. Sentences have no final period.
 import { leaderOf } from "../leader.js";
@@ -39,6 +40,15 @@ const MESSAGES = {
   "down?": (from) => `${from} has stopped hearing from the primary, and asks the others whether it is down`,
   snapshot: (from, to) => `${from} sends ${to} a snapshot of its data`,
   "full-resync": (from, to) => `${from} sends ${to} a full copy of its data`,
+};
+
+/** A caption of more characters would push a phone's controls down. */
+const CAPTION_CHARACTERS_MAX = 125;
+
+/** Adds as much of a response's evidence as fits. @param {string} claim @param {Frame} answer */
+const withEvidence = (claim, { evidence = [] }) => {
+  const captions = evidence.map((_, at) => [claim, ...evidence.slice(0, at + 1)].join(". "));
+  return captions.findLast((it, at) => at === 0 || it.length <= CAPTION_CHARACTERS_MAX) ?? claim;
 };
 
 /** A digest read is a read too. @param {Frame} message */
@@ -98,7 +108,7 @@ const describe = (frame, key = 0) => {
     case "call":
       return `A ${frame.record === undefined ? "client" : "service"} sends n${node} a request: ${text}`;
     case "answer":
-      return `n${node} responds after ${words.time(at - start.at)}: ${text}`;
+      return [`n${node} responds after ${words.time(at - start.at)}: ${text}`, ...(frame.evidence ?? [])].join(". ");
     case "send":
       if (frame.reason) return `n${node} sends n${frame.to} ${frame.phrase}, because ${frame.reason}`;
       if (frame.phrase) return `n${node} sends n${frame.to} ${frame.phrase}`;
@@ -160,6 +170,13 @@ const summarizeMessage = (message, batch) => {
   return MESSAGES[label]?.(`n${node}`, words.nodes(receivers));
 };
 
+/** Messages that leave together and are lost for one reason share a sentence. @param {Frame} loss @param {Frame[]} batch */
+const summarizeLoss = ({ start, text }, batch) => {
+  const lost = batch.filter(({ node, end }) => node === start.node && end?.kind === "lose" && end.text === text);
+  const [subject, verb] = lost.length > 1 ? ["messages", "are"] : ["message", "is"];
+  return `The ${subject} from n${start.node} to ${words.nodes(lost.map((it) => it.to))} ${verb} lost, because ${text}`;
+};
+
 /** @param {Frame} frame @param {Film} film */
 const summarizeReplica = ({ node, mark, summary, state, place }, film) => {
   const campaigns = summary && !mark && (state?.role === "candidate" || state?.role === "pre-candidate");
@@ -181,24 +198,26 @@ const summarizer = (film) => {
     // With services, the story is theirs. Raft gets a summary only when a partition has a new leader.
     if (film.services && ["send", "lose", "replica"].includes(kind) && frame.mark !== "elected") return undefined;
     if (isBulk(step) && ["call", "send", "lose"].includes(kind)) return undefined;
+    if (frame.effect) return film.services ? undefined : frame.effect;
     switch (kind) {
       case "line":
         return summarizeLine(step, film.scene);
       case "call":
         return summarizeRequest(frame);
       case "answer":
-        return isBulk(start.step) ? undefined : summarizeResponse(frame);
+        return isBulk(start.step) ? undefined : withEvidence(summarizeResponse(frame), frame);
       case "send":
         return summarizeMessage(frame, batches.get(frame.place) ?? []);
       case "lose":
-        return labelOf(start) in MESSAGES ? `The message to n${start.to} is lost, because ${text}` : undefined;
+        return labelOf(start) in MESSAGES ? summarizeLoss(frame, batches.get(start.place) ?? []) : undefined;
       case "replica":
         return isBulk(step) && !frame.headline ? undefined : summarizeReplica(frame, film);
       case "store":
         return isBulk(step) && !frame.label ? undefined : frame.summary;
       case "stored": {
         const record = event?.kind === "Synced" && event.record;
-        if (record === "hint") return `n${node} stores a hint for a replica that missed the write`;
+        const isTold = film.frames.some((it) => it.effect && it.step === step);
+        if (record === "hint") return isTold ? undefined : `n${node} stores a hint`;
         return !isBulk(step) && film.scene.nodes.length === 1 && record === "write"
           ? `n${node} calls fsync`
           : undefined;

@@ -94,10 +94,9 @@ const group = (mode) => {
       retally(to, (votes) => [...new Set([...votes, node])].sort((a, b) => a - b));
   };
 
-  /** Explains a refused vote when it is sent, and counts it when it reaches the candidate. @param {Frame} message */
+  /** Counts a refused vote when it reaches the candidate. @param {Frame} message */
   const refuse = (message, hasArrived) => {
-    const [voter, candidate] = [state.replicas.get(message.node), state.replicas.get(message.to)];
-    if (!hasArrived && mode === "raft") message.reason = voter && candidate && narrator.refusal(voter, candidate);
+    const candidate = state.replicas.get(message.to);
     if (hasArrived && candidate && campaigns(candidate))
       put(message.to, { ...candidate, refusals: [...new Set([...candidate.refusals, message.node])] });
   };
