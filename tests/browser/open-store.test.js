@@ -146,7 +146,7 @@ inStore("the user's own requests and faults run on the engine", linkTo(HINTED), 
   await press(page, "Cut a link");
   await attempt(page, `All links of ${name}`, "is cut off");
   await control(page, "combobox", "Coordinator").selectOption(`via ${name}`);
-  await attempt(page, "Get", `Only ${name} replied, and R is 2`);
+  await attempt(page, "Get", `Only ${name} gave a usable reply, and R is 2`);
   await attempt(page, "Heal", "work again");
   await attempt(page, "Get", `returns ${value}.`);
   assert.equal(await source(page), HINTED);

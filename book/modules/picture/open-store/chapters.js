@@ -7,8 +7,6 @@ import { messageLabel, TRANSFERS } from "./story.js";
 const TRIPS_MAX = 5;
 /** What a message means within a client's request, by the request's verb and the message's name. @type {Record<string, string>} */
 const LABELS_IN_REQUESTS = { "get heartbeat": "still leader?", "delete put": "delete" };
-/** @type {Record<string, number>} */
-const UNITS_NS = { ms: 1e6, s: 1e9, m: 6e10, h: 36e11, d: 864e11 };
 const KEY_VERBS = ["put", "get", "delete", "add"];
 
 /** A write that times out may still take effect. @param {{ code: string }} rejection */
@@ -62,8 +60,7 @@ export function summarizeLines(recording, firstLine, lastLine) {
     const attempts = calls.filter((it) => it.step === request);
     const call = attempts.find((it) => it.end?.event?.kind !== "Rejected") ?? attempts[0];
     if (!call) return { request, trips: [] };
-    const until = attempts[attempts.indexOf(call) + 1]?.place ?? Infinity;
-    const own = sends.filter((it) => !it.ballot && it.place >= call.place && it.step === request && it.place < until);
+    const own = sends.filter((it) => it.request === call.id && it.step === request);
     const trips = withMessages(own, [{ from: CLIENT, to: call.node, label: request.verb, tone: "request" }]);
     const repairs = sends.filter((it) => it.label === "read repair" && it.node === call.node && it.place > call.place);
     return { request, trips: [...trips, ...withMessages(repairs).map((it) => ({ ...it, round: 2 }))] };
@@ -98,36 +95,12 @@ function isEmptyRefill({ film, settings, zones }, { label, node, to, place }) {
   return label === "stream page" && isWiped && isSpread && zones.get(node) === zones.get(to);
 }
 
-/** Returns the age at which a stored hint expires, in nanoseconds, as the engine's `hint_lifetime` does.
- * @param {StoreRecording["settings"]} settings */
-function hintLifetime({ hintwindow = "3h", grace = "1m", hintfrom, purge }) {
-  const [windowNs, graceNs] = [hintwindow, grace].map((text) => {
-    const [, amount, unit] = text.match(/^(\d+)([a-z]+)$/) ?? [];
-    return Number(amount) * UNITS_NS[unit];
-  });
-  if (hintfrom !== "outage") return windowNs;
-  return purge === "grace" ? graceNs : Math.max(windowNs, graceNs);
-}
-
-/**
- * Returns whether all the hints that a node stores have expired. It drops them only when it would deliver them.
- * @param {StoreRecording} recording @param {Moment} moment @param {number} holder
- */
-function storesExpiredHints({ film, settings }, { past, at, place }, holder) {
-  const sights = past.filter((it) => it.kind === "sight" && it.node === holder);
-  const changed = sights.findLast((it, index) => `${it.hints}` !== `${sights[index - 1]?.hints}`);
-  const delivers = film.frames.some((it) => it.label === "replay" && it.node === holder && it.place > place);
-  return !!changed?.hints.length && !delivers && at - changed.at > hintLifetime(settings);
-}
-
 /** @param {StoreRecording} run @param {RequirementStep[]} steps @param {string} [requirement] Its ID. @returns {StoreStep[]} */
 export function chaptersOf(run, steps, requirement) {
   /** @type {{ value: string, text: string }[]} */
   const writes = [];
   /** The acknowledgments that named clients got, which show that two of them won. @type {StoreTrip[]} */
   const replies = [];
-  /** The nodes that have held hints so far. @type {Set<number>} */
-  const holders = new Set();
   const chapters = steps.map(({ first_line, last_line, kind, caption, node, client }) => {
     const recording = recordingAt(run, first_line);
     const { request, trips } = summarizeLines(recording, first_line, last_line);
@@ -160,34 +133,17 @@ export function chaptersOf(run, steps, requirement) {
         value: client,
         text: `by ${client}${request.result?.kind === "Rejected" ? ` (${failureOf(request.result)})` : ""}`,
       });
-    const moment = recording.film.momentAt(recording.placeAfter(last_line));
-    const { sights, past } = moment;
-    for (const [holder, { hints }] of sights) if (hints?.length) holders.add(holder);
-    /** @param {Frame} frame */
-    const endsHints = ({ kind, label, end }) =>
-      kind === "wipe" || kind === "kill" || (label === "replay" && end?.kind === "arrive");
-    // The picture shows the end of a step, by which time a node that restarted empty may have its keys again.
-    const restarted = past.find((it) => it.kind === "restart" && it.step?.line >= first_line)?.node;
-    const isRefilled =
-      past.some((it) => it.kind === "wipe" && it.node === restarted) &&
-      recording.sightAt(recording.placeAfter(last_line)).nodes.some((it) => it.node === restarted && it.keyCount);
+    const { sights, past } = recording.film.momentAt(recording.placeAfter(last_line));
     // Otherwise, it would seem that the hints are on nodes that coordinated nothing.
     const entry = trips.find((it) => it.isBulk && it.from === CLIENT)?.to;
     const isForwarded =
-      holders.size > 0 && past.some((it) => it.label === "ask" && it.node === entry && it.step?.line >= first_line);
-    const additions = [
-      isRefilled && `The other replicas then send n${restarted} its keys.`,
-      isForwarded && `If n${entry} isn't a key's replica, it forwards the write to one, which coordinates it.`,
-    ];
+      [...sights.values()].some((it) => it.hints?.length) &&
+      past.some((it) => it.label === "ask" && it.node === entry && it.step?.line >= first_line);
+    const forwarding = ` If n${entry} isn't a key's replica, it forwards the write to one, which coordinates it.`;
     return {
       recording,
       place: recording.placeAfter(last_line),
-      expired: [...holders].filter((holder) =>
-        sights.get(holder)?.hints.length
-          ? storesExpiredHints(recording, moment, holder)
-          : !past.some((it) => it.node === holder && endsHints(it)),
-      ),
-      caption: [caption, ...additions].filter(Boolean).join(" "),
+      caption: isForwarded ? caption + forwarding : caption,
       request,
       trips,
       client,

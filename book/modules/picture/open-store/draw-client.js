@@ -72,9 +72,7 @@ export function drawClient(drawing) {
     ? "os-note"
     : line?.ok === false || isRejected || step.isReplyLost || (step.isWrong && !recording.failed && !step.gauge)
       ? "is-bad"
-      : response?.kind === "Found" && step.isUnjudged
-        ? ""
-        : "is-good";
+      : "is-good";
   return drawn(
     "g",
     { class: "os-client" },

@@ -54,7 +54,7 @@ function describeSeat(drawing, look) {
   const isMeasured = step.requirement === "balance" && share > 0;
   const hintCount = hints.reduce((sum, it) => sum + it[1], 0);
   // Each retry of a write leaves its own hint, so a larger count wouldn't match the writes in the story.
-  const hintNote = step.expired?.includes(node)
+  const hintNote = look.hasExpiredHints
     ? "hints expired"
     : hintCount > 0 && `${hintCount === 1 ? "1 hint" : "hints"} for ${hints.map((it) => nameOf(it[0])).join(", ")}`;
   // The captions of these runs are about all possible keys, which the few stored ones would contradict.
@@ -72,8 +72,7 @@ function describeSeat(drawing, look) {
     !isMeasured &&
     !STORED_REQUIREMENTS.includes(step.requirement ?? "") &&
     slotsOf(drawing, node);
-  const other = step.marksOthers && !look.isReplica && "not a replica";
-  const usual = [plan.siteOf?.(node), slots || amount || other].filter(Boolean).join(" · ");
+  const usual = [plan.siteOf?.(node), slots || amount].filter(Boolean).join(" · ");
   return {
     role: look.role,
     holding: isMeasured ? percent(share) : holdingOf(drawing, look),

@@ -8,7 +8,7 @@ import { aside, div, openDialog, textButton, whenChanged } from "../../whiteboar
 import { words } from "../narrator/words.js";
 import { record } from "./calls.js";
 import { summarizeLines } from "./chapters.js";
-import { CLIENT, readRecording, withoutHintsOn } from "./recording.js";
+import { CLIENT, readRecording } from "./recording.js";
 import { storyOf } from "./story.js";
 
 const WORD_CHARACTERS_MAX = 16;
@@ -58,7 +58,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       if (isAdded && last?.is_impossible) throw new Error(last.caption);
       const ran = await record(script, true);
       if (own !== session) return;
-      const recording = withoutHintsOn(last?.expired_hints ?? [], readRecording(script, ran, last?.key ?? store.key));
+      const recording = readRecording(script, ran, last?.key ?? store.key);
       const { scene, length } = recording.film;
       if (isAdded && (scene.is_cut || scene.keys.every((it) => it.name !== last?.key)))
         throw new Error("This run has no room for more keys or steps. Choose “More”, and then “Start over”.");

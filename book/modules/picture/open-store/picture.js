@@ -84,13 +84,13 @@ function drawMessages({ plan, step, sight }, take) {
 }
 
 /**
- * A still picture has no controls, and is as high as it needs to be. Without `hasZones`, only a store that places its
+ * A still picture has no controls, and is as high as it needs to be. Only a store that places its
  * replicas by zone shows them, because a search gives any other store zones that its recording doesn't have.
  * @param {string} name
- * @param {{ onPart?(name: string, idle?: string | null): void, onNode?(node: number): void, onUpdate?(): void, scaleMax?: number, isStill?: boolean, isNarrow?: boolean, hasZones?: boolean }} options
+ * @param {{ onPart?(name: string, idle?: string | null): void, onUpdate?(): void, isStill?: boolean, isNarrow?: boolean }} options
  */
 export function createStorePicture(name, options) {
-  const { onPart, onNode, onUpdate, scaleMax = 1.2, isStill, hasZones, isNarrow: isAlwaysNarrow } = options;
+  const { onPart, onUpdate, isStill, isNarrow: isAlwaysNarrow } = options;
   const title = /\bstore$/i.test(name) ? name : `The store ${name}`;
   const svg = drawn("svg", { role: "group", "aria-label": title });
   const box = div("os-picture", svg);
@@ -148,8 +148,7 @@ export function createStorePicture(name, options) {
     const hasQuorums =
       !recording.film.scene.leaders && store?.parts.some((it) => it.is_present && it.name === "quorums");
     const parts = store?.parts.filter((it) => it.is_present || (hasQuorums && it.name === "coordinator")) ?? [];
-    const showsZones =
-      hasZones || parts.some((it) => it.name === "zones") || ZONE_REQUIREMENTS.includes(step.requirement ?? "");
+    const showsZones = parts.some((it) => it.name === "zones") || ZONE_REQUIREMENTS.includes(step.requirement ?? "");
     const wide = planPicture(recording, false, showsZones);
     const widthMin = Math.max(WIDE_PIXELS_MIN, wide.width * SCALE_MIN + 2 * PADDING_PIXELS);
     isNarrow = isAlwaysNarrow ?? (box.clientWidth > 0 ? box.clientWidth < widthMin : isNarrow);
@@ -197,7 +196,7 @@ export function createStorePicture(name, options) {
     svg.append(...messages.map((it) => it.token));
     for (const control of isStill ? svg.querySelectorAll("[tabindex]") : [])
       for (const name of ["role", "tabindex", "aria-pressed", "aria-label"]) control.removeAttribute(name);
-    svg.style.maxHeight = `${(plan.isNarrow ? Math.min(scaleMax, (box.clientWidth || width) / width) : 1.4) * (height + above)}px`;
+    svg.style.maxHeight = `${(plan.isNarrow ? Math.min(1.2, (box.clientWidth || width) / width) : 1.4) * (height + above)}px`;
     const scaleMin = isStill ? 0 : Math.min(SCALE_MIN, box.clientWidth / width);
     box.style.setProperty("--picture-height-min", `${Math.ceil(scaleMin * (height + above))}px`);
     /** @type {SVGElement | null} */ (
@@ -224,7 +223,6 @@ export function createStorePicture(name, options) {
     if (part) onPart?.(part, shown && card && asRun(card, shown.recording).idle);
     if (!node) return;
     chosen = Number(node);
-    onNode?.(chosen);
     update();
   };
   if (!isStill) svg.onclick = svg.onkeydown = activate;

@@ -88,7 +88,9 @@ export function readRecording(script, ran, keyName, wanted) {
     const [line, next] = [moment.past.at(-1)?.step?.line ?? 0, film.frames[moment.past.length]];
     // A layout is taken at the end of a line. Only a new member or key appears earlier, because messages refer to it.
     const after = layoutAfter(line);
-    const layout = next?.step?.line === line ? layoutAfter(line - 1) : after;
+    const finished = next?.step?.line === line ? line - 1 : line;
+    const layout = layoutAfter(finished);
+    const expired = ran.steps.findLast((it) => it.line <= finished)?.expired_hints?.[key] ?? [];
     const home = layout.keys[key] ?? after.keys[key];
     const deadline = moment.past.findLast((it) => it.kind === "sight" && it.holds[key]?.length)?.holds[key][0].deadline;
     // A replica that has dropped an expired or evicted value isn't behind.
@@ -158,6 +160,7 @@ export function readRecording(script, ran, keyName, wanted) {
         awaited,
         logged: logged && !values.includes(logged) && storage?.status !== "wiped" && !hasLostMemory ? logged : "",
         hints: moment.sights.get(node)?.hints ?? [],
+        hasExpiredHints: expired.includes(node),
         keyCount,
         memoryBytes,
         hasLostMemory,
@@ -211,17 +214,4 @@ export function recordingAt(recording, line) {
   const { script, ran, keyName, scene } = recording.source;
   const found = ran.scenes.findLast(({ frames }) => frames.some((it) => it.kind === "line" && it.line <= line));
   return found && found !== scene ? readRecording(script, ran, keyName, found) : recording;
-}
-
-/**
- * Hides the hints on these nodes. A node drops an expired hint only when it would deliver it.
- * @param {number[]} nodes @param {StoreRecording} recording @returns {StoreRecording}
- */
-export function withoutHintsOn(nodes, recording) {
-  /** @param {number} place */
-  const sightAt = (place) => {
-    const sight = recording.sightAt(place);
-    return { ...sight, nodes: sight.nodes.map((it) => (nodes.includes(it.node) ? { ...it, hints: [] } : it)) };
-  };
-  return nodes.length > 0 ? { ...recording, sightAt } : recording;
 }

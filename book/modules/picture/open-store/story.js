@@ -8,8 +8,6 @@ import { CLIENT } from "./recording.js";
 
 /** The most rounds of messages that are shown in a row, during a client's request and outside one. */
 const [REQUEST_ROUNDS_MAX, BACKGROUND_ROUNDS_MAX] = [6, 4];
-/** A slow replica can respond this long after its coordinator has answered the client. */
-const STRAGGLER_NS = 200e6;
 const FAULTS = "kill restart pause partition cut oneway hold release heal disk clock wipe".split(" ");
 /** Any other fault can destroy only the messages that are sent to its node. */
 const LINK_FAULTS = ["partition", "cut", "oneway"];
@@ -53,19 +51,11 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
       (it) => place < it.place && it.place <= end.place && (it.node === to || LINK_FAULTS.includes(it.kind)),
     );
 
-  /** The client requests that may still have messages in flight. @type {Frame[]} */
-  let calls = [];
+  const calls = new Map(film.frames.filter((it) => it.kind === "call").map((it) => [it.id, it]));
   /** The replica to which each node last handed a request. @type {Map<number, number>} */
   const delegates = new Map();
-  /** @param {Frame} call @param {number} node */
-  const coordinates = (call, node) => call.node === node || delegates.get(call.node) === node;
   /** Returns the request that a message serves, if any. @param {Frame} send */
-  const callOf = ({ at, node, to, repairs }) => {
-    const recent = repairs ? [] : calls.filter((it) => at <= (it.end?.at ?? Infinity) + STRAGGLER_NS);
-    return (
-      recent.findLast((it) => scene.leaders || coordinates(it, node)) ?? recent.findLast((it) => coordinates(it, to))
-    );
-  };
+  const callOf = ({ request = -1, repairs }) => (repairs ? undefined : calls.get(request));
   /** @param {Frame} send @returns {StoreTrip} */
   const tripOf = (send) => {
     const call = callOf(send);
@@ -110,10 +100,7 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
     const [frames, last] = [batch, batch.at(-1)];
     batch = [];
     if (!last) return;
-    if (last.kind !== "send") {
-      calls = calls.filter((it) => !it.end || it.end.place > last.place);
-      return add(last.place, `${narrator.faults(frames)}.`);
-    }
+    if (last.kind !== "send") return add(last.place, `${narrator.faults(frames)}.`);
     const [call, shown] = [callOf(last), rounds];
     const lost = frames.filter(isLost);
     const isPlain = frames.every((it) => it.node === last.node && it.place === last.place);
@@ -122,7 +109,8 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
     const reply =
       lost.length === 0 && REPLIES[last.label] && `${receivers} ${verb} ${REPLIES[last.label]} from ${senders}`;
     const labeled = frames.map((it) => ({ ...it, label: messageLabel(it) }));
-    const caption = reply || narrator.round(labeled, lost, isPlain ? summarize(last) : undefined);
+    const effects = frames.flatMap((it) => it.effect ?? []).join(". ");
+    const caption = effects || reply || narrator.round(labeled, lost, isPlain ? summarize(last) : undefined);
     if (shown >= (call ? REQUEST_ROUNDS_MAX : BACKGROUND_ROUNDS_MAX)) hasSkipped = true;
     else add(last.place, `${caption}.`, frames.map(tripOf));
     rounds = shown + 1;
@@ -179,17 +167,16 @@ export function storyOf({ film, key, failed }, firstLine = 0) {
     const isTurningPoint =
       kind === "replica"
         ? mark === "elected" || mark === "discarded"
-        : kind === "line" && step.verb === "join" && !!summarize(frame);
+        : (kind === "note" && !!frame.effect) || (kind === "line" && step.verb === "join" && !!summarize(frame));
     if (!isBatched && !isLoad && !isTurningPoint && kind !== "call" && kind !== "answer") continue;
     if (!isBatched || !joinsBatch(frame)) endBatch();
     const sentence = `${summarize(frame) || narrator.describe(frame, key)}.`;
     if (isBatched) batch.push(frame);
     else if (isLoad) add(place, `${narrator.event(step.action)?.split(". ")[0]}.`);
     else if (isTurningPoint) add(place, sentence);
-    else if (kind === "call") {
-      calls.push(frame);
+    else if (kind === "call")
       add(place, sentence, [{ from: CLIENT, to: frame.node, label: text.split(" ")[0], tone: "request" }]);
-    } else {
+    else {
       const tone = mark === "refused" ? "error" : "reply";
       add(place, sentence, [{ from: start.node, to: CLIENT, label: tone === "error" ? tone : text, tone }]);
     }

@@ -38,11 +38,7 @@ type StoreStep = import("../replay.js").ReplayStep & {
   showsRouter?: boolean;
   /** A few sample keys would make even a balanced store look uneven. */
   hidesCounts?: boolean;
-  /** Whether the nodes that aren't replicas of the key say so. */
-  marksOthers?: boolean;
   isWrong?: boolean;
-  /** Whether a read may return a stale value without a mark, so that no value should look right. */
-  isUnjudged?: boolean;
   isReplyLost?: boolean;
   /** Whether the step sums up several lines of a requirement's script. */
   isChapter?: boolean;
@@ -51,8 +47,6 @@ type StoreStep = import("../replay.js").ReplayStep & {
   request?: Step;
   client?: string | null;
   writes?: string[];
-  /** The nodes that have dropped their hints without delivering them. */
-  expired?: number[];
   /** There is at most one for each place. A badge without text lights up the part that it names. */
   badges?: StepBadge[];
   /** The run's latest measurement. */
@@ -77,6 +71,8 @@ interface NodeLook {
   keyCount?: number;
   memoryBytes?: number;
   isFull: boolean;
+  /** Whether its hints of the key have all expired. It drops one only when it would deliver it. */
+  hasExpiredHints: boolean;
   /** Whether it is down, and has lost writes that were only in its memory. */
   hasLostMemory: boolean;
   skipsFsync: boolean;

@@ -33,8 +33,6 @@ pub(crate) struct StoreGoal {
     operations: BTreeMap<String, String>,
     /// The story in `requirements.toml` that the replay shows in place of the run that decides.
     story: Option<String>,
-    /// Whether the replay also says what the engine did to its key.
-    is_narrated: bool,
     /// Whether a zone has enough nodes for all of a key's replicas, however many there are.
     has_large_zones: bool,
 }
@@ -83,11 +81,7 @@ impl StoreGoal {
         {
             *run = told;
         }
-        if let Some(run) = result
-            .run
-            .as_mut()
-            .filter(|_| is_watched && self.is_narrated)
-        {
+        if let Some(run) = result.run.as_mut().filter(|_| is_watched) {
             run.narrate();
         }
         GoalResult { is_new, ..result }

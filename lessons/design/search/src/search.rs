@@ -16,7 +16,7 @@ use crate::plans::{PlanAction, RunPlan, RunPlanner};
 use crate::run::run_plan;
 use crate::shared_runs::run_or_reuse;
 use crate::store_scripts::ReplayScript;
-use crate::story::{StoryKind, StoryStep, tell_story};
+use crate::story::{StoryKind, StoryStep, Storyteller, tell_story};
 use crate::subject::{RequestSource, SearchSubject, covering_routes};
 
 /// The most runs in the sweep for one claim.
@@ -330,17 +330,22 @@ fn describe(subject: &Rc<SearchSubject>, plan: RunPlan) -> SystemCounterexample 
     const SAME_RESULT: &str = "a run must give the same result every time";
     let history = run_plan(subject, &plan, true).expect(SAME_RESULT);
     let violation = judge(subject, &history).expect_err(SAME_RESULT);
-    let (steps, script) = tell_story(subject, &history, &violation);
-    let captions = |kind| {
+    let (mut steps, script) = tell_story(subject, &history, &violation);
+    let [faults, why] = [StoryKind::Fault, StoryKind::Violation].map(|kind| {
         let matching = steps.iter().filter(|it| it.kind == kind);
         Vec::from_iter(matching.map(|it| it.caption.as_str())).join(" ")
+    });
+    let teller = Storyteller {
+        subject,
+        history: &history,
     };
+    teller.narrate(&mut steps);
     SystemCounterexample {
         fault: plan.worst_fault(),
-        title: Some(captions(StoryKind::Fault))
+        title: Some(faults)
             .filter(|it| !it.is_empty())
             .unwrap_or_else(|| "Nothing fails.".to_owned()),
-        why: captions(StoryKind::Violation),
+        why,
         diagnosis: explain_violation(subject, &plan, &history, &violation),
         steps,
         script,

@@ -1,6 +1,7 @@
 //! Turns the typed events of a counterexample into steps on the design's own boxes and arrows.
 
 pub(crate) mod names;
+mod narration;
 
 use std::collections::BTreeSet;
 
@@ -70,6 +71,8 @@ pub struct StoryStep {
     pub caption: String,
     /// The same moment inside the nearest store, unless the run has none.
     pub inside: Option<StorePosition>,
+    /// Whether the step gives the store's answer to the request on its line.
+    has_answer: bool,
 }
 
 enum StoryPlace {
@@ -110,6 +113,7 @@ pub(crate) fn tell_story(
         let boxes = teller.drawn_ids(&boxes, shown);
         StoryStep {
             inside: teller.position_in(store, event, time, end),
+            has_answer: matches!(event, Some(RunEvent::Stored(..))),
             seconds,
             kind,
             is_arrow: is_arrow && boxes.len() == 2,
@@ -139,7 +143,7 @@ pub(crate) fn tell_story(
     }
     steps.dedup_by(|a, b| a.caption == b.caption);
     // The conclusion repeats what the last read returned.
-    steps.pop_if(|it| conclusion.starts_with(it.caption.trim_end_matches('.')));
+    let repeated = steps.pop_if(|it| conclusion.starts_with(it.caption.trim_end_matches('.')));
     // If only undrawn nodes of a store have answered, the conclusion shows that the store took part.
     for (_, _, event) in &events {
         if let RunEvent::Stored(_, at, _) | RunEvent::Cached(_, at, ..) = *event
@@ -154,13 +158,10 @@ pub(crate) fn tell_story(
         }
     }
     let (time, place) = (events.last().map_or(0, |it| it.0), StoryPlace::Boxes(boxes));
-    steps.push(step(
-        time,
-        StoryKind::Violation,
-        place,
-        conclusion,
-        [None; 2],
-    ));
+    let mut last = step(time, StoryKind::Violation, place, conclusion, [None; 2]);
+    let line_of = |step: &StoryStep| step.inside.as_ref().map(|it| it.line);
+    last.has_answer = repeated.is_some_and(|it| it.has_answer && line_of(&it) == line_of(&last));
+    steps.push(last);
     let mut sent = BTreeSet::new();
     for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
         if !sent.insert(inside.store.clone()) {
@@ -230,17 +231,8 @@ impl Storyteller<'_> {
             _ => String::new(),
         };
         let script = self.history.scripts.get(store)?;
-        let BoxServer { index, region, .. } = script.servers[0];
-        let (boxes, name) = (&self.subject.graph.boxes, self.name(index));
-        let name = match boxes.iter().filter(|it| it.name() == name).count() {
-            1 => name,
-            _ => &boxes[index].id,
-        };
         Some(StorePosition {
-            store: match script.servers.len() < self.subject.servers[index].len() {
-                true => format!("{name} in region {}", region + 1),
-                false => name.to_owned(),
-            },
+            store: self.cluster_name(&script.servers),
             line: script.line_at(time, end, &via),
             script: Some(script.text(end, &|it| self.script_value(it))),
             drawn_nodes: self.drawn_node_numbers(&script.servers),

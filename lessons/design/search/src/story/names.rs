@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use kvorum::NodeId;
+use kvorum::blocking::internal::NodeNames;
 use kvorum_design::internal::{BehaviorKind, BoxIndex, DrawnNode};
 
 use super::{RunEvent, Storyteller};
@@ -114,6 +116,30 @@ impl Storyteller<'_> {
             }
         }
         ids
+    }
+
+    /// Names the cluster of a store that has these servers.
+    pub(super) fn cluster_name(&self, servers: &[BoxServer]) -> String {
+        let BoxServer { index, region, .. } = servers[0];
+        let (boxes, name) = (&self.subject.graph.boxes, self.name(index));
+        let name = match boxes.iter().filter(|it| it.name() == name).count() {
+            1 => name,
+            _ => &boxes[index].id,
+        };
+        match servers.len() < self.subject.servers[index].len() {
+            true => format!("{name} in region {}", region + 1),
+            false => name.to_owned(),
+        }
+    }
+
+    /// Returns the names of a cluster's nodes. Their numbers are enough if it is the only one, and isn't drawn node by node.
+    pub(super) fn node_names(&self, servers: &[BoxServer]) -> NodeNames {
+        let is_plain =
+            self.history.scripts.len() == 1 && self.drawn_nodes(servers[0].index).is_empty();
+        let named = (1..).zip(servers).filter(|_| !is_plain);
+        NodeNames(BTreeMap::from_iter(
+            named.map(|(number, it)| (NodeId(number), self.server(*it))),
+        ))
     }
 
     pub(crate) fn server(&self, server: BoxServer) -> String {

@@ -248,7 +248,11 @@ pub fn measure_figure(
     let figure = StoreFigure::new(row, &run.figures);
     let sentence = match figure.value {
         // The picture shows one node's files, or each node's own arcs of the ring.
-        Some(_) if ["balance", "searches"].contains(&id) && run.store.options.replication > 1 => {
+        Some(_) if id == "searches" => format!(
+            "{}: {} on average over many such reads, counting every replica that a read asks.",
+            figure.title, figure.text
+        ),
+        Some(_) if id == "balance" && run.store.options.replication > 1 => {
             format!("{}: {}, over all replicas.", figure.title, figure.text)
         }
         Some(_) => format!("{}: {}.", figure.title, figure.text),

@@ -163,6 +163,11 @@ impl StoreRun<'_> {
             self.writes_for_each_node(ROUND_WRITES),
             self.writes_for_each_node(4),
         );
+        // The picture shows one node's files as they are now.
+        let scope = match self.small.nodes {
+            1 => "the node".to_owned(),
+            count => format!("all {count} nodes"),
+        };
         let mut earlier = None;
         for (period, rounds) in (1..).zip(OVERWRITE_ROUNDS) {
             self.begin_step(
@@ -183,7 +188,7 @@ impl StoreRun<'_> {
                 && earlier.is_none_or(|it| peak < it * UNRECLAIMED_GROWTH);
             if let Some(before) = earlier.filter(|_| peak > 0.0) {
                 let [before, now] = [before, peak].map(|it| it / 1024.0);
-                let title = format!("Disk space for the same {keys} keys");
+                let title = format!("Disk space of {scope} for the same {keys} keys");
                 self.show_gauge(StepGauge {
                     text: format!("{before:.0} → {now:.0} KiB"),
                     ..StepGauge::rounded(&title, now, before * SPACE_GROWTH_MAX, " KiB")
@@ -194,7 +199,7 @@ impl StoreRun<'_> {
                 &match peak {
                     0.0 => "Each new value replaces the old one in memory, and nothing is on disk."
                         .to_owned(),
-                    _ => format!("The files on disk reach {:.0} KiB in all.", peak / 1024.0),
+                    _ => format!("The files of {scope} peak at {:.0} KiB.", peak / 1024.0),
                 },
             )?;
             if is_level {

@@ -108,6 +108,8 @@ pub struct RequirementResult {
     /// The key that the story follows.
     pub key: String,
     pub steps: Vec<RequirementStep>,
+    #[serde(skip)]
+    is_narrated: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -142,10 +144,12 @@ pub fn check_requirement(
     requirement: &'static StoreRequirement,
     effort: &CheckEffort,
 ) -> RequirementResult {
-    search_requirement(graph, store, requirement, effort).0
+    let (mut result, _) = search_requirement(graph, store, requirement, effort);
+    result.narrate();
+    result
 }
 
-/// Does the same as [`check_requirement`], and also returns the search's own result.
+/// Like [`check_requirement`], but also returns the search's own result, and leaves it to the caller to narrate the story.
 #[must_use]
 pub fn search_requirement(
     graph: &DesignGraph,
@@ -253,9 +257,13 @@ impl StoreRequirement {
             }
             shown.get_or_insert((seed, result));
         }
-        let Some((seed, shown)) = shown.filter(|_| !is_canceled()) else {
+        let Some((seed, mut shown)) = shown.filter(|_| !is_canceled()) else {
             return (CheckResult::untested("The search was canceled."), None);
         };
+        // Only a full check's steps are shown as they are.
+        if shown.status == Fell && matches!(context.effort, CheckEffort::Full { .. }) {
+            shown.narrate();
+        }
         let mut verdict = CheckResult {
             runs,
             ..self.to_verdict(&shown, graph, store, seed)
@@ -382,6 +390,7 @@ impl RequirementResult {
             failing_line: None,
             key: "key".to_owned(),
             steps,
+            is_narrated: true,
         }
     }
 }

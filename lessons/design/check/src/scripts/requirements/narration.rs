@@ -1,56 +1,26 @@
 //! Adds what the engine did to the captions of a finished run, which describe only its moves.
 
-use kvorum::blocking::internal::{Narration, Narrator, NodeNames};
-use kvorum::node::full_key;
-use kvorum::script::{RunOptions, Session};
-use kvorum::sim::trace::TraceKeep;
+use kvorum::blocking::internal::NodeNames;
+use kvorum::script::internal::narrate_steps;
 
 use super::RequirementResult;
 
-/// Returns the sentences that fit under a picture: how the last request met its quorum, and what else changed.
-fn select_sentences(mut told: Narration) -> Vec<String> {
-    let quorum = told
-        .requests
-        .pop()
-        .and_then(|it| it.evidence.into_iter().next());
-    quorum.into_iter().chain(told.background).collect()
-}
-
 impl RequirementResult {
-    /// Plays the script again while watching its key, and ends each step's caption with what happened to that key. A script
-    /// that doesn't run keeps its captions.
+    /// Plays the script again, and adds what happened to its key to each step's caption, unless the captions say so already.
     pub fn narrate(&mut self) {
-        let mut session = Session::new(&RunOptions {
-            keep: TraceKeep::Nothing,
-            ..RunOptions::default()
-        });
-        let mut narrator = None;
-        for (number, line) in (1..).zip(self.script.lines()) {
-            if session.execute_typed("replay.kv", number, line).is_err() {
-                return;
-            }
-            // Asking for a cluster before the script has one would create the default one.
-            if let (None, Some(Ok(cluster))) = (
-                &narrator,
-                session.cluster().is_some().then(|| session.cluster_mut()),
-            ) {
-                narrator = Some(Narrator::watch(cluster, full_key(0, self.key.as_bytes())));
-            }
-            let step = self
-                .steps
-                .iter_mut()
-                .find(|it| (it.first_line..=it.last_line).contains(&number));
-            let is_last = step.as_ref().is_none_or(|it| it.last_line == number);
-            if let (true, Some(narrator), Some(cluster)) =
-                (is_last, &mut narrator, session.cluster())
-            {
-                let sentences = select_sentences(narrator.tell(cluster, &NodeNames::default()));
-                // A violation's caption ends with its cause, which the verdict repeats.
-                if let Some(step) = step.filter(|it| it.kind != "violation") {
-                    step.caption
-                        .extend(sentences.iter().map(|it| format!(" {it}.")));
-                }
-            }
+        if core::mem::replace(&mut self.is_narrated, true) {
+            return;
+        }
+        let lines = Vec::from_iter(self.steps.iter().map(|it| it.first_line));
+        let told = narrate_steps(&self.script, &self.key, &lines, &NodeNames::default());
+        for (step, told) in self.steps.iter_mut().zip(told) {
+            // The cause stays at the end of a violation's caption, and a caption that is the verdict stays as it is.
+            let (moves, cause) = match step.caption.strip_suffix(&self.summary) {
+                Some("") => continue,
+                Some(moves) => (moves.trim_end(), &step.caption[moves.trim_end().len()..]),
+                None => (&step.caption[..], ""),
+            };
+            step.caption = [moves, &told.evidence, &told.decisions, &told.changes, cause].concat();
         }
     }
 }

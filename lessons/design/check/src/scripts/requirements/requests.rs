@@ -186,22 +186,22 @@ impl StoreRun<'_> {
             self.usage_of(node, |it| it.sstables),
             self.usage_of(node, |it| it.sstables_searched),
         );
+        let answer = describe_answer(&result);
+        let mut caption = format!("A client reads {key} through {via}, and gets {answer}.");
         if files > 0 {
             let searched = total.saturating_sub(before).min(files);
             let text = match searched {
                 0 => format!("skips all {files}"),
                 _ => format!("searches {searched} of {files}"),
             };
+            caption +=
+                &format!(" For this read, {node} searches {searched} of its {files} SSTables.");
             self.add_badge(StepBadge {
                 count: Some(searched),
                 ..StepBadge::judged("sstables", searched <= 1, &text)
             });
         }
-        let answer = describe_answer(&result);
-        self.report(
-            true,
-            &format!("A client reads {key} through {via}, and gets {answer}."),
-        )
+        self.report(true, &caption)
     }
 
     /// Returns the option with which a read finds a value that any replica still has.

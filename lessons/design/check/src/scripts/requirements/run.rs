@@ -337,6 +337,7 @@ impl<'a> StoreRun<'a> {
             failing_line: self.recorder.fell,
             key: self.key,
             steps: self.steps,
+            is_narrated: false,
         }
     }
 }
