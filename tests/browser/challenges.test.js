@@ -142,6 +142,10 @@ for (const isStatic of deployments("served"))
       await shows(".wb-verdict", "This run meets the requirement");
       for (const part of [page.locator(".store-challenge blockquote"), page.locator("[data-seat]"), main()])
         await isInView(part);
+      const [caption, dock] = await Promise.all(
+        [".wb-caption", ".challenge-dock"].map((it) => page.locator(it).boundingBox()),
+      );
+      assert.ok(caption.y + caption.height <= dock.y, "the dock covers the passing run's caption");
       assert.equal(await main().innerText(), "Continue");
       assert.equal((await statuses())["power-failure"], "passed");
       assert.deepEqual(await violations(page, HEADING_RULES), []);

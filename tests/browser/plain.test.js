@@ -375,7 +375,7 @@ test("a challenge can be played from the offline copy, and the next one continue
   await showProvisionalResults(page);
   await solveChallenge(page, "a write-ahead log");
   await shows(page, ".wb-verdict", "This run meets the requirement");
-  await shows(page, ".challenge-lead", "and found none");
+  await shows(page, ".challenge-notes", "and found none");
   await page.goto(`${server.home}challenges.html?challenge=double-charge`);
   await reachChallenge(page, "failed");
   await shows(page, ".os-chip", "Write-ahead log");

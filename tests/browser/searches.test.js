@@ -62,7 +62,7 @@ for (const isStatic of deployments("static"))
     test("a pass is provisional, the next challenge doesn't wait for its search, and the search makes it final", async () => {
       await hold();
       await pass("power-failure", "a write-ahead log");
-      await shows(".challenge-lead", "This result is provisional");
+      await shows(".challenge-notes", "This result is provisional");
       await shows(".challenge-fold summary", "1 of 1 requirement met so far");
       await press(page, "Continue");
       await shows(".unit-notice", "so far");
@@ -73,7 +73,7 @@ for (const isStatic of deployments("static"))
       await page.reload();
       await shows(".challenge-lead h2", "Passed so far");
       await release();
-      await shows(".challenge-lead", "and found none");
+      await shows(".challenge-notes", "and found none");
       assert.doesNotMatch(await page.locator(".store-challenge").innerText(), /so far/);
       assert.ok((await isFinal("challenge/power-failure")) && (await isFinal("challenge/double-charge")));
     });
@@ -109,7 +109,7 @@ for (const isStatic of deployments("static"))
         await page.locator(".challenge-hint", { hasText: `Hint ${count}` }).waitFor();
       }
       await solveChallenge(page, (await page.locator(".challenge-hint").last().innerText()).split('"')[1]);
-      await shows(".challenge-lead", "and found none");
+      await shows(".challenge-notes", "and found none");
       assert.equal(await status("stale-read"), "passed");
     });
 

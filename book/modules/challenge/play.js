@@ -297,7 +297,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       element("p", { className: "challenge-change" }, `${model}${describeChange(latest.verdict)}`),
       note(remarks),
       ...sentenceToSay(latest.verdict.debrief),
-      note(searchNote),
     ];
   };
 
@@ -368,7 +367,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome);
   const carried = element("p", { className: "challenge-changes" }, design.changes.join(" "));
-  notes.replaceChildren(hasCarriedParts ? carried : "", requirements.box, more);
+  // The note on the search is with the requirements, so that a phone has room for the passing run and its caption.
+  const searchStatus = element("div");
+  notes.replaceChildren(searchStatus, hasCarriedParts ? carried : "", requirements.box, more);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
@@ -387,6 +388,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     store.setEditable(isAsking());
     warning.update();
     fill(outcome, leadParts());
+    fill(searchStatus, state === "passed" ? [note(searchNote)] : []);
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
     [more.hidden, carried.hidden] = [state !== "passed", state === "passed"];
     fill(debrief, verdict?.debrief ? otherAnswers(verdict.debrief) : []);
