@@ -1769,6 +1769,114 @@ type PuzzleRequest = {
 
 type PuzzleStatus = "open" | "won" | "missed";
 
+/** The mechanism that a scene shows at work. */
+type SceneLens = "count" | "versions" | "hints" | "log";
+
+/** What the viewer knows about a value. The nodes themselves don't know that theirs is old. */
+type ValueAge = "current" | "old" | "unconfirmed";
+
+/** A value, a tombstone, or the lack of both. */
+type SceneValue = {
+  /** The value's text. There is none for a tombstone or an absent key. */
+  text: string | null;
+  is_tombstone: boolean;
+  age: ValueAge;
+};
+
+/** What has become of a hint. One that is gone stays in the frames until the next write. */
+type HintState = "held" | "delivered" | "expired" | "lost" | "skipped";
+
+type SceneHint = {
+  target: number;
+  state: HintState;
+};
+
+type EntryState = "logged" | "applied" | "discarded";
+
+type SceneEntry = {
+  index: number;
+  term: number;
+  /** The value that it writes. A delete has none. */
+  text: string | null;
+  state: EntryState;
+};
+
+type SceneNode = {
+  node: number;
+  is_replica: boolean;
+  is_down: boolean;
+  /** Nodes with the same number can exchange messages. */
+  side: number;
+  /** How far its clock is ahead. */
+  clock_lead_seconds: number;
+  /** "leader" or "primary", if it acts as one. */
+  role: string | null;
+  /** Whether another node has led in a later term. */
+  is_replaced: boolean;
+  values: Array<SceneValue>;
+  hints: Array<SceneHint>;
+  /** Its log entries for the key, since the scene began. */
+  log: Array<SceneEntry>;
+};
+
+/** Why a message was sent. */
+type WirePurpose = "request" | "reply" | "hint" | "handoff" | "repair" | "sync" | "log" | "copy";
+
+/** A message between two nodes. The number 0 is the client. */
+type SceneWire = {
+  from: number;
+  to: number;
+  purpose: WirePurpose;
+  /** The values that it carries. A request to read has none. */
+  values: Array<SceneValue>;
+  is_lost: boolean;
+};
+
+type RequestOutcome = "ok" | "timeout" | "error";
+
+type SceneRequest = {
+  is_write: boolean;
+  /** Whether it was sent in this step. */
+  is_new: boolean;
+  via: number;
+  outcome: RequestOutcome;
+  /** What it wrote or returned. */
+  values: Array<SceneValue>;
+  /** The nodes that counted toward its quorum, and how many had to. Both are missing if no node got that far. */
+  counted: Array<number>;
+  needed: number | null;
+  /** What each of those nodes returned to a leaderless read. */
+  replies: Array<Array<SceneValue>>;
+};
+
+/** One node's number in a version vector. */
+type VectorEntry = {
+  node: number;
+  count: number;
+};
+
+type SceneVersion = {
+  value: SceneValue;
+  /** Its timestamp, in milliseconds after that of the key's first version. */
+  timestamp_ms: number;
+  vector: Array<VectorEntry>;
+  /** Whether some replica still has it. */
+  is_held: boolean;
+};
+
+/** One key after one step. */
+type SceneFrame = {
+  nodes: Array<SceneNode>;
+  /** The messages that explain the step, in order. */
+  wires: Array<SceneWire>;
+  /** The latest write and the latest read, in order. */
+  requests: Array<SceneRequest>;
+  /** The latest versions that any replica has stored, oldest first. A store with leaders has none. */
+  versions: Array<SceneVersion>;
+  /** Whether version vectors order the writes, as opposed to timestamps or a log. */
+  has_vectors: boolean;
+};
+
 /** A move, and what came of it. */
 type PlayedMove = {
   /** The move in a few words. */
@@ -1784,13 +1892,15 @@ type PlayedMove = {
   /** The move's lines in the script, starting at 1. */
   first_line: number;
   last_line: number;
-  /** The numbers of the nodes that still store hints, all of which have expired. */
-  expired_hints: Array<number>;
+  /** The key after the move. */
+  scene: SceneFrame;
 };
 
 /** A script, and the moves that its lines play. */
 type ExperimentRun = {
   script: string;
+  /** The first key before any move. */
+  opening: SceneFrame;
   moves: Array<PlayedMove>;
 };
 
@@ -1798,6 +1908,8 @@ type ExperimentRun = {
 type PuzzleRun = {
   /** The names of the nodes, starting with n1. */
   node_names: Array<string>;
+  /** There is none if it would give away a challenge's answer. */
+  lens: SceneLens | null;
   run: ExperimentRun;
 };
 

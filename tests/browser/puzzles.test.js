@@ -27,7 +27,7 @@ const play = async (page, node, move, caption) => {
   await shows(page, '.puzzle[aria-busy="false"] .puzzle-caption', caption);
 };
 const assertAllInView = async (page) => {
-  for (const part of [".challenge-lead", ".os-picture", ".puzzle-trail", ".puzzle-caption", ".challenge-buttons"]) {
+  for (const part of [".challenge-lead", ".scene", ".puzzle-trail", ".puzzle-caption", ".challenge-buttons"]) {
     const { y, height } = await page.locator(`.puzzle ${part}`).boundingBox();
     assert.ok(y >= 0 && y + height <= page.viewportSize().height + 1, `${part} ends at ${y + height} px`);
   }
@@ -78,9 +78,9 @@ inPuzzle(
     await press(page, "Replay on another store");
     await shows(page, ".puzzle-caption", "Raft needs a majority");
     await assertAllInView(page);
-    assert.match(await seat(page, "A").textContent(), /down eggs/);
-    assert.match(await seat(page, "B").textContent(), /milk log: eggs/);
-    assert.match(await seat(page, "C").textContent(), / milk stale\s*$/);
+    for (const name of ["A", "B"]) assert.match(await seat(page, name).textContent(), /down milk \(old\)/);
+    assert.deepEqual(await page.locator(".scene-lens .is-unconfirmed text").allTextContents(), ["#4 eggs", "#4 eggs"]);
+    assert.match(await seat(page, "C").textContent(), / milk \(old\)\s*$/);
   },
 );
 
@@ -103,8 +103,8 @@ inPuzzle(
     await play(page, "B", "Get via", "had acknowledged eggs");
     await shows(page, ".puzzle h2", /^Solved$/);
     assert.equal((await trail(page)).at(-1), "4. get via B → milk");
-    assert.match(await page.locator(".os-client .os-bold").last().textContent(), /milk/);
-    assert.equal(await page.locator(".os-client .is-good").count(), 0, "a stale value isn't green");
+    assert.equal(await page.locator(".scene-result").textContent(), "milk (old)");
+    assert.equal(await page.locator(".scene-client .is-current").count(), 0, "a stale value isn't green");
 
     await press(page, "Replay on another store");
     await shows(page, ".puzzle-trail [aria-current]", "2. put eggs via A → ok timeout");
@@ -125,13 +125,14 @@ inPuzzle("a replica with a concurrent version isn't stale", "review.html?puzzle=
   };
   await move("A", "Cut off");
   await move("A", "Edit via");
-  assert.match(await seat(page, "B").textContent(), /milk.*stale/);
+  assert.match(await seat(page, "B").textContent(), /milk \(old\)/);
   await move("B", "Edit via");
-  assert.doesNotMatch(await seat(page, "A").textContent(), /stale/);
+  assert.doesNotMatch(await seat(page, "A").textContent(), /old/);
   for (const label of ["Heal", "Wait"]) await move("", label);
   await move("B", "Get via");
-  for (const part of [seat(page, "A"), page.locator(".os-client"), page.locator(".puzzle-trail")])
-    assert.match((await part.textContent()).replace(/\s+/g, " "), /eggs and tea/);
+  for (const part of [seat(page, "A"), page.locator(".scene-client"), page.locator(".puzzle-trail")])
+    assert.match(await part.textContent(), /eggs(,| and)? tea/);
+  assert.match(await page.locator(".scene-lens").textContent(), /eggs \[A:2 B:0\].*tea \[A:1 B:1\].*both stay/);
 });
 
 inPuzzle(
@@ -141,7 +142,8 @@ inPuzzle(
   async (page) => {
     for (const caption of ["C is down", "One day passes", "A keeps no hint for C"])
       await play(page, "", "Hint", caption);
-    assert.equal(await page.locator("[data-seat]", { hasText: "hint" }).count(), 0);
+    assert.match(await seat(page, "A").textContent(), /no hint for C/);
+    assert.equal(await page.locator("[data-seat] .scene-chip.is-work").count(), 0);
     for (const caption of ["running again", "Nothing is left"]) await play(page, "", "Hint", caption);
     await shows(page, ".puzzle h2", "Solved, with hints");
   },

@@ -7,11 +7,15 @@ import { call } from "../core/call.js";
 import { button, element } from "../core/elements.js";
 import { load } from "../core/files.js";
 import { queue } from "../core/turns.js";
+import { castOf } from "../picture/scene/cast.js";
+import { createScene } from "../picture/scene/scene.js";
 import { prefersStill } from "../whiteboard/controls.js";
-import { createPuzzleBoard, recordRun } from "./board.js";
 
 /** How long each move of a replay is shown. */
-const REPLAY_STEP_MS = 1300;
+const REPLAY_STEP_MS = 1800;
+
+/** @param {PuzzleRun} played */
+const framesOf = ({ run }) => [run.opening, ...run.moves.map((it) => it.scene)];
 
 /**
  * Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call.
@@ -21,12 +25,14 @@ const REPLAY_STEP_MS = 1300;
 export async function mountPuzzle(parent, { id, onContinue, play }) {
   /** @type {PuzzleView | undefined} */
   let view;
-  /** The learner's run, and the same moves with the fix. @type {Partial<Record<"own" | "fixed", import("./board.js").RecordedRun>>} */
+  /** The learner's run, and the same moves with the fix. @type {Partial<Record<"own" | "fixed", PuzzleRun>>} */
   const runs = {};
   /** The run and the index of the move that the picture shows. @type {{ run: "own" | "fixed", index: number }} */
   let shown = { run: "own", index: -1 };
   /** @type {string[]} */
   let selected = [];
+  /** Whether the learner has had to choose among all nodes, which then stay in the picture. */
+  let hasEveryNode = false;
   let [message, error, hasSeenFix, timer] = ["", "", false, 0];
   const inTurn = queue();
   const isOpen = () => view?.status === "open";
@@ -36,8 +42,14 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
   const show = (run, index, last = index) => {
     clearTimeout(timer);
     shown = { run, index: prefersStill() ? last : index };
-    const recorded = runs[run];
-    if (recorded) board.show(recorded, shown.index);
+    const played = runs[run];
+    if (played) {
+      const frames = framesOf(played);
+      const cast = castOf(Object.values(runs).flatMap(framesOf), played.node_names, hasEveryNode);
+      scene.show(cast, played.lens, frames[shown.index + 1], frames[shown.index]);
+      // An undo can remove the selected node from the picture.
+      if (!isPointing() && [...cast.seats.values()].every((it) => it.name !== selected[0])) selected = ["A"];
+    }
     if (shown.index < last) timer = window.setTimeout(() => show(run, index + 1, last), REPLAY_STEP_MS);
     render();
   };
@@ -52,13 +64,13 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
         const request = { id, hints: view?.hints, ...change(view?.moves ?? []) };
         const next = await (play?.(request) ?? call("study/puzzle", request));
         const isSame = next.played.run.script === before?.played.run.script;
-        if (!isSame) runs.own = await recordRun(next.played);
+        runs.own = next.played;
+        if (next.fix) runs.fixed = next.fix.played;
         [view, message, error] = [next, next.message, ""];
-        if (!before && !isPointing()) selected = ["A"];
+        hasEveryNode ||= isPointing();
         const last = next.moves.length - 1;
         // A pointing question plays several moves at once.
         if (!isSame) show("own", request.picked ? (before?.moves.length ?? 0) : last, last);
-        if (next.fix) runs.fixed = await recordRun(next.fix.played);
       } catch (thrown) {
         error = thrown.message;
       }
@@ -75,7 +87,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
     else if (isChoice) selected = selected.includes(name) ? selected.filter((it) => it !== name) : [...selected, name];
     render();
   };
-  const board = createPuzzleBoard(select, (name) => isOpen() && selected.includes(name));
+  const scene = createScene(select);
 
   /** @param {MoveOffer} offer */
   const moveOf = ({ kind, has_node }) => (has_node ? `${kind} ${selected[0]}` : kind);
@@ -94,7 +106,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
   };
 
   const [lead, trail, dock, offers] = [
-    element("div", { className: "challenge-lead" }),
+    element("div", { className: "challenge-lead", tabIndex: 0 }),
     element("ol", { className: "puzzle-trail", ariaLabel: "Moves so far" }),
     element("div", { className: "challenge-dock" }),
     element("div", { className: "puzzle-offers", role: "group", ariaLabel: "Moves" }),
@@ -156,7 +168,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
   const instructions = ({ moves_max }) =>
     isPointing()
       ? `Tap every node that fits, and then check your answer.${selected.length > 0 ? ` Selected: ${selected.toSorted().join(", ")}.` : ""}`
-      : `A, B and C are the cart's replicas. Tap a node, and then a move. You have ${moves_max} moves.`;
+      : `Of six nodes, A, B and C are the cart's replicas. Tap a node, and then a move. You have ${moves_max} moves.`;
 
   const render = () => {
     const hadFocus = dock.contains(document.activeElement);
@@ -167,17 +179,22 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
     undo.hidden = restart.hidden = hint.hidden || view?.moves.length === 0;
     if (!view) return;
     root.dataset.state = view.status;
-    if (!board.box.isConnected) stage.replaceChildren(board.box);
-    board.showSelection();
+    if (!scene.box.isConnected) stage.replaceChildren(scene.box);
+    scene.select((name) => isOpen() && selected.includes(name));
     const parts = leadParts(view);
     const text = parts.map((it) => (typeof it === "string" ? it : it.textContent)).join("");
     if (text !== lead.textContent) lead.replaceChildren(...parts);
     const moves = runs[shown.run]?.run.moves ?? [];
     const wasInTrail = trail.contains(document.activeElement);
     trail.replaceChildren(...moves.map(trailItem));
-    if (wasInTrail) /** @type {HTMLElement | null} */ (trail.querySelector("[aria-current]"))?.focus();
+    const current = /** @type {HTMLElement | null} */ (trail.querySelector("[aria-current]"));
+    if (wasInTrail) current?.focus();
+    if (current) trail.scrollLeft += current.getBoundingClientRect().right - trail.getBoundingClientRect().right;
     const told = isPointing() || !moves[shown.index] ? instructions(view) : moves[shown.index].caption;
-    caption.replaceChildren(isOpen() && message ? element("b", {}, `${message} `) : "", told);
+    // A caption's first sentence is its claim, and the rest is the evidence.
+    const [, claim = "", evidence = told] =
+      (!message && moves[shown.index] && !isPointing() && told.match(/^(.+?\.)(.*)$/)) || [];
+    caption.replaceChildren(element("b", {}, isOpen() && message ? `${message} ` : claim), evidence);
     // The buttons stay in the page, so that none loses the focus.
     for (const [at, offer] of view.offers.entries()) {
       const made =
@@ -202,7 +219,12 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       (hint.hidden ? main : hint).focus({ preventScroll: true });
   };
 
-  await load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
+  await load(
+    "modules/challenge/parts.css",
+    "modules/challenge/store.css",
+    "modules/picture/scene/scene.css",
+    "modules/puzzle/puzzle.css",
+  );
   parent.replaceChildren(root);
   render();
   main.focus({ preventScroll: true });

@@ -1,4 +1,4 @@
-//! The laws of a puzzle's captions. The checker plays each script again, and compares the sentences with the nodes' disks
+//! The laws of a puzzle's captions and scenes. The checker plays each script again, and compares them with the nodes' disks
 //! and the cluster's settings. It uses neither the engine's facts nor the narrator.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -13,7 +13,7 @@ use kvorum::node::{Hints, Level, Purge, Quorum, ReadRepair, ReplicationMode, ful
 use kvorum::script::{RunOptions, Session};
 use kvorum::sim::DetectorKind;
 use kvorum_challenges::internal::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
-use kvorum_design_check::internal::ExperimentRun;
+use kvorum_design_check::internal::{EntryState, ExperimentRun, HintState, SceneFrame, SceneValue};
 use regex::Regex;
 
 fn play(id: &str, moves: &[String]) -> PuzzleView {
@@ -127,6 +127,9 @@ struct Observed {
     before: Snapshot,
     after: Snapshot,
     is_cut: bool,
+    scene: SceneFrame,
+    names: Vec<String>,
+    reply: Option<String>,
 }
 
 fn observe(run: &ExperimentRun, names: &[String]) -> Vec<Observed> {
@@ -160,6 +163,9 @@ fn observe(run: &ExperimentRun, names: &[String]) -> Vec<Observed> {
             before,
             after,
             is_cut,
+            scene: played.scene.clone(),
+            names: names.to_vec(),
+            reply: played.reply.clone(),
         }
     });
     moves.collect()
@@ -370,8 +376,56 @@ impl Observed {
         require(mentions.all(|it| it), "hint changes are mentioned")
     }
 
+    fn check_scene(&self) -> Result<(), &'static str> {
+        const DRAWN: &str = "the scene draws what the nodes have";
+        let name = |node: u32| self.names[node as usize - 1].clone();
+        let texts = |values: &[SceneValue]| {
+            BTreeSet::from_iter(values.iter().map(|it| match (&it.text, it.is_tombstone) {
+                (Some(text), _) => text.clone(),
+                (None, true) => "a tombstone".to_owned(),
+                (None, false) => "nothing".to_owned(),
+            }))
+        };
+        for node in &self.scene.nodes {
+            let own = name(node.node);
+            let held = self.after.held.get(&own).cloned().unwrap_or_default();
+            require(texts(&node.values) == held, DRAWN)?;
+            require(node.is_down == self.after.down.contains(&own), DRAWN)?;
+            let leads = node.role.is_some() && !node.is_replaced;
+            require(!leads || self.after.leader.as_ref() == Some(&own), DRAWN)?;
+            if node.is_down {
+                continue;
+            }
+            let count = |target: &String, states: &[HintState]| {
+                let hints = node.hints.iter().filter(|it| name(it.target) == *target);
+                hints.filter(|it| states.contains(&it.state)).count() as u64
+            };
+            for target in &self.names {
+                let stored = self.after.hints.get(&(own.clone(), target.clone()));
+                let drawn = count(target, &[HintState::Held])
+                    ..=count(target, &[HintState::Held, HintState::Expired]);
+                require(drawn.contains(stored.unwrap_or(&0)), DRAWN)?;
+            }
+            for entry in node.log.iter().filter(|it| it.state == EntryState::Logged) {
+                let text = entry.text.as_deref().unwrap_or("delete");
+                require(self.after.logs[&own].contains(text), DRAWN)?;
+            }
+        }
+        let request = self.scene.requests.last().filter(|it| it.is_new);
+        require(request.is_some() == self.reply.is_some(), DRAWN)?;
+        if let Some((read, reply)) = request.filter(|it| !it.is_write).zip(self.reply.as_ref()) {
+            require(
+                read.values.is_empty() || texts(&read.values) == items(reply),
+                DRAWN,
+            )?;
+        }
+        let sides = BTreeSet::from_iter(self.scene.nodes.iter().map(|it| it.side));
+        require((sides.len() > 1) == self.is_cut, DRAWN)
+    }
+
     fn check(&self) -> Result<(), &'static str> {
         self.check_values()
+            .and(self.check_scene())
             .and(self.check_mechanisms())
             .and(self.check_reasons())
             .and(self.check_hints())
@@ -584,4 +638,14 @@ fn the_checker_rejects_false_sentences() {
             falsified.caption
         );
     }
+}
+
+#[test]
+fn a_scene_that_misplaces_a_value_breaks_its_law() {
+    let played = play("stale", &moves("cut A, put B")).played;
+    let mut last = observe(&played.run, &played.node_names).pop().unwrap();
+    assert_eq!(last.check_scene(), Ok(()));
+    let mut values = last.scene.nodes.iter_mut().flat_map(|it| &mut it.values);
+    values.next().unwrap().text = Some("tea".to_owned());
+    assert!(last.check_scene().is_err());
 }

@@ -8,6 +8,7 @@ mod view;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use kvorum_design_check::internal::SceneLens;
 use serde::Deserialize;
 
 use self::game::{Game, NODE_NAMES};
@@ -51,6 +52,7 @@ struct MoveWords {
 #[serde(deny_unknown_fields)]
 struct PuzzleStore {
     about: String,
+    lens: SceneLens,
     cluster: String,
 }
 

@@ -1,7 +1,7 @@
 //! The one call that plays a puzzle. It keeps no state, so a request has all the moves so far.
 
 use kvorum::node::ReplicationMode;
-use kvorum_design_check::internal::{ExperimentRun, MoveKind, join_with_and};
+use kvorum_design_check::internal::{ExperimentRun, MoveKind, SceneLens, join_with_and};
 use kvorum_quiz::internal::path::record_puzzle;
 use kvorum_quiz::{RecordError, StudyStore};
 use serde::{Deserialize, Serialize};
@@ -52,6 +52,8 @@ pub struct MoveOffer {
 pub struct PuzzleRun {
     /// The names of the nodes, starting with n1.
     pub node_names: Vec<String>,
+    /// There is none if it would give away a challenge's answer.
+    pub lens: Option<SceneLens>,
     pub run: ExperimentRun,
 }
 
@@ -94,9 +96,10 @@ pub struct PuzzleView {
 }
 
 impl PuzzleRun {
-    fn of(game: &Game) -> Self {
+    fn of(puzzle: &Puzzle, game: &Game) -> Self {
         Self {
             node_names: game.node_names(),
+            lens: Some(FILE.stores[&puzzle.store].lens),
             run: game.to_run(),
         }
     }
@@ -175,7 +178,7 @@ impl PuzzleView {
             moves: game.moves.clone(),
             moves_max: MOVES_MAX,
             hints,
-            played: PuzzleRun::of(game),
+            played: PuzzleRun::of(puzzle, game),
             offers: offers.collect(),
             choices: Vec::new(),
             message,
@@ -341,6 +344,7 @@ fn replay_with_fix(
     Ok(Some(PuzzleFix {
         played: PuzzleRun {
             node_names: game.node_names(),
+            lens: (!fix.is_secret).then(|| FILE.stores[&puzzle.store].lens),
             run,
         },
         changed,

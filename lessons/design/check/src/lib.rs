@@ -27,6 +27,7 @@ mod experiment;
 mod finding;
 mod fix;
 mod load;
+mod scene;
 mod scripts;
 mod steps;
 mod unrun;
@@ -53,6 +54,7 @@ pub mod internal {
     pub use crate::load::{
         LOAD_FAULT_PREFIX, judge_background_work, judge_latency, judge_load_run,
     };
+    pub use crate::scene::*;
     pub use crate::scripts::*;
     pub use crate::steps::*;
     pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};

@@ -41,7 +41,7 @@ impl Experiment {
             let holdings = describe_holdings(&self.names, &facts.state, ["has", "have"]);
             sentences.push(format!("No value changes: {holdings}"));
         }
-        sentences.extend(told.background);
+        sentences.extend(told.background.into_iter().map(|it| it.text));
         sentences.join(". ") + "."
     }
 

@@ -24,6 +24,7 @@ use serde::Serialize;
 pub use self::moves::{FIRST_KEY, FIRST_VALUE, MoveKind, StoreMove};
 use self::names::{describe_holdings, label_move};
 pub use self::state::{Holding, KeyState};
+use crate::scene::{SceneFrame, SceneRecorder};
 
 /// The most moves in one experiment.
 const MOVES_MAX: usize = 200;
@@ -61,8 +62,8 @@ pub struct PlayedMove {
     /// The move's lines in the script, starting at 1.
     pub first_line: usize,
     pub last_line: usize,
-    /// The numbers of the nodes that still store hints, all of which have expired.
-    pub expired_hints: Vec<u32>,
+    /// The key after the move.
+    pub scene: SceneFrame,
     #[serde(skip)]
     pub facts: MoveFacts,
 }
@@ -87,6 +88,8 @@ pub struct MoveFacts {
 #[derive(Clone, Debug, Serialize)]
 pub struct ExperimentRun {
     pub script: String,
+    /// The first key before any move.
+    pub opening: SceneFrame,
     pub moves: Vec<PlayedMove>,
 }
 
@@ -129,6 +132,7 @@ struct KeyHistory {
     /// The script's variable with the causal context that the client saw last.
     context: Option<String>,
     narrator: Narrator,
+    scene: SceneRecorder,
 }
 
 /// A cluster on which moves are played.
@@ -144,6 +148,7 @@ pub struct Experiment {
     /// The links that are cut, in both directions.
     cuts: BTreeSet<(NodeId, NodeId)>,
     skewed: BTreeSet<NodeId>,
+    opening: SceneFrame,
     played: Vec<PlayedMove>,
 }
 
@@ -166,6 +171,7 @@ impl Experiment {
             keys: BTreeMap::new(),
             cuts: BTreeSet::new(),
             skewed: BTreeSet::new(),
+            opening: SceneFrame::default(),
             played: Vec::new(),
         };
         for line in script.lines() {
@@ -173,6 +179,7 @@ impl Experiment {
         }
         experiment.follow_key(FIRST_KEY)?;
         experiment.history().context = Some("$c".to_owned());
+        experiment.opening = experiment.next_frame();
         Ok(experiment)
     }
 
@@ -219,6 +226,7 @@ impl Experiment {
     pub fn to_run(&self) -> ExperimentRun {
         ExperimentRun {
             script: self.lines.join("\n"),
+            opening: self.opening.clone(),
             moves: self.played.clone(),
         }
     }
@@ -344,9 +352,7 @@ impl Experiment {
             result,
             ..self.idle_facts(wanted.kind)
         };
-        let spent = self.keys[&self.key]
-            .narrator
-            .holders_of_expired_hints(self.cluster());
+        let scene = self.next_frame();
         self.played.push(PlayedMove {
             label: label_move(&self.names, wanted),
             reply: caption::describe_reply(&facts),
@@ -355,7 +361,7 @@ impl Experiment {
             key: self.key.clone(),
             first_line,
             last_line: self.lines.len(),
-            expired_hints: spent.iter().map(|it| it.0).collect(),
+            scene,
             facts,
         });
         Ok(())
@@ -363,6 +369,7 @@ impl Experiment {
 
     /// Lists a move that can't be played, and changes nothing else.
     pub fn skip(&mut self, wanted: &StoreMove, reason: String) {
+        let scene = self.next_frame();
         self.played.push(PlayedMove {
             label: label_move(&self.names, wanted),
             reply: None,
@@ -371,7 +378,7 @@ impl Experiment {
             key: self.key.clone(),
             first_line: self.lines.len() + 1,
             last_line: self.lines.len(),
-            expired_hints: Vec::new(),
+            scene,
             facts: self.idle_facts(wanted.kind),
         });
     }
@@ -403,6 +410,7 @@ impl Experiment {
                 KeyHistory {
                     context: None,
                     narrator,
+                    scene: SceneRecorder::new(key),
                 },
             );
         }
@@ -425,6 +433,16 @@ impl Experiment {
             }
         }
         current
+    }
+
+    /// Returns the scene of the current key, with what has happened to it since its previous one.
+    fn next_frame(&mut self) -> SceneFrame {
+        let (cluster, history) = (self.session.cluster(), self.keys.get_mut(&self.key));
+        let is_linked = |from, to| !self.cuts.contains(&(from, to));
+        let frame = cluster
+            .zip(history)
+            .map(|(cluster, it)| it.scene.frame(cluster, &is_linked));
+        frame.unwrap_or_default()
     }
 
     fn wait_time(&self) -> Duration {

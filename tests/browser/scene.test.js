@@ -1,0 +1,116 @@
+// Every frame of a scene is readable on a phone. The Rust tests of the puzzles compare the frames' values with the engine.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { open } from "./served.js";
+import { EXHAUSTIVE, everyKind } from "./sweeps.js";
+
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+const [LABELS_MAX, TEXT_PIXELS_MIN] = [20, 13];
+const RANDOM_GAMES = EXHAUSTIVE ? 8 : 1;
+
+const data = readFileSync(new URL("../../lessons/challenges/puzzles.toml", import.meta.url), "utf8");
+const puzzles = data
+  .split("[[puzzles]]")
+  .slice(1)
+  .map((entry) => {
+    const [id, store, moves] = ["id", "store", "moves"].map((it) => entry.match(`\n${it} = "(.+)"`)?.[1]);
+    return { id, moves, lens: data.match(`\n${store} = .*lens = "(\\w+)"`)?.[1] };
+  });
+
+/** Returns what makes the scene hard to read. It runs in the page. */
+function findFaults([labelsMax, pixelsMin]) {
+  const svg = /** @type {SVGSVGElement} */ (document.querySelector(".scene svg"));
+  const [scale, frame] = [svg.getScreenCTM()?.a ?? 0, svg.getBoundingClientRect()];
+  const labels = [...svg.querySelectorAll("text")].map((it) => {
+    const { left, right, top, bottom } = it.getBoundingClientRect();
+    // A line's box is taller than its letters.
+    const spare = 0.14 * (bottom - top);
+    const pixels = Number.parseFloat(getComputedStyle(it).fontSize) * scale;
+    const card = it.closest("[data-seat], .scene-client")?.querySelector("rect")?.getBoundingClientRect() ?? frame;
+    return { text: it.textContent, left, right, top: top + spare, bottom: bottom - spare, pixels, card };
+  });
+  const faults = labels.length > labelsMax ? [`${labels.length} labels`] : [];
+  for (const [at, a] of labels.entries()) {
+    if (a.pixels < pixelsMin) faults.push(`${a.text} has ${a.pixels} px`);
+    if (a.left < a.card.left || a.right > a.card.right || a.top < a.card.top || a.bottom > a.card.bottom)
+      faults.push(`${a.text} is clipped`);
+    for (const b of labels.slice(at + 1))
+      if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
+        faults.push(`${a.text} overlaps ${b.text}`);
+  }
+  const button = document.querySelector(".puzzle [data-main]")?.getBoundingClientRect();
+  return (button?.bottom ?? 0) > innerHeight + 1 ? [...faults, "the main button is off the screen"] : faults;
+}
+
+/** Returns seeded random indexes. */
+function randomIndexes(seed) {
+  let state = seed;
+  return (count) => {
+    state = (state * 48271) % 2147483647;
+    return state % count;
+  };
+}
+
+const kindsOf = ({ lens, moves }) => (moves ? [lens, ...moves.split(" ").map((it) => it.split(":")[0])] : ["pointing"]);
+for (const { id, moves } of everyKind(puzzles, kindsOf))
+  test(`every frame of the puzzle ${id} is readable on a phone`, async (context) => {
+    const seed = Number(process.env.SEED ?? 1);
+    const { page, wrong, close } = await open(`review.html?puzzle=${id}`, { stepped: true, ...PHONE });
+    context.after(close);
+    const press = async (locator) => {
+      await locator?.dispatchEvent("click");
+      await page.locator('.puzzle[aria-busy="false"] [data-seat]').first().waitFor();
+      const trail = (await page.locator(".puzzle-trail li").allTextContents()).join(", ");
+      assert.deepEqual(await page.evaluate(findFaults, [LABELS_MAX, TEXT_PIXELS_MIN]), [], `SEED=${seed}: ${trail}`);
+    };
+    const named = (name) => page.getByRole("button", { name, exact: true });
+    const isOpen = async () => (await page.locator('.puzzle[data-state="open"]').count()) > 0;
+    const pressEveryMove = async () => {
+      for (const move of await page.locator(".puzzle-trail button").all()) await press(move);
+    };
+
+    await press();
+    if (!moves) {
+      for (const name of ["X", "C"]) await press(page.locator(`[data-seat="${name}"]`));
+      await press(named("Check"));
+      await pressEveryMove();
+      return assert.deepEqual(wrong, []);
+    }
+    while (await isOpen()) await press(named("Hint"));
+    if (await named("Replay on another store").count()) await press(named("Replay on another store"));
+    await pressEveryMove();
+
+    const pick = randomIndexes(seed * 7919 + id.length);
+    for (let game = 0; game < RANDOM_GAMES; game += 1) {
+      await page.reload();
+      await press();
+      for (let move = 0; move < 8 && (await isOpen()); move += 1)
+        for (const choices of ["[data-seat]", ".puzzle-offers button:not(.is-impossible)"]) {
+          const all = await page.locator(choices).all();
+          await press(all[pick(all.length)]);
+        }
+    }
+    assert.deepEqual(wrong, []);
+  });
+
+test("a move's value travels to the replicas, which change only when it arrives", async (context) => {
+  const settings = { stepped: true, reducedMotion: "no-preference", ...PHONE };
+  const { page, close } = await open("review.html?puzzle=stale", settings);
+  context.after(close);
+  await page.locator('.puzzle[aria-busy="false"] [data-seat]').first().waitFor();
+  const states = page.evaluate(
+    () =>
+      new Promise((resolve) => {
+        const seen = new Set();
+        const values = () => [...document.querySelectorAll("[data-seat] .scene-chip text")].map((it) => it.textContent);
+        new MutationObserver(() => {
+          seen.add(values().join(" "));
+          if (document.querySelector(".scene-result")) resolve([...seen]);
+        }).observe(/** @type {Node} */ (document.querySelector(".scene-seats")), { childList: true, subtree: true });
+      }),
+  );
+  await page.getByRole("button", { name: "Put via A" }).click();
+  const seen = await states;
+  assert.deepEqual([seen[0], seen.at(-1)], ["milk milk milk", "eggs eggs eggs"]);
+});
