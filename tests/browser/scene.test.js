@@ -81,7 +81,7 @@ for (const { id, moves } of everyKind(puzzles, kindsOf))
     if (await named("Replay on another store").count()) await press(named("Replay on another store"));
     await pressEveryMove();
 
-    const pick = randomIndexes(seed * 7919 + id.length);
+    const pick = randomIndexes(seed * 7919 + moves.length);
     for (let game = 0; game < RANDOM_GAMES; game += 1) {
       await page.reload();
       await press();

@@ -6,10 +6,11 @@ export const EXHAUSTIVE = Boolean(process.env.EXHAUSTIVE || process.env.FULL);
 
 /**
  * Returns the ways to serve a page that a file's tests repeat over, as values of `isStatic`. The two differ only inside
- * `book/modules/core`, so only an exhaustive run tries both.
+ * `book/modules/core`, so only an exhaustive run or BOTH_DEPLOYMENTS=1 tries both.
  * @param {"static" | "served"} usual
  */
-export const deployments = (usual) => (EXHAUSTIVE ? [false, true] : [usual === "static"]);
+export const deployments = (usual) =>
+  EXHAUSTIVE || process.env.BOTH_DEPLOYMENTS ? [false, true] : [usual === "static"];
 
 /**
  * Returns a few of the items, in their order, that together have every kind. An exhaustive run gets all of them.
