@@ -175,7 +175,13 @@ fn each_message_of_a_request_names_that_request() {
         ("mode=primary partitions=1 wait=1", &["replicate"]),
     ] {
         // The requests overlap, so their times can't tell their messages apart.
-        let writes = "start a: put a 1 via n1\nstart b: put b 2 via n2\nwait a\nwait b";
+        let verb = if mode == "conflict=cas" {
+            "incr"
+        } else {
+            "put"
+        };
+        let writes =
+            format!("start a: {verb} a 1 via n1\nstart b: {verb} b 2 via n2\nwait a\nwait b");
         let scene = scenes_of(&format!("cluster nodes=3 {mode}\nrun 2s\n{writes}")).remove(0);
         let frames = frames_of(&scene);
         let calls = frames.iter().filter(|it| it["kind"] == "call");

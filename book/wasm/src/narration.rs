@@ -22,7 +22,7 @@ const BULK_VERBS: [&str; 4] = ["load", "traffic", "mput", "mget"];
 pub(crate) struct SceneNarration {
     /// One for each tracked key.
     narrators: Vec<Narrator>,
-    /// The indexes of the keys that lines have named, with the latest one last. Only its background is told.
+    /// The indexes of the keys that lines have named, with the latest one last. The background sentences are only about that one.
     named: Vec<usize>,
     /// The number of frames before the current line.
     frames_told: usize,

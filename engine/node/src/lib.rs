@@ -45,7 +45,7 @@ pub mod internal {
     pub use crate::context::fact_buffer;
     pub use crate::dispatcher::unhinted_writes;
     pub use crate::facts::*;
-    pub use crate::messages::FailoverMessage;
+    pub use crate::messages::{FailoverMessage, request_named_by};
     pub use crate::replica::{
         FirstTimestamps, ReplicaUsage, copy_node_records, eviction_count, recreate_partitions,
         replica_usage, scan_partition_locks,

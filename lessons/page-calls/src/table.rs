@@ -4,7 +4,7 @@
 //! explains. The envelopes `Attempts` and `Log` give a call the answer log. The row ends with the handler, the request's type
 //! and the reply's type, as they are named in the file that the group is dispatched in.
 //!
-//! To add a call, write its handler, give it a row with the route `Internal`, and run `npm run types` and `book/wasm/build`.
+//! To add a call, write its handler, give it a row with the route `Internal`, and follow "Adding a call" in `book/README.md`.
 //! A handler takes its group's arguments and a reference to the request, and returns a `Result` with the reply. If the row
 //! has no request type, the handler takes no request.
 //!

@@ -70,6 +70,34 @@ pub enum Message {
     Partition(PartitionMessage),
 }
 
+/// Returns the request that a message names. The messages of Paxos rounds and of replicated logs name none.
+#[must_use]
+pub fn request_named_by(message: &Message) -> Option<RequestId> {
+    use {PaxosMessage as P, ReadMessage as R, ScanMessage as S, WriteMessage as W};
+    match message {
+        Message::Write(
+            W::Put(id, ..)
+            | W::Ack(id)
+            | W::Hold(id, ..)
+            | W::Holding(id, _)
+            | W::Busy(id)
+            | W::Ask(id, _)
+            | W::Accept(id, _)
+            | W::Forward(id, ..)
+            | W::Outcome(id, _)
+            | W::Declined(id, _),
+        )
+        | Message::Read(
+            R::Read(id, ..) | R::Value(id, _) | R::Busy(id) | R::Mend(id, ..) | R::Mended(id),
+        )
+        | Message::Scan(S::Ask(id, ..) | S::Part(id, _))
+        | Message::Paxos(P::Query(id, _) | P::Holds(id, ..) | P::Report(id, ..))
+        | Message::Stale(_, Some(id)) => Some(*id),
+        Message::Partition(message) => message.request(),
+        _ => None,
+    }
+}
+
 macro_rules! from_parts {
     ($($part:ident($type:ty),)+) => {
         $(impl From<$type> for Message {

@@ -81,23 +81,44 @@ impl StoreScript {
         self.lines.iter().take_while(move |it| it.0 <= end)
     }
 
+    /// Returns the index of the line that starts the request for which the line at `index` waits, or else `index`.
+    fn start_of(&self, index: usize) -> usize {
+        let name = self.lines[index].1.strip_prefix("wait ");
+        let start = name.map(|it| format!("start {it}:"));
+        let mut earlier = self.lines[..index].iter();
+        start
+            .and_then(|start| earlier.rposition(|it| it.1.starts_with(&start)))
+            .unwrap_or(index)
+    }
+
+    /// Returns the line, from 1, of the request that the node in `slot` answered at `time`, unless there are several.
+    pub(crate) fn answered_line(&self, time: Millis, slot: usize) -> Option<usize> {
+        let via = format!("n{}", slot + 1);
+        let has_ended = |index: &usize| {
+            let (at, line) = &self.lines[*index];
+            *at == time && line.starts_with("wait ")
+        };
+        let is_own = |start: &usize| {
+            let words = self.lines[*start].1.split(' ');
+            words.skip_while(|it| *it != "via").nth(1) == Some(&via)
+        };
+        let ended = (0..self.lines.len()).filter(has_ended);
+        let mut starts = ended.map(|it| self.start_of(it)).filter(is_own);
+        starts
+            .next()
+            .filter(|_| starts.next().is_none())
+            .map(|it| it + 1)
+    }
+
     /// Returns the line of the request or fault that is next at `time`, or else of the last one before `end`.
     /// Of several lines at `time`, it takes one that ends with `suffix`.
     pub(crate) fn line_at(&self, time: Millis, end: Millis, suffix: &str) -> usize {
         let mut found = 0;
         for (index, (at, line)) in self.lines_until(end).enumerate() {
-            found = match line.split_once(' ') {
-                Some(("run", _)) => continue,
-                Some(("wait", name)) => {
-                    let start = format!("start {name}:");
-                    let earlier = &self.lines[..index];
-                    earlier
-                        .iter()
-                        .rposition(|it| it.1.starts_with(&start))
-                        .unwrap_or(index)
-                }
-                _ => index,
-            };
+            if line.starts_with("run ") {
+                continue;
+            }
+            found = self.start_of(index);
             if *at > time || *at == time && self.lines[found].1.ends_with(suffix) {
                 break;
             }

@@ -71,8 +71,8 @@ pub struct StoryStep {
     pub caption: String,
     /// The same moment inside the nearest store, unless the run has none.
     pub inside: Option<StorePosition>,
-    /// Whether the step gives the store's answer to the request on its line.
-    has_answer: bool,
+    /// The line of the request whose answer the step gives, if that is certain.
+    answered_line: Option<usize>,
 }
 
 enum StoryPlace {
@@ -113,7 +113,7 @@ pub(crate) fn tell_story(
         let boxes = teller.drawn_ids(&boxes, shown);
         StoryStep {
             inside: teller.position_in(store, event, time, end),
-            has_answer: matches!(event, Some(RunEvent::Stored(..))),
+            answered_line: teller.answered_line(store, event, time),
             seconds,
             kind,
             is_arrow: is_arrow && boxes.len() == 2,
@@ -159,8 +159,9 @@ pub(crate) fn tell_story(
     }
     let (time, place) = (events.last().map_or(0, |it| it.0), StoryPlace::Boxes(boxes));
     let mut last = step(time, StoryKind::Violation, place, conclusion, [None; 2]);
-    let line_of = |step: &StoryStep| step.inside.as_ref().map(|it| it.line);
-    last.has_answer = repeated.is_some_and(|it| it.has_answer && line_of(&it) == line_of(&last));
+    let store_of = |step: &StoryStep| step.inside.as_ref().map(|it| it.store.clone());
+    let repeated = repeated.filter(|it| store_of(it) == store_of(&last));
+    last.answered_line = repeated.and_then(|it| it.answered_line);
     steps.push(last);
     let mut sent = BTreeSet::new();
     for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
@@ -219,6 +220,16 @@ impl Storyteller<'_> {
         }
     }
 
+    fn answered_line(&self, store: usize, event: Option<&RunEvent>, time: Millis) -> Option<usize> {
+        let (script, Some(RunEvent::Stored(_, at, _))) = (self.history.scripts.get(store)?, event)
+        else {
+            return None;
+        };
+        script
+            .answered_line(time, at.slot)
+            .filter(|_| script.servers.contains(at))
+    }
+
     fn position_in(
         &self,
         store: usize,
@@ -233,7 +244,9 @@ impl Storyteller<'_> {
         let script = self.history.scripts.get(store)?;
         Some(StorePosition {
             store: self.cluster_name(&script.servers),
-            line: script.line_at(time, end, &via),
+            line: self
+                .answered_line(store, event, time)
+                .unwrap_or_else(|| script.line_at(time, end, &via)),
             script: Some(script.text(end, &|it| self.script_value(it))),
             drawn_nodes: self.drawn_node_numbers(&script.servers),
         })

@@ -15,9 +15,16 @@ fn assert_causes(cases: &[(&str, &str, &str, &str)]) {
         );
         let result = search(&graph, claim);
         let text = explain(&result);
+        // A step's later sentences are the engine's account of its quorum, which isn't a cause.
+        let moves = result
+            .steps
+            .iter()
+            .filter_map(|it| it.caption.split(". ").next());
         if result.status != ClaimStatus::Fell
             || !result.summary.contains(cause)
-            || text.contains(unrelated)
+            || moves
+                .chain([&*result.summary])
+                .any(|it| it.contains(unrelated))
         {
             wrong.push(format!("{claim} / {settings}: {text}"));
         }

@@ -16,6 +16,7 @@ pub(crate) fn check_store_scripts(run: &CheckResult) -> usize {
         for (place, caption) in
             places().filter(|it| it.0.store == *store && it.1.starts_with(store))
         {
+            let (caption, evidence) = caption.split_once(". ").unwrap_or((caption, ""));
             let action = caption.split(" on behalf of ").next().unwrap_or_default();
             let value = action
                 .trim_end_matches('.')
@@ -32,6 +33,23 @@ pub(crate) fn check_store_scripts(run: &CheckResult) -> usize {
                 }
                 _ => continue,
             };
+            // The narrator's evidence must be about this very request.
+            let is_about_read = evidence.contains(" R = ") || evidence.starts_with("It comes from");
+            let is_about_write = evidence.contains(" W = ") || evidence.contains(" logged it");
+            assert!(
+                if expected == "ok" {
+                    !is_about_read
+                } else {
+                    !is_about_write
+                },
+                "{caption}. {evidence}"
+            );
+            if let Some((_, held)) = evidence
+                .split_once(" R = ")
+                .filter(|_| !line.contains("incr"))
+            {
+                assert!(held.contains(value), "{caption}. {evidence}");
+            }
             let wait = line
                 .split(':')
                 .next()
