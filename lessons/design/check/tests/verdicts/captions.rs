@@ -164,8 +164,8 @@ fn an_experiment_tells_what_became_of_a_hint_and_who_served_a_read() {
 
 #[test]
 fn a_counterexample_names_the_replicas_that_gave_each_answer() {
-    let store = "db = { kind = 'store', nodes = 3, read = 1, write = 1 }";
-    let run = search(&design("users -> db", store), "no stale reads");
+    let store = "db = { kind = 'store', parts = ['wal', 'replication', 'zones'] }";
+    let run = search(&design("users -> db", store), "eventually consistent");
     told(&run, "confirmed it, which meets W = 1.");
     told(&run, "One reply meets R = 1: n");
     assert!(!run.example.unwrap().why.contains("meets"));

@@ -5,6 +5,9 @@ use kvorum::script::internal::narrate_steps;
 
 use super::RequirementResult;
 
+/// A phone has room for three lines. A longer caption leaves out who leads and who is down, which the picture shows.
+const CAPTION_CHARS_MAX: usize = 150;
+
 impl RequirementResult {
     /// Plays the script again, and adds what happened to its key to each step's caption, unless the captions say so already.
     pub fn narrate(&mut self) {
@@ -20,7 +23,14 @@ impl RequirementResult {
                 Some(moves) => (moves.trim_end(), &step.caption[moves.trim_end().len()..]),
                 None => (&step.caption[..], ""),
             };
-            step.caption = [moves, &told.evidence, &told.decisions, &told.changes, cause].concat();
+            let length =
+                moves.len() + told.evidence.len() + told.decisions.len() + told.changes.len();
+            let decisions = if length > CAPTION_CHARS_MAX {
+                ""
+            } else {
+                &told.decisions
+            };
+            step.caption = [moves, &told.evidence, decisions, &told.changes, cause].concat();
         }
     }
 }
