@@ -24,7 +24,10 @@ const shownFrames = (scene, steps, hasRoutine) => {
     if (frame.event?.kind === "LineEchoed") continue;
     if (["send", "arrive", "lose"].includes(frame.kind) && hidden.has(frame.id)) continue;
     const text = frame.event?.kind === "Scanned" ? words.counted(frame.event.count, "key") : frame.text;
-    frames.push({ ...frame, text, step, index });
+    // The narrator's notes follow a node's snapshot, and that of a wiped node is recorded before the wipe itself.
+    const place = frame.kind === "wipe" ? frames.findLastIndex((it) => it.kind !== "note" || !it.effect) + 1 : Infinity;
+    const notes = frames.splice(place).map((it) => ({ ...it, index: index + 1 }));
+    frames.push({ ...frame, text, step, index }, ...notes);
   }
   return frames;
 };
