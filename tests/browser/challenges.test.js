@@ -64,7 +64,7 @@ for (const isStatic of deployments("served"))
     const main = () => page.locator(".store-challenge [data-main]");
     const hasFocus = (locator) => locator.evaluate((it) => it === document.activeElement);
     const statuses = async () =>
-      (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list"))).statuses;
+      (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list", {}))).statuses;
     const choose = async (id, name, value) => {
       await openSettings(page, id);
       await page.locator(`[data-setting="${name}"]`).selectOption(value);
@@ -140,6 +140,8 @@ for (const isStatic of deployments("served"))
       assert.match(await page.locator(".challenge-change").innerText(), /^(?=.*Checksums)(?=.*Write-ahead log)/);
       assert.doesNotMatch(await screen(), /Replication/);
       await shows(".wb-verdict", "This run meets the requirement");
+      // The end of the search replaces the text above the picture.
+      await shows(".challenge-notes", "and found none");
       for (const part of [page.locator(".store-challenge blockquote"), page.locator("[data-seat]"), main()])
         await isInView(part);
       const [caption, dock] = await Promise.all(

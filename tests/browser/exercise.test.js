@@ -51,7 +51,7 @@ const go = async (page, anchor, title) => {
 
 // Returns the attempts at an item as [is right, hints], from the export of either mode.
 const attemptsAt = async (page, item) => {
-  const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"));
+  const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export", {}));
   const attempts = text.split("\n").flatMap((line) => (line ? (JSON.parse(line).attempt ?? []) : []));
   return attempts.filter((attempt) => attempt.item === item).map(({ right, hints }) => [right, hints]);
 };

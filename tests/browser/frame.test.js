@@ -98,7 +98,7 @@ onPage("marking a chapter as read ticks off its units", LESSON, PHONE, async (pa
   assert.deepEqual(await violations(page), []);
   await page.getByRole("link", { name: "Back to the path" }).click();
   await shows(page, "h1", "Ready on");
-  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
+  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   assert.deepEqual(
     units.filter(({ is_done }) => is_done),
     units.filter(({ lesson }) => lesson === 3),
@@ -114,7 +114,7 @@ onPage("a model answer can be checked off without its chapter", `${LESSON}?task=
   await page.locator('[data-part="Interview"] .lesson-end').getByRole("button", { name: "Mark as read" }).click();
   await page.waitForURL(/01-single-node/);
   await shows(page, ".unit-bar", "Unit 1 ");
-  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
+  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   assert.equal(units.filter(({ is_done }) => is_done).length, 0);
 });
 

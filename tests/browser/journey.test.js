@@ -221,7 +221,7 @@ for (const { name, start, isStatic } of [
         const text = await driver.evaluate(async () => {
           HTMLAnchorElement.prototype.click = () => {};
           await window.kvorum.modules["core/ledger.js"].ledger.download();
-          return (await window.kvorum.modules["core/call.js"].call("study/export")).text;
+          return (await window.kvorum.modules["core/call.js"].call("study/export", {})).text;
         });
         writeFileSync(join(downloadsPath, "progress.jsonl"), text);
       }

@@ -202,7 +202,7 @@ inLab(
     assert.doesNotMatch(await lab.locator(".lab-player").innerText(), /eggs/, "the picture gives the answer away");
     await press(lab, "eggs");
     await waitForRun(lab);
-    assert.equal(await captionOf(lab), "n2 returns eggs.");
+    assert.equal(await captionOf(lab), "n2 returns eggs. It comes from the leader, n3.");
 
     await timeSlider(lab).press("Home");
     await stepTo(lab, /A majority has entry 4/);
@@ -241,7 +241,7 @@ test("the main button leads through choose, watch, why and next", async (context
   assert.equal(await lab.locator(".lab-verdict, .lab-explanation").filter({ visible: true }).count(), 0);
   await press(bar, "Show why");
   await lab.locator(".lab-explanation").waitFor();
-  assert.equal(await captionOf(lab), "n2 returns eggs.");
+  assert.equal(await captionOf(lab), "n2 returns eggs. It comes from the leader, n3.");
   await press(bar, "Next");
   assert.equal(await lab.isVisible(), false);
 });
@@ -301,7 +301,10 @@ inLab("a click crashes a node or drops a message, and can be undone", ELECTION, 
   const { y, height } = await status.boundingBox();
   assert.ok(y > 0 && y + height < lab.page().viewportSize().height, `the outcome is at ${y} px`);
   await press(lab, "Undo");
-  assert.deepEqual([await captionOf(lab), await status.innerText()], ["n2 returns eggs.", ""]);
+  assert.deepEqual(
+    [await captionOf(lab), await status.innerText()],
+    ["n2 returns eggs. It comes from the leader, n3.", ""],
+  );
 
   await timeSlider(lab).press("Home");
   await stepTo(lab, /n2 votes for n3/);
@@ -309,7 +312,7 @@ inLab("a click crashes a node or drops a message, and can be undone", ELECTION, 
   await status.getByText("You dropped “vote” from n2 to n3.").waitFor();
   await timeSlider(lab).press("Home");
   await stepTo(lab, /n2 votes for n3/);
-  await stepTo(lab, /The message to n3 is lost/);
+  await stepTo(lab, /The message from n\d to n3 is lost/);
 });
 
 inLab(

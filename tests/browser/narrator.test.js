@@ -72,7 +72,10 @@ test("a value that looks like a message is shown as a value", async () => {
     reads.map((it) => it.mark),
     ["acknowledged", "acknowledged"],
   );
-  assert.deepEqual(reads.map(narrator.summarizer(film)), ["n1 returns error conflict", "n1 returns ok"]);
+  assert.deepEqual(reads.map(narrator.summarizer(film)), [
+    "n1 returns error conflict. The replies meet R = 2: n1 and n2 had error conflict",
+    "n1 returns ok. The replies meet R = 2: n1 and n3 had ok",
+  ]);
 });
 
 test("an index entry keeps its key and term, whatever words they have", async () => {

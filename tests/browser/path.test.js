@@ -26,7 +26,7 @@ const onPage = (title, name, settings, body) =>
     assert.deepEqual(wrong, []);
   });
 
-const readPath = (page) => page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
+const readPath = (page) => page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
 const shows = (page, selector, hasText) =>
   page.locator(selector, { hasText }).filter({ visible: true }).first().waitFor();
 const anchorOf = (page) => new URL(page.url()).hash.slice(1);

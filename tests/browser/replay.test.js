@@ -77,7 +77,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     await press(page, "Close the replay");
     await press(page, "Run");
     await shows(page, ".outcome pre", /^\[0\]\s*$/);
-    const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"));
+    const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export", {}));
     assert.doesNotMatch(text, /"item":"merkle"/);
   });
 

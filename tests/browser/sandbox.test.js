@@ -516,7 +516,7 @@ onPage("designs are saved by name, and a link never replaces one", "whiteboard.h
   await settle(page);
   assert.equal(await source(page), own);
   assert.match(
-    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export"))).text,
+    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export", {}))).text,
     /an hour of work/,
   );
 });

@@ -8,7 +8,9 @@ test("choosing the staff level adds the chapter to the course, and its questions
   context.after(close);
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   const lastLesson = () =>
-    page.evaluate(async () => (await window.kvorum.modules["core/call.js"].call("study/summary")).lessons.at(-1).href);
+    page.evaluate(
+      async () => (await window.kvorum.modules["core/call.js"].call("study/summary", {})).lessons.at(-1).href,
+    );
   await press("Set your interview date");
   assert.equal(await lastLesson(), "10-mock-interview.html");
   await page.getByLabel("Level").selectOption("staff");

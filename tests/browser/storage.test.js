@@ -303,7 +303,11 @@ onPage(
     await page.goto(`${site.home}drill.html`);
     await shows(".drill-task", "So far: Write-ahead log");
     await page.goto(`${site.home}exercises.html#2.2`);
-    await shows(".editor", "# Café 購物車");
+    // The editor renders only the lines near its view, and this one is the last.
+    await page.waitForFunction(() => {
+      document.querySelector(".cm-scroller")?.scrollBy(0, innerHeight);
+      return document.querySelector(".editor")?.textContent?.includes("# Café 購物車");
+    });
     await page.goto(`${site.home}interview.html?id=kv-1`);
     await shows(".talk .you", "No acknowledged write may be lost");
     assert.equal(await page.getByRole("textbox", { name: "Your answer" }).inputValue(), "An unfinished thought");

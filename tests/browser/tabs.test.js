@@ -39,7 +39,7 @@ const staleTab = async (page, address = page.url()) => {
 /** Exports the progress, and returns the designs whose names match, each with its edit. */
 const exportedDesigns = async (page, pattern) => {
   await page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.download());
-  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs", {}));
   return designs.flatMap(({ name, text }) => (pattern.test(name) ? `${name}: ${text.match(/Edit \w+/)}` : [])).sort();
 };
 

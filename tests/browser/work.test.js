@@ -155,7 +155,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await press(page, "Reset the whole course");
   await shows(page, ".work-reset [role=status]", "You reset the whole course");
   const status = async () =>
-    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list"))).statuses[
+    (await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/challenge-list", {}))).statuses[
       "power-failure"
     ];
   assert.equal(await status(), "new");
@@ -170,7 +170,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
   await upload(page, backup, /Imported .*1 unfinished drawing/);
   assert.deepEqual(contents(await download(page)), contents(backup));
   assert.equal(await status(), "passed");
-  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs", {}));
   assert.deepEqual(designs.map((it) => it.text).sort(), [RELEASED.designs[0].text, RELEASED.whiteboard.text].sort());
   for (const [anchor, { text, hints }] of Object.entries(RELEASED.exercises)) {
     await go(page, `exercises.html#${anchor}`);
@@ -234,7 +234,7 @@ onPage("the terminal and the browser share the place in a unit", "reference.html
   const play = (input) => execFileSync(KVORUM, ["--db", record], { cwd: folder, input, encoding: "utf8" });
   // An empty answer to the challenge chooses Teach me, which moves the challenge behind its explanation.
   assert.match(play("8\n\nq\n"), /Fix the failure[\s\S]*Why replicate data/);
-  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path"));
+  const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   await go(page, units[7].href);
   await page.getByRole("heading", { name: /Why replicate data/ }).waitFor();
   await Promise.all([page.waitForResponse("**/work/swap"), page.keyboard.press("ArrowRight")]);
@@ -254,7 +254,7 @@ onPage("kvorum learn moves the drafts that 0db0bad0 kept in the browser", "refer
   const key = "challenge/double-charge/0";
   assert.deepEqual(work[key], Object.fromEntries(RELEASED.stores.values)[key]);
   assert.equal(work["interview/draft/kv-1/answer"], RELEASED.interview.answer);
-  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs"));
+  const { designs } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/designs", {}));
   assert.ok(designs.some((it) => it.text === RELEASED.whiteboard.text));
   assert.doesNotMatch(
     JSON.stringify(await readStorage(page)),
