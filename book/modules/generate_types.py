@@ -10,6 +10,7 @@ is an error.
 import json
 import re
 import sys
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -121,14 +122,15 @@ def find_definition(path: str, file: Path) -> Definition:
     """Returns the type that `path` means in `file`."""
     *modules, name = path.split("::")
     found = read_definitions().get(SERIALIZED_AS.get(name, name), [])
-    for is_likely in [
+    preferences: list[Callable[[Definition], bool]] = [
         lambda it: modules[-1:] == [it.file.stem],
         lambda it: it.file == file,
         lambda it: "erialize" in it.prefix,
         lambda it: crate_of(it.file) == crate_of(file),
         lambda it: "compat" not in it.file.parts,
         lambda it: it.file.is_relative_to(ROOT / "lessons/design") == file.is_relative_to(ROOT / "lessons/design"),
-    ]:
+    ]
+    for is_likely in preferences:
         found = [it for it in found if is_likely(it)] or found
     if len(found) != 1:
         sys.exit(f"error: {file.relative_to(ROOT)} names {path}, which has {len(found)} definitions; rename one")
