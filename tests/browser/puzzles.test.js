@@ -79,7 +79,7 @@ inPuzzle(
     await shows(page, ".puzzle-caption", "Raft needs a majority");
     await assertAllInView(page);
     for (const name of ["A", "B"]) assert.match(await seat(page, name).textContent(), /down milk \(old\)/);
-    assert.deepEqual(await page.locator(".scene-lens .is-unconfirmed text").allTextContents(), ["#4 eggs", "#4 eggs"]);
+    assert.deepEqual(await page.locator(".scene-lens .is-waiting text").allTextContents(), ["#4 eggs", "#4 eggs"]);
     assert.match(await seat(page, "C").textContent(), / milk \(old\)\s*$/);
   },
 );

@@ -193,7 +193,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
     const told = isPointing() || !moves[shown.index] ? instructions(view) : moves[shown.index].caption;
     // A caption's first sentence is its claim, and the rest is the evidence.
     const [, claim = "", evidence = told] =
-      (!message && moves[shown.index] && !isPointing() && told.match(/^(.+?\.)(.*)$/)) || [];
+      (!(isOpen() && message) && moves[shown.index] && !isPointing() && told.match(/^(.+?\.)(.*)$/)) || [];
     caption.replaceChildren(element("b", {}, isOpen() && message ? `${message} ` : claim), evidence);
     // The buttons stay in the page, so that none loses the focus.
     for (const [at, offer] of view.offers.entries()) {

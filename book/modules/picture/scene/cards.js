@@ -9,6 +9,7 @@ import {
   HEIGHT,
   label,
   mark,
+  textWidth,
   valueChip,
   valuesChip,
   valueText,
@@ -48,7 +49,7 @@ function drawValues({ values, log }, seat) {
   const [x, y] = [centerOf(seat), seat.y + VALUE_Y];
   // A replica doesn't fsync what it applies, so after a crash its log may be all that it has.
   if (values[0]?.text === null && log.some((it) => it.state === "logged"))
-    return [chip(x, y, { text: "in its log", tone: "plain" })];
+    return [chip(x, y, { text: "log only", tone: "plain" })];
   if (values.length < 2) return values.map((it) => chip(x, y, valueChip(it)));
   const chips = values.slice(0, 2).map((it) => ({ ...valueChip(it), tag: "" }));
   if (values.length > 2) chips[1] = { text: `+${values.length - 1}`, tag: "", tone: "plain" };
@@ -97,7 +98,7 @@ export function drawClient({ requests }, { seats, nameOf }, hasResult) {
     return drawn("g", { class: "scene-client" }, ...(text ? strip : []));
   }
   const { x, y, width, height } = seat;
-  const title = width > 120 || !asked ? `Client${asked && `: ${asked}`}` : asked;
+  const title = textWidth(`Client: ${asked}`) < width - PADDING ? `Client${asked && `: ${asked}`}` : asked;
   return drawn(
     "g",
     { class: "scene-client" },

@@ -77,7 +77,7 @@ function log({ nodes }, cast) {
     const chips = own.map(({ index, text, state }, at) =>
       chip(centerOf(seat), area.y + 17 + 28 * at, {
         text: `#${index} ${text ?? "delete"}`,
-        tone: { applied: "work", logged: "unconfirmed", discarded: "broken" }[state],
+        tone: { applied: "work", logged: "waiting", discarded: "broken" }[state],
         isStruck: state === "discarded",
       }),
     );

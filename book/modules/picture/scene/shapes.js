@@ -4,7 +4,7 @@ import { drawn } from "../../core/elements.js";
 /** The size of the drawing, which is the same on every screen. */
 export const [WIDTH, HEIGHT] = [360, 300];
 export const CHIP_HEIGHT = 22;
-const [TEXT_SIZE, CHIP_PADDING, ENVELOPE_WIDTH] = [13, 7, 19];
+const [TEXT_SIZE, CHIP_PADDING, TAG_PADDING, ENVELOPE_WIDTH] = [13, 7, 3, 19];
 
 /** @typedef {{ x: number, y: number, width: number, height: number }} Area A rectangle, by its top left corner. */
 /** @typedef {{ text: string, tag?: string, tone: string, isStruck?: boolean, isMail?: boolean }} Chip */
@@ -92,7 +92,10 @@ export const valuesChip = (values) => ({
 
 /** @param {Chip} chip */
 export const chipWidth = ({ text, tag, isMail }) =>
-  textWidth(text) + (tag ? textWidth(` ${tag}`, 400) : 0) + 2 * CHIP_PADDING + (isMail ? ENVELOPE_WIDTH : 0);
+  textWidth(text) +
+  (tag ? textWidth(` ${tag}`, 400) + TAG_PADDING : 0) +
+  2 * CHIP_PADDING +
+  (isMail ? ENVELOPE_WIDTH : 0);
 
 /** Returns the area of a chip with this center. @param {number} x @param {number} y @param {Chip} content @returns {Area} */
 export function chipArea(x, y, content) {
