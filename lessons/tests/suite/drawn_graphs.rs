@@ -115,13 +115,16 @@ fn a_converted_reference_design_keeps_its_reading_and_is_ready_for_its_interview
         for sample in &scenario.designs {
             let text =
                 crate::older_designs::older_text(&scenario.id, &sample.id).unwrap_or(sample.text);
-            let before = call(text, json!({ "scenario": scenario.id }));
+            let mut before = call(text, json!({ "scenario": scenario.id }));
             let mut after = convert(text, Some(&scenario.id));
             assert_eq!(after["problems"], json!([]), "{}", text_of(&after));
-            // The released request doesn't get the fields that only pages use.
-            for operation in after["reading"]["operations"].as_array_mut().unwrap() {
-                for field in ["name", "fraction", "percent"] {
-                    operation.as_object_mut().unwrap().remove(field).unwrap();
+            // The reading of an older file lacks the fields that only pages use.
+            for reply in [&mut before, &mut after] {
+                for operation in reply["reading"]["operations"].as_array_mut().unwrap() {
+                    let fields = operation.as_object_mut().unwrap();
+                    fields.retain(|name, _| {
+                        !["name", "fraction", "percent"].contains(&name.as_str())
+                    });
                 }
             }
             assert_eq!(after["reading"], before["reading"], "{}", text_of(&after));
