@@ -12,7 +12,8 @@ const ROUNDS = 4;
 const RATIO_MAX = 1.05;
 const FILE_BYTES_MAX = 64 << 20;
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-const DATA_FILES = /^(quizzes\/(bank\/)?[\w-]+|lessons\/(challenges|10-mock-interview\/interview)\/.+)\.(toml|kv)$/;
+const DATA_FILES =
+  /^(quizzes\/(bank\/)?[\w-]+|lessons\/(challenges|10-mock-interview\/interview)\/.+|.+\/wordings)\.(toml|kv)$/;
 /** A main challenge's ID, and the words of its first answer. */
 const MODEL_ANSWER = /^\[challenges\.([\w-]+)\].*?^answers = \[\s*\["([^"]+)"/gms;
 
