@@ -90,6 +90,11 @@ fn check_sentence(scene: &Value, at: usize, sentence: &str) -> Result<(), &'stat
         if !nodes_in(receivers.unwrap()).all(|node| is_seen(frames, node, value)) {
             return Err("a named receiver gets the named value");
         }
+        // A merge can make a value that no message carried, such as the sum of two counters.
+        let sender = nodes_in(route).next().unwrap();
+        if sentence.contains(" copies ") && !is_seen(&frames[..at], sender, value) {
+            return Err("a replica copies only what it has");
+        }
     }
     Ok(())
 }
@@ -142,6 +147,7 @@ fn a_false_sentence_breaks_a_law() {
         "Hinted handoff had updated n1",
         "The replies meet R = 2: n1 and n3 had eggs",
         "Anti-entropy copies eggs from n1 to n3",
+        "Anti-entropy copies eggs from n3 to n1",
         "n3 stored eggs anyway, and nothing rolls that back",
     ] {
         let mut scene = scene.clone();
@@ -211,4 +217,27 @@ fn a_refused_vote_has_the_reason_that_the_voter_gave() {
             .filter_map(|it| it["reason"].as_str()),
     );
     assert_eq!(reasons, ["its own log is more up to date"]);
+}
+
+#[test]
+fn a_replica_that_has_a_write_is_not_said_to_lack_it() {
+    for (script, false_words) in [
+        // The coordinator crashes while the last acknowledgment is on its way.
+        (
+            include_str!("../../../lessons/02-consistent-hashing/owners.kv"),
+            "hint",
+        ),
+        // A crashed follower has the earlier write in its log.
+        (
+            include_str!("../../../lessons/03-replication/snapshot.kv"),
+            "still has nothing",
+        ),
+    ] {
+        let scene = scenes_of(script).remove(0);
+        let told = Vec::from_iter(frames_of(&scene).iter().flat_map(sentences_of));
+        assert!(
+            !told.is_empty() && told.iter().all(|it| !it.contains(false_words)),
+            "{told:?}"
+        );
+    }
 }
