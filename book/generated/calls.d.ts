@@ -2,6 +2,7 @@
 
 type Calls = {
   "run": { request: RunRequest; reply: Ran };
+  "scenes": { request: SceneRun; reply: ScenePlay };
   "ring": { request: RingRequest; reply: RingReply };
   "tree": { request: TreeRequest; reply: TreeReply };
   "curve": { request: CurveRequest; reply: CurveReply };
@@ -241,6 +242,86 @@ type ClaimFinding = {
   cure: VerifiedCure | null;
 };
 
+type RequestOutcome = "ok" | "timeout" | "conflict" | "error";
+
+/** What the viewer knows about a value. The nodes themselves don't know that theirs is old. */
+type ValueAge = "current" | "old" | "unconfirmed" | "expired";
+
+/** A value, a tombstone, or the lack of both. */
+type SceneValue = {
+  /** The value's text. There is none for a tombstone or an absent key. */
+  text: string | null;
+  is_tombstone: boolean;
+  age: ValueAge;
+};
+
+/** What a coordinator waits for. */
+type WaitKind = "replicas" | "confirmation" | "silence";
+
+/** A request's latency, and the parts of it that have a known cause. */
+type RequestTime = {
+  total_ms: number;
+  wait: WaitKind | null;
+  wait_ms: number;
+  /** The time to forward it and its reply. */
+  detour_ms: number;
+};
+
+type SceneRequest = {
+  id: number;
+  /** The device that sent it, if the run has several. */
+  client: string | null;
+  is_write: boolean;
+  /** Whether it was sent in this step. */
+  is_new: boolean;
+  via: number;
+  /** The node that did the work, if `via` forwarded it. */
+  coordinator: number;
+  outcome: RequestOutcome;
+  /** What it wrote or returned. */
+  values: Array<SceneValue>;
+  /** The nodes that counted toward its quorum, and how many had to. Both are missing if no node got that far. */
+  counted: Array<number>;
+  needed: number | null;
+  /** What each of those nodes returned to a leaderless read. */
+  replies: Array<Array<SceneValue>>;
+  /** The nodes that its messages didn't reach. */
+  missed: Array<number>;
+  /** Its idempotency key, and whether the store recognized that. */
+  token: number | null;
+  is_skipped: boolean;
+  /** Whether the Raft leader that served this read had a lease. */
+  has_lease: boolean | null;
+  time: RequestTime | null;
+};
+
+/** One node's number in a version vector. */
+type VectorEntry = {
+  node: number;
+  count: number;
+};
+
+type SceneVersion = {
+  value: SceneValue;
+  /** Its timestamp, in milliseconds after that of the key's first version. */
+  timestamp_ms: number;
+  vector: Array<VectorEntry>;
+  /** Whether some replica still has it. */
+  is_held: boolean;
+};
+
+/** What the facts say about a key from one moment of a recording on. The recording itself has the nodes and their messages. */
+type KeyMoment = {
+  /** The script's line, and the time in nanoseconds. */
+  line: number;
+  at: number;
+  requests: Array<SceneRequest>;
+  versions: Array<SceneVersion>;
+  has_vectors: boolean;
+  /** The latest writes, and the key's absence, each with its age. */
+  values: Array<SceneValue>;
+};
+
 type RunRequest = {
   script: string;
   /** Whether to ignore the script's assertions. */
@@ -253,6 +334,262 @@ type RunRequest = {
   focus?: string | null;
   /** Whether each step that changes the cluster's layout has the new one. */
   open?: boolean | null;
+};
+
+/** The mechanism that a scene shows at work. */
+type SceneLens = "count" | "copies" | "versions" | "retries" | "hints" | "handoff" | "log" | "latency" | "liveness" | "ring" | "inside" | "expiry" | "trees";
+
+/** Some lines of a script that are told together. */
+type ScriptStep = {
+  /** Its first line, counted from 1. It ends before the next step. */
+  first_line: number;
+  caption: string;
+  /** The device that sends its requests. */
+  client?: string | null;
+  /** Whether its client never gets the reply. */
+  is_reply_lost?: boolean;
+  /** Replaces the run's lens. */
+  lens?: SceneLens | null;
+};
+
+/** A script, and how to tell it. */
+type SceneRun = {
+  script: string;
+  /** The key to follow. Without one, it is the key of the line that fails, or else the first that a line names. */
+  key?: string | null;
+  /** Without one, the store's architecture decides. */
+  lens?: SceneLens | null;
+  steps: Array<ScriptStep>;
+  /** The node to look inside. By default, it is the key's first replica. */
+  inside_node?: number | null;
+  /** Whether the replicas are called A, B and C, and the other nodes X, Y and Z. */
+  has_letters?: boolean;
+};
+
+type SceneBelief = {
+  peer: number;
+  is_dead: boolean;
+};
+
+/** What has become of a hint. One that is gone stays in the frames until the next write. */
+type HintState = "held" | "delivered" | "expired" | "lost" | "skipped";
+
+type SceneHint = {
+  target: number;
+  state: HintState;
+};
+
+type EntryState = "logged" | "applied" | "rejected" | "discarded";
+
+type SceneEntry = {
+  index: number;
+  term: number;
+  /** The value that it writes. A delete has none. */
+  text: string | null;
+  state: EntryState;
+};
+
+type SceneNode = {
+  node: number;
+  is_replica: boolean;
+  is_down: boolean;
+  /** Whether it has restarted after a crash, and whether it has lost its disk. */
+  is_back: boolean;
+  is_wiped: boolean;
+  /** The length of its latest outage so far. */
+  outage_seconds: number | null;
+  zone: number;
+  /** Nodes with the same number are connected, directly or through others. */
+  side: number;
+  /** The nodes on its own side that its messages don't reach. */
+  cut_from: Array<number>;
+  /** The peers that it suspects or considers dead. */
+  beliefs: Array<SceneBelief>;
+  /** How far its clock is ahead. */
+  clock_lead_seconds: number;
+  /** "leader" or "primary", if it acts as one. */
+  role: string | null;
+  /** Whether another node has led in a later term. */
+  is_replaced: boolean;
+  values: Array<SceneValue>;
+  hints: Array<SceneHint>;
+  /** Its log entries for the key, since the scene began. */
+  log: Array<SceneEntry>;
+};
+
+/** Why a message was sent. */
+type WirePurpose = "request" | "reply" | "hint" | "handoff" | "repair" | "sync" | "log" | "copy" | "confirm" | "gossip";
+
+/** A message between two nodes. The number 0 is the client. */
+type SceneWire = {
+  from: number;
+  to: number;
+  purpose: WirePurpose;
+  /** The values that it carries. A request to read has none. */
+  values: Array<SceneValue>;
+  is_lost: boolean;
+  /** The ID of the request that it serves. */
+  request: number | null;
+  /** Whether it belongs to an earlier step, and only explains this one. */
+  is_earlier: boolean;
+};
+
+type OtherRequests = {
+  count: number;
+  failures: number;
+};
+
+type RingToken = {
+  position: number;
+  node: number;
+};
+
+type SampleKey = {
+  position: number;
+  owners: Array<number>;
+  /** Its replicas before the latest node joined or left. */
+  earlier: Array<number>;
+};
+
+type NodeShare = {
+  node: number;
+  /** The fraction of all keys that it stores. */
+  fraction: number;
+  is_new: boolean;
+  is_full: boolean;
+};
+
+type SceneRing = {
+  /** The name of the placement, such as "ring" or "modulo". It is "everywhere" if every node has every key. */
+  rule: string;
+  /** The nodes' positions. There are none without a ring. */
+  tokens: Array<RingToken>;
+  keys: Array<SampleKey>;
+  shares: Array<NodeShare>;
+  /** What the shares are of: "keys" or "requests". */
+  unit: string;
+};
+
+type MemoryEntry = {
+  key: string;
+  value: SceneValue;
+};
+
+type RecordState = "durable" | "volatile" | "lost";
+
+type LogRecord = {
+  text: string;
+  state: RecordState;
+};
+
+/** What a lookup does with an SSTable. */
+type FileLookup = "unvisited" | "skipped" | "missed" | "found";
+
+type SceneFile = {
+  id: number;
+  bytes: number;
+  /** The fraction of it that newer files have replaced. */
+  replaced: number;
+  lookup: FileLookup;
+  /** The sought key's bits in its Bloom filter. */
+  bits: Array<boolean>;
+};
+
+type UsedKey = {
+  key: string;
+  is_evicted: boolean;
+};
+
+type SceneInside = {
+  node: number;
+  has_wal: boolean;
+  has_sstables: boolean;
+  /** The size of the memtable, or without SSTables, of all keys and values. */
+  memory_bytes: number;
+  /** The size at which the memtable is flushed, or else the node's memory. It is 0 if there is no limit. */
+  memory_bytes_max: number;
+  /** The followed keys that are in memory. */
+  entries: Array<MemoryEntry>;
+  /** The newest records of the write-ahead log, and whether it has others. */
+  log: Array<LogRecord>;
+  has_more_records: boolean;
+  /** Whether the node has restarted from its log, and has written nothing since. */
+  is_replayed: boolean;
+  /** The SSTables, newest first. */
+  files: Array<SceneFile>;
+  /** The number of SSTables that compaction has merged away. */
+  merged_files: number;
+  /** The key that a client has just read, if the files say what that lookup does. */
+  sought: string | null;
+  /** The evicted keys, and then the others from the least recently used. A node that never evicts has none. */
+  recency: Array<UsedKey>;
+  /** How long ago the followed key was written, and the TTL that the cluster gives each write. */
+  age_ms: number | null;
+  ttl_ms: number | null;
+};
+
+type TreePath = {
+  /** The first digits of each node's root hash. */
+  roots: Array<string>;
+  /** The branches that differed, and the leaves that differed in the key's branch. */
+  branches: Array<number>;
+  leaves: Array<number>;
+  differing_keys: number;
+};
+
+type SceneTrees = {
+  nodes: Array<number>;
+  /** The number of keys that both nodes replicate, and how many of those differ now. */
+  shared_keys: number;
+  differing_keys: number;
+  /** The followed key's branch and its leaf in that branch, out of `fanout` each. */
+  branch: number;
+  leaf: number;
+  fanout: number;
+  /** The latest comparison that has found the key. */
+  path: TreePath | null;
+};
+
+/** One key after one step. */
+type SceneFrame = {
+  nodes: Array<SceneNode>;
+  /** The messages that explain the step, in order. */
+  wires: Array<SceneWire>;
+  /** The latest requests, in order. They include the latest write and the latest read. */
+  requests: Array<SceneRequest>;
+  /** The latest versions that any replica has stored, oldest first. A store with leaders has none. */
+  versions: Array<SceneVersion>;
+  /** Whether version vectors order the writes, as opposed to timestamps or a log. */
+  has_vectors: boolean;
+  has_leaders: boolean;
+  /** Whether the key is a CRDT, whose replicas merge their updates. */
+  is_merged: boolean;
+  /** Whether the cluster has several zones. */
+  has_zones: boolean;
+  /** The step's requests that have no facts, because they are for other keys or reached no node. */
+  others: OtherRequests | null;
+  /** Each of these is there only if the run's lens draws it. */
+  ring: SceneRing | null;
+  inside: SceneInside | null;
+  trees: SceneTrees | null;
+};
+
+type SceneStep = {
+  lens: SceneLens;
+  frame: SceneFrame;
+  /** What the lens shows, in one sentence. */
+  claim: string | null;
+  caption: string;
+};
+
+/** A whole run, as a page plays it. */
+type ScenePlay = {
+  key: string;
+  /** The name of each node, from n1. */
+  names: Array<string>;
+  /** The key before the first step. */
+  opening: SceneFrame;
+  steps: Array<SceneStep>;
 };
 
 type DemoMember = {
@@ -1520,6 +1857,11 @@ type RequirementStep = {
   node: string | null;
   /** The device that sends the step's requests, if the story has several. */
   client: string | null;
+  /** The line of `requirements.toml`'s script that it comes from. Two stores' steps with the same one are the same move. */
+  move_number?: number;
+  is_reply_lost?: boolean;
+  /** What the client knows before it sends its request. */
+  client_note?: string | null;
   /** A counterexample that an earlier release stored has neither badges nor a gauge. */
   badges?: Array<StepBadge>;
   gauge?: StepGauge | null;
@@ -1536,6 +1878,10 @@ type RequirementResult = {
   /** The key that the story follows. */
   key: string;
   steps: Array<RequirementStep>;
+  /** The mechanism that its scene shows. */
+  lens?: SceneLens | null;
+  /** The ID of the story that it tells in place of the run that decides. */
+  story?: string | null;
 };
 
 /** The progress log stores a counterexample in this form, so a new field needs a default. */
@@ -1768,114 +2114,6 @@ type PuzzleRequest = {
 };
 
 type PuzzleStatus = "open" | "won" | "missed";
-
-/** The mechanism that a scene shows at work. */
-type SceneLens = "count" | "versions" | "hints" | "log";
-
-/** What the viewer knows about a value. The nodes themselves don't know that theirs is old. */
-type ValueAge = "current" | "old" | "unconfirmed";
-
-/** A value, a tombstone, or the lack of both. */
-type SceneValue = {
-  /** The value's text. There is none for a tombstone or an absent key. */
-  text: string | null;
-  is_tombstone: boolean;
-  age: ValueAge;
-};
-
-/** What has become of a hint. One that is gone stays in the frames until the next write. */
-type HintState = "held" | "delivered" | "expired" | "lost" | "skipped";
-
-type SceneHint = {
-  target: number;
-  state: HintState;
-};
-
-type EntryState = "logged" | "applied" | "discarded";
-
-type SceneEntry = {
-  index: number;
-  term: number;
-  /** The value that it writes. A delete has none. */
-  text: string | null;
-  state: EntryState;
-};
-
-type SceneNode = {
-  node: number;
-  is_replica: boolean;
-  is_down: boolean;
-  /** Nodes with the same number can exchange messages. */
-  side: number;
-  /** How far its clock is ahead. */
-  clock_lead_seconds: number;
-  /** "leader" or "primary", if it acts as one. */
-  role: string | null;
-  /** Whether another node has led in a later term. */
-  is_replaced: boolean;
-  values: Array<SceneValue>;
-  hints: Array<SceneHint>;
-  /** Its log entries for the key, since the scene began. */
-  log: Array<SceneEntry>;
-};
-
-/** Why a message was sent. */
-type WirePurpose = "request" | "reply" | "hint" | "handoff" | "repair" | "sync" | "log" | "copy";
-
-/** A message between two nodes. The number 0 is the client. */
-type SceneWire = {
-  from: number;
-  to: number;
-  purpose: WirePurpose;
-  /** The values that it carries. A request to read has none. */
-  values: Array<SceneValue>;
-  is_lost: boolean;
-};
-
-type RequestOutcome = "ok" | "timeout" | "error";
-
-type SceneRequest = {
-  is_write: boolean;
-  /** Whether it was sent in this step. */
-  is_new: boolean;
-  via: number;
-  outcome: RequestOutcome;
-  /** What it wrote or returned. */
-  values: Array<SceneValue>;
-  /** The nodes that counted toward its quorum, and how many had to. Both are missing if no node got that far. */
-  counted: Array<number>;
-  needed: number | null;
-  /** What each of those nodes returned to a leaderless read. */
-  replies: Array<Array<SceneValue>>;
-};
-
-/** One node's number in a version vector. */
-type VectorEntry = {
-  node: number;
-  count: number;
-};
-
-type SceneVersion = {
-  value: SceneValue;
-  /** Its timestamp, in milliseconds after that of the key's first version. */
-  timestamp_ms: number;
-  vector: Array<VectorEntry>;
-  /** Whether some replica still has it. */
-  is_held: boolean;
-};
-
-/** One key after one step. */
-type SceneFrame = {
-  nodes: Array<SceneNode>;
-  /** The messages that explain the step, in order. */
-  wires: Array<SceneWire>;
-  /** The latest write and the latest read, in order. */
-  requests: Array<SceneRequest>;
-  /** The latest versions that any replica has stored, oldest first. A store with leaders has none. */
-  versions: Array<SceneVersion>;
-  /** Whether version vectors order the writes, as opposed to timestamps or a log. */
-  has_vectors: boolean;
-};
 
 /** A move, and what came of it. */
 type PlayedMove = {
@@ -3999,8 +4237,8 @@ type CodeReplay = {
   own_parts: Array<string>;
   script: string;
   replay: Array<ReplayStep>;
-  /** There is no recording if the cluster didn't start. */
-  ran: Ran | null;
+  /** It has no steps if the cluster didn't start. */
+  scenes: ScenePlay;
   ends_well: boolean;
   conclusion: string;
   remark: string | null;

@@ -3,6 +3,7 @@
 /** @type {Record<keyof Calls, CallTransport>} */
 export const CALLS = {
   "run": { route: "/api/run", module: "engine", envelope: "told", timeoutMs: 20000 },
+  "scenes": { route: "/api/internal/scenes", module: "engine", envelope: "told", timeoutMs: 20000 },
   "ring": { route: "/api/ring", module: "engine", envelope: "told", timeoutMs: 20000 },
   "tree": { route: "/api/tree", module: "engine", envelope: "told", timeoutMs: 20000 },
   "curve": { route: "/api/curve", module: "engine", envelope: "told", timeoutMs: 20000 },

@@ -56,8 +56,8 @@ SCALARS = {
     "BehaviorWord": "BoardBehavior",
     "RecordedRunJson": "Ran",
 }
-# The types that only `SCALARS` names.
-EXTRA_TYPES = ["ClaimFinding"]
+# The types that only `SCALARS` or the pages' own types name.
+EXTRA_TYPES = ["ClaimFinding", "KeyMoment"]
 # The types that are serialized as another type.
 SERIALIZED_AS = {"ImportedDesign": "ImportedDrawing"}
 # All TypeScript names are global, so these short ones get a longer name.

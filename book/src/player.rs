@@ -17,12 +17,13 @@ use crate::source::{embedded_text, theme_file};
 /// The engine as gzipped WebAssembly, produced by `book/wasm/build`.
 pub(crate) const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
 
-const STYLES: [&str; 5] = [
+const STYLES: [&str; 6] = [
     "css/variables.css",
     "site/alone.css",
     "kvorum.css",
     "labs.css",
     "player/player.css",
+    "player/scene.css",
 ];
 
 pub(crate) fn engine_wasm_script() -> String {

@@ -13,10 +13,7 @@ const read = (/** @type {string} */ path) => readFileSync(new URL(path, ROOT), "
 Object.assign(globalThis, { window: { kvorum: {} }, document: { readyState: "complete" }, matchMedia: () => ({}) });
 const { narrator } = await import("../../book/modules/picture/narrator/narrator.js");
 const { createFilm } = await import("../../book/modules/picture/player/film.js");
-const { readRecording } = await import("../../book/modules/picture/open-store/recording.js");
-const { chaptersOf } = await import("../../book/modules/picture/open-store/chapters.js");
-const { wholeStoryOf } = await import("../../book/modules/picture/open-store/story.js");
-const { stepsOf } = await import("../../book/modules/labs/steps.js");
+const { stepsOf } = await import("../../book/modules/picture/replay.js");
 
 /** @param {string} script @returns {Promise<Ran>} */
 const run = (script) => served("run", { script, still: false, focus: "", open: true });
@@ -34,7 +31,6 @@ function picturesOf(ran) {
   return ran.scenes.map((scene) => {
     /** @type {Film} */
     const film = createFilm(scene, ran.steps, false);
-    const story = wholeStoryOf(readRecording("", { ...ran, scenes: [scene] }));
     return {
       frames: film.frames.map(({ kind, index, place, mark, story }) => [kind, index, place, mark, story && "told"]),
       replicas: [...new Set(film.frames.map((it) => it.view))].map(withoutText),
@@ -44,7 +40,6 @@ function picturesOf(ran) {
       faults: film.faults.map(({ index, until }) => [index, until]),
       featured: film.featured,
       lab: stepsOf(film, ran.focus && { ...ran.focus, place: film.length }).map((it) => it.place),
-      counterexample: story.map(({ place, trips }) => [place, trips.map(({ from, to, tone }) => [from, to, tone])]),
     };
   });
 }
@@ -98,26 +93,16 @@ test("a canceled migration empties the new cluster's card, and the next one fill
   );
 });
 
-test("a chapter shows the empty cluster that replaces one whose memory was lost", async () => {
+test("a scene shows the empty cluster that replaces one whose memory was lost", async () => {
   const script = "cluster nodes=3\nput key v2\nkill n1 n2 n3\ncluster nodes=3\nrun 1s\nget key\n";
-  const chapter = (first_line, last_line) => ({
-    first_line,
-    last_line,
-    kind: "step",
-    caption: "",
-    node: null,
-    client: null,
-  });
-  const first = readRecording(script, await run(script));
-  const [crashed, restarted] = chaptersOf(first, [chapter(2, 5), chapter(6, Infinity)]).map(
-    ({ recording = first, place }) => recording.sightAt(place).nodes,
+  const steps = [2, 4].map((first_line) => ({ first_line, caption: "" }));
+  const [crashed, restarted] = (await served("internal/scenes", { script, steps })).steps.map((it) => it.frame.nodes);
+  assert.deepEqual(
+    crashed.map((it) => it.is_down),
+    [true, true, true],
   );
   assert.deepEqual(
-    crashed.map((it) => it.state),
-    ["down", "down", "down"],
-  );
-  assert.deepEqual(
-    restarted.map((it) => [it.state, it.value]),
-    Array(3).fill(["", ""]),
+    restarted.map((it) => [it.is_down, it.values[0].text]),
+    Array(3).fill([false, null]),
   );
 });

@@ -1,12 +1,11 @@
-// Every frame of a scene is readable on a phone. The Rust tests of the puzzles compare the frames' values with the engine.
+// Every frame of a puzzle is readable on a phone. The Rust tests of the puzzles compare the frames' values with the engine.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { findFaults, PHONE, randomIndexes } from "./scenes.js";
 import { open } from "./served.js";
 import { EXHAUSTIVE, everyKind } from "./sweeps.js";
 
-const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
-const [LABELS_MAX, TEXT_PIXELS_MIN] = [20, 13];
 const RANDOM_GAMES = EXHAUSTIVE ? 8 : 1;
 
 const data = readFileSync(new URL("../../lessons/challenges/puzzles.toml", import.meta.url), "utf8");
@@ -18,40 +17,6 @@ const puzzles = data
     return { id, moves, lens: data.match(`\n${store} = .*lens = "(\\w+)"`)?.[1] };
   });
 
-/** Returns what makes the scene hard to read. It runs in the page. */
-function findFaults([labelsMax, pixelsMin]) {
-  const svg = /** @type {SVGSVGElement} */ (document.querySelector(".scene svg"));
-  const [scale, frame] = [svg.getScreenCTM()?.a ?? 0, svg.getBoundingClientRect()];
-  const labels = [...svg.querySelectorAll("text")].map((it) => {
-    const { left, right, top, bottom } = it.getBoundingClientRect();
-    // A line's box is taller than its letters.
-    const spare = 0.14 * (bottom - top);
-    const pixels = Number.parseFloat(getComputedStyle(it).fontSize) * scale;
-    const card = it.closest("[data-seat], .scene-client")?.querySelector("rect")?.getBoundingClientRect() ?? frame;
-    return { text: it.textContent, left, right, top: top + spare, bottom: bottom - spare, pixels, card };
-  });
-  const faults = labels.length > labelsMax ? [`${labels.length} labels`] : [];
-  for (const [at, a] of labels.entries()) {
-    if (a.pixels < pixelsMin) faults.push(`${a.text} has ${a.pixels} px`);
-    if (a.left < a.card.left || a.right > a.card.right || a.top < a.card.top || a.bottom > a.card.bottom)
-      faults.push(`${a.text} is clipped`);
-    for (const b of labels.slice(at + 1))
-      if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
-        faults.push(`${a.text} overlaps ${b.text}`);
-  }
-  const button = document.querySelector(".puzzle [data-main]")?.getBoundingClientRect();
-  return (button?.bottom ?? 0) > innerHeight + 1 ? [...faults, "the main button is off the screen"] : faults;
-}
-
-/** Returns seeded random indexes. */
-function randomIndexes(seed) {
-  let state = seed;
-  return (count) => {
-    state = (state * 48271) % 2147483647;
-    return state % count;
-  };
-}
-
 const kindsOf = ({ lens, moves }) => (moves ? [lens, ...moves.split(" ").map((it) => it.split(":")[0])] : ["pointing"]);
 for (const { id, moves } of everyKind(puzzles, kindsOf))
   test(`every frame of the puzzle ${id} is readable on a phone`, async (context) => {
@@ -62,7 +27,9 @@ for (const { id, moves } of everyKind(puzzles, kindsOf))
       await locator?.dispatchEvent("click");
       await page.locator('.puzzle[aria-busy="false"] [data-seat]').first().waitFor();
       const trail = (await page.locator(".puzzle-trail li").allTextContents()).join(", ");
-      assert.deepEqual(await page.evaluate(findFaults, [LABELS_MAX, TEXT_PIXELS_MIN]), [], `SEED=${seed}: ${trail}`);
+      assert.deepEqual(await page.locator(".puzzle .scene").evaluate(findFaults), [], `SEED=${seed}: ${trail}`);
+      const button = await page.locator(".puzzle [data-main]").boundingBox();
+      assert.ok(button && button.y + button.height <= PHONE.viewport.height + 1, "the main button is on the screen");
     };
     const named = (name) => page.getByRole("button", { name, exact: true });
     const isOpen = async () => (await page.locator('.puzzle[data-state="open"]').count()) > 0;

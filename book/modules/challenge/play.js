@@ -106,12 +106,33 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       render();
     });
 
-  /** @param {ShownRun | undefined} run */
+  /** Returns the failure that the story tells. */
+  const findFailure = async () => {
+    failure ??= await session.call("check", { text: failing, is_preview: true, provisional: true }).then((verdict) => {
+      const goal = firstUnmet(verdict);
+      return goal && { goal, text: failing };
+    });
+    return failure;
+  };
+  /** Plays a run beside the story's failure, if both have the same moves. @param {ShownRun | undefined} run */
   const watch = async (run) => {
     playing = run;
-    if (!run?.goal.run || signal.aborted) return;
-    const { goal, text } = run;
-    await store.play(run.goal.run, { id: goal.id ?? "", title: goal.text }, text === draft.text ? undefined : text);
+    if (!run?.goal.run) return;
+    const [{ goal, text }, result] = [run, run.goal.run];
+    const before = text === failing ? undefined : (await findFailure())?.goal;
+    if (signal.aborted || playing !== run) return;
+    const hasSameMoves =
+      before?.id === goal.id && before?.run?.story === result.story && !!result.steps[0]?.move_number;
+    const changes = latest?.text === text ? latest.verdict.changes?.join(" ") : "";
+    const own = {
+      title: text === failing ? "Before" : "After",
+      detail: (hasSameMoves && changes) || goal.text,
+      result,
+    };
+    await store.play(
+      ...(hasSameMoves && before?.run ? [{ title: "Before", detail: "", result: before.run }] : []),
+      own,
+    );
   };
   /** On a phone, this scrolls the story away, so that the picture stays above a field that has grown. */
   const showPicture = () => root.scrollTo({ top: stage.offsetTop });
@@ -121,7 +142,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const verdict = await session.call("check", { text, is_preview: true, provisional: true });
     const goal = firstUnmet(verdict);
     if (text === failing) failure = goal && { goal, text };
-    if (text !== draft.text) return isSettled && !isSolved ? watch(failure) : undefined;
+    if (text !== draft.text) return;
     const hasFailed = !!goal || !!verdict.problems?.length;
     [latest, state] = hasFailed ? [{ text, verdict }, "failed"] : [undefined, "edited"];
     await watch(goal && { goal, text });
@@ -145,9 +166,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     if (text !== draft.text || signal.aborted) return;
     latest = { text, verdict };
     isSettled &&= !!verdict.is_passed;
-    const goal = firstUnmet(verdict) ?? verdict.goals[0];
-    // A learner whose store needed no change is still watching the failure.
-    if (!isSettled || isSolved || !failure) await watch(goal && { goal, text });
+    const goal = firstUnmet(verdict) ?? verdict.goals.find((it) => it.id === failure?.goal.id) ?? verdict.goals[0];
+    await watch(goal && { goal, text });
     state = verdict.is_passed ? "passed" : "failed";
     if (verdict.is_passed) return;
     showPicture();
@@ -296,7 +316,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       headline(isProvisional ? `${isSettled ? "Passed" : title} so far` : title, "good"),
       element("p", { className: "challenge-change" }, `${model}${describeChange(latest.verdict)}`),
       note(remarks),
-      ...sentenceToSay(latest.verdict.debrief),
     ];
   };
 
@@ -311,8 +330,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   };
   /** Returns the other buttons, by a key that stays the same when a label changes. @returns {Record<string, Command | false>} */
   const otherCommands = () => {
-    const passing = state === "passed" && latest && { goal: latest.verdict.goals[0], text: latest.text };
-    const other = passing && (playing === failure ? passing : failure);
     const canRestart = draft.text !== challenge.start && state !== "loading";
     // Kvorum's choices end with a hint and Teach me.
     const offersHelp = isAsking() && !form.hasChoices();
@@ -325,7 +342,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
         (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
       run: isAsking() && isAnswering() && state === "edited" && ["Run", () => task(RUNNING, run)],
       undo: isAsking() && canRestart && store.canUndo() && ["Undo", () => goBack(store.undo)],
-      watch: !!other && [other === failure ? "Watch the failure" : "Watch it pass", () => showRun(other)],
       restart: canRestart &&
         !challenge.is_already_met &&
         (isAsking() ? !store.canUndo() : state === "passed") && ["Start over", restart],
@@ -367,9 +383,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome);
   const carried = element("p", { className: "challenge-changes" }, design.changes.join(" "));
-  // The note on the search is with the requirements, so that a phone has room for the passing run and its caption.
-  const searchStatus = element("div");
-  notes.replaceChildren(searchStatus, hasCarriedParts ? carried : "", requirements.box, more);
+  // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
+  const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
+  notes.replaceChildren(toSay, searchStatus, hasCarriedParts ? carried : "", requirements.box, more);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
@@ -388,6 +404,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     store.setEditable(isAsking());
     warning.update();
     fill(outcome, leadParts());
+    fill(toSay, state === "passed" && verdict?.debrief ? sentenceToSay(verdict.debrief) : []);
     fill(searchStatus, state === "passed" ? [note(searchNote)] : []);
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
     [more.hidden, carried.hidden] = [state !== "passed", state === "passed"];
@@ -398,7 +415,6 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     fill(advice, [
       ...(error ? [error] : (verdict?.problems ?? [])).map(refusal),
       ...(isAsking() ? [...hintCards(session), link ? element("p", { className: "challenge-note" }, link) : ""] : []),
-      playing && playing.text !== draft.text ? note("The picture shows a store without your fix.") : "",
     ]);
     form.box.hidden = !isAsking();
     form.ask(question());

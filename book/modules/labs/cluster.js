@@ -1,34 +1,22 @@
 // The pictures of a lab about a cluster or a storage engine. They are built from the views of the full player.
-import { element } from "../core/elements.js";
-import { logs, stage, stores } from "../picture/cluster-drawings.js";
+import { div } from "../core/elements.js";
 import { narrator } from "../picture/narrator/narrator.js";
 import { words } from "../picture/narrator/words.js";
 import { diagram } from "../picture/player/diagram.js";
 import { createFilm } from "../picture/player/film.js";
+import { filmScene, keyAt, usualLens } from "../picture/player/film-scene.js";
 import { serviceBoard } from "../picture/player/service-board.js";
 import { dataServices } from "../picture/player/services.js";
-import { placeAfter } from "../picture/replay.js";
-import { stepsOf } from "./steps.js";
+import { placeAfter, stepsOf } from "../picture/replay.js";
 
-/** Returns the index of the key that the nodes show. @param {Moment} moment */
-const keyAt = (moment) => moment.view?.key ?? moment.past.findLast((it) => Number.isInteger(it.key))?.key ?? 0;
-
-/** @param {Film} film @param {View[]} views @returns {LabPicture} */
-function pictureOf(film, ...views) {
-  return {
-    box: element("div", { className: views.length > 1 ? "lab-storage" : "" }, ...views.map((view) => view.box)),
-    draw(place) {
-      const moment = film.momentAt(place);
-      for (const view of views) view.show(moment, keyAt(moment));
-    },
-  };
-}
-
-/** @param {Film} film @param {boolean} hasStorage @param {(chosen: Chosen) => void} choose */
-function clusterPicture(film, hasStorage, choose) {
-  const node = hasStorage && film.scene.nodes.length === 1 && film.featured;
-  return pictureOf(film, stage(film, choose), ...(node ? [stores.view(film, node)] : []));
-}
+/** @param {Film} film @param {View} view @returns {LabPicture} */
+const pictureOf = (film, view) => ({
+  box: div("", view.box),
+  draw(place) {
+    const moment = film.momentAt(place);
+    view.show(moment, keyAt(moment));
+  },
+});
 
 /** Returns what a picture adds to the engine's scene. @param {LabOpening} opening @returns {Partial<Scene>} */
 export const settingOf = (opening) =>
@@ -39,27 +27,21 @@ export const settingOf = (opening) =>
  * @param {ClusterOpening} opening
  */
 export function clusterStill(opening) {
-  const { scene, subject, services } = opening;
+  const { scene, services } = opening;
   const film = createFilm({ ...scene, ...settingOf(opening) }, [], false);
   film.services = dataServices.initialState(services);
-  const { box, draw } = film.services
-    ? pictureOf(
-        film,
-        serviceBoard(film, () => {}),
-      )
-    : clusterPicture(film, subject === "storage", () => {});
-  for (const card of box.querySelectorAll("button")) card.disabled = true;
+  const { box, draw } = pictureOf(film, film.services ? serviceBoard(film) : filmScene(film, { isStill: true }));
   return { box, caption: `${narrator.situation(film)}.`, draw: () => draw(film.length) };
 }
 
 /**
  * @param {Ran} ran
  * @param {number} scene The index of the cluster to show.
- * @param {{startLine?: number, hasStorage: boolean, hasAnswer: boolean, result?: string, setting?: Partial<Scene>}} options
+ * @param {{startLine?: number, lens?: SceneLens | null, hasAnswer: boolean, result?: string, setting?: Partial<Scene>}} options
  * @param {LabFaultHandler} injectFault
  * @returns {LabAnimation}
  */
-export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer, result, setting }, injectFault) {
+export function clusterAnimation(ran, scene, { startLine, lens, hasAnswer, result, setting }, injectFault) {
   const film = createFilm({ ...ran.scenes[scene], ...setting }, ran.steps, false);
   const answer = hasAnswer && ran.focus ? placeAfter(film, ran.focus.line) : film.length;
   const start = startLine === undefined ? 0 : Math.min(placeAfter(film, startLine - 1), answer);
@@ -79,24 +61,21 @@ export function clusterAnimation(ran, scene, { startLine, hasStorage, hasAnswer,
   };
 
   /** @param {LabPicture} picture @returns {LabPicture} */
-  const clickable = ({ box, draw }) => {
-    for (const card of box.querySelectorAll(".node")) card.setAttribute("title", "Crash or restart this node");
-    return {
-      box,
-      draw(place) {
-        shownPlace = place;
-        draw(place);
-      },
-    };
-  };
+  const clickable = ({ box, draw }) => ({
+    box,
+    draw(place) {
+      shownPlace = place;
+      draw(place);
+    },
+  });
+  /** @param {SceneLens} lens */
+  const sceneWith = (lens) => () => clickable(pictureOf(film, filmScene(film, { choose, lens })));
   /** @type {LabAnimation["views"]} */
   const views = {};
   if (film.services) views.Services = () => clickable(pictureOf(film, serviceBoard(film, choose)));
-  views.Cluster = () => clickable(clusterPicture(film, hasStorage, choose));
-  const { featured } = film;
-  if (film.scene.leaders) views.Logs = () => pictureOf(film, logs(film));
-  if (featured && !(hasStorage && film.scene.nodes.length === 1))
-    views.Storage = () => pictureOf(film, stores.view(film, featured));
+  const first = lens ?? usualLens(film);
+  views.Cluster = sceneWith(first);
+  if (film.featured && first !== "inside") views.Storage = sceneWith("inside");
   views.Timeline = (seek) =>
     pictureOf(
       film,

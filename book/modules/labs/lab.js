@@ -13,9 +13,6 @@ import { createPlayer } from "./player.js";
 import { createPrediction } from "./prediction.js";
 import { scrollIntoViewTogether } from "./scroll.js";
 
-// A leaderless cluster with more nodes than this gets a taller picture, like a cluster with leaders.
-const SMALL_CLUSTER_NODES_MAX = 5;
-
 /** Returns the index of the cluster on which a run's focused line ran. @param {Ran} ran */
 function focusedScene({ scenes, focus }) {
   const index = scenes.findIndex((scene) => scene.frames.some((frame) => frame.line === focus?.line));
@@ -66,12 +63,15 @@ export function createLab(lab, number) {
     const isFocused = scene === focusedScene(ran);
     const asked = ran.steps.find((step) => step.line === ran.focus?.line);
     if (isFocused && ran.focus?.placement) return placementAnimation(ran.focus.placement, asked?.result);
-    const hasStorage = opening?.subject === "storage";
+    // One node without a crash has nothing to show on its disk.
+    const isPlain =
+      opening?.subject === "cluster" && ran.scenes[scene].nodes.length === 1 && !ran.scenes[scene].leaders;
+    const lens = opening?.lens ?? (isPlain ? "count" : undefined);
     // The opening and the right choice describe only the run that the question is about.
     const isAsked = isFocused && current?.script === original;
     const result = isAsked && ran === current?.ran ? prediction.result : undefined;
     const setting = isAsked && opening ? settingOf(opening) : undefined;
-    const options = { startLine, hasStorage, hasAnswer: isFocused && focus !== "", result, setting };
+    const options = { startLine, lens, hasAnswer: isFocused && focus !== "", result, setting };
     return clusterAnimation(ran, scene, options, injectFault);
   };
 
@@ -194,11 +194,10 @@ export function createLab(lab, number) {
     whenVisible?.();
     whenVisible = undefined;
   }, explain);
-  const scene = opening?.subject === "cluster" ? opening.scene : undefined;
-  const isLarge = scene && (scene.leaders || scene.nodes.length > SMALL_CLUSTER_NODES_MAX);
-  player.box.dataset.subject = isLarge ? "large-cluster" : (opening?.subject ?? "cluster");
-  if (opening?.subject === "cluster" && opening.services.length > 0) player.box.dataset.subject = "services";
-  else if (scene) player.box.dataset.nodes = `${scene.nodes.length}`;
+  const hasServices = opening?.subject === "cluster" && opening.services.length > 0;
+  player.box.dataset.subject = hasServices ? "services" : (opening?.subject ?? "cluster");
+  // The nodes that aren't replicas need a second row.
+  if (opening && opening.subject !== "placement") player.box.dataset.rows = opening.scene.nodes.length > 3 ? "2" : "1";
   lab.querySelector(".lab-title")?.after(player.box, player.status);
   lab.classList.add("is-enhanced");
 

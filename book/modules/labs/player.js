@@ -150,7 +150,7 @@ export function createPlayer(onVisible, onAnswer) {
   // A message stops under the mouse pointer, so that it can be clicked.
   frame.onpointermove = frame.onpointerleave = ({ type, pointerType, target }) => {
     isPointingAtMessage =
-      type === "pointermove" && pointerType === "mouse" && /** @type {Element} */ (target).matches(".message");
+      type === "pointermove" && pointerType === "mouse" && /** @type {Element} */ (target).matches(".scene-target");
   };
 
   const close = () => {

@@ -1,7 +1,7 @@
 // The types that the lab modules share.
 
 /** The picture before the reader answers, from `book/src/preprocess/lab/opening.rs`. The run continues at `line`. */
-type LabOpening = ClusterOpening | { subject: "placement"; placement: KeyPlacement };
+type LabOpening = (ClusterOpening | { subject: "placement"; placement: KeyPlacement }) & { lens?: SceneLens | null };
 type ClusterOpening = { subject: "cluster" | "storage"; line: number; scene: Scene; services: ServiceLine[] } & Pick<
   Scene,
   "sites" | "delays"

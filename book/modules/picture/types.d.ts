@@ -18,6 +18,8 @@ interface Ran {
 
 /** Tokens and sample keys as a position from 0 to 10,000 and a node, and each node's fraction of the keys or requests. */
 interface KeyLayout {
+  /** The name of the placement, such as "modulo". */
+  rule: string;
   nodes: number[];
   tokens: [position: number, node: number][];
   keys: [position: number, node: number][];
@@ -82,6 +84,8 @@ interface Scene {
   sites?: string;
   /** The one-way delays that a lab is about. One without `ends` applies to every link. */
   delays?: { delay: string; ends?: [number, number] }[];
+  /** For each key, what the engine's facts add to the recording. A run of a learner's nodes has none. */
+  moments?: KeyMoment[][];
   stores: StoreSnapshot[];
   are_stores_cut: boolean;
   /** Set for a run of a learner's code, which the page can't repeat with changes. */
@@ -391,15 +395,10 @@ interface Playback {
 
 type DebugPanel = (film: Film, seek: (place: number) => void) => View | undefined;
 
-/** What `cluster-drawings.js` exchanges with the three classic scripts. */
-interface Kvorum extends Pick<typeof import("../core/elements.js"), "element" | "div" | "drawn" | "button"> {
-  narrator: Narrator;
-  words: typeof import("./narrator/words.js").words;
-  stage(film: Film, choose: (chosen: Chosen) => void): View;
-  logs(film: Film, picker?: HTMLElement): View;
-  stores: {
-    follow(scene: Scene): Map<number, StoreState[]>;
-    featured(scene: Scene): number | undefined;
-    view(film: Film, node: number, close?: () => void): View;
-  };
+interface FilmSceneOptions {
+  /** Called when a node or a message is pressed. Without it, they aren't buttons. */
+  choose?(chosen: Chosen): void;
+  lens?: SceneLens;
+  /** A still picture has only the nodes. */
+  isStill?: boolean;
 }

@@ -45,10 +45,13 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
     const played = runs[run];
     if (played) {
       const frames = framesOf(played);
-      const cast = castOf(Object.values(runs).flatMap(framesOf), played.node_names, hasEveryNode);
-      scene.show(cast, played.lens, frames[shown.index + 1], frames[shown.index]);
+      const cast = castOf(Object.values(runs).flatMap(framesOf), played.node_names, {
+        lens: played.lens,
+        hasEveryNode,
+      });
+      scene.show(cast, frames[shown.index + 1], frames[shown.index]);
       // An undo can remove the selected node from the picture.
-      if (!isPointing() && [...cast.seats.values()].every((it) => it.name !== selected[0])) selected = ["A"];
+      if (!isPointing() && cast.seats.every((it) => it.name !== selected[0])) selected = ["A"];
     }
     if (shown.index < last) timer = window.setTimeout(() => show(run, index + 1, last), REPLAY_STEP_MS);
     render();
@@ -219,12 +222,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       (hint.hidden ? main : hint).focus({ preventScroll: true });
   };
 
-  await load(
-    "modules/challenge/parts.css",
-    "modules/challenge/store.css",
-    "modules/picture/scene/scene.css",
-    "modules/puzzle/puzzle.css",
-  );
+  await load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
   parent.replaceChildren(root);
   render();
   main.focus({ preventScroll: true });

@@ -6,8 +6,7 @@
 
 import { call } from "../core/call.js";
 import { element } from "../core/elements.js";
-import { record } from "../picture/open-store/calls.js";
-import { asStoreRun } from "../picture/open-store/chapters.js";
+import { recordCounterexample } from "../picture/open-store/runs.js";
 import { createOpenStore } from "../picture/open-store/store.js";
 import { createActions } from "./actions.js";
 import { createCanvas } from "./canvas.js";
@@ -243,12 +242,10 @@ export async function mountBoard(options) {
     await settled();
     endPlayback();
     const [turn, { steps }] = [plays, outcome];
-    const inside = asStoreRun(steps ?? []);
-    const script = steps ? inside?.script : outcome.script;
     try {
-      if (!script && !steps) throw new Error("no simulation was needed for this claim.");
-      const ran = script && (await record(script));
-      const valuesAt = await readNodeValues(ran ? [] : (steps ?? []));
+      if (!outcome.script && !steps) throw new Error("no simulation was needed for this claim.");
+      const inside = await recordCounterexample(outcome);
+      const valuesAt = await readNodeValues(inside ? [] : (steps ?? []));
       if (turn !== plays) return;
       const claim = capitalized(outcome.claim);
       const labels = {
@@ -263,7 +260,7 @@ export async function mountBoard(options) {
       board.closeSheets();
       Object.assign(state, { selected: [], isBreaking: false, arrowFrom: undefined });
       const named = board.scene().shapes.find((it) => it.runsAs === inside?.id);
-      if (ran) setStore((named ?? nearestStore(board.scene())).id, { script, ran, labels, chapters: inside?.chapters });
+      if (inside) setStore((named ?? nearestStore(board.scene())).id, { run: inside.run, labels });
       else {
         setStore(undefined);
         state.playback = playSystemRun(board, steps ?? [], labels, valuesAt);

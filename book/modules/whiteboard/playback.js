@@ -11,7 +11,7 @@ const [LABEL_PIXELS_MAX, STORE_PIXELS_MAX, REST_PART] = [90, 130, 0.6];
 const SPEEDS = [0.5, 1, 2, 4];
 
 /** Draws a message and its trail. @param {BoardCurve[]} curves @param {string} label @param {string} tone */
-export function drawMessage(curves, label, tone, restPart = REST_PART) {
+export function drawMessage(curves, label, tone) {
   const [tip, behind] = [1, 0.96].map((it) => pointOn(curves[curves.length - 1], it));
   const degrees = (Math.atan2(tip.y - behind.y, tip.x - behind.x) * 180) / Math.PI;
   const [text] = wrap(label, LABEL_PIXELS_MAX, 1);
@@ -27,7 +27,7 @@ export function drawMessage(curves, label, tone, restPart = REST_PART) {
   /** The message comes to rest on its last arrow, where it doesn't cover a box. Below 0, it hasn't left. @param {number} progress */
   const move = (progress) => {
     for (const it of [token, trail]) it.style.opacity = progress < 0 ? "0" : "";
-    const way = Math.max(0, progress) * (curves.length - 1 + restPart);
+    const way = Math.max(0, progress) * (curves.length - 1 + REST_PART);
     const { x, y } = pointOn(curves[Math.floor(way)], way % 1);
     token.setAttribute("transform", `translate(${x} ${y})`);
   };
@@ -36,7 +36,7 @@ export function drawMessage(curves, label, tone, restPart = REST_PART) {
 
 /**
  * @param {PlaybackLabels | undefined} labels A run without them has no verdict, and can't be closed.
- * @param {number} length @param {() => void} onClose @param {(index: number) => PlaybackFrame} draw
+ * @param {number} length @param {() => void} onClose @param {(index: number, isAnimated: boolean) => PlaybackFrame} draw
  */
 export function createPlayback(labels, length, onClose, draw) {
   const last = length - 1;
@@ -50,8 +50,8 @@ export function createPlayback(labels, length, onClose, draw) {
     halt();
     index = Math.max(0, Math.min(last, wanted));
     isPlaying &&= index < last;
-    const frame = draw(index);
-    caption.textContent = frame.caption;
+    const frame = draw(index, isAnimated);
+    caption.replaceChildren(frame.claim ? element("b", {}, `${frame.claim} `) : "", frame.caption);
     clock.replaceChildren(`Step ${index + 1} of ${length}`, frame.time && element("span", {}, ` · ${frame.time}`));
     box.classList.toggle("is-at-end", index === last);
     position.value = `${index}`;

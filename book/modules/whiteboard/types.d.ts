@@ -112,6 +112,8 @@ type PlaybackLabels = { title: string; verdict: string; tone: string; why: strin
 
 /** A step that has been drawn. */
 interface PlaybackFrame {
+  /** What the picture shows, in one sentence before the caption. */
+  claim?: string;
   caption: string;
   time: string;
   /** Moves its messages. The progress is from 0 to 1. */
@@ -156,7 +158,7 @@ interface OpenStoreOptions extends StoreOffer {
   id: string;
   name: string;
   /** Shows only this run. Closing it closes the store. */
-  replay?: { script: string; ran: Ran; labels: PlaybackLabels; chapters?: RequirementStep[] };
+  replay?: { run: StoreRun; labels: PlaybackLabels };
   onUpdate(): void;
   onClose(): void;
 }

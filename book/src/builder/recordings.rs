@@ -41,17 +41,12 @@ impl Recorder {
         Ok(reply)
     }
 
-    /// Runs a script as the open store's picture does.
-    fn run(&mut self, script: &Value, is_edited: bool) -> Result<(), BookError> {
-        let request =
-            json!({ "script": script, "edited": is_edited, "still": false, "open": true });
-        self.call("run", &request).map(drop)
-    }
-
     fn draw_at_rest(&mut self, text: &Value, store: &Value) -> Result<(), BookError> {
         let request = json!({ "action": "describe-store", "text": text, "store": store });
         let described = self.call(BOARD_CALL, &request)?;
-        self.run(&described["script"], true)
+        let request =
+            json!({ "script": described["script"], "edited": true, "still": false, "open": true });
+        self.call("run", &request).map(drop)
     }
 
     /// Writes the calls so far as a script, because a site that is opened from a folder can't fetch a file.
@@ -85,7 +80,11 @@ pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
     let check =
         json!({ "id": id, "round": 0, "text": text, "is_preview": true, "provisional": true });
     let verdict = recorder.call("study/challenge-check", &check)?;
-    recorder.run(&verdict["goals"][0]["run"]["script"], false)?;
+    let run = &verdict["goals"][0]["run"];
+    let request = json!({
+        "script": run["script"], "key": run["key"], "lens": run["lens"], "steps": run["steps"], "has_letters": true,
+    });
+    recorder.call("scenes", &request)?;
     recorder.save_as("first-challenge", files);
 
     // Until the first pass, all three stores are the same.

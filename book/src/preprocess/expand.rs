@@ -199,7 +199,9 @@ impl Expansion {
             }
             "lab" => {
                 arguments
-                    .reject_unknown_settings(&["ask", "picture", "question", "sites", "title"])
+                    .reject_unknown_settings(&[
+                        "ask", "lens", "picture", "question", "sites", "title",
+                    ])
                     .map_err(locate)?;
                 let (path, script) = self.read_lesson_file(&arguments).map_err(locate)?;
                 let name = path.rsplit('/').next().unwrap_or(&path).to_owned();
@@ -342,6 +344,7 @@ impl Expansion {
             ask: arguments.setting("ask"),
             question: arguments.setting("question"),
             sites: arguments.setting("sites"),
+            lens: arguments.setting("lens"),
             guesses: self.guesses.get(text.path),
         };
         let ran = lab.run(&mut self.runs)?;

@@ -50,6 +50,8 @@ pub(crate) struct Lab<'a> {
     pub(crate) question: Option<&'a str>,
     /// What the picture calls a zone, such as "Region". Without zones, each node is in its own.
     pub(crate) sites: Option<&'a str>,
+    /// The mechanism that its scene shows, if the cluster's usual one doesn't fit.
+    pub(crate) lens: Option<&'a str>,
     /// The multiple-choice predictions offered to the reader.
     pub(crate) guesses: Option<&'a LabGuesses>,
 }
@@ -250,6 +252,7 @@ impl CompletedLab<'_> {
             if let Some(sites) = lab.sites {
                 opening["sites"] = sites.into();
             }
+            opening["lens"] = lab.lens.into();
             // JSON is full of double quotes, so single quotes keep the attribute short.
             let json = escape(&opening.to_string()).replace("&quot;", "\"");
             format!(" data-opening='{json}'")
@@ -360,6 +363,7 @@ mod tests {
             ask: None,
             question: None,
             sites: None,
+            lens: None,
             guesses: None,
         }
     }

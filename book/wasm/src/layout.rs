@@ -5,9 +5,10 @@ use kvorum::blocking::Cluster;
 use kvorum::blocking::internal::storage_usage;
 use kvorum::node::{PartitionId, client_key};
 use kvorum::ring::Token;
+use kvorum_scene::internal::{RING_POSITIONS, ring_position};
 use serde_json::Value;
 
-use crate::placement::{SCALE, layout_json, ring_position};
+use crate::placement::layout_json;
 
 /// The number of points in the hash range of an initial partition.
 const PARTITION_POINTS: u64 = 1 << 16;
@@ -23,7 +24,8 @@ fn nodes_json(nodes: &[NodeId]) -> Value {
 /// Returns the position on the ring that is `points` after `point`.
 fn partition_position(cluster: &Cluster, point: PartitionId, points: u64) -> u64 {
     let total = u64::from(cluster.config().leaders.partitions) * PARTITION_POINTS;
-    (u64::from(point.root) * PARTITION_POINTS + u64::from(point.offset) + points) * SCALE as u64
+    (u64::from(point.root) * PARTITION_POINTS + u64::from(point.offset) + points)
+        * RING_POSITIONS as u64
         / total
 }
 

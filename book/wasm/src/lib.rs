@@ -31,6 +31,7 @@ mod tree_picture;
 use kvorum::base::stop::Stop;
 use kvorum_page_calls::internal::dispatch_call;
 use kvorum_quiz::internal::{ScriptQuery, StepOutput};
+use kvorum_scene::internal::{ScenePlay, SceneRun};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -44,7 +45,6 @@ pub use crate::compat::call_lists::PERFORMED;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::events::typed_json;
-    pub use crate::run::OpenRunRecorder;
 }
 
 /// A script's run, as `run::run_script` describes it.

@@ -9,19 +9,26 @@ use kvorum::blocking::Cluster;
 use kvorum::blocking::internal::{Happening, Narrator, NodeNames};
 use kvorum::node::client_key;
 use kvorum::node::contents::display_bytes;
+use kvorum::script::Step;
 use kvorum::script::internal::outline_line;
 use kvorum::sim::trace::{EventKind, Recording, RecordingFrame};
+use kvorum_scene::internal::{KeyMoment, SceneRecorder};
 
 /// A node's new state is recorded once it is on the disk, which takes at most this many nanoseconds on a healthy one.
 const FSYNC_NS_MAX: u64 = 100_000_000;
 /// These lines send too many requests to explain each one.
 const BULK_VERBS: [&str; 4] = ["load", "traffic", "mput", "mget"];
+/// The most moments that are kept of one key. Its values have no age after that.
+const MOMENTS_MAX: usize = 400;
 
 /// What the narrator has said about one cluster's run.
 #[derive(Debug, Default)]
 pub(crate) struct SceneNarration {
     /// One for each tracked key.
     narrators: Vec<Narrator>,
+    recorders: Vec<SceneRecorder>,
+    /// What a scene's lens draws of each tracked key.
+    pub(crate) moments: Vec<Vec<KeyMoment>>,
     /// The indexes of the keys that lines have named, with the latest one last. The background sentences are only about that one.
     named: Vec<usize>,
     /// The number of frames before the current line.
@@ -36,11 +43,11 @@ pub(crate) struct SceneNarration {
 
 impl SceneNarration {
     /// Narrates the line that has just run.
-    pub(crate) fn add_line(&mut self, source: &str, cluster: &Cluster) {
+    pub(crate) fn add_line(&mut self, step: &Step, cluster: &Cluster) {
         let Some(recording) = cluster.trace().recording() else {
             return;
         };
-        let outline = outline_line(source);
+        let outline = outline_line(&step.source);
         let is_bulk = BULK_VERBS.contains(&outline.verb.as_str());
         let mut names = recording
             .keys()
@@ -53,7 +60,24 @@ impl SceneNarration {
         for (index, key) in recording.keys().iter().enumerate() {
             if index == self.narrators.len() {
                 self.narrators.push(Narrator::new(key.clone()));
+                self.recorders.push(SceneRecorder::new(key.to_vec()));
+                self.moments.push(Vec::new());
             }
+            self.recorders[index].note_line(&step.source);
+            let mut moments = self.recorders[index].moments(cluster, step.line);
+            let (kept, is_workload) = (&mut self.moments[index], outline.verb == "load");
+            // An empty moment keeps the earlier ones from describing what the recording leaves out.
+            if let Some(first) = moments
+                .first()
+                .filter(|_| is_workload || kept.len() + moments.len() > MOMENTS_MAX)
+            {
+                moments = Vec::from_iter((kept.len() <= MOMENTS_MAX).then(|| KeyMoment {
+                    line: first.line,
+                    at: first.at,
+                    ..KeyMoment::default()
+                }));
+            }
+            kept.extend(moments);
             let told = self.narrators[index].tell(cluster, &NodeNames::default());
             // A full recording lacks the frames that the sentences are about.
             if is_bulk || recording.is_full() {

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use kvorum::NodeId;
 use kvorum::blocking::{Cluster, LoadPlan, sample_keys};
 use kvorum::ring::{Placement, Token, balance};
+use kvorum_scene::internal::ring_position;
 use serde_json::{Value, json};
 
 /// The number of sample keys that the picture draws.
@@ -14,8 +15,6 @@ const KEYS_DRAWN: u64 = 120;
 const NODES_MAX: usize = 8;
 /// The maximum number of tokens on a ring that the picture draws.
 const TOKENS_MAX: usize = 2048;
-/// Positions on the ring are whole numbers below this.
-pub(crate) const SCALE: f64 = 10_000.0;
 
 /// The number of storage operations that each node has run.
 pub(crate) type OperationCounts = BTreeMap<NodeId, u64>;
@@ -87,10 +86,6 @@ fn has_color(node: NodeId) -> bool {
     node.0 as usize <= NODES_MAX
 }
 
-pub(crate) fn ring_position(token: Token) -> u32 {
-    (token.ring_fraction() * SCALE) as u32
-}
-
 /// Returns a key's position on the ring and its first replica.
 fn key_json(placement: &dyn Placement, name: &[u8]) -> Value {
     let first = placement.owners(name, 1).first().map(|node| node.0);
@@ -102,6 +97,7 @@ pub(crate) fn layout_json(placement: &dyn Placement) -> Value {
     let ring = ring.filter(|ring| ring.walk(Token(0)).count() <= TOKENS_MAX);
     let tokens = ring.into_iter().flat_map(|ring| ring.walk(Token(0)));
     json!({
+        "rule": placement.name(),
         "nodes": placement.members().iter().map(|it| it.node.0).collect::<Value>(),
         "tokens": tokens.map(|(token, node)| json!([ring_position(token), node.0])).collect::<Value>(),
         "keys": sample_keys(KEYS_DRAWN).map(|name| key_json(placement, &name)).collect::<Value>(),

@@ -1,21 +1,21 @@
 //! Implements the `run` call, which runs a script and records it for the player.
 
 use kvorum::base::stop::Stop;
-use kvorum::blocking::Cluster;
 use kvorum::node::ReplicationMode;
 use kvorum::script::internal::outline_line;
 use kvorum::script::{
-    self, ModeOverride, Report, RunOptions, ScriptError, Session, Step, StepResult,
+    self, ModeOverride, Report, RunOptions, ScriptError, Session, Step,
 };
+use kvorum_scene::internal::{ScenePlay, SceneRun};
 use serde_json::{Value, json};
 
-use crate::Declined;
 use crate::events::{result_json, typed_json};
 use crate::layout::cluster_layout_json;
 use crate::narration::SceneNarration;
 use crate::placement::{self, count_operations};
 use crate::scene::animation_json;
 use crate::steps::{focused_step_index, one_line_result, steps_html};
+use crate::{Declined, check_range};
 
 /// The maximum size of a script run from a page, in bytes. A typical lab has a few hundred bytes.
 pub const PAGE_SCRIPT_BYTES_MAX: usize = 1 << 16;
@@ -23,6 +23,9 @@ pub const PAGE_SCRIPT_BYTES_MAX: usize = 1 << 16;
 /// The maximum total size of a script's output, diagrams and recordings, in bytes. One ring diagram takes about 30,000
 /// bytes.
 const SHOWN_BYTES_MAX: usize = 8 << 20;
+
+/// The maximum number of steps in a run of scenes.
+const STEPS_MAX: usize = 1_000;
 
 /// The file name that error messages use for a script run from a page.
 const FILE: &str = "lab.kv";
@@ -38,12 +41,7 @@ pub(crate) fn run_script(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
             "send {\"script\": \"...\"}",
         ));
     };
-    if script.len() > PAGE_SCRIPT_BYTES_MAX {
-        let message = format!(
-            "a script in the browser can have at most {PAGE_SCRIPT_BYTES_MAX} bytes; use kvorum run for longer scripts"
-        );
-        return Err(Declined::new(Declined::TOO_LARGE, message));
-    }
+    check_size(script)?;
     let rewritten = override_mode(script, &sent["mode"])?;
     let script = rewritten.as_ref().map_or(script, ModeOverride::text);
     let is_edited = sent["edited"] == true;
@@ -153,7 +151,7 @@ fn run_and_record(
             scenes.push(ended);
         }
         if let Some(cluster) = session.cluster() {
-            narration.add_line(&step.source, cluster);
+            narration.add_line(&step, cluster);
             let holders = narration.expired_hints(cluster);
             if holders.iter().any(|it| !it.is_empty()) {
                 let ids = holders
@@ -199,35 +197,21 @@ fn run_and_record(
     })
 }
 
-/// Collects what the picture of an open store needs from a run that another crate drives.
-#[derive(Debug, Default)]
-pub struct OpenRunRecorder {
-    steps: Vec<Value>,
-    last_layout: Value,
+/// Implements the `scenes` call, which runs a script and returns the frame of each of its steps.
+pub(crate) fn play_scenes(stop: &Stop, run: &SceneRun) -> Result<ScenePlay, Declined> {
+    check_size(&run.script)?;
+    check_range("steps", run.steps.len(), 1, STEPS_MAX)?;
+    run.play(stop).map_err(Declined::impossible)
 }
 
-impl OpenRunRecorder {
-    /// Adds a line that has just run on `cluster`.
-    pub fn add_line(&mut self, step: &Step, result: Option<&StepResult>, cluster: &Cluster) {
-        let mut told = step_json(step, result.map_or(Value::Null, result_json));
-        // A layout looks up sample keys. Leaving out the first one lets a faulty ring fail on a client's key instead.
-        if !self.steps.is_empty() {
-            let layout = cluster_layout_json(cluster);
-            if layout != self.last_layout {
-                told["layout"] = layout.clone();
-                self.last_layout = layout;
-            }
-        }
-        self.steps.push(told);
+fn check_size(script: &str) -> Result<(), Declined> {
+    if script.len() <= PAGE_SCRIPT_BYTES_MAX {
+        return Ok(());
     }
-
-    /// Returns the steps and the scene as the `run` call does, or `None` if there is nothing to draw.
-    #[must_use]
-    pub fn finish(self, cluster: &Cluster) -> Option<Value> {
-        let scene = animation_json(cluster, &SceneNarration::default())
-            .filter(|_| !self.last_layout.is_null())?;
-        Some(json!({ "steps": self.steps, "scenes": [scene] }))
-    }
+    let message = format!(
+        "a script in the browser can have at most {PAGE_SCRIPT_BYTES_MAX} bytes; use kvorum run for longer scripts"
+    );
+    Err(Declined::new(Declined::TOO_LARGE, message))
 }
 
 /// Returns a placeholder step for a line that depends on a request that was never sent, such as a request to a node

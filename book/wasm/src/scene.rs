@@ -76,6 +76,7 @@ pub(crate) fn animation_json(cluster: &Cluster, narration: &SceneNarration) -> O
         "is_cut": recording.is_full(),
         "settings": settings.collect::<Value>(),
     });
+    scene["moments"] = json!(narration.moments);
     scene["stores"] = Value::Array(stores);
     scene["are_stores_cut"] = recording.are_stores_full().into();
     let regions = config.leaders.regions;

@@ -15,6 +15,7 @@ use crate::base::id::{Nodes, OpId, RequestId};
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Dot, Stamp};
 use crate::membership::Liveness;
+use crate::replica::Leaves;
 use crate::types::Edit;
 use kvorum_base::Code;
 
@@ -38,6 +39,16 @@ pub struct Fact {
 pub enum FactEvent {
     /// A client's request has arrived.
     Requested(RequestedWork),
+    /// The request that has just arrived has this idempotency key.
+    Identified(u64),
+    /// The coordinator has recognized a write's idempotency key, and hasn't applied it again.
+    Repeated,
+    /// A read has waited too long for a replica, and asks another.
+    Hedged,
+    /// A Raft leader has taken a read. Without a lease, it first asks its followers whether it still leads.
+    CheckedLeadership { has_lease: bool },
+    /// Anti-entropy has followed the Merkle trees to this key, and found that it differs.
+    Compared(Box<TreeComparison>),
     /// A request has stopped waiting for replies, with or without its quorum.
     Counted(Box<CountedReplies>),
     /// The node gave up on a request.
@@ -56,8 +67,8 @@ pub enum FactEvent {
     Discarded(LoggedWrite, ChangeCause),
     /// Something has happened to a hint on this node.
     Hint { target: NodeId, fate: HintFate },
-    /// The node's failure detector has changed its opinion of a peer.
-    Saw(NodeId, Liveness),
+    /// The node's failure detector has changed its opinion of a peer. The last field is the node whose message caused that.
+    Saw(NodeId, Liveness, Option<NodeId>),
     /// The node has started to lead the key's partition in this term, or has stopped.
     Leads(Option<u64>),
     /// The node has crashed, and forgets its opinions and its role.
@@ -85,6 +96,18 @@ pub struct CountedReplies {
     pub copies: Vec<(NodeId, KeyCopy)>,
     /// The version that a leaderless write created.
     pub version: Option<(Dot, Stamp)>,
+}
+
+/// What an anti-entropy exchange has found.
+#[derive(Clone, Debug)]
+pub struct TreeComparison {
+    pub peer: NodeId,
+    /// Each replica group's leaves that differ.
+    pub leaves: Leaves,
+    /// The number of keys that differ in this page of digests.
+    pub differing_keys: u64,
+    /// The root hash of each replica group on this node and on the peer, which the simulator adds.
+    pub roots: [Vec<(Vec<NodeId>, u64)>; 2],
 }
 
 /// Why a node gave up on a request.

@@ -47,8 +47,8 @@ pub mod internal {
     pub use crate::facts::*;
     pub use crate::messages::{FailoverMessage, request_named_by};
     pub use crate::replica::{
-        FirstTimestamps, ReplicaUsage, copy_node_records, eviction_count, recreate_partitions,
-        replica_usage, scan_partition_locks,
+        FANOUT, FirstTimestamps, ReplicaUsage, copy_node_records, eviction_count, keys_by_last_use,
+        leaf_index, recreate_partitions, replica_usage, scan_partition_locks,
     };
     pub use crate::ring::even_zones::EvenZones;
     pub use crate::ring::zone_blind::ZoneBlindPlacement;

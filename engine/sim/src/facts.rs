@@ -320,6 +320,9 @@ impl FactLog {
             .entry(id)
             .or_insert((request.key.clone(), None));
         self.push(node, &request.key, Some(id), FactEvent::Requested(work));
+        if let Some(token) = request.token {
+            self.push(node, &request.key, Some(id), FactEvent::Identified(token.0));
+        }
     }
 
     /// Reports an event of a request, if its key is watched.
@@ -371,6 +374,12 @@ pub fn fact_log(world: &World) -> Option<&FactLog> {
     world.facts.as_deref()
 }
 
+/// Returns whether the network now carries messages from one node to another, apart from random loss.
+#[must_use]
+pub fn is_linked(world: &World, from: NodeId, to: NodeId) -> bool {
+    world.network.reach.blocking_fault(from, to).is_none()
+}
+
 impl World {
     /// Returns the log, set to the current time, if any key is watched.
     #[inline]
@@ -402,7 +411,10 @@ impl World {
         if let Some(node) = self.node(id).filter(|_| has_leaders) {
             log.observe_partitions(id, node, partitions);
         }
-        for (key, request, event) in buffer.events {
+        for (key, request, mut event) in buffer.events {
+            if let FactEvent::Compared(found) = &mut event {
+                found.roots = [id, found.peer].map(|it| self.tree_roots(it).unwrap_or_default());
+            }
             log.push(id, &key, request, event);
         }
         self.facts = Some(log);

@@ -41,5 +41,6 @@ pub use kvorum_base::{Code, Error, Result, base};
 /// Items for Kvorum's other crates. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::store::explain::{TableLookup, TableSight, explain_lookup};
     pub use crate::store::stats::without_read_statistics;
 }

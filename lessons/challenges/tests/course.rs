@@ -1313,6 +1313,6 @@ fn a_number_per_zone_is_not_the_number_of_zones() {
     let challenge = Learner::default().open("zone-outage");
     let words = "Spread the replicas across the three availability zones, at most two per zone";
     let edit = converse(&challenge, [words]).edit;
-    assert_eq!(edit.message, "Added: Zones. The setting zones is now 3.");
+    assert_eq!(edit.message, "Added: Zones. The store now has 3 zones.");
     assert!(!apply_answer(&edit.text, "2 per zone").is_changed);
 }

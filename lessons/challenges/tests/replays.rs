@@ -155,7 +155,7 @@ fn no_known_answer_leaves_an_idle_part() {
         .edit;
     assert!(
         edit.message
-            .contains("'virtual nodes' had nothing left to do"),
+            .contains("no longer needs virtual nodes"),
         "{edit:?}"
     );
 }

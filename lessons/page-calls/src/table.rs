@@ -19,6 +19,7 @@ macro_rules! call_table {
     // Dispatched in book/wasm/src/lib.rs.
     (Labs $($mode:tt)*) => { $crate::expand_calls! { ($($mode)*) Labs ""
         "run"     Engine Short Told Released run_lab(raw requests::RunRequest) -> RecordedRunJson;
+        "scenes"  Engine Short Told Internal run::play_scenes(SceneRun) -> ScenePlay;
         "ring"    Engine Short Told Released ring::handle_ring_call(ring::RingRequest) -> ring::RingReply;
         "tree"    Engine Short Told Released tree::handle_tree_call(tree::TreeRequest) -> tree::TreeReply;
         "curve"   Engine Short Told Released curve::render_curve(curve::CurveRequest) -> curve::CurveReply;

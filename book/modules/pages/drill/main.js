@@ -128,11 +128,11 @@ export async function start() {
     const { searches } = await import("../../challenge-progress/main.js");
     const search = (await searches.resume()).find((it) => it.unmet && location.href.endsWith(it.href));
     if (!search?.unmet) return;
-    const { id, text, run, detail } = search.unmet;
+    const { text, run, detail } = search.unmet;
     refutation.textContent = `${search.message} ${run ? "" : detail}`;
     // An unfinished drawing stays, and the run then has its own picture.
     if (!base) await store.setText(search.text);
-    if (run) await store.play(run, { id, title: text }, base ? search.text : undefined);
+    if (run) await store.play({ title: base ? "Your earlier store" : "Your store", detail: text, result: run });
     await searches.dismiss(search);
   };
 

@@ -23,11 +23,11 @@ export const drillResult = async (drill, result, store, board, onward) => {
   const list = (items) => element("ul", { className: "drill-marks" }, ...items);
 
   /** @param {DrillResult["goals"][number]} goal */
-  const play = ({ id, text, run, status }) => {
+  const play = ({ text, run, status }) => {
     observer.disconnect();
     if (!run) return;
     playing.textContent = `This run uses a sample key${status === "met" ? "" : ", and fails at its last step"}.`;
-    store.play(run, { id, title: text });
+    store.play({ title: "Your store", detail: text, result: run });
   };
   const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");
   /** @param {DrillResult["goals"][number]} goal */

@@ -100,14 +100,14 @@ const program = ({ printed, more, failure, advice, how_to_test }) => [
 // A replay that goes well gets no check mark, because it doesn't show that the code is right.
 /** @param {CodeReplay} told */
 const replay = (told) => {
-  const { headline, details, remark, conclusion, ran } = told;
+  const { headline, details, remark, conclusion, scenes } = told;
   const ending = told.replay.at(-1)?.caption ?? "";
   const again = button("Play it again", async () => (await import("./replay/main.js")).play(told));
   return [
     told.ends_well ? element("p", {}, ending) : verdict(headline ?? ending, false),
     ...detailsOf(details),
     ...(remark && !headline ? [element("p", {}, ...prose(remark))] : []),
-    ...(ran ? [element("p", {}, conclusion), again] : []),
+    ...(scenes.steps.length > 0 ? [element("p", {}, conclusion), again] : []),
   ];
 };
 

@@ -12,7 +12,7 @@ export const SETUP = [
  * @property {string} question
  * @property {string[]} before The lines that set up the situation before the question is asked.
  * @property {string} asked The line whose result the visitor predicts.
- * @property {Record<string, string>} choices Each answer, with the value that the line reads or else the kind of its result.
+ * @property {Record<string, string>} choices Each answer, with the value that the line reads or else "ok" or "error".
  * @property {string} explanation
  */
 
@@ -23,7 +23,7 @@ export const STEPS = [
     question: "The client now writes `eggs`, and waits for two nodes to confirm it. What happens to the write?",
     before: ["kill n3"],
     asked: "put cart eggs via n1",
-    choices: { "It succeeds": "Acknowledged", "It fails": "Rejected" },
+    choices: { "It succeeds": "ok", "It fails": "error" },
     explanation: "Nodes n1 and n2 confirmed the write, so it succeeded without n3.",
   },
   {
@@ -31,7 +31,7 @@ export const STEPS = [
     question: "The client reads the cart from n3 only. What does it get?",
     before: ["restart n3", "run 5s"],
     asked: "get cart read=1 to=n3 via n3",
-    choices: { eggs: "eggs", milk: "milk", "An error": "Rejected" },
+    choices: { eggs: "eggs", milk: "milk", "An error": "error" },
     explanation: "Node n3 missed the write and doesn't know it, so it returned the old value. This is a stale read.",
   },
   {
@@ -39,7 +39,7 @@ export const STEPS = [
     question: "This time, the client reads from both n2 and n3. What does it get?",
     before: [],
     asked: "get cart read=2 to=n2,n3 via n3",
-    choices: { eggs: "eggs", milk: "milk", "An error": "Rejected" },
+    choices: { eggs: "eggs", milk: "milk", "An error": "error" },
     explanation:
       "Node n3 also asked n2, and the newer value wins. Any two of the three nodes include at least one that has the write.",
   },
@@ -48,9 +48,9 @@ export const STEPS = [
     question: "The client writes `tea`, and again waits for two nodes. What happens to the write?",
     before: ["kill n2", "kill n3"],
     asked: "put cart tea via n1",
-    choices: { "It succeeds": "Acknowledged", "It fails": "Rejected" },
+    choices: { "It succeeds": "ok", "It fails": "error" },
     explanation:
-      "Only n1 can confirm, so the client gets an error. It is “ambiguous” because n1 may keep the write. Waiting for two nodes tolerates just one failure.",
+      "Only n1 can confirm, so the write times out. Its outcome is unknown, because n1 keeps it. Waiting for two nodes tolerates just one failure.",
   },
 ];
 

@@ -65,13 +65,14 @@ export function showWelcome(root, onLeave) {
   /** @param {number} index @param {string} choice */
   const answer = async (index, choice) => {
     const { asked, choices, explanation } = STEPS[index];
-    const { result, finished } = await run([...scriptBefore(index), asked], true);
+    const { request, finished } = await run([...scriptBefore(index), asked], true);
     const waiting = show(index, "Watch the messages…", "", []);
     // The explanation already takes its room, so the links below the tour stay in place when it appears.
     const texts = [`You predicted: ${choice}.`, explanation].map((text) => element("p", {}, ...prose(text)));
     waiting.nextElementSibling?.replaceWith(div("tour-waiting", ...texts));
     await finished;
-    const isRight = choices[choice] === (result?.kind === "Found" ? result.values[0] : result?.kind);
+    const isRight =
+      choices[choice] === (request?.outcome !== "ok" ? "error" : request.is_write ? "ok" : request.values[0].text);
     const onward = whileBusy(async () => (index + 1 < STEPS.length ? ask(index + 1) : conclude()));
     const verdict = show(index + 1, isRight ? "✓ Correct" : "✗ Not quite", explanation, [action("Next", onward, true)]);
     verdict.classList.add(isRight ? "is-right" : "is-wrong");

@@ -3,6 +3,7 @@ import { drawn } from "../../core/elements.js";
 import { center, pathData } from "../../whiteboard/geometry.js";
 import { words } from "../narrator/words.js";
 import { POSITIONS } from "../ring.js";
+import { showsCacheAside } from "./draw-client.js";
 import { fitted } from "./fitted.js";
 import { curveOf } from "./floor-plan.js";
 import { NODE_HEAD_PIXELS } from "./leader-plan.js";
@@ -14,18 +15,13 @@ const [TITLE_PIXELS, ROW_PIXELS_MIN, MAP_CELL_PIXELS_MIN, MAP_ROWS] = [17, 17, 5
 
 /** @typedef {ReturnType<typeof partitionsOf>[number]} ShownPartition */
 
-/** Returns the partitions. One whose leader is down has none. @param {StoreDrawing} drawing */
-function partitionsOf({ sight: { layout, home, nodes } }) {
-  const [leading, down] = ["leader", "down"].map((state) =>
-    nodes.filter((it) => it.state === state).map((it) => it.node),
-  );
-  return layout.partitions.map((it) => {
-    const hasKey = !!home && it.start <= home.position && home.position < it.end;
-    // The layout is from the end of a line, but the roles of the key's replicas are known at every step.
-    const leader = (hasKey && leading[0]) || it.leader || undefined;
-    return { ...it, hasKey, leader: leader && down.includes(leader) ? undefined : leader };
-  });
-}
+/** @param {StoreDrawing} drawing */
+const partitionsOf = ({ sight: { layout, home } }) =>
+  layout.partitions.map((it) => ({
+    ...it,
+    hasKey: !!home && it.start <= home.position && home.position < it.end,
+    leader: it.leader ?? undefined,
+  }));
 
 /** Returns as many partitions as there is room for, including the key's. @param {ShownPartition[]} partitions @param {number} count */
 function firstOf(partitions, count) {
@@ -98,11 +94,11 @@ function drawGroups({ plan, sight }, partitions) {
     const members = sight.nodes.filter((it) => replicas.includes(it.node));
     const xs = members.map((it) => center(plan.seats.get(it.node) ?? first).x);
     const [width, height] = [Math.min(44, first.width - 8), Math.min(19, pitch - 2)];
-    const marks = members.map(({ node, state }, at) =>
+    const marks = members.map(({ node }, at) =>
       drawn(
         "g",
         {
-          class: `os-replica tint-${tintOf(node)}${node === leader ? " is-leading" : ""}${state === "down" ? " is-down" : ""}`,
+          class: `os-replica tint-${tintOf(node)}${node === leader ? " is-leading" : ""}`,
         },
         drawn("rect", { x: xs[at] - width / 2, y: y - height / 2, width, height, rx: height / 2 }),
         fitted(name, xs[at], y + 3.5, "", width - 4),
@@ -134,10 +130,10 @@ function drawArrow(curve, className = "") {
 }
 
 /** Draws the way of a write in a healthy store: to the key's leader, and from a primary on to its replicas. @param {StoreDrawing} drawing @param {LeaderPlan} plan @param {ShownPartition[]} partitions @param {boolean} hasMap */
-function drawUsualPath({ sight, step }, plan, partitions, hasMap) {
+function drawUsualPath({ sight }, plan, partitions, hasMap) {
   const home = partitions.find((it) => it.hasKey);
   const leader = home?.leader && plan.seats.get(home.leader);
-  if (!leader || step.trips.length > 0 || step.isChapter || sight.moment.faults.length > 0) return [];
+  if (!leader) return [];
   const replicas = plan.kind === "slots" ? home.replicas.flatMap((it) => plan.seats.get(it) ?? []) : [];
   // Without a map, the router picks any node, which forwards the request.
   const others = sight.nodes.flatMap((it) => (it.node === home.leader ? [] : (plan.seats.get(it.node) ?? [])));
@@ -150,21 +146,27 @@ function drawUsualPath({ sight, step }, plan, partitions, hasMap) {
 }
 
 /** Draws the client's way to where its messages enter the cluster. @param {StoreDrawing} drawing @param {LeaderPlan} plan @param {boolean} hasMap */
-function drawEntry({ step }, { client, entry, table, database, left, isNarrow, kind }, hasMap) {
+function drawEntry(drawing, { client, entry, table, database, left, isNarrow, kind }, hasMap) {
   const [from, to] = [center(client), center(entry)];
   const start = `M${client.x + client.width} ${from.y}${isNarrow ? "" : `H${left + 9}V${to.y}`}`;
   /** @param {BoardRect} area */
   const box = ({ x, y, width, height }) => drawn("rect", { class: "os-body", x, y, width, height, rx: 8 });
+  // With the map, the client itself knows the leader, so no router is on its way.
+  if (kind === "groups" && hasMap)
+    return [
+      drawn("path", { class: "os-arrow", d: `${start}H${to.x}V${entry.y + entry.height + 2}` }),
+      drawn("path", { class: "os-tether", d: `M${to.x} ${to.y}H${table.x}` }),
+      fitted("by the map", to.x, to.y - 7, "os-note", entry.width),
+    ];
   if (kind === "groups")
     return [
       drawn("path", { class: "os-arrow", d: `${start}H${entry.x - 2}m-7-5 7 5-7 5` }),
-      hasMap ? drawn("path", { class: "os-tether", d: `M${entry.x + entry.width} ${to.y + 8}H${table.x}` }) : "",
       box(entry),
       label("Router", to.x, to.y - 2, "os-bold"),
-      fitted(hasMap ? "by the map" : "to any node", to.x, to.y + 14, "os-note", entry.width - 6),
+      fitted("to any node", to.x, to.y + 14, "os-note", entry.width - 6),
     ];
   const wire = isNarrow ? [] : [drawn("path", { class: "os-arrow", d: `${start}H${entry.x + 2}m-7-5 7 5-7 5` })];
-  if (!database || !step.showsRouter) return wire;
+  if (!database || !showsCacheAside(drawing)) return wire;
   const { x, y } = center(database);
   return [
     ...wire,
@@ -176,14 +178,14 @@ function drawEntry({ step }, { client, entry, table, database, left, isNarrow, k
 
 /**
  * Returns the shapes that go behind the client and the nodes, and those that go in front of them.
- * @param {StoreDrawing} drawing @param {LeaderPlan} plan @param {boolean} showsTable Whether the table's place is free.
+ * @param {StoreDrawing} drawing @param {LeaderPlan} plan
  */
-export function drawPartitions(drawing, plan, showsTable) {
+export function drawPartitions(drawing, plan) {
   const partitions = partitionsOf(drawing);
   const hasMap = drawing.parts.some((it) => it.name === "partition map");
   const { x, y } = center(plan.table);
   const table =
-    !showsTable || partitions.length === 0
+    partitions.length === 0
       ? []
       : !drawing.isPartitioned
         ? [label("Every node stores", x, y - 4, "os-note"), label("all the keys", x, y + 12, "os-note")]
@@ -196,10 +198,7 @@ export function drawPartitions(drawing, plan, showsTable) {
             : [];
   const groups = plan.kind === "groups" && partitions.length > 0 ? drawGroups(drawing, partitions) : [];
   return {
-    behind: [
-      ...drawEntry(drawing, plan, hasMap),
-      ...(showsTable ? drawUsualPath(drawing, plan, partitions, hasMap) : []),
-    ],
+    behind: [...drawEntry(drawing, plan, hasMap), ...drawUsualPath(drawing, plan, partitions, hasMap)],
     front: drawn("g", { class: "os-partitions" }, ...table, ...groups),
   };
 }

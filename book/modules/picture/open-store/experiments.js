@@ -6,10 +6,7 @@ import { element } from "../../core/elements.js";
 import { queue } from "../../core/turns.js";
 import { aside, div, openDialog, textButton, whenChanged } from "../../whiteboard/controls.js";
 import { words } from "../narrator/words.js";
-import { record } from "./calls.js";
-import { summarizeLines } from "./chapters.js";
-import { CLIENT, readRecording } from "./recording.js";
-import { storyOf } from "./story.js";
+import { runOfScenes } from "./runs.js";
 
 const WORD_CHARACTERS_MAX = 16;
 
@@ -17,13 +14,23 @@ const OTHER_NODE = "To choose another node, select it in the picture first";
 /** Each put suggests another value, so that a replica that misses one looks different. */
 const VALUES = ["eggs", "tea", "rice", "jam", "soup"];
 
+/** Returns the lens for a move. Without one, the store's architecture decides. @param {StoreMove[]} moves @param {SceneFrame | undefined} frame @returns {SceneLens | undefined} */
+function lensFor(moves, frame) {
+  const kinds = moves.map((it) => it.kind);
+  if (kinds.at(-1) === "join") return "ring";
+  if (kinds.at(-1) === "load" || frame?.nodes.length === 1) return "inside";
+  const hasConflict =
+    kinds.includes("skew") || kinds.includes("delete") || frame?.nodes.some((it) => it.values.length > 1);
+  return hasConflict ? "versions" : undefined;
+}
+
 /**
  * @param {HTMLElement} root @param {ReturnType<typeof import("./picture.js").createStorePicture>} picture
- * @param {OpenStoreOptions & { play(recording: StoreRecording, steps: StoreStep[]): void, fail(error: Error): void, invitation: string }} host
+ * @param {OpenStoreOptions & { play(run: StoreRun, labels: undefined, isAtRest: boolean): void, fail(error: Error): void, invitation: string }} host
  */
 export function createExperiments(root, picture, { id, experiment: kept, play, fail, invitation }) {
   const inTurn = queue();
-  /** The store that the moves run on. @type {{ store: StoreDescription, text: string, end?: StoreSight } | undefined} */
+  /** The store that the moves run on. @type {{ store: StoreDescription, text: string, end?: SceneFrame } | undefined} */
   let session;
   const saved = kept?.get();
   let moves = saved?.store === id ? saved.moves : [];
@@ -31,15 +38,18 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
   let played = { moves: [] };
   const { nameOf } = picture;
 
-  /** Describes where the key is when a run ends. @param {StoreRecording} recording @param {StoreSight} sight */
-  const describeEnd = ({ keyName }, { nodes }) => {
-    const values = [...new Set(nodes.map((it) => it.value).filter(Boolean))];
-    const clauses = values.map((value) => {
-      const holders = nodes.filter((it) => it.value === value).map((it) => it.node);
-      const held = value === "tombstone" ? `a tombstone for ${keyName}` : `${keyName} = ${value}`;
+  /** Describes where the key is when a run ends. @param {string} key @param {SceneFrame} frame */
+  const describeEnd = (key, { nodes }) => {
+    /** @param {SceneNode} node */
+    const holding = ({ values, is_down }) =>
+      values[0]?.is_tombstone
+        ? `a tombstone for ${key}`
+        : !is_down && values[0]?.text && `${key} = ${values.map((it) => it.text).join(" and ")}`;
+    const clauses = [...new Set(nodes.map(holding).filter(Boolean))].map((held) => {
+      const holders = nodes.filter((it) => holding(it) === held).map((it) => it.node);
       return `${words.nodes(holders)} ${holders.length > 1 ? "have" : "has"} ${held}.`;
     });
-    return clauses.join(" ") || `No running node has ${keyName}.`;
+    return clauses.join(" ") || `No running node has ${key}.`;
   };
 
   /** Runs a changed list of moves. Only a move that was just added plays in detail. @param {(moves: StoreMove[]) => StoreMove[]} change */
@@ -56,33 +66,31 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       const { script, moves: results } = reply?.run ?? { script: store.script, moves: [] };
       const [last, isAdded] = [results.at(-1), wanted.length > moves.length];
       if (isAdded && last?.is_impossible) throw new Error(last.caption);
-      const ran = await record(script, true);
-      if (own !== session) return;
-      const recording = readRecording(script, ran, last?.key ?? store.key);
-      const { scene, length } = recording.film;
-      if (isAdded && (scene.is_cut || scene.keys.every((it) => it.name !== last?.key)))
-        throw new Error("This run has no room for more keys or steps. Choose “More”, and then “Start over”.");
-      [moves, played, own.end] = [wanted, { text, moves: results }, recording.sightAt(length)];
-      kept?.set({ store: id, moves });
-
-      /** @param {PlayedMove} move @returns {StoreStep} */
-      const stepOf = ({ first_line, last_line, caption, reply }) => ({
-        place: recording.placeAfter(last_line),
-        caption,
-        ...(reply ? summarizeLines(recording, first_line, last_line) : { trips: [] }),
+      const [key, changed] = [last?.key ?? store.key, isAdded ? last : results[reply?.changed ?? -1]];
+      const ending = { first_line: changed ? changed.last_line + 1 : script.split("\n").length + 1, caption: "" };
+      const steps = [
+        ...(changed ? [{ first_line: changed.first_line, caption: changed.caption }] : []),
+        ...(isAdded ? [] : [ending]),
+      ];
+      const scenes = await call("scenes", {
+        script,
+        key,
+        lens: lensFor(wanted, last?.scene),
+        steps,
+        inside_node: picture.chosen(),
       });
-      const where = describeEnd(recording, own.end);
-      if (last && isAdded) {
-        // A day has too many background messages to play one by one.
-        const steps = wanted.at(-1)?.kind === "day" ? [] : storyOf(recording, last.first_line);
-        // The summary takes the place of the response's own step.
-        if (steps.at(-1)?.trips[0]?.to === CLIENT) steps.pop();
-        return play(recording, [...steps, stepOf(last)]);
+      if (own !== session) return;
+      const end = scenes.steps[scenes.steps.length - 1];
+      [moves, played, own.end] = [wanted, { text, moves: results }, end.frame];
+      kept?.set({ store: id, moves });
+      if (!isAdded) {
+        const [where, history] = [
+          describeEnd(key, end.frame),
+          `Your ${words.counted(moves.length, "move")} ran again.`,
+        ];
+        [end.claim, end.caption] = [null, last ? `${history} ${reply?.difference || where}` : `${where} ${invitation}`];
       }
-      const changed = results[reply?.changed ?? -1];
-      const history = `Your ${words.counted(moves.length, "move")} ran again.`;
-      const caption = last ? `${history} ${reply?.difference || where}` : `${where} ${invitation}`;
-      play(recording, [...(changed ? [stepOf(changed)] : []), { place: length, caption, trips: [] }]);
+      play(runOfScenes(scenes, steps, script), undefined, !last);
     }).catch((error) => {
       if (own !== session) return;
       fail(error);
@@ -122,7 +130,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
   };
 
   const nodes = () => session?.end?.nodes ?? [];
-  const isDown = () => nodes().some((it) => it.node === picture.chosen() && it.state === "down");
+  const isDown = () => nodes().some((it) => it.node === picture.chosen() && it.is_down);
   const crash = textButton("Crash", () => cause(isDown() ? "restart" : "crash"));
   crash.title = OTHER_NODE;
   /** @param {string} title @param {[label: string, isOffered: unknown, run: () => unknown][]} choices @param {Children} more */
@@ -153,11 +161,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
     choose("Cut a link", [
       ...links,
       [`All links of ${nameOf(from)}`, true, () => cause("cut")],
-      [
-        `All links out of the zone of ${nameOf(from)}`,
-        new Set(session?.end?.layout.members.map((it) => it[1])).size > 1,
-        () => cause("zone"),
-      ],
+      [`All links out of the zone of ${nameOf(from)}`, session?.end?.has_zones, () => cause("zone")],
     ]);
   });
   const heal = textButton("Heal", () => {
@@ -216,7 +220,6 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
     /** Plays the moves so far on a new cluster. @param {StoreDescription} store @param {string} text Its design. */
     start(store, text) {
       session = { store, text };
-      picture.forgetChoice();
       return run((moves) => moves);
     },
     stop() {
@@ -226,7 +229,7 @@ export function createExperiments(root, picture, { id, experiment: kept, play, f
       /** @type {Element} */ (crash.lastElementChild).textContent =
         `${isDown() ? "Restart" : "Crash"} ${nameOf(picture.chosen())}`;
       cut.hidden = via.hidden = nodes().length < 2;
-      heal.hidden = !session?.end?.moment.faults.some((it) => it.groups);
+      heal.hidden = nodes().every((it) => it.side === nodes()[0].side && it.cut_from.length === 0);
       const names = nodes().map(({ node }) => [`via ${nameOf(node)}`, `${node}`]);
       // An edit or a new node keeps the chosen coordinator.
       if (names.length === 0) return;

@@ -3,10 +3,10 @@ import { drawn } from "../../core/elements.js";
 import { widthOf, wrap } from "../../whiteboard/text.js";
 
 /** Text that is condensed further than this is hard to read. */
-const SCALE_MIN = 0.7;
+const SCALE_MIN = 0.85;
 
 /** Returns the font that open-store.css gives a text. @param {string} className */
-export const fontOf = (className) => {
+const fontOf = (className) => {
   const weight = /os-(bold|title|halo)|is-(warning|bad)/.test(className) ? 600 : 400;
   return `${weight} ${className.includes("os-title") ? 15 : 13}px "Open Sans", sans-serif`;
 };

@@ -35,8 +35,8 @@ interface MountedStore {
   /** Lists all parts, or only the store's own. */
   showTray(isOwn?: boolean): void;
   clearReply(): void;
-  /** `text` is the design that the run is from, if that is another one. */
-  play(result: RequirementResult, requirement: { id: string; title: string }, text?: string): Promise<void>;
+  /** Plays a run in place of the map, or two runs of the same script side by side. */
+  play(...runs: TitledRun[]): Promise<void>;
   /** Ends the run that is playing. */
   rest(): void;
   highlight(names: string[]): void;

@@ -2,54 +2,22 @@
 
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
-import { div, loadStyles, prefersStill, textButton } from "../../whiteboard/controls.js";
+import { div, loadStyles, textButton } from "../../whiteboard/controls.js";
 import { createDesign } from "../../whiteboard/design.js";
 import { sentence } from "../../whiteboard/format.js";
-import { record } from "./calls.js";
+import { createRunPlayer, recordScenes } from "../scene/run.js";
 import { createPartEditor } from "./parts.js";
 import { createStorePicture } from "./picture.js";
-import { playOnPicture, recordRequirement } from "./play.js";
-import { readRecording } from "./recording.js";
+import { recordAtRest } from "./recording.js";
 
 export { createTrace } from "./trace.js";
 
-/** A longer caption would crowd out a phone's picture. */
-const RECAP_CHARACTERS_MAX = 260;
-const [DEFAULT_NAME, OTHER_NAME] = ["Your store", "Without the fix"];
+const DEFAULT_NAME = "Your store";
 
 /** Describes a store, and records it with one key and no faults. @param {string} text @param {string} id */
-async function recordAtRest(text, id) {
+async function describeAtRest(text, id) {
   const store = await call("board/describe-store", { text, store: id });
-  const recording = readRecording(store.script, await record(store.script, true), store.key);
-  return {
-    store,
-    recording,
-    step: { place: recording.film.length, caption: "", trips: [], showsRouter: true, hidesCounts: true },
-  };
-}
-
-/**
- * Without motion, a run opens at its end, so this adds the event that the run is about to the last caption. It leaves
- * out an event whose faults have changed since, which would contradict the picture.
- * @param {Awaited<ReturnType<typeof recordRequirement>>} run @param {RequirementResult} result @param {string} requirement
- */
-function recallEvent({ recording, steps, labels }, result, requirement) {
-  const [earlier, end] = [steps.slice(0, -1), steps[steps.length - 1]];
-  const event =
-    requirement === "join"
-      ? earlier.find(({ trips }) => trips.some((it) => it.tone === "reply"))
-      : // The second write is the one on the isolated side.
-        requirement === "writable" && result.status === "held"
-        ? earlier.find((it) => it.writes?.length === 2)
-        : earlier.findLast((_, at) => result.steps[at]?.kind === "fault");
-  const faultsAt = (/** @type {StoreStep} */ step) => JSON.stringify(recording.film.momentAt(step.place).faults);
-  if (!event || faultsAt(event) !== faultsAt(end)) return;
-  // The verdict gives the cause.
-  const ending = end.caption.replace(labels.why, "").trim();
-  // A last step that only measures still shows the request before it.
-  const request = ending ? undefined : earlier.findLast((it) => it.request && it.request === end.request);
-  const caption = [...new Set([event.caption, request?.caption, ending])].filter(Boolean).join(" ");
-  if (caption.length <= RECAP_CHARACTERS_MAX) end.caption = caption;
+  return { store, recording: await recordAtRest(store) };
 }
 
 /**
@@ -57,10 +25,10 @@ function recallEvent({ recording, steps, labels }, result, requirement) {
  * @type {(options: StoreSource & { marks?: PartMarks; isNarrow?: boolean }) => Promise<HTMLElement>}
  */
 export async function stillStore({ text, store: id, name = DEFAULT_NAME, marks = {}, isNarrow }) {
-  const [{ store, recording, step }] = await Promise.all([recordAtRest(text, id), loadStyles()]);
+  const [{ store, recording }] = await Promise.all([describeAtRest(text, id), loadStyles()]);
   const picture = createStorePicture(name, { isStill: true, isNarrow });
   picture.mark(marks);
-  picture.show(recording, step, store);
+  picture.show(recording, store);
   return div("whiteboard os-inline", picture.box);
 }
 
@@ -73,10 +41,10 @@ export async function mountStore(options) {
   const { parent, store: id, name = DEFAULT_NAME } = options;
   let [view, resting] = await Promise.all([
     call("board/edit", { text: options.text }),
-    recordAtRest(options.text, id),
+    describeAtRest(options.text, id),
     loadStyles(),
   ]);
-  /** @type {ReturnType<typeof playOnPicture> | undefined} */
+  /** @type {ReturnType<typeof createRunPlayer> | undefined} */
   let playback;
   /** Counts the requests to show something, so that only the last one is shown. */
   let turns = 0;
@@ -86,21 +54,33 @@ export async function mountStore(options) {
   /** @param {Error} error */
   const fail = (error) => problem.replaceChildren(sentence(error.message));
   const render = () => {
-    tabBar.hidden = !picture.isSplit();
+    [tabs[1].hidden, tabs[2].hidden] = [!picture.isSplit(), !playback];
+    tabBar.hidden = tabs[1].hidden && tabs[2].hidden;
+    tabs[0].textContent = picture.isSplit() ? "Cluster" : "Store";
     tabs[1].textContent = `Inside ${picture.nameOf(picture.chosen())}`;
-    for (const [at, tab] of tabs.entries()) tab.ariaPressed = `${picture.showsNode() === (at === 1)}`;
+    for (const [at, tab] of tabs.entries())
+      tab.ariaPressed = `${at === Number(picture.showsNode() && picture.isSplit())}`;
     editor.show();
   };
+  /** Switches between the run and the map. The focus follows. @param {boolean} showsRun */
+  const setView = (showsRun) => {
+    const hadFocus = box.contains(document.activeElement) && !document.activeElement?.closest("dialog");
+    box.classList.toggle("is-covered", showsRun);
+    playback?.pause();
+    render();
+    if (hadFocus) (showsRun ? toMap : playback ? tabs[2] : box).focus({ preventScroll: true });
+  };
   const clear = () => {
-    if (bottom.contains(document.activeElement)) box.focus({ preventScroll: true });
+    if (playback?.box.contains(document.activeElement)) box.focus({ preventScroll: true });
     playback?.destroy();
+    playback = undefined;
     problem.replaceChildren();
-    picture.forgetChoice();
   };
   const rest = () => {
     turns += 1;
     clear();
-    picture.show(resting.recording, resting.step, resting.store);
+    box.classList.remove("is-covered");
+    picture.show(resting.recording, resting.store);
   };
   /** @param {string[]} names */
   const highlight = (names) => {
@@ -110,7 +90,7 @@ export async function mountStore(options) {
   };
   /** Shows an edited store, with its new parts highlighted. @param {string} text */
   const load = async (text) => {
-    const next = await recordAtRest(text, id);
+    const next = await describeAtRest(text, id);
     if (text !== design.view().text) return;
     const before = ownParts().map((it) => it.name);
     resting = next;
@@ -138,17 +118,14 @@ export async function mountStore(options) {
   const offer = { ...options, design, id, isEditable: true };
   const editor = createPartEditor(offer, box, () => resting.store);
   const picture = createStorePicture(name, { onPart: editor.showCard, onUpdate: render });
-  const tabs = ["Cluster", "Inside"].map((title, at) => {
-    const choose = () => {
-      if (playback?.box.isConnected) playback.pause();
-      picture.lookInside(at === 1);
-    };
-    return textButton(title, choose, "is-tab");
-  });
-  const [tabBar, bottom] = [div("os-tabs", ...tabs), div("os-bottom")];
+  const tabs = ["Cluster", "Inside", "Back to the run"].map((title, at) =>
+    textButton(title, () => (at === 2 ? setView(true) : picture.lookInside(at === 1)), "is-tab"),
+  );
+  const toMap = element("button", { type: "button", className: "scene-tab", onclick: () => setView(false) }, "Store");
+  const tabBar = div("os-tabs", ...tabs);
   const problem = element("p", { className: "os-problem", role: "alert" });
   const [root, field] = [div("whiteboard os-alone", box), div("whiteboard os-inline", editor.box)];
-  box.append(tabBar, picture.box, problem, bottom);
+  box.append(tabBar, picture.box, problem);
   parent.append(root);
   rest();
 
@@ -174,24 +151,22 @@ export async function mountStore(options) {
       offer.isEditable = isEditable;
       render();
     },
-    async play(result, requirement, text) {
+    async play(...runs) {
       await settled();
-      if (!result.script) return rest();
+      const shown = runs.filter((it) => it.result.steps.length > 0);
+      if (shown.at(-1) !== runs.at(-1)) return rest();
       const turn = ++turns;
-      const run = await recordRequirement(result, requirement).catch(fail);
-      const other = text && (await call("board/describe-store", { text, store: id }).catch(fail));
-      if (!run || turn !== turns) return;
-      if (prefersStill()) recallEvent(run, result, requirement.id);
-      const last = result.steps.at(-1);
-      // A figure has no cause to add, and the list of requirements may be out of sight.
-      if (result.status === "fell" && result.summary === last?.caption) {
-        run.labels.verdict = `That fails the requirement “${requirement.title}”.`;
-        if (last.gauge) run.labels.why = "";
-      }
+      const plays = await Promise.all(shown.map((it) => recordScenes(it.result))).catch(fail);
+      if (!plays || turn !== turns) return;
       clear();
-      playback = playOnPicture(picture, other ? { ...other, heading: OTHER_NAME } : resting.store, run, rest);
-      bottom.append(playback.box);
-      playback.start(true);
+      playback = createRunPlayer(
+        shown.map((it, at) => ({ ...it, play: plays[at] })),
+        toMap,
+      );
+      box.append(playback.box);
+      box.classList.add("is-covered");
+      render();
+      playback.start();
     },
     destroy() {
       turns += 1;

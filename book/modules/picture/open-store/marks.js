@@ -1,7 +1,6 @@
 // The small things that the whole picture uses: text, colors, and the buttons that stand for parts.
 import { drawn } from "../../core/elements.js";
-import { BOLD_FONT, pill, pillSize, widthOf, wrap } from "../../whiteboard/text.js";
-import { movable } from "./placement.js";
+import { BOLD_FONT, widthOf, wrap } from "../../whiteboard/text.js";
 
 export const CHIP_PITCH_PIXELS = 27;
 /** The name of the chip that stands for the parts that a narrow picture has no room for. */
@@ -17,43 +16,12 @@ export function label(text, x, y, className = "", width = Infinity) {
   return drawn("text", { class: className, x, y }, `${line.replaceAll("\u00a0", " ")} `);
 }
 
-/** Returns the step's badge for a place, if it has one. @param {StoreDrawing} drawing @param {string} place */
-export const badgeAt = ({ step }, place) => step.badges?.find((it) => it.place === place);
-
-/**
- * Draws a badge on an edge of a box. It prefers the earlier of `sides`, and the place on an edge that `align` names.
- * @param {Pick<StepBadge, "text" | "tone">} badge @param {BoardRect} box @param {BadgeSide[]} sides
- * @param {"left" | "middle" | "right"} align
- */
-export function drawBadge({ text, tone }, box, sides, align = "right") {
-  const size = pillSize(text);
-  const [right, bottom] = [box.x + box.width, box.y + box.height];
-  const aligned = { right: right - size.width, left: box.x, middle: box.x + (box.width - size.width) / 2 };
-  // The last two overhang the box, and keep only their end on it.
-  const xs = [aligned[align], ...Object.values(aligned), right - 44, box.x + 44 - size.width];
-  const ys = [box.y + (box.height - size.height) / 2, box.y, bottom - size.height];
-  /** Each edge has a second row, for the badges of neighbors that are narrower than those. @param {number} row */
-  const placesIn = (row) => {
-    const gap = row * (size.height + 1);
-    return {
-      above: xs.map((x) => ({ x, y: box.y - size.height - gap })),
-      below: xs.map((x) => ({ x, y: bottom + gap })),
-      left: row ? [] : ys.map((y) => ({ x: box.x - size.width, y })),
-      right: row ? [] : ys.map((y) => ({ x: right, y })),
-      within: row ? [] : [{ x: right - size.width - 3, y: box.y + 7 }],
-    };
-  };
-  const places = [0, 1].flatMap((row) => sides.flatMap((it) => placesIn(row)[it])).map((it) => ({ ...it, ...size }));
-  return movable(pill(text, { class: "wb-badge", "data-tone": tone }), places);
-}
-
 /** @param {PartChip} part @param {StoreDrawing} drawing */
 function chipText({ name, title }, { recording: { settings }, designSettings }) {
   if (name === "memtable" && settings.sstables === "off") return "Hash map";
   if (name === "write-ahead log" && settings.mode === "raft") return "Raft log (WAL)";
   if (name === "eviction") return `${title}: LRU`;
   if (name === "replication") return `${title}: N=${settings.replication}`;
-  // A search's script gives each request its own level, so the design's counts come before the cluster's defaults.
   const levels = ["write", "read"].map(
     (it) =>
       Number(designSettings[it]) ||
@@ -75,8 +43,6 @@ export function drawChips(drawing, parts, corner, width = 0, heightMax = Infinit
     if (x > 0 && x + own > width) [x, y] = [0, y + CHIP_PITCH_PIXELS];
     if (y + CHIP_PITCH_PIXELS > heightMax) return [];
     height = y + CHIP_PITCH_PIXELS;
-    const isActive =
-      drawing.step.trips.some((it) => it.label === part.message) || badgeAt(drawing, part.name)?.text === "";
     const chip = drawn(
       "g",
       {
@@ -84,7 +50,7 @@ export function drawChips(drawing, parts, corner, width = 0, heightMax = Infinit
         role: "button",
         tabindex: 0,
         "data-part": part.name,
-        "data-state": drawing.marks[part.name] ?? (part.idle ? "idle" : isActive ? "active" : ""),
+        "data-state": drawing.marks[part.name] ?? (part.idle ? "idle" : ""),
         transform: `translate(${corner.x + x} ${corner.y + y})`,
         "aria-label": text,
       },

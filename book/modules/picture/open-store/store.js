@@ -2,23 +2,21 @@
 //
 //   parts --> design (the file's text) --> checks --> requirements, figures
 //                                             |
-//                        experiments --> a script --> recording --> steps --> playback --> picture
+//                        experiments --> a script --> frames --> playback --> scene
 
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
 import { div, textButton } from "../../whiteboard/controls.js";
 import { sentence } from "../../whiteboard/format.js";
 import { isTextField } from "../../whiteboard/keys.js";
-import { chaptersOf } from "./chapters.js";
 import { createChecks } from "./checks.js";
 import { createExperiments } from "./experiments.js";
 import { createFigures } from "./figures.js";
 import { createPartEditor } from "./parts.js";
 import { createStorePicture } from "./picture.js";
-import { playOnPicture, recordRequirement } from "./play.js";
-import { readRecording } from "./recording.js";
+import { recordAtRest } from "./recording.js";
 import { createRequirementList } from "./requirements.js";
-import { wholeStoryOf } from "./story.js";
+import { mountRun, recordRequirement } from "./runs.js";
 
 /** Below this width, the requirements and the picture take turns. open-store.css has the same number. */
 const NARROW_PIXELS = 720;
@@ -29,24 +27,27 @@ export function createOpenStore(options) {
   const box = element("section", { className: "open-store is-opening", ariaLabel: "Open store", tabIndex: -1 });
   /** @type {StoreDescription | undefined} */
   let store;
-  /** @type {ReturnType<typeof playOnPicture> | undefined} */
+  /** @type {ReturnType<typeof mountRun> | undefined} */
   let playback;
   /** The ID of the requirement whose run is shown. @type {string | undefined} */
   let selected;
   /** The design that is described, and the run that is shown. A reply for any other is dropped. @type {{ text?: string, run?: string }} */
   const wanted = {};
-  let [isLoading, showsList] = [true, false];
+  let [isLoading, showsList, showsRun] = [true, false, false];
   const requirements = () => store?.requirements.filter((it) => options.requirements?.includes(it.id) ?? true) ?? [];
 
   const render = () => {
     const tally = list.show(requirements(), selected);
     const [isNarrow, hasList] = [box.clientWidth < NARROW_PIXELS, requirements().length > 0];
-    const view = showsList && isNarrow ? 0 : picture.showsNode() && picture.isSplit() ? 2 : 1;
+    const view = showsList && isNarrow ? 0 : showsRun ? 3 : picture.showsNode() && picture.isSplit() ? 2 : 1;
     const titles = [
       isNarrow && hasList && `Requirements ${tally}`,
-      picture.isSplit() ? picture.clusterTitle() : "Store",
+      store && (picture.isSplit() ? "Cluster" : "Store"),
       picture.isSplit() && `Inside ${picture.nameOf(picture.chosen())}`,
+      playback?.picture.isConnected && "Run",
     ];
+    box.classList.toggle("shows-run", showsRun);
+    playback?.select?.(picture.chosen());
     for (const [at, tab] of tabs.entries()) {
       if (tab.textContent !== titles[at]) tab.textContent = titles[at] || "";
       [tab.hidden, tab.ariaPressed] = [!titles[at], `${at === view}`];
@@ -68,16 +69,25 @@ export function createOpenStore(options) {
     );
   };
 
-  /** @param {StoreRecording} recording @param {StoreStep[]} steps @param {PlaybackLabels} [labels] Missing for the user's own run. */
-  const play = (recording, steps, labels) => {
-    const hadFocus = playback?.box.contains(document.activeElement);
+  /** @param {StoreRun} run @param {PlaybackLabels} [labels] Missing for the user's own run. @param {boolean} [isAtRest] Whether the map says more than the run. */
+  const play = (run, labels, isAtRest = false) => {
+    const hadFocus =
+      playback?.box.contains(document.activeElement) || playback?.picture.contains(document.activeElement);
     playback?.destroy();
-    playback = playOnPicture(picture, store, { recording, steps, labels }, stop);
+    playback?.picture.remove();
+    playback = mountRun(run, labels, {
+      nameOf: picture.nameOf,
+      onNode: labels ? undefined : picture.choose,
+      onClose: stop,
+    });
     experiments.box.hidden = !!labels || !options.hasExperiments;
     problem.replaceChildren();
     box.classList.remove("is-stale");
+    showsRun = !isAtRest;
+    if (showsRun) picture.box.after(playback.picture);
     bottom.append(playback.box);
     playback.start(!labels);
+    render();
     if (hadFocus) box.focus({ preventScroll: true });
   };
 
@@ -95,10 +105,8 @@ export function createOpenStore(options) {
       await select(undefined);
       throw new Error(result.summary);
     }
-    const { recording, steps, labels } = await recordRequirement(result, requirement);
-    if (run !== wanted.run || text !== wanted.text) return;
-    picture.forgetChoice();
-    play(recording, steps, labels);
+    const recorded = await recordRequirement(result, requirement.title);
+    if (run === wanted.run && text === wanted.text) play(recorded.run, recorded.labels);
   };
   /** Shows a requirement's run, or else the user's own. @param {string | undefined} requirement */
   const select = async (requirement) => {
@@ -121,20 +129,17 @@ export function createOpenStore(options) {
       const described = await call("board/describe-store", { text, store: id }).catch((error) =>
         replay ? undefined : Promise.reject(error),
       );
+      const resting = described && (await recordAtRest(described));
       if (text !== wanted.text) return;
       store = described;
+      if (store && resting) picture.show(resting, store);
       parts.showSettings();
       checks.start(
         text,
         requirements().map((it) => it.id),
       );
       if (!replay) return await select(selected);
-      const recording = readRecording(replay.script, replay.ran);
-      play(
-        recording,
-        replay.chapters ? chaptersOf(recording, replay.chapters) : wholeStoryOf(recording),
-        replay.labels,
-      );
+      play(replay.run, replay.labels);
     } catch (error) {
       if (text !== wanted.text) return;
       box.classList.add("is-stale");
@@ -157,7 +162,7 @@ export function createOpenStore(options) {
     },
   });
   const parts = createPartEditor(options, box, () => store);
-  const picture = createStorePicture(options.name, { onPart: parts.showCard, onUpdate: render });
+  const picture = createStorePicture(options.name, { onPart: parts.showCard, onUpdate: render, showsScale: true });
   const hasChecks = options.requirements?.length !== 0;
   const invitation = hasChecks
     ? "Choose a requirement to watch its test, or a part to see what it does."
@@ -165,18 +170,18 @@ export function createOpenStore(options) {
   const experiments = createExperiments(box, picture, { ...options, play, fail, invitation });
   experiments.box.addEventListener("click", parts.clearReply);
   const list = createRequirementList(checks, (requirement) => {
-    if (showsList) tabs[1].focus();
+    if (showsList) box.focus({ preventScroll: true });
     showsList = false;
     parts.clearReply();
     select(requirement);
   });
   const figures = createFigures(checks, box);
   parts.box.append(list.broken, figures.biggest);
-  const tabs = [0, 1, 2].map((view) =>
+  const tabs = [0, 1, 2, 3].map((view) =>
     textButton(
       "",
       () => {
-        showsList = view === 0;
+        [showsList, showsRun] = [view === 0, view === 0 ? showsRun : view === 3];
         playback?.pause();
         picture.lookInside(view === 2);
       },

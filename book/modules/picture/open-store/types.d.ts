@@ -16,68 +16,24 @@ interface Step {
   layout?: ClusterLayout | null;
 }
 
-/** A message between two nodes. Node 0 is the client. Messages with a higher `round` leave later. */
-type StoreTrip = {
-  from: number;
-  to: number;
-  label: string;
-  tone: string;
-  round?: number;
-  isBulk?: boolean;
-  /** Whether the run ends before it arrives or is lost. */
-  isUnfinished?: boolean;
-};
+/** A run that the open store can play. With `onNode`, its nodes are buttons. */
+interface StoreRun {
+  length: number;
+  mount(
+    nameOf: (node: number) => string,
+    onNode?: (node: number) => void,
+  ): { box: HTMLElement; select?(node: number): void; draw(index: number, isAnimated: boolean): PlaybackFrame };
+}
 
-/** A step with all that the open store draws for it. `node` is the node to look inside. */
-type StoreStep = import("../replay.js").ReplayStep & {
-  /** The recording that `place` refers to, because a run can have several scenes. */
-  recording?: StoreRecording;
-  trips: StoreTrip[];
-  node?: number;
-  /** Whether to draw a load balancer or a metadata service. On the whiteboard, those are the user's own boxes. */
-  showsRouter?: boolean;
-  /** A few sample keys would make even a balanced store look uneven. */
-  hidesCounts?: boolean;
-  isWrong?: boolean;
-  isReplyLost?: boolean;
-  /** Whether the step sums up several lines of a requirement's script. */
-  isChapter?: boolean;
-  requirement?: string;
-  /** The line that sends the step's request, the name of its client, and the writes to the key so far. */
-  request?: Step;
-  client?: string | null;
-  writes?: string[];
-  /** There is at most one for each place. A badge without text lights up the part that it names. */
-  badges?: StepBadge[];
-  /** The run's latest measurement. */
-  gauge?: StepGauge | null;
-};
-
-/** A node at one step. */
+/** A node at rest. */
 interface NodeLook {
   node: number;
-  state: "" | "down" | "troubled" | "leader" | "idle";
+  /** An idle node isn't a replica of the key that the map follows. */
+  state: "" | "leader" | "idle";
   role: string;
-  /** Its value of the key that the picture follows, or an empty string. */
+  /** Its value of that key, or an empty string. */
   value: string;
-  isReplica: boolean;
-  /** Whether it is a replica that lacks the last acknowledged write. */
-  isBehind: boolean;
-  /** Where that write is, if the node is about to apply it. It then isn't behind. */
-  awaited: "" | "in its log" | "on its way";
-  /** A newer value that is in its Raft log, but that it hasn't applied. */
-  logged: string;
-  hints: Frame["hints"];
-  keyCount?: number;
   memoryBytes?: number;
-  isFull: boolean;
-  /** Whether its hints of the key have all expired. It drops one only when it would deliver it. */
-  hasExpiredHints: boolean;
-  /** Whether it is down, and has lost writes that were only in its memory. */
-  hasLostMemory: boolean;
-  skipsFsync: boolean;
-  /** When its value expires, in nanoseconds of the run. */
-  deadline?: number;
   storage?: StoreState;
 }
 
@@ -105,19 +61,16 @@ interface ClusterPlan {
   bottom: number;
 }
 
-type BadgeSide = "above" | "below" | "left" | "right" | "within";
+type PartChip = Pick<PartCard, "name" | "title" | "purpose" | "idle">;
 
-type PartChip = Pick<PartCard, "name" | "title" | "message" | "purpose" | "idle">;
-
-type StoreRecording = ReturnType<typeof import("./recording.js").readRecording>;
-type StoreSight = ReturnType<StoreRecording["sightAt"]>;
+type StoreRecording = Awaited<ReturnType<typeof import("./recording.js").recordAtRest>>;
+type StoreSight = StoreRecording["sight"];
 type StorePlan = ReturnType<typeof import("./floor-plan.js").planPicture>;
 type LeaderPlan = Extract<StorePlan, { entry: StoreSeat }>;
 
-/** What the functions that draw one step share. */
+/** What the functions that draw the map share. */
 interface StoreDrawing {
   recording: StoreRecording;
-  step: StoreStep;
   sight: StoreSight;
   plan: StorePlan;
   parts: PartCard[];
@@ -131,10 +84,6 @@ interface StoreDrawing {
   chosen: number;
   nameOf(node: number): string;
 }
-
-/** What the picture needs to know about a store, besides its run. `heading` replaces the picture's own name. */
-type PicturedStore = Pick<StoreDescription, "parts" | "nodes" | "node_names"> &
-  Partial<StoreDescription> & { heading?: string };
 
 /** The user's moves on one store of a design. */
 type StoreExperiment = { store: string; moves: StoreMove[] };

@@ -1,10 +1,10 @@
 // A scene laid out for playing. Its frames get places: a millisecond in which much happens takes more room than an idle hour.
 
-import { stores as storeDrawing } from "../cluster-drawings.js";
 import { words } from "../narrator/words.js";
 import { followElections } from "./elections.js";
 import { replicas } from "./replicas.js";
 import { dataServices } from "./services.js";
+import { featuredNode, followStores } from "./stores.js";
 
 // The room of a usual message's flight, of the longest wait, of a line of text, and of a tick.
 const [FLIGHT, WAIT_MAX, TEXT, TICK] = [1.3, 2, 0.5, 0.03];
@@ -147,7 +147,7 @@ const markOf = ({ kind, event, start, step, mark }) => {
 export const createFilm = (scene, steps, hasRoutine, pinned = {}) => {
   const byLine = new Map(steps.map((step) => [step.line, step]));
   const all = shownFrames(scene, byLine, hasRoutine);
-  const [stores, featured] = [storeDrawing.follow(scene), storeDrawing.featured(scene)];
+  const [stores, featured] = [followStores(scene), featuredNode(scene)];
   const merged = withStore(all, (featured && stores.get(featured)) || []);
   const { frames: narrated, first: services } = dataServices.follow(scene, merged, byLine);
   const { frames, first, last } = replicas.follow(scene, narrated, pinned);

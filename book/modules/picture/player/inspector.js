@@ -3,6 +3,7 @@
 import { button, div, element, listItems } from "../../core/elements.js";
 import { narrator } from "../narrator/narrator.js";
 import { words } from "../narrator/words.js";
+import { describeStore } from "./stores.js";
 
 const HELD_FOR = "100ms";
 const bar = (...children) => div("kv-controls kv-bar", ...children);
@@ -31,7 +32,14 @@ const ofReplica = (node, scene, view) => {
     base > 1 && `snapshot through ${base}`,
   ];
   const standing = [`${view.partition}: ${words.role(replica, mode, view)}`, words.term(replica, mode), vote];
-  return [standing, log].map((parts) => parts.filter(Boolean).join(", "));
+  /** @param {string} title @param {LogCell[]} entries */
+  const listed = (title, entries) =>
+    entries.length > 0
+      ? `${title}: ${entries.map((it) => `#${it.index} ${it.text} (${words.term(it, mode)})`).join(", ")}`
+      : [];
+  const refused = replica.refusals.length > 0 ? `refused by ${words.nodes(replica.refusals)}` : [];
+  const state = [standing, log].map((parts) => parts.filter(Boolean).join(", "));
+  return state.concat(refused, listed("log", replica.entries), listed("discarded", replica.discarded));
 };
 
 /** @param {Film} film @param {Moment} moment */
@@ -40,11 +48,14 @@ const ofNode = (node, film, moment, key, change) => {
   const sight = moment.sights.get(node);
   const faults = moment.faults.filter((fault) => fault.node === node);
   const isDown = faults.some((fault) => fault.kind === "kill");
+  const states = film.stores.get(node) ?? [];
+  const store = states.findLast((it) => it.place <= moment.place);
   const facts = [
     ...faults.map((fault) => `${narrator.describe(fault)}, at ${words.time(fault.at)}`),
     ...(moment.view ? ofReplica(node, scene, moment.view) : []),
     ...(sight?.holds.map((held, at) => `${words.key(scene.keys[at])}: ${words.versions(held, moment.at)}`) ?? []),
     ...(sight ? words.beliefs(sight) : []),
+    ...(store ? describeStore(store, scene.are_stores_cut && store === states.at(-1)) : []),
   ];
   const others = scene.nodes.filter((other) => other !== node).sort((a, b) => a - b);
   const peer = element(

@@ -44,9 +44,9 @@ export const player = (debugPanel) => {
     const filmOf = (of) => createFilm(sceneOf(of), of.steps, routine.checked, pinnedIn(sceneOf(of)));
     offer(sceneOf(forked?.ran ?? ran), wanted);
     shown = filmOf(forked?.ran ?? ran);
-    const inspected = showing?.insideOf();
+    const lens = showing?.pickedLens();
     showing = screen(shown, forked && filmOf(ran), change, picker, debugPanel);
-    if (inspected && !shown.featured) showing.lookInside(inspected);
+    if (lens) showing.offerLens(lens);
     room.replaceChildren(showing.box);
     ends.replaceChildren(
       ...(forked

@@ -1,10 +1,10 @@
 // A film in motion: its views, its buttons and its clock. Beside it may run the film that it was forked from.
 
 import { button, div, element } from "../../core/elements.js";
-import { logs, stage, stores } from "../cluster-drawings.js";
 import { narrator } from "../narrator/narrator.js";
 import { words } from "../narrator/words.js";
 import { diagram } from "./diagram.js";
+import { FILM_LENSES, filmScene, usualLens } from "./film-scene.js";
 import { inspect } from "./inspector.js";
 import { createPlayback } from "./playback.js";
 import { replicas } from "./replicas.js";
@@ -25,27 +25,28 @@ export const screen = (film, before, change, picker, debugPanel) => {
   const seek = (to) => timeline.seek(to);
   const choose = (what) => {
     chosen = what;
-    if (what.node) lookInside(what.node);
+    if (what.node) setLens(lens.value, what.node);
     seek(timeline.place());
   };
-  // The view inside a node stays open during playback. In a storage lab it is always open, below the cluster.
-  /** @type {(View & {node: number}) | undefined} */
-  let store;
-  const storeRoom = div("store-room");
-  /** @param {number | undefined} node */
-  const lookInside = (node) => {
-    if (node === store?.node) return;
-    const close = () => {
-      lookInside(undefined);
-      toggle.focus({ preventScroll: true });
-    };
-    store =
-      node && film.stores.has(node)
-        ? { node, ...stores.view(film, node, film.featured ? undefined : close) }
-        : undefined;
-    storeRoom.replaceChildren(...(store ? [store.box] : []));
+  /** The storage lens looks inside `node`. @param {string} name @param {number} [node] */
+  const setLens = (name, node) => {
+    lens.value = name;
+    for (const view of [own, other]) view?.setLens(/** @type {SceneLens} */ (name), node);
   };
-  lookInside(film.featured);
+  /** @param {SceneLens} name */
+  const isOffered = (name) =>
+    name === "inside" ? film.stores.size > 0 : name === "copies" ? keys.length > 0 : (name === "log") === !!leaders;
+  const lenses = FILM_LENSES.filter(([name]) => isOffered(name)).map(([name, title]) => new Option(title, name));
+  const lens = element(
+    "select",
+    { ariaLabel: "What to show", hidden: lenses.length < 2 || !!film.scene.hides_values },
+    ...lenses,
+  );
+  lens.value = usualLens(film);
+  lens.onchange = () => {
+    setLens(lens.value);
+    draw(timeline.place(), timeline.isPlaying());
+  };
   // On a phone, the inspector and its buttons can be below the bottom of the screen.
   const chooseAndReveal = (what) => {
     choose(what);
@@ -65,7 +66,7 @@ export const screen = (film, before, change, picker, debugPanel) => {
     const moment = film.momentAt(place);
     const recent = moment.past.findLast((it) => Number.isInteger(it.key))?.key ?? 0;
     const key = moment.view?.key ?? (followed.value ? Number(followed.value) : recent);
-    for (const view of [own, slider, still, panel, board, store, debug]) view?.show(moment, key, chosen);
+    for (const view of [own, slider, still, board, debug]) view?.show(moment, key, chosen);
     killer.ariaDisabled = `${!replicas.leaderOf(moment.view)}`;
     if (before) {
       const same = before.scene.keys.findIndex((it) => keys[key] && words.key(it) === words.key(keys[key]));
@@ -87,13 +88,10 @@ export const screen = (film, before, change, picker, debugPanel) => {
       .join(" ");
     clock.textContent = words.time(moment.at);
     const name = keys[key] && words.key(keys[key]);
-    const subject = film.scene.hides_values
-      ? `Replicas of ${name}`
-      : `Each node shows its value for ${name}. Replicas of this key`;
-    legend.textContent = keys[key]
-      ? `${subject} have a solid border${leaders ? "" : ", and the node that receives a request is blue"}.`
-      : "";
-    if (leaders?.timers?.length) legend.append(" Each heartbeat, a small dot, restarts a replica's election timer.");
+    const subject = film.scene.hides_values ? "" : `, each with its value for ${name}`;
+    legend.textContent = keys[key] ? `The lower row has the key's replicas${subject}.` : "";
+    if (leaders?.timers?.length)
+      legend.append(" Each heartbeat, a small dot, refills the election timer under a replica.");
     inside.replaceChildren(...inspect(chosen, film, moment, key, (lines, at = moment.at) => change(lines, at)));
   };
 
@@ -117,8 +115,11 @@ export const screen = (film, before, change, picker, debugPanel) => {
   const [line, said, legend] = [element("code"), element("span"), element("span")];
   const caption = element("p", { className: "caption" }, line, said);
   const [clock, inside] = [element("span", { className: "clock" }), div("inspector")];
-  const [own, slider, still] = [stage(film, chooseAndReveal), track(film, seek, choose), diagram(film, seek, choose)];
-  const panel = leaders && logs(film, picker);
+  const [own, slider, still] = [
+    filmScene(film, { choose: chooseAndReveal }),
+    track(film, seek, choose),
+    diagram(film, seek, choose),
+  ];
   const board = film.services && serviceBoard(film);
   const debug = debugPanel?.(film, seek);
   const killLeader = () => {
@@ -127,8 +128,7 @@ export const screen = (film, before, change, picker, debugPanel) => {
     if (leader) change([`kill n${leader}`], at);
   };
   const killer = button(`Kill the ${leaders?.mode === "raft" ? "leader" : "primary"}`, killLeader);
-  const other = before && stage(before, () => {});
-  for (const card of other?.box.querySelectorAll("button") ?? []) card.disabled = true;
+  const other = before && filmScene(before, { lens: usualLens(film) });
   slider.box.onkeydown = (event) => {
     const step = { ArrowRight: forth, ArrowLeft: back }[event.key];
     if (step) event.preventDefault();
@@ -140,8 +140,7 @@ export const screen = (film, before, change, picker, debugPanel) => {
     "div",
     { className: other ? "screen forked" : "screen" },
     ...(other ? [titled("Original run", other.box), titled("Changed run", own.box)] : [own.box]),
-    ...(panel ? [(board ?? panel).box] : []),
-    ...(film.featured ? [storeRoom] : []),
+    ...(board ? [board.box] : []),
     div(
       "deck",
       caption,
@@ -156,18 +155,18 @@ export const screen = (film, before, change, picker, debugPanel) => {
       ),
       ...(debug ? [debug.box] : []),
       inside,
-      ...(film.featured ? [] : [storeRoom]),
-      element("p", { className: "kv-aside kv-controls" }, legend, " ", followed),
+      element("p", { className: "kv-aside kv-controls" }, legend, " ", lens, " ", (leaders && picker) || followed),
     ),
-    ...(board && panel ? [panel.box] : []),
     still.box,
   );
   return {
     box,
     seek,
     choose,
-    lookInside,
-    insideOf: () => store?.node,
+    /** Returns the lens that the reader has picked, if any. */
+    pickedLens: () => (lens.value === usualLens(film) ? undefined : lens.value),
+    /** @param {string} name */
+    offerLens: (name) => lenses.some((it) => it.value === name) && setLens(name),
     place: timeline.place,
     start: () => timeline.start(),
   };

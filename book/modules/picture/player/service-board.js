@@ -91,7 +91,7 @@ export const serviceBoard = (film, choose) => {
     lower.replaceChildren(...(keys.length > 0 || !has("blobs") ? [store] : []), ...drawn(true));
     for (const [at, button] of buttons.entries()) {
       const isDown = moment.faults.some(({ kind, node }) => kind === "kill" && node === nodes[at]);
-      button.className = `node ${isDown ? "down" : "owner"}`;
+      button.className = isDown ? "is-down" : "";
       button.textContent = `n${nodes[at]}${isDown ? ", down" : ""}`;
     }
   };

@@ -1,14 +1,16 @@
-// Draws the nodes, the client and the network's cuts.
+// Draws the nodes, the clients and the network's cuts.
 import { drawn } from "../../core/elements.js";
-import { CLIENT, centerOf, mainSide } from "./cast.js";
+import { CARD_LINE, centerOf, mainSide } from "./cast.js";
 import {
   box,
   chip,
-  chipWidth,
+  firstFitting,
   grown,
   HEIGHT,
   label,
   mark,
+  optional,
+  shortened,
   textWidth,
   valueChip,
   valuesChip,
@@ -17,12 +19,15 @@ import {
   zigzag,
 } from "./shapes.js";
 
-const [HEADER_Y, VALUE_Y, HINT_Y, PADDING] = [15, 41, 67, 9];
+export const NAME_SIZE = 17;
+const [HEADER_Y, VALUE_Y, PADDING] = [15, 41, 9];
+/** A narrower card has its note on a line of its own, and an even narrower one has no name. */
+const [WIDE_CARD_MIN, NAMED_CARD_MIN] = [100, 28];
 const CUT_MARGIN = 5;
 
 /**
  * How a card shows its hints. It has room for one kind, so the first that it has is chosen.
- * @type {[HintState, (targets: string) => import("./shapes.js").Chip][]}
+ * @type {[HintState, (targets: string) => Chip][]}
  */
 const HINT_CHIPS = [
   ["held", (targets) => ({ text: `for ${targets}`, tone: "work", isMail: true })],
@@ -32,92 +37,193 @@ const HINT_CHIPS = [
   ["delivered", () => ({ text: "sent", tone: "gone", isMail: true })],
 ];
 
-/** Returns the word in a card's corner, and its tone. @param {SceneNode} node @param {SceneFrame} frame */
-function noteOf({ is_down, is_replica, is_replaced, role, clock_lead_seconds, side, values, hints }, frame) {
+/** Returns the word in a card's corner, and its tone. @param {ShownNode} node @param {ShownFrame} frame */
+function noteOf(node, frame) {
+  const { is_down, is_replica, is_replaced, role, clock_lead_seconds, side, hints } = node;
   if (is_down) return ["down", "broken"];
+  if (node.note) return node.note;
   if (role) return is_replaced ? [`ex-${role}`, "old"] : [role, "work"];
   if (clock_lead_seconds > 0) return [`clock +${clock_lead_seconds} s`, "broken"];
   if (!is_replica && hints.length > 0) return ["fallback", "work"];
   if (side !== mainSide(frame)) return ["cut off", "broken"];
-  // Siblings have no room for their own tags.
-  if (values.length > 1 && values.every((it) => it.age === "old")) return ["old", "old"];
-  return [is_replica ? "" : "other node", "soft"];
+  if (node.is_wiped) return ["new disk", "broken"];
+  if (node.is_back) return [frame.inside ? "restarted" : "back", "soft"];
+  return [is_replica || frame.nodes.every((it) => !it.is_replica) ? "" : "other", "soft"];
 }
 
-/** @param {SceneNode} node @param {import("./cast.js").Seat} seat */
-function drawValues({ values, log }, seat) {
-  const [x, y] = [centerOf(seat), seat.y + VALUE_Y];
+/** Says what a node believes about the peer that is down, or that it doubts. @param {ShownNode} node @param {ShownFrame} frame @param {Cast} cast @returns {Chip | undefined} */
+function beliefChip({ node, beliefs, is_down }, { nodes }, { nameOf }) {
+  const down = nodes.filter((it) => it.is_down).map((it) => it.node);
+  if (is_down || (beliefs.length === 0 && down.length === 0)) return undefined;
+  if (beliefs.length === 0) return { text: `thinks ${nameOf(down[0])} is up`, tone: "old" };
+  const isDead = beliefs.some((it) => it.is_dead);
+  const peers = beliefs.filter((it) => it.is_dead === isDead && it.peer !== node).map((it) => nameOf(it.peer));
+  const text = isDead ? `${peers}${peers.length > 1 ? "" : " is"} dead` : `suspects ${peers}`;
+  return { text, tone: "work" };
+}
+
+/** Returns the chips below a card's name, with the values first. @param {ShownNode} node @param {ShownFrame} frame @param {Cast} cast @param {number} lines @returns {Chip[]} */
+function chipsOf(node, frame, cast, lines) {
+  const { values, hints, log, site } = node;
+  const [state, hintChip] = HINT_CHIPS.find(([state]) => hints.some((it) => it.state === state)) ?? [];
+  const targets = new Set(hints.filter((it) => it.state === state).map((it) => cast.nameOf(it.target)));
+  const remark =
+    hintChip?.([...targets].sort().join(",")) ??
+    (cast.lens === "liveness" ? beliefChip(node, frame, cast) : undefined) ??
+    (site && values.length < 2 ? { text: site, tone: "gone" } : undefined);
   // A replica doesn't fsync what it applies, so after a crash its log may be all that it has.
-  if (values[0]?.text === null && log.some((it) => it.state === "logged"))
-    return [chip(x, y, { text: "log only", tone: "plain" })];
-  if (values.length < 2) return values.map((it) => chip(x, y, valueChip(it)));
-  const chips = values.slice(0, 2).map((it) => ({ ...valueChip(it), tag: "" }));
-  if (values.length > 2) chips[1] = { text: `+${values.length - 1}`, tag: "", tone: "plain" };
-  const [left, right] = chips.map(chipWidth);
-  return [chip(x - right / 2 - 1, y, chips[0]), chip(x + left / 2 + 1, y, chips[1])];
+  const isOnlyLogged = !frame.logLegend && values[0]?.text === null && log.some((it) => it.state === "logged");
+  const room = lines - (remark ? 1 : 0);
+  const own = isOnlyLogged ? [{ text: "log only", tone: "plain" }] : values.map(valueChip);
+  const joined = own.length > room && room > 0 ? [...own.slice(0, room - 1), valuesChip(values.slice(room - 1))] : own;
+  return [...joined.slice(0, room), ...(remark ? [remark] : [])];
 }
 
-/** @param {SceneNode} node @param {SceneFrame} frame @param {import("./cast.js").Cast} cast */
-export function drawNode(node, frame, { seats, nameOf }) {
-  const seat = /** @type {import("./cast.js").Seat} */ (seats.get(node.node));
-  const [note, tone] = noteOf(node, frame);
-  const [state, hintChip] = HINT_CHIPS.find(([state]) => node.hints.some((it) => it.state === state)) ?? [];
-  const targets = new Set(node.hints.filter((it) => it.state === state).map((it) => nameOf(it.target)));
-  const hintY = seat.y + (node.is_replica ? HINT_Y : VALUE_Y);
+/** @param {Seat} seat @param {ShownFrame} frame @param {Cast} cast */
+export function drawSeat(seat, frame, cast) {
   const { x, y, width, height } = seat;
+  const members = frame.nodes.filter((it) => seat.nodes.includes(it.node));
+  const [node, downCount] = [members[0], members.filter((it) => it.is_down).length];
+  const look = !node ? " is-absent" : downCount === members.length ? " is-down" : "";
+  const card = box({ x, y, width, height }, Math.min(10, width / 4), `scene-card${look}`);
+  if (seat.nodes.length > 1) {
+    const hinting = members.filter((it) => it.hints.some((it) => it.state === "held")).length;
+    const remark = hinting > 0 ? `${hinting} with hints` : downCount > 0 && `${downCount} down`;
+    const tone = hinting > 0 ? "is-work" : "is-broken";
+    return [
+      card,
+      label(centerOf(seat), y + HEADER_Y, "is-soft", seat.name),
+      " ",
+      remark ? label(centerOf(seat), y + VALUE_Y, tone, shortened(remark, width - 4)) : "",
+    ];
+  }
+  if (width < NAMED_CARD_MIN) return [card];
+  const isNarrow = width < WIDE_CARD_MIN;
+  const [note, tone] = node && cast.lens !== "ring" ? noteOf(node, frame) : [""];
+  const term = node?.term === undefined ? "" : ` t${node.term}`;
+  const name = shortened(seat.name, width - 2 * PADDING - (isNarrow || !note ? 0 : 40), NAME_SIZE);
+  const noteRoom = isNarrow ? width - 4 : width - 2 * PADDING - textWidth(name, 700, NAME_SIZE) - textWidth(term, 400);
+  const noteLabel = isNarrow
+    ? label(centerOf(seat), y + height - 11, `is-${tone}`, shortened(note, noteRoom))
+    : label(x + width - PADDING + 2, y + HEADER_Y, `scene-note is-${tone}`, shortened(note, noteRoom));
+  const lines = Math.max(1, Math.floor((height - VALUE_Y + CARD_LINE / 2) / CARD_LINE));
+  const chips = node && !cast.hasOwnCards ? chipsOf(node, frame, cast, lines) : [];
+  const timer = { x: x + PADDING, y: y + height - 4, width: (width - 2 * PADDING) * (node?.timer ?? 0), height: 3 };
   return [
-    box({ x, y, width, height }, 10, `scene-card${node.is_down ? " is-down" : ""}`),
-    label(x + PADDING, y + HEADER_Y, "scene-name", seat.name),
+    card,
+    label(x + Math.min(PADDING, width / 4), y + HEADER_Y, "scene-name", name, term && drawn("tspan", {}, term)),
     " ",
-    note ? label(x + width - PADDING + 2, y + HEADER_Y, `scene-note is-${tone}`, note) : "",
+    // The dashed outline of a narrow card says that it is down, too.
+    !note ? "" : optional(noteLabel, tone === "soft" || (isNarrow && node.is_down)),
     " ",
-    ...drawValues(node, seat),
-    hintChip ? chip(centerOf(seat), hintY, hintChip([...targets].sort().join(","))) : "",
+    ...chips.map((it, row) =>
+      optional(
+        chip(centerOf(seat), y + VALUE_Y + row * CARD_LINE, { ...it, widthMax: width - 2 }),
+        isNarrow && row > 0,
+      ),
+    ),
+    node?.timer === undefined ? "" : box(timer, 1.5, "scene-fill scene-timer is-work"),
   ];
 }
 
-/** Returns what a client asked for, what it got, and whether that is good. @param {SceneRequest} request */
-function describeRequest({ is_write, outcome, values }) {
-  const asked = !is_write ? "get" : values[0]?.is_tombstone ? "delete" : `put ${values.map(valueText).join(", ")}`;
-  if (is_write || outcome !== "ok") return { asked, result: outcome, isGood: outcome === "ok" };
+/**
+ * Returns the ways to word a request with its result, from the longest, and whether that result is good.
+ * @param {SceneRequest} request @param {boolean} hasResult @param {boolean} [isMerged]
+ */
+function describeRequest({ is_write, outcome, values }, hasResult, isMerged) {
+  const change = values.length === 0 ? "update" : values[0].is_tombstone ? "delete" : isMerged ? "add" : "put";
+  const verb = is_write ? change : "get";
+  const asked = verb === "put" || verb === "add" ? `${verb} ${values.map(valueText).join(", ")}` : verb;
+  if (!hasResult) return { texts: [asked, verb], isGood: true };
+  if (outcome !== "ok") return { texts: [`${asked}: ${outcome}`, `${verb}: ${outcome}`, outcome], isGood: false };
+  if (is_write) return { texts: [`${asked}: ok`, asked, `${verb}: ok`], isGood: true };
   const { text, tag } = valuesChip(values);
-  return { asked, result: `${text} ${tag}`.trim(), isGood: !tag };
+  const result = `${text} ${tag}`.trim();
+  const shortest = values.length > 1 ? `${values.length} siblings` : text;
+  return {
+    texts: [`get: ${result}`, result, shortest],
+    isGood: values.some((it) => it.age !== "old" && it.age !== "expired"),
+  };
 }
 
-/** @param {SceneFrame} frame @param {import("./cast.js").Cast} cast @param {boolean} hasResult */
-export function drawClient({ requests }, { seats, nameOf }, hasResult) {
-  const request = requests.findLast((it) => it.is_new);
-  const { asked = "", result = "", isGood = true } = request ? describeRequest(request) : {};
-  const [seat, tone] = [seats.get(CLIENT), isGood ? "" : "is-broken"];
-  const verdict = (/** @type {number} */ x, /** @type {number} */ y) =>
-    request && hasResult ? mark(x, y, isGood) : "";
-  if (!seat) {
-    const text = request && `Client: ${asked} via ${nameOf(request.via)}${hasResult ? ` → ${result}` : ""}`;
-    const area = { x: 50, y: HEIGHT - 23, width: WIDTH - 100, height: 22 };
-    const strip = [box(area, 11, ""), label(WIDTH / 2, HEIGHT - 12, "", text ?? ""), verdict(area.x, HEIGHT - 12)];
-    return drawn("g", { class: "scene-client" }, ...(text ? strip : []));
+/** Returns a client's name, what it has asked for, and whether it is acting. @param {Seat | undefined} seat @param {ShownFrame} frame @param {boolean} isOver */
+function describeClient(seat, { requests, others, exchange, is_merged }, isOver) {
+  if (exchange) {
+    const { name, asked, via, result, isGood } = exchange;
+    return { name, via, texts: [asked], result, isGood, isDone: result !== undefined, isActive: true };
   }
-  const { x, y, width, height } = seat;
-  const title = textWidth(`Client: ${asked}`) < width - PADDING ? `Client${asked && `: ${asked}`}` : asked;
-  return drawn(
-    "g",
-    { class: "scene-client" },
-    box({ x, y, width, height }, 18, ""),
-    label(centerOf(seat), y + (request ? 13 : height / 2), "", title),
-    " ",
-    request && hasResult ? label(centerOf(seat), y + 31, `scene-result ${tone}`, result) : "",
-    verdict(x + width - 5, y + 3),
-  );
+  const request = requests.findLast((it) => (seat?.name ? (it.client ?? "Client") === seat.name : it.is_new));
+  const isBulk = others && (!request?.is_new || others.failures > 0) && ["", "Client"].includes(seat?.name ?? "");
+  if (isBulk) {
+    const { count, failures } = others;
+    const all = count === 1 ? "1 request" : `${count} requests`;
+    const texts = failures > 0 ? [`${failures} of ${all} fail`, `${failures} failed`] : [`${all}: ok`, all];
+    if (count === 1 && failures > 0) texts[0] = "error";
+    return { name: "Client", texts, isGood: failures === 0, isDone: true, isActive: true };
+  }
+  const name = seat?.name || request?.client || "Client";
+  // A client that the run doesn't name has no story of its own, so its earlier request would only distract.
+  if (!request || (name === "Client" && !request.is_new)) return { name, texts: [], isGood: true };
+  const isDone = isOver || !request.is_new;
+  return { name, via: request.via, ...describeRequest(request, isDone, is_merged), isDone, isActive: request.is_new };
 }
 
-/** Outlines each side of a partition, apart from the largest. @param {SceneFrame} frame @param {import("./cast.js").Cast} cast */
-export function drawCuts(frame, { seats }) {
-  const cutOff = frame.nodes.filter((it) => it.side !== mainSide(frame) && seats.has(it.node));
-  const groupOf = (/** @type {SceneNode} */ { node, side }) => `${side} ${seats.get(node)?.column}`;
+/** @param {ShownFrame} frame @param {Cast} cast @param {boolean} isOver @param {StepRemarks} remarks */
+export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
+  /** @param {Seat} [seat] */
+  const drawOne = (seat) => {
+    const client = describeClient(seat, frame, isOver);
+    const { name, via, texts, result, isDone, isActive } = client;
+    // These lenses show a cost, which can be too high although the request succeeds.
+    const isAboutCost = ["latency", "liveness", "inside"].includes(cast.lens ?? "");
+    const isGood = client.isGood && !(isWrong && isActive && isOver && !isAboutCost);
+    const isSpare = cast.clients.length > 1 || cast.lens === "handoff" || cast.lens === "trees";
+    if (isSpare && name === "Client" && texts.length === 0 && frame.requests.length > 0) return "";
+    const verdict = (/** @type {number} */ x, /** @type {number} */ y) => (isDone ? mark(x, y, isGood) : "");
+    const resultClass = `${isDone ? "scene-result" : "is-light"} ${isGood ? "" : "is-broken"}`;
+    if (!seat) {
+      if (texts.length === 0) return "";
+      const area = { x: 10, y: HEIGHT - 23, width: WIDTH - 20, height: 22 };
+      const start = `${name}${via ? ` via ${cast.nameOf(via)}` : ""}: `;
+      const text = shortened(`${start}${texts[0]}${result ? ` → ${result}` : ""}`, area.width - 26);
+      const strip = [box(area, 11, ""), label(WIDTH / 2, HEIGHT - 12, resultClass, text), verdict(area.x, HEIGHT - 12)];
+      return drawn("g", { class: "scene-client" }, ...strip);
+    }
+    const { x, y, width, height } = seat;
+    const room = width - 10;
+    // A recorded request has a line of its own, because its result can be any text.
+    const [title, text] = frame.exchange
+      ? [shortened(texts[0] || name, room), result && shortened(result, room)]
+      : [
+          firstFitting([...(clientNote ? [`${name} ${clientNote}`, clientNote] : []), name], room),
+          texts.length > 0 && firstFitting(texts, room),
+        ];
+    return drawn(
+      "g",
+      { class: "scene-client" },
+      box({ x, y, width, height }, 16, ""),
+      label(centerOf(seat), y + (text ? height / 2 - 9 : height / 2), "", title),
+      " ",
+      text ? label(centerOf(seat), y + height / 2 + 9, resultClass, text) : "",
+      " ",
+      verdict(x + width - 4, y + 3),
+    );
+  };
+  if (cast.lens === "ring" || cast.hasNoClient) return [];
+  return cast.clients.length > 0 ? cast.clients.map(drawOne) : [drawOne()];
+}
+
+/** Outlines each side of a partition, apart from the largest. @param {ShownFrame} frame @param {Cast} cast */
+export function drawCuts(frame, { seats, hasOwnCards }) {
+  const sidesOf = (/** @type {Seat} */ seat) =>
+    frame.nodes.filter((it) => seat.nodes.includes(it.node)).map((it) => it.side);
+  const cutOff = seats.filter((it) => !hasOwnCards && sidesOf(it).length > 0 && !sidesOf(it).includes(mainSide(frame)));
+  const groupOf = (/** @type {Seat} */ seat) => `${sidesOf(seat)[0]} ${seat.x} ${seat.width}`;
   return [...new Set(cutOff.map(groupOf))].map((group) => {
-    const members = cutOff.flatMap((it) => (groupOf(it) === group && seats.get(it.node)) || []);
+    const members = cutOff.filter((it) => groupOf(it) === group);
     const top = Math.min(...members.map((it) => it.y));
     const bottom = Math.max(...members.map((it) => it.y + it.height));
-    return zigzag(grown({ ...members[0], y: top, height: bottom - top }, CUT_MARGIN));
+    const margin = members[0].width < WIDE_CARD_MIN ? 1.5 : CUT_MARGIN;
+    return zigzag(grown({ ...members[0], y: top, height: bottom - top }, margin));
   });
 }

@@ -3,18 +3,33 @@ import { drawn } from "../../core/elements.js";
 
 /** The size of the drawing, which is the same on every screen. */
 export const [WIDTH, HEIGHT] = [360, 300];
-export const CHIP_HEIGHT = 22;
+export const [CHIP_HEIGHT, LINE_HEIGHT] = [22, 16];
 const [TEXT_SIZE, CHIP_PADDING, TAG_PADDING, ENVELOPE_WIDTH] = [13, 7, 3, 19];
-
-/** @typedef {{ x: number, y: number, width: number, height: number }} Area A rectangle, by its top left corner. */
-/** @typedef {{ text: string, tag?: string, tone: string, isStruck?: boolean, isMail?: boolean }} Chip */
 
 const ruler = document.createElement("canvas").getContext("2d");
 /** @param {string} text */
-export function textWidth(text, weight = 600) {
-  if (!ruler) return 0.6 * TEXT_SIZE * text.length;
-  ruler.font = `${weight} ${TEXT_SIZE}px ${getComputedStyle(document.body).fontFamily}`;
+export function textWidth(text, weight = 600, size = TEXT_SIZE) {
+  if (!ruler) return 0.6 * size * text.length;
+  ruler.font = `${weight} ${size}px "Open Sans", sans-serif`;
   return ruler.measureText(text).width;
+}
+
+/** Cuts off a text that is wider than `width`. @param {string} text @param {number} width */
+export function shortened(text, width, size = TEXT_SIZE) {
+  if (textWidth(text, 600, size) <= width) return text;
+  const letters = [...text].slice(0, Math.ceil(width / 3));
+  while (letters.length > 1 && textWidth(`${letters.join("")}…`, 600, size) > width) letters.pop();
+  return `${letters.join("").trimEnd()}…`;
+}
+
+/** Returns the first text that fits, or else the last one, shortened. @param {string[]} texts @param {number} width */
+export const firstFitting = (texts, width) =>
+  texts.find((it) => textWidth(it) <= width) ?? shortened(texts[texts.length - 1], width);
+
+/** Marks a shape as one that a crowded scene leaves out. @param {SVGElement} shape */
+export function optional(shape, isOptional = true) {
+  shape.classList.toggle("is-optional", isOptional);
+  return shape;
 }
 
 /** Returns text that is centered on `y`. @param {number} x @param {number} y @param {string} className @param {Children} text */
@@ -54,6 +69,12 @@ export function arrowhead([fromX, fromY], [x, y], tone) {
   return drawn("path", { d: "M0 0l-9 -4.5v9z", class: `scene-head is-${tone}`, transform });
 }
 
+/** Returns an arrow, which goes on to `end` if there is one. @param {number[]} from @param {number[]} to @param {string} tone @param {number[]} [end] */
+export const arrow = (from, to, tone, style = "", end = undefined) => [
+  line(`M${from}L${to}${end ? `L${end}` : ""}`, `is-${tone} ${style && `scene-wire ${style}`}`),
+  arrowhead(end ? to : from, end ?? to, tone),
+];
+
 /** Returns a jagged outline around an area. @param {Area} area */
 export function zigzag({ x, y, width, height }) {
   const corners = [
@@ -81,7 +102,8 @@ export const valueText = ({ text, is_tombstone }) => text ?? (is_tombstone ? "de
 export function valueChip(value) {
   const isAbsent = value.text === null && !value.is_tombstone;
   const tone = isAbsent && value.age === "current" ? "plain" : value.age;
-  return { text: valueText(value), tag: value.age === "old" ? "(old)" : "", tone };
+  if (value.age === "expired") return { text: valueText(value), tag: "(expired)", tone: "gone" };
+  return { text: valueText(value), tag: value.age === "old" && !isAbsent ? "(old)" : "", tone };
 }
 
 /** Returns one chip for several siblings, which is current if any of them is. @param {SceneValue[]} values @returns {Chip} */
@@ -91,11 +113,22 @@ export const valuesChip = (values) => ({
 });
 
 /** @param {Chip} chip */
-export const chipWidth = ({ text, tag, isMail }) =>
+const fullWidth = ({ text, tag, isMail }) =>
   textWidth(text) +
   (tag ? textWidth(` ${tag}`, 400) + TAG_PADDING : 0) +
   2 * CHIP_PADDING +
   (isMail ? ENVELOPE_WIDTH : 0);
+
+/** Drops the tag of a chip that is too wide, then its envelope, and then the end of its text. @param {Chip} chip @returns {Chip} */
+function fitted(chip) {
+  const { text, widthMax = WIDTH / 2 } = chip;
+  const plain = { ...chip, tag: "", isMail: false };
+  const fitting = [chip, { ...chip, tag: "" }].find((it) => fullWidth(it) <= widthMax);
+  return fitting ?? { ...plain, text: shortened(text, widthMax - CHIP_PADDING) };
+}
+
+/** @param {Chip} chip */
+export const chipWidth = (chip) => Math.min(chip.widthMax ?? Infinity, fullWidth(fitted(chip)));
 
 /** Returns the area of a chip with this center. @param {number} x @param {number} y @param {Chip} content @returns {Area} */
 export function chipArea(x, y, content) {
@@ -105,7 +138,7 @@ export function chipArea(x, y, content) {
 
 /** @param {number} x @param {number} y @param {Chip} content */
 export function chip(x, y, content) {
-  const [{ text, tag, tone, isStruck, isMail }, area] = [content, chipArea(x, y, content)];
+  const [{ text, tag, tone, isStruck, isMail }, area] = [fitted(content), chipArea(x, y, content)];
   const left = area.x + CHIP_PADDING;
   return drawn(
     "g",

@@ -110,7 +110,7 @@ pub(super) fn opening_animation(script: &str, run: &LabRun, ask: Option<&str>) -
     let is_storage = scene["nodes"].as_array()?.len() == 1
         && scene["leaders"].is_null()
         && is_about_storage(own);
-    keep_state_before(&mut scene, action.line, is_storage)?;
+    keep_state_before(&mut scene, action.line)?;
     let subject = if is_storage { "storage" } else { "cluster" };
     let services = steps
         .iter()
@@ -144,7 +144,7 @@ fn delay_of(step: &Step) -> Option<Value> {
 }
 
 /// Reduces a scene to the frames that describe its state just before a script line.
-fn keep_state_before(scene: &mut Value, line: usize, keeps_stores: bool) -> Option<()> {
+fn keep_state_before(scene: &mut Value, line: usize) -> Option<()> {
     let frames = std::mem::take(scene["frames"].as_array_mut()?);
     let count = frames.iter().position(|it| it["line"] == line)?;
     let (past, end) = (&frames[..count], frames[count]["at"].as_u64()?);
@@ -161,13 +161,10 @@ fn keep_state_before(scene: &mut Value, line: usize, keeps_stores: bool) -> Opti
     let kept = past.iter().enumerate().filter(is_state);
     scene["frames"] = kept.map(|(_, frame)| frame.clone()).collect();
     scene["end"] = end.into();
+    // The opening has no lens, and later moments would give the result away.
+    scene["moments"] = json!([]);
     scene["settings"] = json!({ "zones": scene["settings"]["zones"] });
-
-    let stores = scene["stores"].as_array_mut()?;
-    stores.retain(|it| keeps_stores && it["frames_before"].as_u64() <= Some(count as u64));
-    for store in stores {
-        store["frames_before"] = 0.into();
-    }
+    scene["stores"] = json!([]);
     if let Some(timers) = scene
         .pointer_mut("/leaders/timers")
         .and_then(Value::as_array_mut)

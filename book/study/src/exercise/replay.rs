@@ -1,20 +1,16 @@
-//! Records a replay of the learner's code for the store's picture.
+//! Records a replay of the learner's code as scenes.
 
 use std::collections::BTreeMap;
 
 use kvorum_lessons::exercise::internal::{ReplayStep, Story, StoryPart};
 use kvorum_lessons::exercise::{Exercise, ExerciseError};
 use kvorum_quiz::learner::ItemState;
+use kvorum_scene::internal::{SceneLens, ScenePlay, ScenePlayer, ScriptStep};
 use kvorum_stage::Declined;
-use kvorum_stage::internal::OpenRunRecorder;
 use serde::Serialize;
-use serde_json::Value;
 
 use super::PageTask;
 use crate::unknown;
-
-/// A script's run, as the `run` call describes it.
-type RecordedRunJson = Value;
 
 #[derive(Serialize)]
 pub(super) struct WritableParts {
@@ -42,8 +38,8 @@ pub struct CodeReplay {
     own_parts: Vec<&'static str>,
     script: String,
     replay: Vec<ReplayStep>,
-    /// There is no recording if the cluster didn't start.
-    ran: Option<RecordedRunJson>,
+    /// It has no steps if the cluster didn't start.
+    scenes: ScenePlay,
     ends_well: bool,
     conclusion: &'static str,
     remark: Option<String>,
@@ -86,10 +82,18 @@ pub fn record_replay(
     story: &'static Story,
     parts: &[StoryPart],
 ) -> Result<CodeReplay, ExerciseError> {
-    let mut recorder = OpenRunRecorder::default();
+    let mut player = ScenePlayer::new(&story.key, vec![SceneLens::Count]);
     let replay = story.replay(parts, &mut |step, result, cluster| {
-        recorder.add_line(step, result, cluster);
+        if let Some(result) = result {
+            player.add_line(step.line, &step.source, result, cluster);
+        }
     })?;
+    let steps = Vec::from_iter(replay.steps.iter().map(|it| ScriptStep {
+        first_line: it.first_line,
+        caption: it.caption.clone(),
+        client: it.client.clone(),
+        ..ScriptStep::default()
+    }));
     let own = parts
         .iter()
         .filter_map(|it| Story::for_exercise(it.exercise()));
@@ -100,7 +104,7 @@ pub fn record_replay(
         parts: &story.parts,
         own_parts: own.map(|it| it.part.as_str()).collect(),
         script: replay.script.join("\n"),
-        ran: replay.cluster.as_ref().and_then(|it| recorder.finish(it)),
+        scenes: player.finish(&steps, false),
         ends_well: replay.ends_well(),
         conclusion: replay.conclusion(),
         headline: failure.map(|it| it.headline()),

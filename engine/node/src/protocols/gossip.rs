@@ -39,7 +39,7 @@ impl Gossiper {
     ) {
         self.armed = None;
         cx.detector.tick(cx.now.mono, &mut self.envelopes);
-        self.flush_detector_output(cx, on_alive);
+        self.flush_detector_output(cx, None, on_alive);
     }
 
     pub(crate) fn receive(
@@ -51,7 +51,7 @@ impl Gossiper {
     ) {
         let envelopes = &mut self.envelopes;
         cx.detector.receive(cx.now.mono, from, gossip, envelopes);
-        self.flush_detector_output(cx, on_alive);
+        self.flush_detector_output(cx, Some(from), on_alive);
     }
 
     /// Sends the failure detector's outgoing messages and handles liveness changes. Calls `on_alive` for any node that
@@ -59,6 +59,7 @@ impl Gossiper {
     fn flush_detector_output(
         &mut self,
         cx: &mut NodeContext,
+        sender: Option<NodeId>,
         mut on_alive: impl FnMut(&mut NodeContext, NodeId),
     ) {
         for Envelope { to, gossip } in self.envelopes.drain(..) {
@@ -68,7 +69,9 @@ impl Gossiper {
             cx.stats.liveness_changes += 1;
             cx.peers.record_liveness(&change);
             let (node, liveness) = (change.node, change.liveness);
-            cx.report_fact(&Bytes::new(), None, |_| FactEvent::Saw(node, liveness));
+            cx.report_fact(&Bytes::new(), None, |_| {
+                FactEvent::Saw(node, liveness, sender)
+            });
             cx.add_trace_note(format!("sees {node} as {}", liveness.name()));
             if liveness == Liveness::Alive {
                 on_alive(cx, node);

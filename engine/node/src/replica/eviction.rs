@@ -16,7 +16,7 @@ pub(super) struct LruEviction {
     pub(super) evicted_count: u64,
     use_count: u64,
     /// The number of each key's last use. A key that only recovery or repair has stored has none, and is evicted first.
-    last_use: BTreeMap<Bytes, u64>,
+    pub(super) last_use: BTreeMap<Bytes, u64>,
 }
 
 impl LruEviction {

@@ -78,7 +78,6 @@ pub(crate) use memory::{cell_bytes, out_of_memory_error};
 pub use merkle::{
     DiffRows, LeafSet, Leaves, MerkleTree, MerkleTrees, OwnerGroup, PlaceByPlace, TreeRow,
 };
-#[cfg(test)]
 pub use merkle::{FANOUT, leaf_index};
 pub use node_records::{copy_node_records, recreate_partitions};
 pub use op::{
@@ -97,7 +96,7 @@ pub use registers::{read_acceptor, read_low_water_mark, scan_acceptors};
 pub(crate) use removal::apply_removal_to_cell;
 pub use result::StoreResult;
 pub use topology_change::read_topology;
-pub use watch::eviction_count;
+pub use watch::{eviction_count, keys_by_last_use};
 
 /// The number of bytes that one background maintenance step of the store compacts.
 const MAINTENANCE_STEP_BYTES: u64 = 1 << 20;

@@ -2,6 +2,7 @@
 
 use core::time::Duration;
 
+use bytes::Bytes;
 use kvorum_replication::{LogEntry, Payload};
 
 use super::{
@@ -112,4 +113,12 @@ impl LoggedWrite {
 #[must_use]
 pub fn eviction_count(replica: &Replica) -> u64 {
     replica.lru.evicted_count
+}
+
+/// Returns the keys that a replica has evicted, and then the others from the least recently used, each with whether it is evicted.
+#[must_use]
+pub fn keys_by_last_use(replica: &Replica) -> Vec<(Bytes, bool)> {
+    let mut keys = Vec::from_iter(&replica.lru.last_use);
+    keys.sort_by_key(|it| it.1);
+    Vec::from_iter(keys.into_iter().map(|(key, at)| (key.clone(), *at == 0)))
 }

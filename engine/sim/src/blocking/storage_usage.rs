@@ -1,6 +1,8 @@
 //! Measures the memory and the disk that a node uses.
 
+use bytes::Bytes;
 use kvorum_node::internal::replica_usage;
+use kvorum_storage::internal::{TableSight, without_read_statistics};
 
 use super::cluster::Cluster;
 use crate::storage::internal::filter_bytes;
@@ -75,5 +77,32 @@ pub fn storage_usage(cluster: &Cluster, node: NodeId) -> Result<StorageUsage> {
         sstables_searched: stats.reads.searches,
         filter_bytes: filter_bytes(store)?,
         evictions: data.evictions,
+    })
+}
+
+/// Returns whether a node's memtable has a table-prefixed key, and what a lookup of it does with each SSTable.
+///
+/// # Errors
+/// Returns an error if the node doesn't exist or can't read its disk.
+pub fn explain_lookup(
+    cluster: &Cluster,
+    node: NodeId,
+    key: Option<&[u8]>,
+) -> Result<(bool, Vec<TableSight>)> {
+    cluster.world.with_store(node, |store| {
+        without_read_statistics(store, || {
+            kvorum_storage::internal::explain_lookup(store, key)
+        })
+    })
+}
+
+/// Returns a running node's evicted keys, and then its others from the least recently used, each with whether it is evicted.
+/// A node that never evicts has none.
+#[must_use]
+pub fn keys_by_last_use(cluster: &Cluster, node: NodeId) -> Vec<(Bytes, bool)> {
+    let host = cluster.world.find_host(node).ok();
+    let process = host.and_then(|it| it.process.as_ref());
+    process.map_or(Vec::new(), |it| {
+        kvorum_node::internal::keys_by_last_use(&it.replica)
     })
 }

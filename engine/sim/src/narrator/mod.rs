@@ -296,8 +296,8 @@ impl Narrator {
                     (it.holder, it.target, it.hint.number) != (node, *target, *number)
                 });
             }
-            FactEvent::Saw(peer, Liveness::Dead) => drop(self.dead.insert((node, *peer))),
-            FactEvent::Saw(peer, _) => drop(self.dead.remove(&(node, *peer))),
+            FactEvent::Saw(peer, Liveness::Dead, _) => drop(self.dead.insert((node, *peer))),
+            FactEvent::Saw(peer, ..) => drop(self.dead.remove(&(node, *peer))),
             FactEvent::Crashed => self.dead.retain(|(observer, _)| *observer != node),
             FactEvent::Leads(Some(term)) => self.leader = self.leader.max(Some((*term, node))),
             _ => {}

@@ -25,6 +25,7 @@ mod checkpoint;
 mod commit;
 mod counters;
 mod env;
+pub(crate) mod explain;
 mod formats;
 mod inspect;
 mod jobs;

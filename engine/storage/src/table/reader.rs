@@ -238,6 +238,14 @@ impl TableReader {
         &self.range_deletes
     }
 
+    /// Returns the bits that the built-in filter tests for the key with this hash. Any other filter has none.
+    pub(crate) fn filter_bits(&self, hash: u64) -> Vec<bool> {
+        match &self.filter {
+            TableFilter::Blocked(filter) => filter.probed_bits(hash),
+            _ => Vec::new(),
+        }
+    }
+
     pub(crate) fn filter_bytes(&self) -> u64 {
         self.filter.memory_bytes() as u64
     }

@@ -31,8 +31,8 @@ pub(crate) struct StoreGoal {
     limit: f64,
     claim: Option<String>,
     operations: BTreeMap<String, String>,
-    /// The story in `requirements.toml` that the replay shows in place of the run that decides.
-    story: Option<String>,
+    /// The stories in `requirements.toml` that the replay can show. The first that ends as the deciding run does replaces it.
+    stories: Vec<String>,
     /// Whether a zone has enough nodes for all of a key's replicas, however many there are.
     has_large_zones: bool,
 }
@@ -88,11 +88,9 @@ impl StoreGoal {
     }
 
     fn retell(&self, design: &StoreDesign, run: &RequirementResult) -> Option<RequirementResult> {
-        // A figure whose requests failed has no value for a story to end with.
-        if self.figure.is_some() && run.steps.last()?.gauge.is_none() {
-            return None;
-        }
-        retell_with_story(&design.graph, design.index, self.story.as_ref()?, run)
+        let result = (run, self.figure.is_some());
+        let mut stories = self.stories.iter();
+        stories.find_map(|it| retell_with_story(&design.graph, design.index, it, result))
     }
 
     /// Returns the run to show, and the result of the search unless the goal is a figure.

@@ -23,7 +23,7 @@ impl StoreDesign {
             *self = before.clone();
             notes = self.apply(&[edits.to_vec(), additions.collect()].concat(), true);
             let back = returning.iter().filter(|it| self.has(&it.name));
-            notes.extend(back.map(|it| format!("The part '{}' has work to do again.", it.name)));
+            notes.extend(back.map(|it| format!("The store needs {} again.", it.name)));
         }
         for listed in self.graph.store_parts(self.index) {
             // A part that the answer adds stays for now, and its note says why it doesn't help.
@@ -33,7 +33,7 @@ impl StoreDesign {
                 *self = without;
                 notes.retain(|it| !it.ends_with(&why));
                 notes.push(format!(
-                    "The part '{}' had nothing left to do. {why}",
+                    "The store no longer needs {}. {why}",
                     listed.part.name
                 ));
             }

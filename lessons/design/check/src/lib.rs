@@ -27,7 +27,6 @@ mod experiment;
 mod finding;
 mod fix;
 mod load;
-mod scene;
 mod scripts;
 mod steps;
 mod unrun;
@@ -54,8 +53,8 @@ pub mod internal {
     pub use crate::load::{
         LOAD_FAULT_PREFIX, judge_background_work, judge_latency, judge_load_run,
     };
-    pub use crate::scene::*;
     pub use crate::scripts::*;
     pub use crate::steps::*;
     pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
+    pub use kvorum_scene::internal::*;
 }

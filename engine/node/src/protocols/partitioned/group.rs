@@ -228,6 +228,14 @@ impl HostedGroup {
             CallWork::Read(query) | CallWork::EventualRead(query) => {
                 self.next_ticket += 1;
                 self.core.read(now.mono, self.next_ticket).map(|()| {
+                    if let KeyQuery::Get(key) = &query
+                        && io.shared.settings.mode == ReplicationMode::Raft
+                    {
+                        io.cx.report_fact(key, Some(caller.call.request), |_| {
+                            let has_lease = self.core.holds_lease(now.mono);
+                            FactEvent::CheckedLeadership { has_lease }
+                        });
+                    }
                     let read = WaitingRead {
                         caller,
                         point: call.point,

@@ -109,6 +109,13 @@ impl BlockedBloom {
         all & 1 == 1
     }
 
+    /// Returns the bits that [`may_contain`](Self::may_contain) tests.
+    pub(crate) fn probed_bits(&self, hash: u64) -> Vec<bool> {
+        let (line, mut state) = (&self.lines[self.cache_line_index(hash)].0, hash as u32);
+        let bits = (0..self.probes).map(|_| next_probe_bit(&mut state));
+        bits.map(|it| line[it / 64] >> (it % 64) & 1 == 1).collect()
+    }
+
     /// Returns the size of the filter's bit array, in bytes.
     #[must_use]
     pub fn bytes(&self) -> usize {

@@ -19,12 +19,12 @@ use kvorum::node::full_key;
 use kvorum::script::{RunOptions, Session, StepResult};
 use kvorum::sim::trace::TraceKeep;
 use kvorum::{Code, NodeId};
+use kvorum_scene::internal::{SceneFrame, SceneRecorder};
 use serde::Serialize;
 
 pub use self::moves::{FIRST_KEY, FIRST_VALUE, MoveKind, StoreMove};
 use self::names::{describe_holdings, label_move};
 pub use self::state::{Holding, KeyState};
-use crate::scene::{SceneFrame, SceneRecorder};
 
 /// The most moves in one experiment.
 const MOVES_MAX: usize = 200;
@@ -410,7 +410,7 @@ impl Experiment {
                 KeyHistory {
                     context: None,
                     narrator,
-                    scene: SceneRecorder::new(key),
+                    scene: SceneRecorder::new(full_key(0, key.as_bytes()).to_vec()),
                 },
             );
         }
@@ -438,10 +438,9 @@ impl Experiment {
     /// Returns the scene of the current key, with what has happened to it since its previous one.
     fn next_frame(&mut self) -> SceneFrame {
         let (cluster, history) = (self.session.cluster(), self.keys.get_mut(&self.key));
-        let is_linked = |from, to| !self.cuts.contains(&(from, to));
         let frame = cluster
             .zip(history)
-            .map(|(cluster, it)| it.scene.frame(cluster, &is_linked));
+            .map(|(cluster, it)| it.scene.frame(cluster));
         frame.unwrap_or_default()
     }
 

@@ -110,10 +110,12 @@ impl EditedStore {
             .chain(old.keys().filter(|it| !new.contains_key(*it)))
         {
             if old.get(name) != new.get(name) && !covered.contains(&name.as_str()) {
-                sentences.push(format!(
-                    "The setting {name} is now {}.",
-                    new.get(name).map_or("at its default", |it| it)
-                ));
+                sentences.push(match (name.as_str(), new.get(name).map(|it| &it[..])) {
+                    ("read", Some("replica")) => "Any replica can now answer a read.".to_owned(),
+                    ("zones", Some(count)) if count != "1" => format!("The store now has {count} zones."),
+                    (_, Some(value)) => format!("The store now has {name} = {value}."),
+                    (_, None) => format!("The store now has the default for {name}."),
+                });
             }
         }
         sentences

@@ -233,6 +233,7 @@ impl ReadCoordinator {
                 cx.peers.record_timeout(node);
             }
             cx.stats.hedges += 1;
+            cx.report_fact(read.key(), Some(id), |_| FactEvent::Hedged);
             read.contact_next_replica(cx);
         }
         read.set_hedge_timer(cx);

@@ -9,6 +9,7 @@ use crate::base::limits::{
     REPAIR_BYTES_MAX, REPAIR_KEYS_MAX, REPAIR_LOOKS_MAX, REPAIR_ROOTS_MAX, REPAIR_ROWS_MAX,
 };
 use crate::context::{AfterPage, NextExchangeStep, NodeContext, ProtocolEvent, RepairStep};
+use crate::facts::{FactEvent, TreeComparison};
 use crate::messages::{Exchange, RepairMessage};
 use crate::replica::{
     KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell_key, parse_register_key,
@@ -166,6 +167,16 @@ impl Repair {
             want: REPAIR_BYTES_MAX,
         };
         let mut diff = diff_digest_pages(mine, theirs, room);
+        for key in diff.give.iter().chain(&diff.want) {
+            cx.report_fact(key, None, |_| {
+                FactEvent::Compared(Box::new(TreeComparison {
+                    peer,
+                    leaves: leaves.clone(),
+                    differing_keys: diff.differing,
+                    roots: Default::default(),
+                }))
+            });
+        }
         // Copying a register could break a promise, so the proposer repairs it with a Paxos round instead.
         let registers: Vec<Bytes> = [&mut diff.give, &mut diff.want]
             .into_iter()

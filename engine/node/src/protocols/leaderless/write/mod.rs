@@ -226,6 +226,9 @@ impl WriteCoordinator {
         let Some(write) = self.pending.get_mut(&id) else {
             return;
         };
+        if wrote.repeated {
+            cx.report_fact(write.key(), Some(id), |_| FactEvent::Repeated);
+        }
         write.set_cell(cx, wrote, cell);
         if write.until <= cx.now.mono {
             // The request timed out while waiting for the local disk, but the write is now durable. Start a new timeout

@@ -4,6 +4,7 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use kvorum_design::internal::{BoxIndex, DesignGraph};
+use kvorum_scene::internal::CLIENT_ROUND_TRIP_MS;
 use serde::Serialize;
 
 use super::badges::{CLIENT, StepBadge, StepGauge};
@@ -14,9 +15,6 @@ use crate::scripts::run_spec::RunSpec;
 use crate::scripts::store::ScriptedStore;
 use crate::unrun::hidden_figure_reason;
 use crate::verdict::CheckResult;
-
-/// The simulator's clients are inside the nodes, so each latency gets the round trip of a client in the same zone.
-const CLIENT_ROUND_TRIP_MS: f64 = 1.0;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct StoreFigure {

@@ -9,6 +9,7 @@ use kvorum::blocking::sample_keys;
 use kvorum::check::CheckVerdict;
 use kvorum::script::StepResult;
 use kvorum_design::internal::join_with_and;
+use kvorum_scene::internal::share_sample_size;
 
 use super::badges::{StepBadge, StepGauge};
 use super::requests::{OTHER_VALUE, VALUE_BYTES, describe_answer};
@@ -18,9 +19,8 @@ use crate::scripts::placeholders::{
     fullest_zone, in_zone_of, node_names, replicas_in_fullest_zone, select, zone_of,
 };
 
-/// The number of keys whose placement is sampled. A ring can have much smaller ranges than a few partitions do.
-const RING_SAMPLE_KEYS: u64 = 5_000;
-const PARTITION_SAMPLE_KEYS: u64 = 400;
+/// The number of keys whose shard is computed.
+const SHARD_SAMPLE_KEYS: u64 = 5_000;
 /// The number of keys from which the worst placed one is chosen.
 const CANDIDATE_KEYS: usize = 300;
 /// The total data with which a store that doesn't spread its keys runs out of memory, in kilobytes.
@@ -211,12 +211,7 @@ impl StoreRun<'_> {
     }
 
     fn sample_replicas(&self) -> Vec<Vec<NodeId>> {
-        let count = if self.store.has_leaders() {
-            PARTITION_SAMPLE_KEYS
-        } else {
-            RING_SAMPLE_KEYS
-        };
-        sample_keys(count)
+        sample_keys(share_sample_size(self.cluster()))
             .map(|it| self.cluster().owners(&it))
             .collect()
     }
@@ -261,11 +256,11 @@ impl StoreRun<'_> {
     fn check_shard_is_added(&mut self) -> Played {
         let store = &self.store;
         let shards = store.options.partitions.min(store.nodes) as u64;
-        let moved = sample_keys(RING_SAMPLE_KEYS).filter(|key| {
+        let moved = sample_keys(SHARD_SAMPLE_KEYS).filter(|key| {
             let [old, new] = [shards, shards + 1].map(|it| hash64(key) % it);
             new != old && new != shards
         });
-        let reshuffled = moved.count() as f64 / RING_SAMPLE_KEYS as f64;
+        let reshuffled = moved.count() as f64 / SHARD_SAMPLE_KEYS as f64;
         "When a key's place depends on the number of shards, one more shard reshuffles much of the data.".clone_into(&mut self.lesson);
         self.observe_gauge(
             reshuffle_gauge(reshuffled),

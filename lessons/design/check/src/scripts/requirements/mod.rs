@@ -27,6 +27,7 @@ use std::sync::LazyLock;
 use kvorum_design::internal::{
     BoxIndex, DesignGraph, STORE_REQUIREMENTS_FILE, StoreClaim, SystemGuarantee,
 };
+use kvorum_scene::internal::SceneLens;
 use serde::{Deserialize, Serialize};
 
 use badges::{StepBadge, StepGauge};
@@ -62,6 +63,8 @@ struct RequirementFile {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 struct StoreScript {
+    /// The mechanism that its scene shows.
+    lens: Option<SceneLens>,
     cluster: String,
     /// Further settings for a store whose nodes each have every key.
     unpartitioned_cluster: String,
@@ -108,11 +111,17 @@ pub struct RequirementResult {
     /// The key that the story follows.
     pub key: String,
     pub steps: Vec<RequirementStep>,
+    /// The mechanism that its scene shows.
+    #[serde(default)]
+    pub lens: Option<SceneLens>,
+    /// The ID of the story that it tells in place of the run that decides.
+    #[serde(default)]
+    pub story: Option<String>,
     #[serde(skip)]
     is_narrated: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RequirementStep {
     /// The step's lines in the script, counted from 1.
     pub first_line: usize,
@@ -124,6 +133,14 @@ pub struct RequirementStep {
     pub node: Option<String>,
     /// The device that sends the step's requests, if the story has several.
     pub client: Option<String>,
+    /// The line of `requirements.toml`'s script that it comes from. Two stores' steps with the same one are the same move.
+    #[serde(default)]
+    pub move_number: usize,
+    #[serde(default)]
+    pub is_reply_lost: bool,
+    /// What the client knows before it sends its request.
+    #[serde(default)]
+    pub client_note: Option<String>,
     /// A counterexample that an earlier release stored has neither badges nor a gauge.
     #[serde(default)]
     pub badges: Vec<StepBadge>,
@@ -168,6 +185,7 @@ pub fn search_requirement(
         status: verdict.status,
         summary: name_nodes_as_in_script(&verdict.summary, graph.boxes[store].name()),
         runs: verdict.runs,
+        lens: requirement.run.lens,
         ..told
     };
     let claim = requirement.claim.clone();
@@ -176,22 +194,28 @@ pub fn search_requirement(
 
 /// Retells a result with the story that has this ID. A story decides nothing, so there is none if it ends differently.
 ///
-/// The story of a figure follows one request, and then shows the figure that `result` has measured.
+/// If `result` `is_figure`, the story follows one request, and then shows that figure.
 #[must_use]
 pub fn retell_with_story(
     graph: &DesignGraph,
     store: BoxIndex,
     id: &str,
-    result: &RequirementResult,
+    (result, is_figure): (&RequirementResult, bool),
 ) -> Option<RequirementResult> {
     let store = ScriptedStore::new(graph, store, None);
     let mut run = run::StoreRun::new(&store, FILE.stories.get(id)?, RunSpec::PLAIN.seed);
     let mut outcome = run.play();
-    if let Some(gauge) = result.steps.last().and_then(|it| it.gauge.clone()) {
+    if is_figure {
+        // A figure whose requests failed has no value for a story to end with.
+        let gauge = result.steps.last()?.gauge.clone()?;
         outcome.ok()?;
+        run.move_number += 1;
         outcome = run.observe_gauge(gauge, &result.summary);
     }
-    let told = run.into_result(outcome, &result.summary);
+    let told = RequirementResult {
+        story: Some(id.to_owned()),
+        ..run.into_result(outcome, &result.summary)
+    };
     match (told.status, result.status) {
         (Held, Held) => Some(RequirementResult {
             runs: result.runs,
@@ -374,10 +398,7 @@ impl RequirementResult {
                 last_line: script.lines().count(),
                 kind: step.kind.clone(),
                 caption,
-                node: None,
-                client: None,
-                badges: Vec::new(),
-                gauge: None,
+                ..RequirementStep::default()
             });
         }
         Self {
@@ -390,6 +411,8 @@ impl RequirementResult {
             failing_line: None,
             key: "key".to_owned(),
             steps,
+            lens: None,
+            story: None,
             is_narrated: true,
         }
     }

@@ -188,6 +188,12 @@ impl StoreRun<'_> {
         );
         let answer = describe_answer(&result);
         let mut caption = format!("A client reads {key} through {via}, and gets {answer}.");
+        if self.store.options.has_partition_map && via == node.to_string() {
+            caption = format!("The client's partition map names {node}. {caption}");
+            if let Some(step) = self.steps.last_mut() {
+                step.client_note = Some("has a partition map".to_owned());
+            }
+        }
         if files > 0 {
             let searched = total.saturating_sub(before).min(files);
             let text = match searched {
@@ -303,10 +309,15 @@ impl StoreRun<'_> {
         let key = self.key.clone();
         let nodes = [self.replicas[0], self.replicas[self.replicas.len() - 1]];
         self.begin_step("step", &format!("A client writes {key} = milk."));
-        self.send(&self.store.add_request(&key, "milk"), true)?;
+        let middle = self.replicas[self.replicas.len() / 2];
+        self.send(
+            &format!("{} via {middle}", self.store.add_request(&key, "milk")),
+            true,
+        )?;
         self.act("run 1s")?;
-        self.begin_step("step", &format!("A phone and a laptop both read {key}."));
         for ((device, _), via) in EDITS.into_iter().zip(nodes) {
+            self.begin_step("step", &format!("A {device} reads {key} through {via}."));
+            self.name_client(device);
             self.recorder
                 .run_request(&format!("get {key} via {via} as ${device}"))?;
         }
@@ -348,11 +359,14 @@ impl StoreRun<'_> {
         let lost =
             |result: &StepResult| EDITS.into_iter().find(|(_, item)| !has_item(result, item));
         self.begin_step("step", "");
-        let result =
-            self.recorder
-                .assert_response(&format!("get {}", self.key), "milk,eggs,tea", |it| {
-                    lost(it).is_none()
-                })?;
+        let line = format!(
+            "get {} via {}",
+            self.key,
+            self.replicas[self.replicas.len() / 2]
+        );
+        let result = self
+            .recorder
+            .assert_response(&line, "milk,eggs,tea", |it| lost(it).is_none())?;
         let badge = match lost(&result) {
             Some((_, item)) => {
                 StepBadge::judged(CLIENT, false, &format!("lost the edit \"{item}\""))
@@ -446,6 +460,9 @@ impl StoreRun<'_> {
         self.send(&format!("{line} via {} as $eggs", self.replicas[0]), true)?;
         self.name_client("phone");
         self.report(true, "But that reply never reaches the phone.")?;
+        if let Some(step) = self.steps.last_mut() {
+            step.is_reply_lost = true;
+        }
         self.value = Some("eggs".to_owned());
         self.act("run 500ms")?;
         self.write("tea", &self.contact().to_string(), true)?;

@@ -44,7 +44,9 @@ impl From<kvorum::Error> for Halt {
 }
 
 pub(super) struct StoreRun<'a> {
-    script: &'a str,
+    script: &'a StoreScript,
+    /// The number of the script's line that is running.
+    pub(super) move_number: usize,
     pub(super) store: ScriptedStore<'static>,
     pub(super) small: SmallCluster,
     pub(super) recorder: ScriptRecorder,
@@ -77,7 +79,8 @@ impl<'a> StoreRun<'a> {
     pub(super) fn new(store: &ScriptedStore<'static>, script: &'a StoreScript, seed: u64) -> Self {
         let store = script.scale_store(store);
         Self {
-            script: &script.script,
+            script,
+            move_number: 0,
             small: script.plan_cluster(&store, seed),
             store,
             recorder: ScriptRecorder::new(TraceKeep::Nothing),
@@ -105,7 +108,8 @@ impl<'a> StoreRun<'a> {
         self.act("clients retries=2")?;
         self.replicas = self.cluster().owners(self.key.as_bytes());
         let mut is_skipping = false;
-        for template in self.script.lines() {
+        for template in self.script.script.lines() {
+            self.move_number += 1;
             let line = self.placeholders().and_then(|it| it.fill(template));
             if template.starts_with(['#', '@']) {
                 is_skipping = line.is_none();
@@ -279,9 +283,8 @@ impl<'a> StoreRun<'a> {
             kind: kind.to_owned(),
             caption: caption.to_owned(),
             node: self.replicas.first().map(NodeId::to_string),
-            client: None,
-            badges: Vec::new(),
-            gauge: None,
+            move_number: self.move_number,
+            ..RequirementStep::default()
         });
     }
 
@@ -337,6 +340,8 @@ impl<'a> StoreRun<'a> {
             failing_line: self.recorder.fell,
             key: self.key,
             steps: self.steps,
+            lens: self.script.lens,
+            story: None,
             is_narrated: false,
         }
     }

@@ -1,13 +1,10 @@
-//! What a scene draws of one key after each step of a run. Every field comes from the engine's facts or from its nodes.
-//!
-//! A frame knows nothing about the puzzle or the challenge that it belongs to. The page's lens chooses what to show of it.
-
-mod recorder;
-mod writes;
+//! What a scene draws of one key after each step of a run.
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::recorder::SceneRecorder;
+use crate::inside::SceneInside;
+use crate::ring::SceneRing;
+use crate::trees::SceneTrees;
 
 /// The mechanism that a scene shows at work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,12 +12,48 @@ pub(crate) use self::recorder::SceneRecorder;
 pub enum SceneLens {
     /// The replicas that counted toward the latest write and the latest read.
     Count,
+    /// The number of copies, and their zones.
+    Copies,
     /// The timestamps or version vectors that order the writes.
     Versions,
+    /// The order in which writes arrive, and their idempotency keys.
+    Retries,
     /// The hints and the fallback nodes.
     Hints,
+    /// An outage, and the hint that outlasts it.
+    Handoff,
     /// The replicated log.
     Log,
+    /// What a request waits for.
+    Latency,
+    /// What the nodes believe about each other, and who told them.
+    Liveness,
+    /// The placement of the keys.
+    Ring,
+    /// One node's memory and disk.
+    Inside,
+    /// The same, with the age and the TTL of a key.
+    Expiry,
+    /// Two replicas' Merkle trees.
+    Trees,
+}
+
+impl SceneLens {
+    #[must_use]
+    pub fn is_inside(self) -> bool {
+        matches!(self, Self::Inside | Self::Expiry)
+    }
+
+    /// Returns whether background messages with this purpose belong to the lens's mechanism.
+    pub(crate) fn is_explained_by(self, purpose: WirePurpose) -> bool {
+        match purpose {
+            WirePurpose::Copy => self == Self::Copies,
+            WirePurpose::Gossip => self == Self::Liveness,
+            WirePurpose::Handoff => true,
+            WirePurpose::Repair | WirePurpose::Sync => self != Self::Hints,
+            _ => false,
+        }
+    }
 }
 
 /// One key after one step.
@@ -29,12 +62,42 @@ pub struct SceneFrame {
     pub nodes: Vec<SceneNode>,
     /// The messages that explain the step, in order.
     pub wires: Vec<SceneWire>,
-    /// The latest write and the latest read, in order.
+    /// The latest requests, in order. They include the latest write and the latest read.
     pub requests: Vec<SceneRequest>,
     /// The latest versions that any replica has stored, oldest first. A store with leaders has none.
     pub versions: Vec<SceneVersion>,
     /// Whether version vectors order the writes, as opposed to timestamps or a log.
     pub has_vectors: bool,
+    pub has_leaders: bool,
+    /// Whether the key is a CRDT, whose replicas merge their updates.
+    pub is_merged: bool,
+    /// Whether the cluster has several zones.
+    pub has_zones: bool,
+    /// The step's requests that have no facts, because they are for other keys or reached no node.
+    pub others: Option<OtherRequests>,
+    /// Each of these is there only if the run's lens draws it.
+    pub ring: Option<SceneRing>,
+    pub inside: Option<SceneInside>,
+    pub trees: Option<SceneTrees>,
+}
+
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct OtherRequests {
+    pub count: u64,
+    pub failures: u64,
+}
+
+/// What the facts say about a key from one moment of a recording on. The recording itself has the nodes and their messages.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct KeyMoment {
+    /// The script's line, and the time in nanoseconds.
+    pub line: usize,
+    pub at: u64,
+    pub requests: Vec<SceneRequest>,
+    pub versions: Vec<SceneVersion>,
+    pub has_vectors: bool,
+    /// The latest writes, and the key's absence, each with its age.
+    pub values: Vec<SceneValue>,
 }
 
 /// What the viewer knows about a value. The nodes themselves don't know that theirs is old.
@@ -47,6 +110,8 @@ pub enum ValueAge {
     Old,
     /// No client has seen its write succeed.
     Unconfirmed,
+    /// Its TTL has run out, so no read returns it.
+    Expired,
 }
 
 /// A value, a tombstone, or the lack of both.
@@ -63,8 +128,18 @@ pub struct SceneNode {
     pub node: u32,
     pub is_replica: bool,
     pub is_down: bool,
-    /// Nodes with the same number can exchange messages.
+    /// Whether it has restarted after a crash, and whether it has lost its disk.
+    pub is_back: bool,
+    pub is_wiped: bool,
+    /// The length of its latest outage so far.
+    pub outage_seconds: Option<u64>,
+    pub zone: u32,
+    /// Nodes with the same number are connected, directly or through others.
     pub side: u32,
+    /// The nodes on its own side that its messages don't reach.
+    pub cut_from: Vec<u32>,
+    /// The peers that it suspects or considers dead.
+    pub beliefs: Vec<SceneBelief>,
     /// How far its clock is ahead.
     pub clock_lead_seconds: i64,
     /// "leader" or "primary", if it acts as one.
@@ -75,6 +150,12 @@ pub struct SceneNode {
     pub hints: Vec<SceneHint>,
     /// Its log entries for the key, since the scene began.
     pub log: Vec<SceneEntry>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct SceneBelief {
+    pub peer: u32,
+    pub is_dead: bool,
 }
 
 /// What has become of a hint. One that is gone stays in the frames until the next write.
@@ -100,6 +181,8 @@ pub struct SceneHint {
 pub enum EntryState {
     Logged,
     Applied,
+    /// It was committed, but its condition didn't hold.
+    Rejected,
     Discarded,
 }
 
@@ -128,6 +211,10 @@ pub enum WirePurpose {
     Log,
     /// A refill, a snapshot or a move.
     Copy,
+    /// A leader's question whether it still leads.
+    Confirm,
+    /// The news that a node has failed.
+    Gossip,
 }
 
 /// A message between two nodes. The number 0 is the client.
@@ -139,6 +226,10 @@ pub struct SceneWire {
     /// The values that it carries. A request to read has none.
     pub values: Vec<SceneValue>,
     pub is_lost: bool,
+    /// The ID of the request that it serves.
+    pub request: Option<u64>,
+    /// Whether it belongs to an earlier step, and only explains this one.
+    pub is_earlier: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -147,15 +238,22 @@ pub enum RequestOutcome {
     Ok,
     /// A write whose outcome is unknown.
     Timeout,
+    /// A conditional write whose condition didn't hold.
+    Conflict,
     Error,
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub struct SceneRequest {
+    pub id: u64,
+    /// The device that sent it, if the run has several.
+    pub client: Option<String>,
     pub is_write: bool,
     /// Whether it was sent in this step.
     pub is_new: bool,
     pub via: u32,
+    /// The node that did the work, if `via` forwarded it.
+    pub coordinator: u32,
     pub outcome: RequestOutcome,
     /// What it wrote or returned.
     pub values: Vec<SceneValue>,
@@ -164,6 +262,36 @@ pub struct SceneRequest {
     pub needed: Option<usize>,
     /// What each of those nodes returned to a leaderless read.
     pub replies: Vec<Vec<SceneValue>>,
+    /// The nodes that its messages didn't reach.
+    pub missed: Vec<u32>,
+    /// Its idempotency key, and whether the store recognized that.
+    pub token: Option<u64>,
+    pub is_skipped: bool,
+    /// Whether the Raft leader that served this read had a lease.
+    pub has_lease: Option<bool>,
+    pub time: Option<RequestTime>,
+}
+
+/// What a coordinator waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum WaitKind {
+    /// The replies of other nodes.
+    Replicas,
+    /// A majority's confirmation that it still leads.
+    Confirmation,
+    /// A node that never answers.
+    Silence,
+}
+
+/// A request's latency, and the parts of it that have a known cause.
+#[derive(Clone, Debug, Serialize)]
+pub struct RequestTime {
+    pub total_ms: f64,
+    pub wait: Option<WaitKind>,
+    pub wait_ms: f64,
+    /// The time to forward it and its reply.
+    pub detour_ms: f64,
 }
 
 /// One node's number in a version vector.

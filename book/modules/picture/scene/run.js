@@ -1,0 +1,194 @@
+// Plays the scenes of a run, or of two runs side by side: the failure, and the same moves on a changed store.
+import { call } from "../../core/call.js";
+import { button, div, drawn, element } from "../../core/elements.js";
+import { castOf } from "./cast.js";
+import { createScene } from "./scene.js";
+
+/** How long a step is shown: a base, and more for each character of its caption. */
+const [STEP_MS, CHARACTER_MS] = [1500, 22];
+const ICONS = {
+  Play: "M8 5v14l11-7z",
+  Pause: "M7 5h4v14H7zm6 0h4v14h-4z",
+  "Previous step": "M15 5l-7 7 7 7 1.6-1.6L11.2 12l5.4-5.4z",
+  "Next step": "M9 5l7 7-7 7-1.6-1.6L12.8 12 7.4 6.6z",
+  "Skip to the result": "M16 6h2v12h-2zM6 6v12l9-6z",
+};
+
+/** @param {RequirementResult} result @returns {Promise<ScenePlay>} */
+export const recordScenes = ({ script, key, lens, steps }, has_letters = true) =>
+  call("scenes", { script, key, lens, steps, has_letters });
+
+/** @param {ScenePlay} play */
+export const framesOf = ({ opening, steps }) => [opening, ...steps.map((it) => it.frame)];
+
+/**
+ * Returns a function that shows one step of a run on a scene.
+ * @param {ReturnType<typeof createScene>} scene @param {ScenePlay} play @param {Omit<CastOptions, "lens">} [options]
+ */
+export function showSteps(scene, play, options) {
+  const frames = framesOf(play);
+  /** @type {Map<SceneLens, Cast>} */
+  const casts = new Map();
+  /** @param {number} index @param {boolean} isAnimated @param {StepRemarks} [remarks] */
+  return (index, isAnimated, remarks) => {
+    const { lens, frame } = play.steps[index];
+    const cast = casts.get(lens) ?? castOf(frames, play.names, { ...options, lens });
+    casts.set(lens, cast);
+    return scene.show(cast, frame, isAnimated ? frames[index] : undefined, remarks);
+  };
+}
+
+/** @param {{ kind?: string, client_note?: string | null }} step @returns {StepRemarks} */
+export const remarksOn = ({ kind, client_note }) => ({ isWrong: kind === "violation", clientNote: client_note });
+
+/** Returns, for each position of the step bar, the index of each run's step. A run that has ended stays at its last. @param {RequirementStep[][]} runs */
+function alignSteps(runs) {
+  const moves = runs.map((steps) =>
+    steps.map(
+      (step, at) =>
+        (step.move_number || at) +
+        steps.slice(0, at).filter((it) => it.move_number && it.move_number === step.move_number).length / 1e3,
+    ),
+  );
+  const all = [...new Set(moves.flat())].sort((a, b) => a - b);
+  return all.map((move) =>
+    moves.map((own) =>
+      Math.max(
+        0,
+        own.findLastIndex((it) => it <= move),
+      ),
+    ),
+  );
+}
+
+/** @param {ComparedRun} run @param {ComparedRun | undefined} other */
+function createSide({ title, detail, result, play }, other) {
+  const scene = createScene();
+  const show = showSteps(scene, play, { compared: other && framesOf(other.play) });
+  const [mark, tone] = [
+    () => element("i", { ariaHidden: "true" }),
+    { held: "good", fell: "bad", untested: "" }[result.status],
+  ];
+  const heading = element("h3", { title: detail }, mark(), element("b", {}, title), detail && ` ${detail}`);
+  const caption = element("p", { className: "scene-caption", tabIndex: 0 });
+  const outcome = { held: "passes", fell: "fails", untested: "isn't tested" }[result.status];
+  const box = element(
+    "section",
+    { className: "scene-side", ariaLabel: `${title}, which ${outcome}` },
+    heading,
+    scene.box,
+    caption,
+  );
+  const tab = element("button", { type: "button", className: "scene-tab is-side" }, mark(), title);
+  heading.dataset.tone = tab.dataset.tone = tone;
+  let shown = -1;
+  return {
+    box,
+    tab,
+    caption,
+    /** @param {number} index @param {boolean} isAnimated */
+    show(index, isAnimated) {
+      const { claim, caption: text, frame } = play.steps[index];
+      const { kind, client_note } = result.steps[index];
+      const isRepeated = frame.wires.some((it) => it.is_earlier && it.request !== null);
+      const note = isRepeated ? result.steps[index - 1].client_note : client_note;
+      if (index !== shown) show(index, isAnimated, remarksOn({ kind, client_note: note }));
+      if (index !== shown) caption.replaceChildren(claim ? element("b", {}, `${claim} `) : "", text);
+      shown = index;
+    },
+  };
+}
+
+/**
+ * Plays one run, or two whose steps come from the same script. A narrow screen shows the last, and has a switch.
+ * @param {ComparedRun[]} runs @param {HTMLElement[]} tabs The host's own buttons, which follow that switch.
+ */
+export function createRunPlayer(runs, ...tabs) {
+  const sides = runs.map((run) =>
+    createSide(
+      run,
+      runs.find((it) => it !== run),
+    ),
+  );
+  const positions = alignSteps(runs.map((it) => it.result.steps));
+  const last = positions.length - 1;
+  let [index, timer, isPlaying] = [0, 0, false];
+
+  /** @param {HTMLElement} control @param {keyof typeof ICONS} name */
+  const setIcon = (control, name) => {
+    control.ariaLabel = control.title = name;
+    control.replaceChildren(
+      drawn("svg", { viewBox: "0 0 24 24", "aria-hidden": true }, drawn("path", { d: ICONS[name] })),
+    );
+    return control;
+  };
+  /** @param {number} wanted @param {boolean} isAnimated */
+  const show = (wanted, isAnimated) => {
+    clearTimeout(timer);
+    index = Math.max(0, Math.min(last, wanted));
+    isPlaying &&= index < last;
+    for (const [at, side] of sides.entries()) side.show(positions[index][at], isAnimated);
+    [position.value, counter.textContent] = [`${index}`, `Step ${index + 1} of ${last + 1}`];
+    box.classList.toggle("is-at-end", index === last);
+    setIcon(toggle, isPlaying ? "Pause" : "Play");
+    const length = sides[sides.length - 1].caption.textContent?.length ?? 0;
+    if (isPlaying) timer = window.setTimeout(() => show(index + 1, true), STEP_MS + CHARACTER_MS * length);
+  };
+  /** @param {number} wanted */
+  const seek = (wanted, isAnimated = false) => {
+    isPlaying = false;
+    show(wanted, isAnimated);
+  };
+  const play = () => {
+    isPlaying = true;
+    show(index === last ? 0 : index, true);
+  };
+  /** @param {(typeof sides)[number]} chosen */
+  const choose = (chosen) => {
+    for (const side of sides) {
+      side.box.classList.toggle("is-chosen", side === chosen);
+      [side.tab.ariaPressed, side.caption.ariaLive] = [`${side === chosen}`, side === chosen ? "polite" : "off"];
+    }
+  };
+  for (const side of sides) side.tab.onclick = () => choose(side);
+  choose(sides[sides.length - 1]);
+
+  /** @param {keyof typeof ICONS} name @param {() => void} run */
+  const control = (name, run, className = "") => setIcon(button("", run, { className }), name);
+  const toggle = control("Play", () => (isPlaying ? seek(index) : play()));
+  const position = element("input", { type: "range", min: "0", max: `${last}`, ariaLabel: "Position" });
+  position.oninput = () => seek(Number(position.value));
+  const counter = element("small");
+  const controls = div(
+    "scene-controls",
+    ...sides.map((it) => it.tab),
+    control("Previous step", () => seek(index - 1), "scene-previous"),
+    toggle,
+    control("Next step", () => seek(index + 1, true)),
+    control("Skip to the result", () => seek(last)),
+    position,
+    counter,
+    ...tabs,
+  );
+  const box = element(
+    "section",
+    { className: "scene-run", ariaLabel: "Playback" },
+    div("scene-sides", ...sides.map((it) => it.box)),
+    controls,
+  );
+  box.onkeydown = ({ key, target }) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[key];
+    if (step && target !== position) seek(index + step, step > 0);
+  };
+
+  return {
+    box,
+    /** Plays the run. If the user prefers reduced motion, it shows the last step instead. */
+    start: () => (matchMedia("(prefers-reduced-motion: reduce)").matches ? seek(last) : play()),
+    pause: () => isPlaying && seek(index),
+    destroy() {
+      clearTimeout(timer);
+      box.remove();
+    },
+  };
+}

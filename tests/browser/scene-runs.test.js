@@ -1,0 +1,205 @@
+// Every frame of the challenges, the labs and random runs is readable on a phone. The Rust tests of the replays compare the
+// frames' values with the engine. SCENE_SHOTS=FOLDER also saves the last frames of each challenge's two runs.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { buildSync } from "esbuild";
+import { findFaults, PHONE, randomIndexes } from "./scenes.js";
+import { open, served } from "./served.js";
+import { EXHAUSTIVE, everyKind } from "./sweeps.js";
+
+const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const read = (path) => readFileSync(`${ROOT}${path}`, "utf8");
+const RANDOM_RUNS = EXHAUSTIVE ? 100 : 8;
+
+/** Opens a page that has the scene's modules and `findFaults` as globals, and an empty `#frames`. */
+async function openScenes(context, settings) {
+  const { page, wrong, close } = await open("glossary.html", settings);
+  context.after(close);
+  const contents = ["scene/run", "scene/scene", "player/film", "player/film-scene"]
+    .map((it) => `export * from "./picture/${it}.js";`)
+    .concat('export * from "./labs/cluster.js";', 'export * from "./labs/placement.js";');
+  const stdin = { contents: contents.join("\n"), resolveDir: `${ROOT}book/modules` };
+  const [bundle] = buildSync({ stdin, bundle: true, write: false, globalName: "scenes" }).outputFiles;
+  await page.evaluate(`${bundle.text}; Object.assign(window, { scenes, findFaults: ${findFaults} }); 0`);
+  await page.evaluate(async () => {
+    document.body.innerHTML = '<div id="frames" style="position: fixed; inset: 0"></div>';
+    await Promise.all(["13px", "600 13px", "700 17px"].map((it) => document.fonts.load(`${it} "Open Sans"`)));
+  });
+  return { page, wrong };
+}
+
+/** Steps through one run, or two side by side, and returns the faults of every frame. It runs in the page. */
+function findRunFaults(runs) {
+  const { scenes, findFaults } = /** @type {any} */ (window);
+  const player = scenes.createRunPlayer(runs);
+  document.querySelector("#frames")?.replaceChildren(player.box);
+  player.start();
+  const position = player.box.querySelector("input");
+  const faults = [];
+  for (const [side, tab] of [...player.box.querySelectorAll(".scene-tab")].entries()) {
+    tab.click();
+    for (let step = 0; step <= Number(position.max); step += 1) {
+      position.value = step;
+      position.oninput();
+      faults.push(
+        ...findFaults(player.box.querySelector(".is-chosen .scene")).map(
+          (it) => `${runs[side].title} ${step + 1}: ${it}`,
+        ),
+      );
+    }
+  }
+  return faults;
+}
+
+const course = read("lessons/challenges/data/store-course.toml");
+const challenges = [...course.matchAll(/^\[challenges\.([\w-]+)\]\n([\s\S]*?)\n\n/gm)].map(([, id, entry]) => {
+  const words = (list) => JSON.parse(entry.match(new RegExp(`^${list} = (.*)`, "m"))?.[1] ?? "[]").map((it) => it[0]);
+  return {
+    id,
+    answers: [...words("answers"), ...words("mistakes")],
+    lesson: entry.match(/^lesson = (\d+)/m)?.[1] ?? "",
+  };
+});
+
+/** Returns a challenge's failure, and the run that each answer leads to. */
+async function runsOf({ id, answers }) {
+  const { failing } = await served("study/challenge-open", { id, review: false });
+  const runOf = async (title, text, wanted) => {
+    const { goals } = await served("study/challenge-check", {
+      id,
+      round: 0,
+      text,
+      is_preview: true,
+      provisional: true,
+    });
+    const goal = goals.find((it) => it.status === "missed") ?? goals.find((it) => it.id === wanted);
+    if (!goal?.run) return undefined;
+    const play = await served("internal/scenes", { ...goal.run, has_letters: true });
+    return { title, detail: "", goal: goal.id, result: goal.run, play };
+  };
+  const before = await runOf("Before", failing);
+  const after = [];
+  for (const words of answers) {
+    const { text } = await served("study/challenge-answer", { id, round: 0, text: failing, words });
+    after.push({ words, run: await runOf("After", text, before?.goal) });
+  }
+  return { before, after };
+}
+
+test("every frame of the challenges' answers and mistakes is readable on a phone", async (context) => {
+  assert.equal(challenges.length, 26);
+  const { page, wrong } = await openScenes(context, PHONE);
+  const shots = process.env.SCENE_SHOTS;
+  const laptop =
+    shots && (await openScenes(context, { viewport: { width: 940, height: 590 }, colorScheme: process.env.SCHEME }));
+  const faults = [];
+  const wanted = challenges.filter((it) => process.env.CHALLENGE?.split(",").includes(it.id) ?? true);
+  for (const challenge of shots ? wanted : everyKind(wanted, (it) => [it.lesson])) {
+    const { before, after } = await runsOf(challenge);
+    for (const [at, { words, run }] of after.entries()) {
+      if (!run) continue;
+      const hasSameMoves = run.goal === before?.goal && run.result.story === before?.result.story;
+      if (at === 0 && !hasSameMoves)
+        faults.push(`${challenge.id}: the model answer doesn't replay the failure's moves`);
+      const runs = hasSameMoves ? [before, run] : [run];
+      faults.push(...(await page.evaluate(findRunFaults, runs)).map((it) => `${challenge.id}, ${words}: ${it}`));
+      if (!laptop) continue;
+      await laptop.page.evaluate(findRunFaults, runs);
+      await laptop.page.screenshot({ path: `${shots}/${challenge.id}-${at}.png` });
+    }
+  }
+  assert.deepEqual([...faults, ...wrong], []);
+});
+
+const STORES = [
+  "parts = ['dynamo']",
+  "parts = ['cassandra']",
+  "parts = ['raft per partition']",
+  "parts = ['redis cluster']",
+  "parts = ['write-ahead log']",
+  "parts = ['lsm tree', 'hash mod n', 'replication']",
+  "conflict = 'siblings', replication = 5, zones = 5, nodes = 10",
+  "replication = 4, nodes = 4, sloppy = true",
+];
+const MOVES = "put put put get get edit delete crash crash restart cut link zone heal wait wipe skew join load".split(
+  " ",
+);
+const VALUES = ["eggs", "tea", "a longer value", "WWWWWWWWWWWWWWWW"];
+const LENSES = "count copies versions retries hints handoff log latency liveness ring inside expiry trees".split(" ");
+
+test("every frame of a random run is readable on a phone, through any lens", async (context) => {
+  const { page, wrong } = await openScenes(context, PHONE);
+  const faults = [];
+  const first = Number(process.env.SEED ?? 1);
+  for (let seed = first; seed < first + (process.env.SEED ? 1 : RANDOM_RUNS); seed += 1) {
+    const pick = randomIndexes(seed * 7919 + 104729);
+    const text = `arrows = ["users -> db"]\n[boxes]\nusers = { kind = "client" }\ndb = { kind = "store", ${STORES[seed % STORES.length]} }\n`;
+    const moves = Array.from({ length: 10 }, () => {
+      const kind = MOVES[pick(MOVES.length)];
+      const value = ["put", "edit"].includes(kind) ? VALUES[pick(VALUES.length)] : undefined;
+      const node = ["heal", "wait", "join", "load"].includes(kind) ? undefined : 1 + pick(6);
+      return { kind, value, node, other: kind === "link" ? 1 + pick(6) : undefined };
+    });
+    const { run } = await served("interview/board", { action: "experiment", text, store: "db", moves });
+    const steps = run?.moves.filter((it) => !it.is_impossible) ?? [];
+    if (steps.length === 0) continue;
+    for (const lens of [undefined, LENSES[seed % LENSES.length]]) {
+      const play = await served("internal/scenes", {
+        script: run.script,
+        key: "cart",
+        lens,
+        steps,
+        has_letters: seed % 2 === 0,
+      });
+      const runs = [{ title: lens ?? "usual lens", detail: "", result: { status: "held", steps }, play }];
+      faults.push(...(await page.evaluate(findRunFaults, runs)).map((it) => `SEED=${seed}: ${it}`));
+    }
+  }
+  assert.deepEqual([...faults, ...wrong], []);
+});
+
+const labs = readdirSync(`${ROOT}lessons`)
+  .filter((it) => /^\d\d-/.test(it))
+  .flatMap((folder) => {
+    const lesson = read(`lessons/${folder}/lesson.md`);
+    const text = EXHAUSTIVE ? lesson : lesson.split("\n## In the interview")[0];
+    return [...text.matchAll(/\{\{#lab (\S+)([^}]*)/g)].map(([, path, settings]) => {
+      const [focus = "", lens, sites] = ["ask", "lens", "sites"].map((it) => settings.match(` ${it}=(\\S+)`)?.[1]);
+      return { path, focus, lens, sites };
+    });
+  });
+
+test("every step of a lab is readable on a phone", async (context) => {
+  const { page, wrong } = await openScenes(context, PHONE);
+  const faults = [];
+  for (const { path, focus, lens, sites } of everyKind(labs, (it) => [it.path.slice(0, 2)])) {
+    const ran = await served("run", { script: read(`lessons/${path}`), still: false, focus });
+    const found = await page.evaluate(
+      ({ ran, lens, sites }) => {
+        const { scenes, findFaults } = /** @type {any} */ (window);
+        const options = { lens, hasAnswer: false, setting: { sites } };
+        const animations = ran.focus?.placement
+          ? [scenes.placementAnimation(ran.focus.placement)]
+          : ran.scenes.map((_, at) => scenes.clusterAnimation(ran, at, options, () => {}));
+        return animations.flatMap(({ views, steps, length }) =>
+          ["Cluster", "Storage", "Ring"].flatMap((name) => {
+            if (!views[name]) return [];
+            const { box, draw } = views[name]();
+            document.querySelector("#frames")?.replaceChildren(box);
+            box.firstChild.style.cssText = "width: 360px; height: 300px";
+            const places = steps.flatMap(({ place }, at) => [place, (place + (steps[at + 1]?.place ?? length)) / 2]);
+            return [...places, length].flatMap((place) => {
+              draw(place);
+              return findFaults(box);
+            });
+          }),
+        );
+      },
+      { ran, lens, sites },
+    );
+    faults.push(...[...new Set(found)].map((it) => `${path}: ${it}`));
+  }
+  assert.deepEqual([...faults, ...wrong], []);
+});
