@@ -3,9 +3,7 @@
 use kvorum::base::stop::Stop;
 use kvorum::node::ReplicationMode;
 use kvorum::script::internal::outline_line;
-use kvorum::script::{
-    self, ModeOverride, Report, RunOptions, ScriptError, Session, Step,
-};
+use kvorum::script::{self, ModeOverride, Report, RunOptions, ScriptError, Session, Step};
 use kvorum_scene::internal::{ScenePlay, SceneRun};
 use serde_json::{Value, json};
 

@@ -154,8 +154,7 @@ fn no_known_answer_leaves_an_idle_part() {
         .reply(&challenge.opening().text, "raft", None)
         .edit;
     assert!(
-        edit.message
-            .contains("no longer needs virtual nodes"),
+        edit.message.contains("no longer needs virtual nodes"),
         "{edit:?}"
     );
 }

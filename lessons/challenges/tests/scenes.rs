@@ -12,7 +12,7 @@ use kvorum::blocking::{Cluster, sample_keys};
 use kvorum::script::{RunOptions, Session};
 use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus, course_stages};
 use kvorum_design_check::internal::{
-    RequirementResult, SceneFrame, SceneLens, ScenePlay, SceneRun, ScriptStep, ValueAge,
+    RequirementResult, SceneFrame, SceneLens, ScenePlay, SceneRun, SceneStep, ScriptStep, ValueAge,
 };
 use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::internal::challenges::StoreBranch::{Cache, Leader, Leaderless};
@@ -62,12 +62,33 @@ fn check_frame(frame: &SceneFrame, cluster: &Cluster, key: &str) -> Result<(), S
         }
     }
     let inside = frame.inside.as_ref();
-    if let Some((inside, Ok(usage))) = inside.map(|it| (it, storage_usage(cluster, NodeId(it.node)))) {
+    if let Some((inside, Ok(usage))) =
+        inside.map(|it| (it, storage_usage(cluster, NodeId(it.node))))
+    {
         expect("files", &(inside.files.len() as u64), &usage.sstables)?;
         let evicted = inside.recency.iter().filter(|it| it.is_evicted).count();
         expect("evictions", &(evicted as u64), &usage.evictions)?;
     }
     Ok(())
+}
+
+/// Checks that a caption about a request names the node that the picture sends it to.
+fn check_caption(step: &SceneStep, names: &[String]) -> Result<(), String> {
+    let request = step.frame.requests.iter().rfind(|it| it.is_new);
+    let told = step
+        .caption
+        .split(" through ")
+        .nth(1)
+        .and_then(|it| it.split([',', '.', ' ']).next());
+    match request
+        .zip(told)
+        .filter(|it| names.iter().any(|name| name == it.1))
+    {
+        Some((request, told)) => {
+            expect(&step.caption, &&names[request.via as usize - 1][..], &told)
+        }
+        None => Ok(()),
+    }
 }
 
 fn check_run(run: &SceneRun, play: &ScenePlay) -> Result<(), String> {
@@ -85,9 +106,12 @@ fn check_run(run: &SceneRun, play: &ScenePlay) -> Result<(), String> {
             let before = searches(&session);
             session.execute("scene.kv", number, line).unwrap();
             if line.starts_with("get ") {
-                searched = searches(&session).zip(before).map(|(after, before)| after - before);
+                searched = searches(&session)
+                    .zip(before)
+                    .map(|(after, before)| after - before);
             }
         }
+        check_caption(step, &play.names)?;
         let located = |fault| format!("step {}: {fault}", at + 1);
         check_frame(&step.frame, session.cluster().unwrap(), &play.key).map_err(located)?;
         if let Some((inside, real)) = inside.filter(|it| it.sought.is_some()).zip(searched) {
@@ -99,12 +123,17 @@ fn check_run(run: &SceneRun, play: &ScenePlay) -> Result<(), String> {
 }
 
 fn claims(play: &ScenePlay) -> BTreeSet<String> {
-    play.steps.iter().filter_map(|it| it.claim.clone()).collect()
+    play.steps
+        .iter()
+        .filter_map(|it| it.claim.clone())
+        .collect()
 }
 
 #[test]
 fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_changed() {
-    let stages = [Leaderless, Leader, Cache].map(|it| course_stages(it, "")).concat();
+    let stages = [Leaderless, Leader, Cache]
+        .map(|it| course_stages(it, ""))
+        .concat();
     let stages = BTreeMap::from_iter(stages.into_iter().map(|it| (&it.id, it)));
     let progress = ChallengeProgress::load(&MemoryStudyStore::default(), 0).unwrap();
     let mut faults = Vec::new();
@@ -113,19 +142,45 @@ fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_ch
         let failure = challenge.judge_failure().remove(0);
         let failing = scene_of(failure.run.as_ref().unwrap());
         let before = play(&failing);
-        faults.extend(check_run(&failing, &before).err().map(|it| format!("{id}: {it}")));
+        faults.extend(
+            check_run(&failing, &before)
+                .err()
+                .map(|it| format!("{id}: {it}")),
+        );
         for (at, (words, _)) in stage.answers.iter().chain(&stage.mistakes).enumerate() {
-            let text = challenge.reply(&challenge.opening().text, words, None).edit.text;
+            let text = challenge
+                .reply(&challenge.opening().text, words, None)
+                .edit
+                .text;
             let goals = challenge.judge_without_search(&text).goals;
-            let Some(result) = goals.into_iter().find(|it| it.id == failure.id).and_then(|it| it.run) else {
+            let Some(result) = goals
+                .into_iter()
+                .find(|it| it.id == failure.id)
+                .and_then(|it| it.run)
+            else {
                 continue;
             };
             let run = scene_of(&result);
             let after = play(&run);
-            faults.extend(check_run(&run, &after).err().map(|it| format!("{id}, {words}: {it}")));
+            faults.extend(
+                check_run(&run, &after)
+                    .err()
+                    .map(|it| format!("{id}, {words}: {it}")),
+            );
+            if at == 0
+                && (&after.key, &result.story)
+                    != (&before.key, &failure.run.as_ref().unwrap().story)
+            {
+                faults.push(format!(
+                    "{id}, {words}: the fix doesn't replay the failure's moves"
+                ));
+            }
             let has_news = !claims(&after).is_subset(&claims(&before));
             if at == 0 && !(result.status == ClaimStatus::Held && has_news) {
-                faults.push(format!("{id}, {words}: nothing says what changed in {:?}", claims(&after)));
+                faults.push(format!(
+                    "{id}, {words}: nothing says what changed in {:?}",
+                    claims(&after)
+                ));
             }
         }
     }
@@ -144,7 +199,10 @@ fn a_frame_that_misplaces_a_value_is_caught() {
 
 /// Makes a step of each line.
 fn run_of(cluster: &str, lens: SceneLens, lines: &[String]) -> SceneRun {
-    let step = |first_line| ScriptStep { first_line, ..ScriptStep::default() };
+    let step = |first_line| ScriptStep {
+        first_line,
+        ..ScriptStep::default()
+    };
     SceneRun {
         script: format!("{cluster}\nrun 2s\n{}\n", lines.join("\n")),
         key: Some("cart".to_owned()),
@@ -154,7 +212,6 @@ fn run_of(cluster: &str, lens: SceneLens, lines: &[String]) -> SceneRun {
         has_letters: false,
     }
 }
-
 
 fn random_lines(rng: &mut Rng) -> Vec<String> {
     let line = |at| {
@@ -183,13 +240,20 @@ fn a_random_run_draws_what_the_nodes_have() {
     };
     for seed in seeds {
         let mut rng = Rng::from_seed(seed);
-        let store = ["conflict=lww", "conflict=siblings", "mode=raft", "mode=primary"][rng.below(4) as usize];
+        let store = [
+            "conflict=lww",
+            "conflict=siblings",
+            "mode=raft",
+            "mode=primary",
+        ][rng.below(4) as usize];
         let cluster = format!("cluster nodes=5 memtable=4KiB {store} seed={seed}");
         let lens = [Count, Inside, Ring, Trees][rng.below(4) as usize];
         let check = |lines: &[String]| {
             let run = run_of(&cluster, lens, lines);
             // A move can be impossible, such as restarting a node that runs.
-            run.play(&RunOptions::default().stop).ok().map(|it| check_run(&run, &it))
+            run.play(&RunOptions::default().stop)
+                .ok()
+                .map(|it| check_run(&run, &it))
         };
         let mut lines = Vec::new();
         for line in random_lines(&mut rng) {
@@ -198,8 +262,15 @@ fn a_random_run_draws_what_the_nodes_have() {
                 None => drop(lines.pop()),
                 Some(Ok(())) => {}
                 Some(Err(_)) => {
-                    let lines = shrink_list(lines, 0, 200, |it| Ok::<_, ()>(matches!(check(it), Some(Err(_))))).unwrap();
-                    panic!("SEED={seed}: {:?}\n{cluster}\n{}", check(&lines), lines.join("\n"));
+                    let lines = shrink_list(lines, 0, 200, |it| {
+                        Ok::<_, ()>(matches!(check(it), Some(Err(_))))
+                    })
+                    .unwrap();
+                    panic!(
+                        "SEED={seed}: {:?}\n{cluster}\n{}",
+                        check(&lines),
+                        lines.join("\n")
+                    );
                 }
             }
         }

@@ -124,16 +124,10 @@ fn about_count(frame: &SceneFrame) -> Option<String> {
     match shared.len() {
         _ if stale.is_empty() => None,
         0 if request.values.iter().all(|it| it.age != ValueAge::Old) => None,
-        _ if stale.iter().all(|node| {
-            frame.replicas().any(|it| it.node == *node && it.is_back)
-                && !request.counted.contains(node)
-        }) =>
-        {
-            Some(format!(
-                "The read doesn't ask {}, which keeps the old value.",
-                list(stale)
-            ))
-        }
+        _ if frame.replicas().any(|it| it.is_back && stale == [it.node]) => Some(format!(
+            "After the read, {} still has the old value.",
+            list(stale)
+        )),
         0 => Some("No node is in both the write's group and the read's.".to_owned()),
         1 => Some(format!(
             "{} is in both the write's group and the read's.",

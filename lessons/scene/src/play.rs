@@ -217,7 +217,7 @@ fn keep_explanation(frames: &mut [SceneFrame], lens: SceneLens) {
         && let Some(work) = work.find(|it| !it.is_empty())
     {
         // A read only shows the result, and its messages would hide the work.
-        if lens != SceneLens::Liveness && last.requests.last().is_some_and(|it| !it.is_write) {
+        if last.requests.last().is_some_and(|it| !it.is_write) {
             last.wires.retain(|it| it.from == 0 || it.to == 0);
         }
         last.wires.splice(..0, work.into_iter().map(as_earlier));

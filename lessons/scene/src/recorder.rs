@@ -49,6 +49,8 @@ pub struct SceneRecorder {
     latest_term: u64,
     writes: WriteHistory,
     requests: Vec<KnownRequest>,
+    /// The attempt that the latest request repeats.
+    failed_attempt: Option<KnownRequest>,
     /// The current step's messages outside of its request.
     background: Vec<KnownWire>,
     /// Whether those include the news of a failure.
@@ -303,6 +305,15 @@ impl SceneRecorder {
         };
         request.apply(fact, &mut self.writes);
         match fact.event {
+            // If every attempt gets an error, the caption tells the first.
+            FactEvent::Answered(Err(_)) if request.outcome == Some(RequestOutcome::Error) => {
+                if let Some(first) = self
+                    .failed_attempt
+                    .take_if(|it| it.outcome == request.outcome)
+                {
+                    *request = first;
+                }
+            }
             FactEvent::Repeated => request
                 .values
                 .iter()
@@ -349,7 +360,7 @@ impl SceneRecorder {
             node.hints.retain(|it| it.1.is_some());
         }
         // A client's next attempt takes the place of the one that failed.
-        self.requests.pop_if(|it| {
+        self.failed_attempt = self.requests.pop_if(|it| {
             let has_failed = it.outcome.is_some_and(|it| it != RequestOutcome::Ok);
             it.is_new && has_failed && (it.is_write, &it.values) == (is_write, &values)
         });
@@ -375,6 +386,10 @@ impl SceneRecorder {
             self.writes.add_earlier(after);
         }
         self.writes.note_versions(after);
+        let is_delete = |it: &KnownRequest| Some(it.id) == fact.request && it.values == [None];
+        if self.requests.iter().any(is_delete) {
+            self.writes.note_removal(change);
+        }
         self.node(node).copy = after.clone();
         self.node(node).is_wiped |= change.cause == ChangeCause::Wipe;
         if matches!(

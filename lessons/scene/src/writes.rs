@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum::blocking::internal::KeyCopy;
+use kvorum::blocking::internal::{CopyChange, KeyCopy};
 use kvorum::causal::{Dot, Stamp};
 
 use crate::frame::{SceneValue, SceneVersion, ValueAge, VectorEntry};
@@ -94,12 +94,6 @@ impl WriteHistory {
     /// Learns the version of each write that is stored for the first time.
     pub(crate) fn note_versions(&mut self, copy: &KeyCopy) {
         let (live, seen) = (copy.cell.live(), copy.cell.seen());
-        // With version vectors, a delete stores no version of its own. It only remembers the ones that it has removed.
-        if let Some(index) = self.find(&None).filter(|_| copy.is_tombstone()) {
-            let is_removed =
-                |it: &usize| self.writes[*it].version.is_some_and(|it| seen.covers(it.0));
-            self.writes[index].ancestors = (0..index).filter(is_removed).collect();
-        }
         for (dot, version) in live.iter() {
             let found = self.find(&version.value.as_deref().map(text_of));
             let Some(index) = found.filter(|it| self.writes[*it].version.is_none()) else {
@@ -112,6 +106,21 @@ impl WriteHistory {
             self.writes[index].ancestors = (0..index).filter(is_replaced).collect();
             self.writes[index].version = Some((dot, version.stamp));
         }
+    }
+
+    /// Learns which versions the latest delete has removed. With version vectors, it stores no version of its own.
+    pub(crate) fn note_removal(&mut self, change: &CopyChange) {
+        let Some(index) = self.find(&None) else {
+            return;
+        };
+        let (before, after) = (change.before.cell.live(), change.after.cell.live());
+        let is_removed = |it: &usize| {
+            self.writes[*it]
+                .version
+                .is_some_and(|(dot, _)| before.contains(dot) && !after.contains(dot))
+        };
+        let removed = Vec::from_iter((0..index).filter(is_removed));
+        self.writes[index].ancestors.extend(removed);
     }
 
     fn age_of(&self, index: usize) -> ValueAge {

@@ -174,9 +174,7 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
   const drawOne = (seat) => {
     const client = describeClient(seat, frame, isOver);
     const { name, via, texts, result, isDone, isActive } = client;
-    // These lenses show a cost, which can be too high although the request succeeds.
-    const isAboutCost = ["latency", "liveness", "inside"].includes(cast.lens ?? "");
-    const isGood = client.isGood && !(isWrong && isActive && isOver && !isAboutCost);
+    const isGood = client.isGood && !(isWrong && isActive && isOver);
     const isSpare = cast.clients.length > 1 || cast.lens === "handoff" || cast.lens === "trees";
     if (isSpare && name === "Client" && texts.length === 0 && frame.requests.length > 0) return "";
     const verdict = (/** @type {number} */ x, /** @type {number} */ y) => (isDone ? mark(x, y, isGood) : "");

@@ -38,8 +38,14 @@ export function showSteps(scene, play, options) {
   };
 }
 
-/** @param {{ kind?: string, client_note?: string | null }} step @returns {StepRemarks} */
-export const remarksOn = ({ kind, client_note }) => ({ isWrong: kind === "violation", clientNote: client_note });
+/**
+ * A figure can be too high although the request succeeds, so its step blames no client.
+ * @param {{ kind?: string, gauge?: unknown, client_note?: string | null }} step @returns {StepRemarks}
+ */
+export const remarksOn = ({ kind, gauge, client_note }) => ({
+  isWrong: kind === "violation" && !gauge,
+  clientNote: client_note,
+});
 
 /** Returns, for each position of the step bar, the index of each run's step. A run that has ended stays at its last. @param {RequirementStep[][]} runs */
 function alignSteps(runs) {
@@ -89,10 +95,9 @@ function createSide({ title, detail, result, play }, other) {
     /** @param {number} index @param {boolean} isAnimated */
     show(index, isAnimated) {
       const { claim, caption: text, frame } = play.steps[index];
-      const { kind, client_note } = result.steps[index];
       const isRepeated = frame.wires.some((it) => it.is_earlier && it.request !== null);
-      const note = isRepeated ? result.steps[index - 1].client_note : client_note;
-      if (index !== shown) show(index, isAnimated, remarksOn({ kind, client_note: note }));
+      const note = result.steps[index - Number(isRepeated)].client_note;
+      if (index !== shown) show(index, isAnimated, remarksOn({ ...result.steps[index], client_note: note }));
       if (index !== shown) caption.replaceChildren(claim ? element("b", {}, `${claim} `) : "", text);
       shown = index;
     },
