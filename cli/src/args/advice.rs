@@ -3,6 +3,9 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use kvorum::script::nearest;
+use kvorum_quiz::typed::{parse_date, today};
+use kvorum_quiz::{Clock as _, SystemClock};
 
 use crate::console::name::name;
 use crate::console::shell::ShellSyntax;
@@ -11,7 +14,7 @@ use crate::topic::is_topic;
 /// Words that people try as commands, each with the real command and any further words of the tip. The name of a
 /// nested command, such as `hint`, needs no entry.
 #[rustfmt::skip]
-const GUESSED_COMMANDS: [(&str, &str, &str); 11] = [
+const GUESSED_COMMANDS: [(&str, &str, &str); 14] = [
     ("next", "", " to continue on the path"),
     ("continue", "", " to continue on the path"),
     ("drill", "challenge draw", " to draw your store from memory"),
@@ -21,6 +24,9 @@ const GUESSED_COMMANDS: [(&str, &str, &str); 11] = [
     ("lesson", "read", ""),
     ("today", "plan", ""),
     ("status", "progress", ""),
+    ("stats", "progress", ""),
+    ("test", "check", ""),
+    ("version", "--version", ""),
     ("whiteboard", "learn", ", and open the whiteboard in your browser"),
     ("whiteboard", "design", " to check a design in the terminal"),
 ];
@@ -28,8 +34,22 @@ const GUESSED_COMMANDS: [(&str, &str, &str); 11] = [
 /// Adds tips to `error` if replacing the word that it rejects makes `words` a valid command line.
 pub(crate) fn with_advice(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     let tips = find_tips(&error, words).unwrap_or_default();
-    if !tips.is_empty() {
-        error.remove(ContextKind::SuggestedSubcommand);
+    let similar = error.remove(ContextKind::SuggestedSubcommand);
+    if tips.is_empty() {
+        let typed = error
+            .get(ContextKind::InvalidSubcommand)
+            .map(ToString::to_string);
+        if let (Some(typed), Some(ContextValue::Strings(mut names))) = (typed, similar) {
+            // Clap also suggests names that only share some letters, such as `hunt` for `unit`.
+            names.retain(|it| it.starts_with(&typed) || nearest(&typed, [it.as_str()]).is_some());
+            if !names.is_empty() {
+                error.insert(
+                    ContextKind::SuggestedSubcommand,
+                    ContextValue::Strings(names),
+                );
+            }
+        }
+    } else {
         error.insert(
             ContextKind::Suggested,
             ContextValue::StyledStrs(tips.into_iter().map(Into::into).collect()),
@@ -54,6 +74,14 @@ fn find_tips(error: &clap::Error, words: &[OsString]) -> Option<Vec<String>> {
         places().find_map(|at| tip(&[&words[..at], replacement, &words[at + 1..]], step))
     };
 
+    if let [options @ .., "unit", number] = &words[..]
+        && number.parse::<u8>().is_ok()
+    {
+        return Some(vec![tip(
+            &[options],
+            &format!(", and type {number} to play that unit"),
+        )?]);
+    }
     let guesses = GUESSED_COMMANDS.iter().filter(|it| it.0 == rejected);
     let guesses = guesses
         .filter_map(|(_, line, step)| replace(&Vec::from_iter(line.split_whitespace()), step));
@@ -69,16 +97,38 @@ fn find_tips(error: &clap::Error, words: &[OsString]) -> Option<Vec<String>> {
     }
 
     let tip = replace(&[&format!("--{rejected}")], "")
+        .or_else(|| places().find_map(|at| date_tip(&words, at)))
         .or_else(|| places().find_map(|at| topic_tip(&words, at)))
         .or_else(|| replace(&["--lesson", rejected], ""))
         .or_else(|| replace(&["--count", rejected], ""))?;
     Some(vec![tip])
 }
 
+/// Returns a tip if the rejected word starts a date, which lacks its option.
+fn date_tip(words: &[&str], rejected_at: usize) -> Option<String> {
+    let end = next_option_index(words, rejected_at);
+    let date = words[rejected_at..end].join(" ");
+    parse_date(&date, today(SystemClock.now_ms())).ok()?;
+    tip(
+        &[
+            &words[..rejected_at],
+            &["--interview", &date],
+            &words[end..],
+        ],
+        "",
+    )
+}
+
+/// Returns the index of the first option from `start` on, or the number of words if there is none.
+fn next_option_index(words: &[&str], start: usize) -> usize {
+    (start..words.len())
+        .find(|at| words[*at].starts_with('-'))
+        .unwrap_or(words.len())
+}
+
 /// Returns a tip if the rejected word is part of a topic, which lacks its quotes or its command.
 fn topic_tip(words: &[&str], rejected_at: usize) -> Option<String> {
-    let options_at = (rejected_at..words.len()).find(|at| words[*at].starts_with('-'));
-    let end = options_at.unwrap_or(words.len());
+    let end = next_option_index(words, rejected_at);
     (rejected_at.saturating_sub(1)..=rejected_at).find_map(|start| {
         let topic = Some(words[start..end].join("-")).filter(|it| is_topic(it))?;
         let verb = match words[..start] {
@@ -91,11 +141,18 @@ fn topic_tip(words: &[&str], rejected_at: usize) -> Option<String> {
     })
 }
 
-/// Returns a tip to run the command that `pieces` make up, if it is valid.
+/// Returns a tip to run the command that `pieces` make up, if it is valid or lacks only an argument.
 fn tip(pieces: &[&[&str]], step: &str) -> Option<String> {
     let arguments = pieces.concat();
     let line = [&["kvorum"], &arguments[..]].concat();
-    super::command().try_get_matches_from(line).ok()?;
+    if let Err(error) = super::command().try_get_matches_from(line)
+        && !matches!(
+            error.kind(),
+            ErrorKind::MissingRequiredArgument | ErrorKind::DisplayVersion
+        )
+    {
+        return None;
+    }
     let shell = ShellSyntax::current();
     let quoted = arguments.iter().map(|it| shell.quote_argument(it));
     let line = Vec::from_iter(core::iter::once(name().into()).chain(quoted));

@@ -37,6 +37,12 @@ fn an_ordinary_mistake_names_the_command_that_was_meant() {
             "exercise start consistent hashing --lang java",
             "exercise start consistent-hashing --lang java",
         ),
+        ("exercise test", "exercise check"),
+        ("stats", "progress"),
+        ("version", "--version"),
+        ("reset", "progress reset"),
+        ("start", "exercise start"),
+        ("plan tomorrow", "plan --interview tomorrow"),
         ("run design.toml", "design design.toml"),
     ] {
         run(typed).complains(&format!("`kvorum {meant}`"));
@@ -45,6 +51,11 @@ fn an_ordinary_mistake_names_the_command_that_was_meant() {
     assert!(!run("quiz zebra").err.contains("tip: run"));
     run("next").complains("run `kvorum` to continue");
     assert!(!run("hint").err.contains("similar"));
+    run("unit 5").complains("run `kvorum`, and type 5");
+    for typed in ["unit", "exercise best", "stat 3", "plan zebra"] {
+        assert!(!run(typed).err.contains("tip:"), "{typed}");
+    }
+    run("prog").complains("'progress'");
     run("quizz").complains("'quiz'");
     assert!(!place.record().exists());
 }
