@@ -70,10 +70,15 @@ impl DrawnQuestion<'_> {
             }
             Body::Single(_) | Body::Multiple(_) => {
                 let chosen = self.parse_positions(line).map(AnswerInput::Choice);
-                let by_value = || Some(AnswerInput::Choice(vec![self.find_option_by_value(line)?]));
+                let by_text = || {
+                    let position = self
+                        .find_option_by_value(line)
+                        .or_else(|| self.find_option_by_first_words(line))?;
+                    Some(AnswerInput::Choice(vec![position]))
+                };
                 chosen
                     .filter(|it| self.can_grade(it))
-                    .or_else(by_value)
+                    .or_else(by_text)
                     .ok_or_else(accepted)
             }
             Body::Ordering { .. } => self
@@ -172,6 +177,24 @@ impl DrawnQuestion<'_> {
             .filter(|(_, it)| is_same(it) == Some(true));
         let (position, _) = same.next()?;
         same.next().is_none().then_some(position)
+    }
+
+    /// Returns the position of the option that starts with the words in `line`, if no other option contains them.
+    fn find_option_by_first_words(&self, line: &str) -> Option<usize> {
+        let split = |text: &str| {
+            let words = text.split(|c: char| c.is_whitespace() || ",.:;".contains(c));
+            Vec::from_iter(words.filter(|it| !it.is_empty()).map(str::to_lowercase))
+        };
+        let typed = split(line);
+        // A number could be a mistyped position.
+        typed
+            .first()
+            .filter(|it| it.starts_with(char::is_alphabetic))?;
+        let options = (1..).zip(self.options()).map(|(at, it)| (at, split(&it)));
+        let mut containing =
+            options.filter(|(_, words)| words.windows(typed.len()).any(|it| it == typed));
+        let (position, words) = containing.next()?;
+        (words.starts_with(&typed) && containing.next().is_none()).then_some(position)
     }
 
     /// Parses the option positions in `line`. The line may also be the full text of one option.
@@ -410,6 +433,32 @@ mod tests {
             let (parsed, position) = found.expect(option);
             let chosen = super::AnswerInput::Choice(vec![position]);
             assert_eq!(parsed, is_accepted.then_some(chosen), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_choice_accepts_first_words_that_name_only_one_option() {
+        let bank = crate::Bank::embedded().unwrap();
+        let mut drawn = bank
+            .questions()
+            .iter()
+            .map(|it| crate::DrawnQuestion::new(it, 0));
+        let found = drawn.find_map(|asked| {
+            let index = asked
+                .options()
+                .iter()
+                .position(|it| it.starts_with("Causal consistency, in"))?;
+            Some((asked, index + 1))
+        });
+        let (asked, position) = found.unwrap();
+        for line in ["causal", "Causal consistency."] {
+            assert_eq!(
+                asked.parse(line),
+                Ok(super::AnswerInput::Choice(vec![position]))
+            );
+        }
+        for line in ["not causal", "consistency", "caus", "dependencies"] {
+            assert!(asked.parse(line).is_err(), "{line}");
         }
     }
 

@@ -9,7 +9,7 @@ use kvorum_lessons::internal::units::{step_text, summary_text};
 use kvorum_quiz::Bank;
 use kvorum_quiz::internal::path::UnitStep;
 
-use self::part::{Reader, split_into_parts};
+use self::part::{Page, Reader, split_into_parts};
 use crate::args::ReadArgs;
 use crate::console::name::with_program_name;
 use crate::console::pager::Pager;
@@ -55,7 +55,7 @@ pub(crate) fn step_pages(
     step: &UnitStep,
     bank: &Bank,
     columns: usize,
-) -> Result<Vec<String>, Stop> {
+) -> Result<Vec<Page>, Stop> {
     let text = kvorum_lessons::lesson(lesson).and_then(|lesson| match step {
         UnitStep::Section { id } => step_text(lesson, id),
         UnitStep::Summary => summary_text(lesson).map(|text| {
@@ -78,10 +78,11 @@ pub(crate) fn step_pages(
         columns,
         bank,
     };
-    let pages = reader.render_pages(&text);
-    Ok(Vec::from_iter(
-        pages.iter().map(|page| with_program_name(page).to_string()),
-    ))
+    let mut pages = reader.render_pages(&text);
+    for page in &mut pages {
+        page.text = with_program_name(&page.text).to_string();
+    }
+    Ok(pages)
 }
 
 /// Returns the Markdown that `name` stands for, and the number of its lesson. The two guides have no polls, questions or
@@ -152,6 +153,7 @@ mod tests {
                     _ => continue,
                 };
                 let pages = step_pages(unit.lesson, step, &bank, 80).unwrap();
+                let pages = Vec::from_iter(pages.into_iter().map(|it| it.text));
                 assert_eq!(pages.len(), 1 + usize::from(is_lab), "{step:?}");
                 assert!(!pages[0].contains("Result:"), "{step:?}");
                 assert!(!is_lab || pages[1].starts_with("Result:\n"), "{step:?}");

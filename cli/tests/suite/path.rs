@@ -3,6 +3,7 @@
 use std::io::{Read as _, Write as _};
 use std::process::{Child, Stdio};
 
+use kvorum_quiz::Record;
 use kvorum_quiz::internal::path::{UnitStep, find_unit, units};
 use serde_json::Value;
 
@@ -345,6 +346,22 @@ fn a_lab_hides_its_result_until_the_prediction() {
         .misses("survives");
     learner.types("eggs").sees("Result:").sees("survives");
     learner.sees("You predicted: eggs").quits();
+}
+
+#[test]
+fn a_right_prediction_is_confirmed_and_b_is_not_graded_as_an_option() {
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "5");
+    learner.continues_to("A sixth node joins a well-balanced ring");
+    learner
+        .types("1/6")
+        .sees("You predicted: 1/6. That's right.");
+    learner.continues_to("Type ? for a hint");
+    let answers = || Record::open(&place.record()).unwrap().count().unwrap();
+    let before = answers();
+    learner.types("b").sees("Did you mean option 2?");
+    assert_eq!(answers(), before);
+    learner.quits();
 }
 
 #[test]

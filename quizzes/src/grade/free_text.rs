@@ -46,6 +46,13 @@ const SYNONYMS: [(&str, &str); 7] = [
 /// compared.
 #[must_use]
 pub fn prediction_matches(printed: &str, prediction: &str) -> bool {
+    // A fraction such as 1/6 predicts a percentage.
+    if printed.contains('%')
+        && prediction.contains('/')
+        && let Ok(percent) = crate::typed::parse_in_unit(prediction, "%")
+    {
+        return prediction_matches(printed, &format!("{percent}%"));
+    }
     let actual: Vec<String> = split_words(text_after_arrow(printed))
         .into_iter()
         .filter(|word| word != ERROR)

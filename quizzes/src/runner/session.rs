@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use super::page::{self, Heading};
 use super::{Ending, LessonResult, Line, Mode, SessionOptions, Summary, Terminal, diagram};
-use crate::answer::is_dont_know;
+use crate::answer::{AnswerInput, is_dont_know};
 use crate::bank::{Body, Question, is_picture_row, is_step};
 use crate::clock::Clock;
 use crate::drawn::DrawnQuestion;
@@ -94,6 +94,8 @@ pub(super) struct QuizSession<'s> {
     times: BTreeMap<Uuid, u64>,
     /// The script of the prediction question that was just answered. Pressing `s` shows its run.
     predicted: Option<String>,
+    /// Whether the questions are steps of a unit, where `b` otherwise means back.
+    pub is_in_unit: bool,
 }
 
 impl<'s> QuizSession<'s> {
@@ -110,6 +112,7 @@ impl<'s> QuizSession<'s> {
             options,
             times: BTreeMap::new(),
             predicted: None,
+            is_in_unit: false,
         }
     }
 
@@ -165,7 +168,7 @@ impl<'s> QuizSession<'s> {
         let shown_ms = self.clock.now_ms();
         let paragraph = self.options.paragraph;
         let hint = |text: &mut ScreenText, taken| page::render_hint(text, &asked, paragraph, taken);
-        let is_typed = self.terminal.is_typed_into();
+        let (is_typed, is_in_unit) = (self.terminal.is_typed_into(), self.is_in_unit);
         let request = AnswerRequest {
             accepts: asked.expected_format(),
             parse: &|line: &str| match is_dont_know(line)
@@ -177,7 +180,17 @@ impl<'s> QuizSession<'s> {
                     if is_typed {
                         asked.reject_ambiguous_position(line)?;
                     }
-                    asked.parse(line).map(Some)
+                    let input = asked.parse(line)?;
+                    if is_in_unit
+                        && line.eq_ignore_ascii_case("b")
+                        && matches!(input, AnswerInput::Choice(_))
+                    {
+                        return Err(
+                            "b can't go back from a question. Did you mean option 2? Then type 2"
+                                .to_owned(),
+                        );
+                    }
+                    Ok(Some(input))
                 }
             },
             hint: has_hints.then_some(&hint as &HintRenderer<'_>),

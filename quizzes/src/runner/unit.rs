@@ -69,6 +69,7 @@ fn ask(
     question: &Question,
     title: &str,
 ) -> Result<(), Interruption> {
+    session.is_in_unit = true;
     let Some(mut answered) = session.ask_question(question, &Heading::Titled(title), true)? else {
         return Ok(());
     };

@@ -7,7 +7,9 @@ use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::path::{
     PathProgress, Unit, UnitStep, ask_follow_ups, ask_step_question, find_unit, units,
 };
-use kvorum_quiz::{Bank, Clock as _, Ending, Record, SessionOptions, SystemClock, lesson_title};
+use kvorum_quiz::{
+    Bank, Clock as _, Ending, Record, SessionOptions, SystemClock, lesson_title, prediction_matches,
+};
 
 use super::bookmarks::{Bookmark, Bookmarks};
 use super::input::{Reply, read_reply};
@@ -259,12 +261,25 @@ impl<'a> UnitPlayer<'a> {
         let stage = format!("How it works, {number} of {}", texts.len());
         print_rule(&self.label(&stage), terminal)?;
         let pages = step_pages(self.unit.lesson, step, self.bank, terminal.columns())?;
-        let mut prediction = None;
+        let mut prediction: Option<String> = None;
         for (at, page) in pages.iter().enumerate() {
-            let mut moved = print_by_screen(page, terminal)?;
+            let mut moved = print_by_screen(&page.text, terminal)?;
             if let Some(words) = prediction.take() {
                 writeln!(terminal)?;
-                terminal.print_prose(&format!("You predicted: {words}"))?;
+                // Other words can be right too, so a prediction that doesn't match isn't called wrong.
+                let verdict = match &page.outcome {
+                    Some(outcome) if prediction_matches(outcome, &words) => {
+                        " That's right.".to_owned()
+                    }
+                    Some(outcome) if !outcome.trim().contains('\n') => {
+                        format!(" The result is: {}", outcome.trim())
+                    }
+                    _ => String::new(),
+                };
+                terminal.print_prose(&format!(
+                    "You predicted: {}.{verdict}",
+                    words.trim_end_matches('.')
+                ))?;
             }
             if moved == Move::Forward && at + 1 < pages.len() {
                 writeln!(terminal)?;

@@ -142,6 +142,23 @@ fn render_challenge(id: &str) -> Option<String> {
 }
 
 /// Renders the parts of one lesson for a given terminal width.
+/// The text that a unit shows before it waits.
+#[derive(Debug, Default)]
+pub(crate) struct Page {
+    pub text: String,
+    /// The output that the learner was asked to predict, if this page starts with a lab's result.
+    pub outcome: Option<String>,
+}
+
+impl From<String> for Page {
+    fn from(text: String) -> Self {
+        Self {
+            text,
+            outcome: None,
+        }
+    }
+}
+
 pub struct Reader<'a> {
     pub lesson: u8,
     pub columns: usize,
@@ -164,20 +181,22 @@ impl Reader<'_> {
     }
 
     /// Renders `markdown` as terminal text. A lab's result starts a new page, so that the reader can predict it first.
-    pub(super) fn render_pages(&self, markdown: &str) -> Vec<String> {
-        let (mut pages, mut page) = (Vec::new(), String::new());
+    pub(super) fn render_pages(&self, markdown: &str) -> Vec<Page> {
+        let (mut pages, mut page) = (Vec::new(), Page::default());
         for part in split_into_parts(markdown) {
             let pieces = match part.lab_arguments() {
                 Some(arguments) => self.render_lab(&arguments),
-                None => vec![self.render_part(&part)],
+                None => vec![self.render_part(&part).into()],
             };
-            for (at, piece) in pieces.iter().enumerate() {
+            for (at, piece) in pieces.into_iter().enumerate() {
                 if at > 0 {
-                    pages.push(std::mem::take(&mut page));
-                } else if !page.is_empty() && !piece.is_empty() {
-                    page.push('\n');
+                    pages.push(std::mem::replace(&mut page, piece));
+                    continue;
                 }
-                page.push_str(piece);
+                if !page.text.is_empty() && !piece.text.is_empty() {
+                    page.text.push('\n');
+                }
+                page.text.push_str(&piece.text);
             }
         }
         pages.push(page);
@@ -187,7 +206,10 @@ impl Reader<'_> {
     fn render_directive(&self, name: &str, arguments: &Arguments) -> String {
         let lesson = self.lesson;
         let told = match name {
-            "lab" => return self.render_lab(arguments).join(PREDICTION_PROMPT),
+            "lab" => {
+                let pages = self.render_lab(arguments).into_iter();
+                return Vec::from_iter(pages.map(|it| it.text)).join(PREDICTION_PROMPT);
+            }
             "ring" => return self.render_ring(arguments),
             "challenge" | "challenges" => {
                 arguments.words.first().and_then(|id| render_challenge(id))
@@ -249,7 +271,7 @@ impl Reader<'_> {
     }
 
     /// Runs a lab. Returns its question and script, and then its results if it ran.
-    fn render_lab(&self, arguments: &Arguments) -> Vec<String> {
+    fn render_lab(&self, arguments: &Arguments) -> Vec<Page> {
         let path = arguments.words.first().map_or("", String::as_str);
         let script = files().find(|(name, _)| *name == path);
         let Some((_, script)) = script else {
@@ -262,8 +284,9 @@ impl Reader<'_> {
         }
         let report = match run(path, script, &RunOptions::default()) {
             Ok(report) => report,
-            Err(error) => return vec![format!("{out}{}\n", error.message)],
+            Err(error) => return vec![format!("{out}{}\n", error.message).into()],
         };
+        let mut outcome = None;
         for (number, line) in (1..).zip(script.lines()) {
             if let Some(step) = report.steps.iter().find(|step| step.line == number) {
                 // An `expect` line would give the result away.
@@ -272,6 +295,9 @@ impl Reader<'_> {
                         .label
                         .as_deref()
                         .is_some_and(|it| arguments.setting("ask") == Some(it));
+                    if is_asked {
+                        outcome = Some(step.printed.clone());
+                    }
                     out.push_str(&match is_asked {
                         true => self.render_step(step, "?", &report),
                         false => format!("{}\n", self.render_command(step, &report).0),
@@ -304,7 +330,13 @@ impl Reader<'_> {
         if arguments.setting("picture") == Some("trace") {
             result.push_str(&self.render_spacetime_diagram(&report));
         }
-        vec![out, result]
+        vec![
+            out.into(),
+            Page {
+                text: result,
+                outcome,
+            },
+        ]
     }
 
     /// A step's command, wrapped and styled, and its width in columns before wrapping.
