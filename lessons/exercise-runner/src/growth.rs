@@ -16,7 +16,9 @@ mod workload;
 use std::path::Path;
 
 use self::sampler::{GrowthSampler, TimingError, WATCHED_ROUNDS};
-pub(crate) use self::workload::{GrowthTest, LoopArgument, LoopCall, loop_call};
+pub(crate) use self::workload::{
+    GrowthLimit, GrowthTest, LoopArgument, LoopCall, STAIR_CALLS, loop_call,
+};
 use super::check::CheckRunner;
 use super::error::ExerciseError;
 use super::failure::{Failure, Happened};
@@ -29,9 +31,14 @@ const LARGE_ROUNDS: u64 = 100_000;
 /// How many times slower the calls may be on the large object. Logarithmic work and cache misses cost a factor of 2 to
 /// 7, and a scan costs a factor of about 200 or more.
 const RATIO_MAX: f64 = 30.0;
-/// The ratio at which filling is abandoned, because a linear solution could take minutes to finish. It is higher than
-/// `RATIO_MAX` because a growing object also pays for new memory.
-const FILL_RATIO_MAX: f64 = 60.0;
+/// The same limit for an object with few keys, which has no cache misses. Logarithmic work costs a factor of at most 2
+/// there, and a search of a thousand counts costs a factor of about 10.
+const FEW_KEYS_RATIO_MAX: f64 = 4.5;
+/// Filling is abandoned at this multiple of the limit, because a linear solution could take minutes to finish. It is
+/// above 1 because a growing object also pays for new memory.
+const FILL_ALLOWANCE: f64 = 2.0;
+/// The number of rounds of a memory test. An object fails it if it keeps a new reference for most of them.
+const MEMORY_ROUNDS: u64 = 10_000;
 /// The floor for the time of a call on a small object. Without it, a few cache misses would dominate the ratio for very
 /// fast calls.
 const CALL_NS_MIN: f64 = 150.0;
@@ -74,8 +81,19 @@ pub(crate) fn check_growth(
         runner.record_test(test.name, Layer::Growth, 1);
         let mut sampler = GrowthSampler::new(runner, test);
         let (language, mut wrong_call) = (runner.language, None);
-        let (happened, line) = match find_linear_work(&mut sampler, test) {
+        let found = match test.limit {
+            GrowthLimit::Time => find_linear_work(&mut sampler, test, RATIO_MAX),
+            GrowthLimit::TimeWithFewKeys => {
+                find_linear_work(&mut sampler, test, FEW_KEYS_RATIO_MAX)
+            }
+            GrowthLimit::Memory => find_leak(&mut sampler, test),
+        };
+        let (happened, line) = match found {
             Ok(None) => continue,
+            Ok(Some(why)) if test.limit == GrowthLimit::Memory => {
+                let (got, expected) = (String::new(), None);
+                (Happened::Wrong { got, expected, why }, None)
+            }
             Ok(Some(evidence)) => {
                 let name = test.name;
                 let why = format!(
@@ -116,10 +134,25 @@ pub(crate) fn check_growth(
     Ok(None)
 }
 
-/// Runs one test. If the solution fails it, returns the evidence and advice.
+/// Runs one test of memory. If the solution fails it, returns the evidence and advice.
+fn find_leak<'a>(
+    sampler: &mut GrowthSampler<'a, '_>,
+    test: &'a GrowthTest,
+) -> Result<Option<String>, TimingError> {
+    sampler.create_large_object()?;
+    let kept = sampler.count_new_references(&test.fill, MEMORY_ROUNDS)?;
+    let advice = test.advice;
+    Ok((2 * kept > MEMORY_ROUNDS).then(|| {
+        format!("Your results are correct, but after {MEMORY_ROUNDS} rounds, your object holds {kept} more references. {advice}")
+    }))
+}
+
+/// Runs one test of time, in which a round may get `ratio` times slower. If the solution fails it, returns the evidence and
+/// advice.
 fn find_linear_work<'a>(
     sampler: &mut GrowthSampler<'a, '_>,
     test: &'a GrowthTest,
+    ratio: f64,
 ) -> Result<Option<String>, TimingError> {
     // These samples also make the JVM compile the timed methods, long before their times count.
     let (mut fill_ns, mut timed_ns) = (f64::INFINITY, f64::INFINITY);
@@ -129,8 +162,13 @@ fn find_linear_work<'a>(
     }
     sampler.create_large_object()?;
     let timed_rounds = LARGE_ROUNDS - WATCHED_ROUNDS;
-    let mut evidence =
-        run_large_object_until_slow(sampler, &test.fill, timed_rounds, fill_ns, FILL_RATIO_MAX)?;
+    let mut evidence = run_large_object_until_slow(
+        sampler,
+        &test.fill,
+        timed_rounds,
+        fill_ns,
+        FILL_ALLOWANCE * ratio,
+    )?;
     if evidence.is_none() && sampler.probe_for_linear_work(&test.fill)? {
         evidence = Some(LINEAR_WORK.to_owned());
     }
@@ -158,10 +196,10 @@ fn find_linear_work<'a>(
         &test.timed,
         LARGE_ROUNDS + test.aging_rounds,
         timed_ns,
-        RATIO_MAX,
+        ratio,
     )?;
     if times.is_none() {
-        times = compare_small_and_large_timings(sampler, test, timed_ns)?;
+        times = compare_small_and_large_timings(sampler, test, timed_ns, ratio)?;
     }
     if times.is_none() {
         sampler.time_large_object_rounds(&test.last, 1)?;
@@ -201,6 +239,7 @@ fn compare_small_and_large_timings<'a>(
     sampler: &mut GrowthSampler<'a, '_>,
     test: &'a GrowthTest,
     mut small_ns: f64,
+    ratio: f64,
 ) -> Result<Option<String>, TimingError> {
     let mut samples_ns = Vec::new();
     loop {
@@ -215,7 +254,7 @@ fn compare_small_and_large_timings<'a>(
         }
         samples_ns.sort_by(f64::total_cmp);
         let large_ns = samples_ns[FAST_SAMPLES_MIN - 1];
-        let limit_ns = round_limit_ns(&test.timed, small_ns, RATIO_MAX);
+        let limit_ns = round_limit_ns(&test.timed, small_ns, ratio);
         if large_ns <= limit_ns {
             return Ok(None);
         }

@@ -3,8 +3,8 @@
 use kvorum::base::rng::Rng;
 
 use super::lru_cache::{generate_mixed_calls, is_valid_case};
-use crate::growth::LoopArgument::{NewKey, OldKey, Size, Text};
-use crate::growth::{EVICTION_ROUNDS, GrowthTest, loop_call};
+use crate::growth::LoopArgument::{Int, NewKey, OldKey, Size, StairKey, Text};
+use crate::growth::{EVICTION_ROUNDS, GrowthLimit, GrowthTest, STAIR_CALLS, loop_call};
 use crate::model::check_last_call_against_model;
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
@@ -106,6 +106,25 @@ pub(super) fn growth_tests() -> Vec<GrowthTest> {
             ],
             list_advice,
         ),
+        GrowthTest {
+            name: "A hot key doesn't make the cache grow",
+            new: vec![Int(2)],
+            first: vec![put(Text("hot"))],
+            fill: vec![get(Text("hot"))],
+            limit: GrowthLimit::Memory,
+            advice: "The cache still has only one key. Look for something that every use leaves behind, such as an empty bucket.",
+            ..GrowthTest::default()
+        },
+        GrowthTest {
+            new: vec![Int(1_000)],
+            fill: (0..STAIR_CALLS).map(|call| put(StairKey(call))).collect(),
+            limit: GrowthLimit::TimeWithFewKeys,
+            ..test(
+                "A use and an eviction take O(1) time when the keys have many different counts",
+                vec![put(NewKey), get(NewKey)],
+                "Look for a search for the lowest count.",
+            )
+        },
     ]
 }
 

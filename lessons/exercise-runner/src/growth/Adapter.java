@@ -8,9 +8,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.Vector;
 
 /** The adapter for growth tests, which times batches of calls. {@code workload.rs} defines the kinds of arguments. */
@@ -27,6 +30,8 @@ final class Adapter {
 
     /** A call does linear work if it allocates this many bytes. */
     private static final long BYTES_MAX = 100_000;
+
+    private static final int STAIR_CALLS = 5;
 
     private record Call(Method method, Object[] arguments) {
         void invoke(Object target) throws Throwable {
@@ -105,6 +110,39 @@ final class Adapter {
         return THREADS instanceof com.sun.management.ThreadMXBean threads
                 ? threads.getCurrentThreadAllocatedBytes()
                 : 0;
+    }
+
+    /** Runs the rounds, and returns how many more references the target then holds, at any depth. */
+    static long countNewReferences(Object target, List<List<?>> calls, long start, long rounds, long size)
+            throws Throwable {
+        long before = countReferences(target);
+        run(target, calls, start, rounds, size);
+        return Math.max(0, countReferences(target) - before);
+    }
+
+    private static long countReferences(Object target) throws IllegalAccessException {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<Object> found = new ArrayList<>(List.of(target));
+        for (int at = 0; at < found.size(); at++) {
+            Object value = found.get(at);
+            if (value == null || !seen.add(value)) {
+                continue;
+            }
+            if (value instanceof Object[] items) {
+                Collections.addAll(found, items);
+            } else if (value instanceof Map<?, ?> map) {
+                found.addAll(map.keySet());
+                found.addAll(map.values());
+            } else if (value instanceof Collection<?> items) {
+                found.addAll(items);
+            } else if (value.getClass().getClassLoader() == Adapter.class.getClassLoader()) {
+                for (Field field : value.getClass().getDeclaredFields()) {
+                    field.setAccessible(true);
+                    found.add(field.getType().isPrimitive() ? null : field.get(value));
+                }
+            }
+        }
+        return found.size();
     }
 
     /** Runs the rounds, and returns the number of calls that moved much of a long array. */
@@ -196,7 +234,9 @@ final class Adapter {
             List<?> argument = (List<?>) arguments.get(at);
             String kind = (String) argument.get(0);
             Object value = argument.get(1);
-            if (!kind.equals("fixed")) {
+            if (kind.equals("stair key")) {
+                value = "s" + (long) ((Math.sqrt(8 * (STAIR_CALLS * i + (Long) value) + 1) - 1) / 2);
+            } else if (!kind.equals("fixed")) {
                 long number = kind.startsWith("old") ? (i + size / 2) % size : i;
                 value = kind.endsWith("key") ? "k" + number : (Object) number;
             }

@@ -170,6 +170,15 @@ impl<'a, 't> GrowthSampler<'a, 't> {
         Ok(2 * shifts > WATCHED_ROUNDS)
     }
 
+    /// Runs the next rounds on the large object, and returns how many more references it then holds, at any depth.
+    pub(super) fn count_new_references(
+        &mut self,
+        calls: &'a [LoopCall],
+        rounds: u64,
+    ) -> Result<u64, TimingError> {
+        self.call_adapter_on_large_object("count_new_references", calls, rounds)
+    }
+
     /// Runs the next rounds on the large object, and returns their duration in nanoseconds.
     pub(super) fn time_large_object_rounds(
         &mut self,

@@ -7,6 +7,8 @@ import sys
 import time
 import tracemalloc
 from collections import deque
+from math import isqrt
+from types import ModuleType
 from typing import Any
 
 # The harness sets this to the learner's module.
@@ -18,12 +20,15 @@ PROBES = 64
 # A call does linear work if it runs this many lines, or holds this much new memory at some point.
 LINES_MAX = 10_000
 BYTES_MAX = 100_000
+STAIR_CALLS = 5
 
 
 def column(kind: str, fixed: Any, rounds: range, size: int) -> list[Any]:
     """Returns an argument's value in each round."""
     if kind == "fixed":
         return [fixed] * len(rounds)
+    if kind == "stair key":
+        return [f"s{(isqrt(8 * (STAIR_CALLS * i + fixed) + 1) - 1) // 2}" for i in rounds]
     numbers = [(i + size // 2) % size for i in rounds] if kind.startswith("old") else list(rounds)
     return [f"k{number}" for number in numbers] if kind.endswith("key") else numbers
 
@@ -88,6 +93,25 @@ def is_linear(method: Any, arguments: Any) -> bool:
     finally:
         sys.settrace(debugger)
         tracemalloc.stop()
+
+
+def count_new_references(target: Any, calls: list[Any], start: int, rounds: int, size: int) -> int:
+    """Runs the rounds, and returns how many more references the target then holds, at any depth."""
+    before = count_references(target)
+    run(target, calls, start, rounds, size)
+    return max(0, count_references(target) - before)
+
+
+def count_references(target: Any) -> int:
+    count, seen, unvisited = 0, set(), [target]
+    while unvisited:
+        item = unvisited.pop()
+        count += 1
+        # A class, a function or a module leads to the whole interpreter.
+        if id(item) not in seen and not callable(item) and not isinstance(item, ModuleType):
+            seen.add(id(item))
+            unvisited += gc.get_referents(item)
+    return count
 
 
 def count_shifts(target: Any, calls: list[Any], start: int, rounds: int, size: int) -> int:

@@ -25,9 +25,26 @@ pub(crate) struct GrowthTest {
     pub aging_rounds: u64,
     /// The calls to make once at the end. They may take O(n) time, so only the time limit for a call applies.
     pub last: Vec<LoopCall>,
+    /// What the test measures.
+    pub limit: GrowthLimit,
     /// The usual cause of a failure. Like a task, it can have `{{Python|Java}}` wording.
     pub advice: &'static str,
 }
+
+/// What a [`GrowthTest`] limits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum GrowthLimit {
+    /// The time of a round, on an object that outgrows the processor's caches.
+    #[default]
+    Time,
+    /// The time of a round, on an object that has at most a thousand keys, so that the limit can be tighter.
+    TimeWithFewKeys,
+    /// The memory of an object that keeps its size while the first loop runs. There is no timed loop.
+    Memory,
+}
+
+/// The number of calls with a [`LoopArgument::StairKey`] in each round. The timers have the same number.
+pub(crate) const STAIR_CALLS: i64 = 5;
 
 /// A call whose arguments can depend on the round.
 #[derive(Clone, Debug)]
@@ -53,6 +70,9 @@ pub(crate) enum LoopArgument {
     OldRound,
     /// The key that `NewKey` had in the round `OldRound`.
     OldKey,
+    /// A key for the call with this index in its round. The first key gets one call, the second gets two, and so on, so
+    /// that a thousand keys end up with different numbers of uses.
+    StairKey(i64),
 }
 
 /// Creates a [`LoopCall`].
@@ -74,6 +94,7 @@ impl LoopArgument {
             Self::NewKey => ("new key", Value::Nothing),
             Self::OldRound => ("old round", Value::Nothing),
             Self::OldKey => ("old key", Value::Nothing),
+            Self::StairKey(call) => ("stair key", call.into()),
         };
         Value::List(vec![kind.into(), value])
     }
@@ -82,6 +103,17 @@ impl LoopArgument {
         let code = match (self, language) {
             (Self::Text(text), _) => return text.into(),
             (Self::Int(number), _) => return number.into(),
+            (Self::StairKey(call), _) => {
+                let (step, first) = (8 * STAIR_CALLS, 8 * call + 1);
+                return Value::Other(match language {
+                    Language::Python => {
+                        format!("f\"s{{int((({step} * i + {first}) ** 0.5 - 1) / 2)}}\"")
+                    }
+                    Language::Java => {
+                        format!("\"s\" + (int) ((Math.sqrt({step} * i + {first}) - 1) / 2)")
+                    }
+                });
+            }
             (Self::Size, _) => "n",
             (Self::Round, _) => "i",
             (Self::NewKey, Language::Python) => "f\"k{i}\"",
@@ -167,7 +199,8 @@ impl GrowthTest {
         let mut program = vec![size];
         program.extend(lines(&[loop_call("new", &self.new)]));
         program.extend(lines(&self.first));
-        for (head, calls) in heads.into_iter().zip([&self.fill, &self.timed]) {
+        let loops = heads.into_iter().zip([&self.fill, &self.timed]);
+        for (head, calls) in loops.filter(|(_, calls)| !calls.is_empty()) {
             program.push(head);
             program.extend(lines(calls).iter().map(|line| format!("    {line}")));
             program.extend(end.map(str::to_owned));
