@@ -2,7 +2,15 @@
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { javaLanguage } from "@codemirror/lang-java";
 import { pythonLanguage } from "@codemirror/lang-python";
-import { bracketMatching, indentOnInput, indentUnit, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
+import {
+  bracketMatching,
+  codeFolding,
+  foldEffect,
+  indentOnInput,
+  indentUnit,
+  StreamLanguage,
+  syntaxHighlighting,
+} from "@codemirror/language";
 import { EditorState, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
@@ -54,6 +62,9 @@ const marked = StateField.define({
 // `changed` is called when the learner typed, and not when `replace` did.
 export const edit = ({ parent, text, language, label, describedBy, changed }) => {
   let isReplacing = false;
+  let foldLabel = "";
+  const placeholderDOM = (_view, onclick) =>
+    Object.assign(document.createElement("span"), { className: "folded", textContent: foldLabel, onclick });
   const view = new EditorView({
     parent,
     state: EditorState.create({
@@ -63,6 +74,7 @@ export const edit = ({ parent, text, language, label, describedBy, changed }) =>
         history(),
         indentOnInput(),
         bracketMatching(),
+        codeFolding({ placeholderDOM }),
         LANGUAGES[language],
         syntaxHighlighting(colours),
         marked,
@@ -104,6 +116,11 @@ export const edit = ({ parent, text, language, label, describedBy, changed }) =>
       isReplacing = false;
     },
     mark: (line) => view.dispatch({ effects: mark.of(view.state.doc.line(Math.min(line, view.state.doc.lines)).from) }),
+    fold(after, last, label) {
+      foldLabel = label;
+      const [from, to] = [after, last].map((line) => view.state.doc.line(line).to);
+      view.dispatch({ effects: foldEffect.of({ from, to }) });
+    },
     // Within the editor alone: the page stays where the reader is.
     scrollTo(line) {
       const { from } = view.state.doc.line(Math.min(line, view.state.doc.lines));

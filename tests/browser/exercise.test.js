@@ -89,7 +89,7 @@ for (const [mode, address] of [
   ["static", STATIC],
 ]) {
   onPage(`${mode}: a learner fails, takes a hint, passes, and finds it recorded`, address, async (page) => {
-    await shows(page, ".tally", /^0 of \d+ passed/);
+    await shows(page, ".tally", /^0 of \d+ exercises passed, and 0 of \d+ bug hunts/);
     await page.getByRole("link", { name: /^2\.2/ }).click();
     await write(page, "def jump_hash(key, buckets):\n    print('<b>', key)\n    return 0\n");
     await press(page, "Check");

@@ -26,6 +26,12 @@ const replayToEnd = async (page, name = "Replay") => {
   await press(page, name);
   await press(page, "Skip to the result");
 };
+// The replay of failing code leads with the failed check, and waits.
+const replayFailure = async (page, headline) => {
+  await press(page, "Replay");
+  await shows(page, ".outcome > .verdict.is-wrong:first-child", headline);
+  await replayToEnd(page, "Play the replay");
+};
 const taggedParts = (page) =>
   page.locator(".os-chip:has(.os-own)").evaluateAll((chips) => chips.map((it) => it.dataset.part).sort());
 
@@ -54,7 +60,9 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     });
 
   onPage("a replica stays stale with the Merkle starter, and a tree repairs it", "exercises.html#8.2", async (page) => {
-    await replayToEnd(page);
+    await shows(page, ".editor .folded", "Show the task here too");
+    assert.doesNotMatch(await page.locator(".editor").innerText(), /Constraints/);
+    await replayFailure(page, "diff returned the wrong result");
     await shows(page, ".wb-caption", "this replica stays stale");
     assert.equal(await page.locator(".os-seat.is-behind").count(), 1);
     await press(page, "Previous step");
@@ -65,14 +73,14 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
 
     const broken = MERKLE.replace("differing = self._differing([1], other)", "raise ValueError('<b>')");
     await write(page, broken);
-    await replayToEnd(page);
+    await replayFailure(page, "diff raised ValueError");
     await shows(page, ".replay-calls .cause", /merkle\.py:\d+ +diff raised ValueError: <b>/);
     await press(page, "Close the replay");
     await shows(page, ".editor .failing", "raise ValueError");
 
     await write(page, `${MERKLE}\nif __name__ == "__main__":\n    print(Merkle({1: 1}, 1).diff(Merkle({}, 1)))\n`);
     await replayToEnd(page);
-    await shows(page, ".wb-verdict", "Only the checks decide");
+    await shows(page, ".wb-verdict", "has passed its checks, and the store runs on it");
     assert.equal(await page.locator(".os-seat.is-behind").count(), 0);
     await press(page, "Close the replay");
     await press(page, "Run");
@@ -116,7 +124,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
       await shows(page, ".workspace .status", "2 of 6 parts");
       assert.deepEqual(requests, [], "a link must not run any code");
       await replayToEnd(page, "Run my store");
-      await shows(page, ".wb-verdict", "on your code went well");
+      await shows(page, ".wb-verdict", "runs on your code for 2 of its 6 parts");
       assert.deepEqual(await taggedParts(page), ["hinted handoff", "read repair"]);
     },
   );

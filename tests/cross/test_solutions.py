@@ -1,6 +1,7 @@
 """Runs the six pluggable exercises' solutions in clusters, with only the wheel or the JAR, outside the checkout."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -20,6 +21,7 @@ EXERCISES = {
     "8.1-hint-store": "HintStore",
     "8.2-merkle": "Merkle",
 }
+CENTRAL_METHODS = ["preference_list", "resolve_read", "may_contain", "compare", "replay", "diff"]
 PARTS = ["placement", "resolver", "filter", "versions", "hints", "difference"]
 
 
@@ -31,6 +33,11 @@ def output(folder, *command, stdin=""):
     done = run(folder, *command, stdin=stdin)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
+
+
+def without_quotes(printed):
+    """Rewrites Python's lists of strings and bytes as Java prints them."""
+    return printed.replace("[b'", "[").replace(" b'", " ").replace("'", "")
 
 
 def solution_file(root, exercise, language):
@@ -56,13 +63,15 @@ def folders(tmp_path_factory):
             )
     starters, solved = home / "kvorum-exercises", home / "solved"
     shutil.copytree(starters, solved)
+    # The exercise folder has its own copy of the JAR.
+    (home / JAR.name).unlink()
     for (exercise, language), text in solutions.items():
         solution_file(solved, exercise, language).write_text(text, encoding="utf-8")
     return starters, solved
 
 
 def compile_java(folder, source):
-    jar = folder.parents[1] / JAR.name
+    jar = folder.parent / ".kvorum" / JAR.name
     options = ["-J-XX:TieredStopAtLevel=1", "-g", "-cp", jar, "-sourcepath", "../java/src/main/java", "-d", "target"]
     output(folder, "javac", *options, source)
     return [*JAVA, "-cp", f"{jar}{os.pathsep}target"]
@@ -73,12 +82,56 @@ def test_a_program_fails_with_the_starter_and_prints_the_same_with_either_soluti
     starter, solved = (root / exercise for root in folders)
     failed = run(starter, sys.executable, "in_cluster.py")
     assert "AssertionError" in failed.stderr or "PartFailed" in failed.stderr
-    failed = run(starter, *compile_java(starter, "InCluster.java"), "InCluster")
+    program = f"{EXERCISES[exercise]}InCluster"
+    source = f"../java/src/test/java/{program}.java"
+    failed = run(starter, *compile_java(starter, source), program)
     assert "AssertionError" in failed.stderr or "PartFailed" in failed.stderr
 
     python = output(solved, sys.executable, "in_cluster.py")
-    java = output(solved, *compile_java(solved, "InCluster.java"), "InCluster")
-    assert python.replace("[b'", "[").replace(" b'", " ").replace("'", "") == java
+    java = output(solved, *compile_java(solved, source), program)
+    assert without_quotes(python) == java
+
+
+def readme_block(language):
+    section = (HERE.parents[1] / "bindings/README.md").read_text(encoding="utf-8").split("### All six parts")[1]
+    return section.split(f"```{language}\n")[1].split("```")[0]
+
+
+def test_the_readmes_program_is_in_the_folder_and_calls_all_six_parts(folders, tmp_path):
+    root = tmp_path / "kvorum-exercises"
+    shutil.copytree(folders[1], root)
+    for exercise, method in zip(EXERCISES, CENTRAL_METHODS, strict=True):
+        camel = re.sub("_(.)", lambda it: it[1].upper(), method)
+        for language, head, line in [
+            ("python", rf"( *)def {method}\(.*:\n", rf'\1    print("called {method}")'),
+            ("java", rf"(public|static) .* {camel}\(.*\{{\n", f'System.out.println("called {method}");'),
+        ]:
+            file = solution_file(root, exercise, language)
+            file.write_text(re.sub(head, rf"\g<0>{line}\n", file.read_text(encoding="utf-8")), encoding="utf-8")
+
+    programs = {"python": root / "in_cluster.py", "java": root / "java/src/test/java/StoreInCluster.java"}
+    for language, file in programs.items():
+        assert file.read_text(encoding="utf-8").endswith(readme_block(language).split("import kvorum\n")[-1])
+        file.write_text(readme_block(language), encoding="utf-8")
+    python = without_quotes(output(root, sys.executable, "in_cluster.py"))
+    java = output(root / "java", "sh", "-ec", readme_block("sh"))
+    assert python == java
+    calls = {line for line in java.splitlines() if line.startswith("called ")}
+    assert calls == {f"called {method}" for method in CENTRAL_METHODS}
+    results = [line.rsplit(" [")[-1] for line in java.splitlines() if line not in calls]
+    assert results[1:] == ["milk]", "eggs, tea]", "eggs, tea]", "rice]", "jam]"]
+
+
+def test_maven_compiles_the_programs_with_the_jar_and_skips_them_without_it(folders, tmp_path):
+    root = tmp_path / "kvorum-exercises"
+    shutil.copytree(folders[1], root)
+    classes = root / "java/target/test-classes"
+    assert "WARNING" not in output(root / "java", "mvn", "-B", "-ntp", "test-compile")
+    assert len(list(classes.glob("*InCluster.class"))) == 7
+    shutil.rmtree(root / ".kvorum")
+    shutil.rmtree(classes)
+    output(root / "java", "mvn", "-B", "-q", "test-compile")
+    assert (classes / "RingTest.class").exists()
 
 
 def test_all_six_survive_faults_together_and_each_broken_part_changes_the_run(folders):

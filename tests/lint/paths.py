@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RUN_TIME = {
     "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
     "CHANGELOG.md": ["work/"],
-    "bindings/README.md": ["in_cluster.py", "InCluster.java"],
+    "bindings/README.md": ["in_cluster.py"],
     "bindings/java/README.md": ["target/kvorum-book.jar"],
     "book/README.md": ["target/*"],
     "book/text/architectures.md": ["compare.kv"],

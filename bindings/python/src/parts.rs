@@ -37,7 +37,7 @@ thread_local! {
 pub fn reject_reentrant_call() -> PyResult<()> {
     match DECIDING.get() {
         true => Err(invalid_argument(
-            "a custom part cannot call a cluster while its own cluster is waiting for it; use the arguments passed \
+            "a custom component cannot call a cluster while its own cluster is waiting for it; use the arguments passed \
              to its method",
         )),
         false => Ok(()),

@@ -5,6 +5,7 @@ use kvorum::blocking::internal::all_setting_specs;
 use kvorum::blocking::{ClusterConfig, Conflict, SETTINGS, SettingChoice, SettingValue};
 use kvorum::node::{Hedge, Level};
 use kvorum::parts::PARTS;
+use kvorum::script::nearest;
 use pyo3::exceptions::PyTypeError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyDict, PyString};
@@ -80,15 +81,23 @@ fn apply_setting(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny
             let known = all_setting_specs()
                 .map(|spec| spec.setting)
                 .find(|setting| setting.name == name);
-            let setting = known.ok_or_else(|| {
-                PyTypeError::new_err(format!(
-                    "Cluster() has no setting '{name}'; see help(kvorum.Cluster) for the list"
-                ))
-            })?;
+            let setting = known.ok_or_else(|| unknown_setting_error(name))?;
             set_value((setting.value)(config), name, given)?;
         }
     }
     Ok(())
+}
+
+fn unknown_setting_error(name: &str) -> PyErr {
+    let settings = all_setting_specs().map(|spec| spec.setting.name);
+    let keywords = settings
+        .filter(|it| *it != "delay")
+        .chain(["delay_min", "delay_max"]);
+    let advice = match nearest(name, keywords.chain(PARTS.iter().map(|it| it.name))) {
+        Some(near) => format!("did you mean '{near}'?"),
+        None => "see help(kvorum.Cluster) for the list".to_owned(),
+    };
+    PyTypeError::new_err(format!("Cluster() has no setting '{name}'; {advice}"))
 }
 
 fn set_value(value: SettingValue<'_>, name: &str, given: &Bound<'_, PyAny>) -> PyResult<()> {

@@ -411,7 +411,7 @@ def test_an_answer_that_makes_no_sense_is_told_with_what_was_wanted(answer: obje
 
 
 def test_what_is_no_part_is_refused_with_what_it_lacks() -> None:
-    with pytest.raises(kvorum.InvalidArgument, match=r"placement: .*the method owners\(\)"):
+    with pytest.raises(kvorum.InvalidArgument, match=r"placement: .*the method preference_list\(\)"):
         kvorum.Cluster(placement=object())  # type: ignore[arg-type]
     with pytest.raises(kvorum.InvalidArgument, match="pass the class: clock=Hybrid"):
         kvorum.Cluster(clock=Hybrid())  # type: ignore[arg-type]
@@ -473,5 +473,5 @@ def test_a_script_says_that_it_lacks_the_parts() -> None:
         settings: dict[str, Any] = {"placement": placement}
         with kvorum.Cluster(nodes=3, **settings) as cluster:
             cluster.put("cart", "milk")
-            assert ("This run used custom parts" in cluster.to_script()) is told
+            assert ("This run used custom components" in cluster.to_script()) is told
             assert kvorum.run_script(cluster.to_script()).passed

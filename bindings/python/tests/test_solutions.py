@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from types import ModuleType, SimpleNamespace
-from typing import Any
+from typing import Any, ClassVar
 
 import kvorum
 import pytest
@@ -66,6 +66,73 @@ def test_a_failure_names_the_method_and_the_cluster_goes_on() -> None:
 def test_a_missing_function_is_named_before_the_cluster_starts() -> None:
     with pytest.raises(kvorum.InvalidArgument, match=r"versions: .*join\(\)"):
         kvorum.Cluster(versions=module_with(compare=max))
+
+
+@pytest.mark.parametrize(
+    ("setting", "given", "wanted"),
+    [
+        ("placement", module_with(), r"the class Ring, with the method preference_list\(\)"),
+        ("filter", Ring, r"the class Bloom, with the method may_contain\(\)"),
+        ("versions", lambda _a, _b: "equal", r"the module version_vector, with the function compare\(\)"),
+        ("resolver", module_with(), r"the module resolve_read, with the function resolve_read\(\)"),
+        ("hints", Ring, r"the class HintStore, with the method replay\(\)"),
+        ("difference", Ring(), r"the class Merkle, with the method diff\(\)"),
+        # Only code that has begun a custom component's interface is told about the rest of it.
+        ("versions", module_with(update=max), r"an object with the method sync\(\)"),
+    ],
+)
+def test_an_error_describes_the_exercises_interface(setting: str, given: Any, wanted: str) -> None:
+    with pytest.raises(kvorum.InvalidArgument, match=wanted):
+        kvorum.Cluster(**{setting: given})
+
+
+class ExactFilter:
+    added: ClassVar[set[bytes]] = set()
+
+    def __init__(self, _keys: int, _bits_per_key: int) -> None:
+        self.keys: set[bytes] = set()
+
+    def add(self, key: bytes) -> None:
+        self.keys.add(key)
+        self.added.add(key)
+
+    def may_contain(self, key: bytes) -> bool:
+        return key in self.keys
+
+
+@pytest.mark.parametrize("mode", ["leaderless", "raft"])
+def test_a_filter_gets_only_the_clients_keys(mode: Any) -> None:
+    keys = {b"a long key %d" % number for number in range(60)}
+    ExactFilter.added.clear()
+    with kvorum.Cluster(nodes=3, mode=mode, memtable=2048, filter=ExactFilter) as cluster:
+        for key in sorted(keys):
+            cluster.put(key, "milk" * 25)
+        assert all(cluster.get(key) for key in sorted(keys))
+    assert ExactFilter.added
+    assert ExactFilter.added <= keys
+
+
+@pytest.mark.parametrize(
+    ("part", "setting"),
+    [
+        ({"versions": module_with(compare=max, join=max)}, {"conflict": "lww"}),
+        ({"filter": ExactFilter}, {"bloom": False}),
+        ({"difference": type("Merkle", (), {"diff": max})}, {"repair": 0}),
+    ],
+)
+def test_a_part_that_is_never_called_warns(part: Any, setting: Any, caplog: pytest.LogCaptureFixture) -> None:
+    kvorum.Cluster(**part).close()
+    assert caplog.messages == []
+    kvorum.Cluster(**part, **setting).close()
+    (message,) = caplog.messages
+    assert message.startswith(f"your code for {next(iter(part))} has no effect with {next(iter(setting))}=")
+
+
+def test_a_custom_ring_cannot_be_shown_and_a_misspelled_setting_gets_a_suggestion() -> None:
+    with kvorum.Cluster(placement=Ring) as cluster, pytest.raises(kvorum.InvalidArgument, match="a custom ring, and"):
+        _ = cluster.ring
+    with pytest.raises(TypeError, match="did you mean 'readrepair'"):
+        kvorum.Cluster(read_repair=False)  # type: ignore[call-arg]
 
 
 def test_the_arguments_of_an_object_are_not_ignored_silently() -> None:

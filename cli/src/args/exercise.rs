@@ -67,7 +67,7 @@ pub(crate) enum ExerciseOperation {
     },
     /// Start over with a fresh starter file (your old file is kept as a backup)
     Reset(Which),
-    /// Watch a store run on your code, with the calls to it at each step
+    /// Check your code and watch a store run on it, with the calls at each step
     Replay {
         /// The number or name of an exercise that builds a part of the store. Name several to run them together, or
         /// `store` for all that you have passed [default: the exercise in the current folder, or the one you started

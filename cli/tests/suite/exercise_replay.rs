@@ -10,8 +10,9 @@ use kvorum_lessons::exercise::internal::Story;
 use kvorum_lessons::exercise::{Language, Workshop, find};
 
 use crate::command::{Place, Ran};
+use crate::sample::OneIn as _;
 
-const WENT_WELL: &str = "went well";
+const ALL_SIX: &str = "This Dynamo-style store runs on your code. You wrote all 6 parts";
 
 fn save(place: &Place, id: &str, language: Language, code: &str) {
     let mut workshop = Workshop::discover(place.folder(), 0).unwrap();
@@ -56,6 +57,17 @@ fn each_story_names_parts_of_the_table_and_its_exercise_builds_one() {
     assert_eq!(part_ids().len(), 6);
 }
 
+/// Calls that each story shows, with its own keys, values and vectors.
+#[rustfmt::skip]
+const REAL_CALLS: [(&str, &[&str]); 6] = [
+    ("ring", &[r#".preference_list(b"cart", 3"#, r#".add("n6")"#]),
+    ("bloom", &[r#".add(b"cart")"#, r#".may_contain(b"cart") -> True"#]),
+    ("version-vector", &[r#"compare({"n3": 2}, {"n1": 1, "n3": 1}) -> "concurrent""#, r#"compare({"n3": 2}, {"n1": 1, "n3": 3}) -> "before""#]),
+    ("hint-store", &[r#", "eggs", "#, r#"-> [Hint(1, "eggs")]"#]),
+    ("resolve-read", &[r#"Held("n3", 1, "n1", "milk")], 3) -> ReadPlan("eggs", [Held("n3", 10"#]),
+    ("merkle", &[".diff(merkle"]),
+];
+
 #[test]
 fn each_story_goes_wrong_with_the_starter_and_well_with_the_solution() {
     let place = Place::new();
@@ -64,10 +76,11 @@ fn each_story_goes_wrong_with_the_starter_and_well_with_the_solution() {
         save(&place, id, Language::Python, &starter);
         replay(&place, &[id]).ends_with(1).says("went wrong");
         save(&place, id, Language::Python, solution(id, Language::Python));
-        replay(&place, &[id])
+        let ran = replay(&place, &[id])
             .ends_with(0)
-            .says("to your code")
-            .says("Only the checks decide");
+            .says("Your code has passed its checks, and the store runs on it. Run all");
+        let (_, calls) = REAL_CALLS.iter().find(|(known, _)| *known == id).unwrap();
+        calls.iter().fold(ran, |ran, call| ran.says(call));
     }
     assert!(!place.record().exists(), "a replay records nothing");
 }
@@ -87,7 +100,7 @@ fn all_parts_run_together_in_both_languages_and_each_is_called() {
         for id in &ids {
             save(&place, id, language, solution(id, language));
         }
-        let mut ran = replay(&place, &ids).ends_with(0).says(WENT_WELL);
+        let mut ran = replay(&place, &ids).ends_with(0).says(ALL_SIX);
         for method in python {
             ran = ran.says(&format!("{}(", language.convert_identifier(method)));
         }
@@ -111,6 +124,125 @@ fn a_starter_among_solutions_changes_the_whole_stores_run() {
         assert!(ran.out.contains("went wrong"), "{id}: {}", ran.out);
         save(&place, id, Language::Python, solution(id, Language::Python));
     }
+}
+
+/// A plausible bug in each part's central method, as an edit of the Python and the Java solution, and what the store then does.
+#[rustfmt::skip]
+const BUGS: [(&str, [(&str, &str); 2], &str); 6] = [
+    ("ring", [
+        (r#"bisect_left(self._tokens, (hash64(key), ""))"#, "hash64(key) % max(1, len(self._tokens))"),
+        ("long position = hash64(key);", "long position = tokens.keySet().stream().skip(Math.floorMod(hash64(key), Math.max(1, tokens.size()))).findFirst().orElse(0L);"),
+    ], "of those move between the old nodes"),
+    ("bloom", [("& 1 << bit % 8 for", "== 1 << bit % 8 for"), ("& 1L << bit % 64) != 0", "^ 1L << bit % 64) == 0")],
+        "reads the first cart, and gets (nothing) instead of milk"),
+    ("version-vector", [(r#"return "concurrent""#, r#"return "after""#), ("return Order.CONCURRENT;", "return Order.AFTER;")],
+        "reads the cart, and gets eggs. It should get the two concurrent edits"),
+    ("hint-store", [("if not self._is_old(at, now)]", "if self._is_old(at, now)]"), ("removeIf(waiting -> isOld(", "removeIf(waiting -> !isOld(")],
+        "and gets milk. No hint has delivered the eggs"),
+    ("resolve-read", [("max(replies[:r], key=age)", "min(replies[:r], key=age)"), ("max(replies.subList(0, r)", "min(replies.subList(0, r)")],
+        "and gets milk instead of the newest value"),
+    ("merkle", [("(2 * node, 2 * node + 1)]", "(2 * node,)]"), ("return differing.stream().map(node -> node - leaves)", "return differing.stream().map(node -> (node - leaves) / 2)")],
+        "and gets milk. Anti-entropy hasn't found the difference"),
+];
+
+#[test]
+fn a_bug_in_each_part_leads_with_its_failed_check_and_changes_what_the_store_does() {
+    let place = Place::new();
+    let cases = Language::ALL
+        .into_iter()
+        .enumerate()
+        .flat_map(|it| BUGS.map(|bug| (it, bug)));
+    let step = std::env::var_os("EXHAUSTIVE").map_or(4, |_| 1);
+    for ((at, language), (id, edits, effect)) in cases.one_in(step) {
+        let ((from, to), code) = (edits[at], solution(id, language));
+        assert!(code.contains(from), "{id} lacks {from}");
+        save(&place, id, language, &code.replace(from, to));
+        let ran = replay(&place, &[id]).ends_with(1).says(effect);
+        let (report, _) = ran.out.split_once("The nodes run your").unwrap();
+        assert!(
+            report.starts_with(find(id).unwrap().card.file(language))
+                && report.contains(" failed: "),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_replay_checks_only_code_that_has_changed_since_it_passed() {
+    let (id, place) = ("version-vector", Place::new());
+    // Only the checks call `siblings`.
+    let counted = solution(id, Language::Python).replace(
+        "    standing: list",
+        "    open('checked', 'w').close()\n    standing: list",
+    );
+    let counted = counted.replace("'checked'", &format!("{:?}", place.path("checked")));
+    save(&place, id, Language::Python, &counted);
+    place.run(&["exercise", "check", id]).ends_with(0);
+    std::fs::remove_file(place.path("checked")).unwrap();
+    replay(&place, &["store"])
+        .ends_with(0)
+        .says("runs on your code for 1 of its 6 parts");
+    assert!(!place.path("checked").exists());
+
+    save(
+        &place,
+        id,
+        Language::Python,
+        &counted.replace("return standing", "return versions"),
+    );
+    for name in [id, "store"] {
+        replay(&place, &[name])
+            .ends_with(1)
+            .says("siblings returned the wrong result")
+            .says(
+                "Your version_vector.py fails a check. This story's results don't reveal the bug",
+            );
+    }
+}
+
+#[test]
+fn a_failure_names_the_right_rule_once_and_never_blames_a_supplied_method() {
+    let check = |id: &str, language, from: &str, to: &str| {
+        let place = Place::new();
+        save(
+            &place,
+            id,
+            language,
+            &solution(id, language).replace(from, to),
+        );
+        let ran = place
+            .run(&["exercise", "check", id, "--seed", "1"])
+            .ends_with(1);
+        Vec::from_iter(ran.out.split_whitespace()).join(" ")
+    };
+    let boxed = "entry.getValue() != other.get(entry.getKey()) && entry.getValue() >= other";
+    let report = check("7.1", Language::Java, "entry.getValue() > other", boxed);
+    assert!(
+        report.contains("failed: Large counts are compared by their values"),
+        "{report}"
+    );
+    let report = check("5.1", Language::Python, "return all(", "return any(");
+    assert!(
+        report.starts_with("bloom.py your code fails a check"),
+        "{report}"
+    );
+    let report = check(
+        "8.1",
+        Language::Python,
+        "for _, hint in young]",
+        "for _, hint in young[:1]]",
+    );
+    assert!(
+        report.contains(r#"expected [Hint(1, "milk"), Hint(2, "eggs")] got [Hint(1, "milk")]"#),
+        "{report}"
+    );
+    assert_eq!(
+        report
+            .matches("receives its missed writes in order")
+            .count(),
+        1,
+        "{report}"
+    );
 }
 
 #[test]

@@ -48,7 +48,7 @@ pub mod internal {
     pub use crate::messages::{FailoverMessage, request_named_by};
     pub use crate::replica::{
         FANOUT, FirstTimestamps, ReplicaUsage, copy_node_records, eviction_count, keys_by_last_use,
-        leaf_index, recreate_partitions, replica_usage, scan_partition_locks,
+        leaf_index, recreate_partitions, replica_usage, scan_partition_locks, stored_client_key,
     };
     pub use crate::ring::even_zones::EvenZones;
     pub use crate::ring::zone_blind::ZoneBlindPlacement;

@@ -19,8 +19,7 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
     let entries = journal.entries();
     let mut lines = vec![format_cluster_line(config)];
     if journal.has_parts() {
-        let words =
-            "# This run used custom parts. A script cannot include them, so the replay may differ.";
+        let words = "# This run used custom components. A script cannot include them, so the replay may differ.";
         lines.push(words.to_owned());
     }
     let mut names = ReplayNames::from_entries(entries);

@@ -9,6 +9,8 @@ use crate::causal::HLC_AHEAD_MS_MAX;
 
 /// The initial time of every simulated wall clock, 2026-01-01T00:00:00Z, in nanoseconds since the Unix epoch.
 const WALL_START_NS: i64 = 1_767_225_600_000_000_000;
+/// The time on a correct wall clock when a run starts.
+pub const WALL_START: Wall = Wall(WALL_START_NS as u64 / 1_000_000);
 /// The maximum clock drift in either direction, in parts per million. At this limit, a clock runs almost twice as fast
 /// or almost stops.
 pub const DRIFT_PPM_MAX: i32 = 999_999;

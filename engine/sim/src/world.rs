@@ -267,7 +267,7 @@ impl World {
         &self.trace
     }
 
-    /// The custom parts, if there are any.
+    /// The custom components, if there are any.
     pub(crate) fn custom_parts(&self) -> Option<&dyn OwnParts> {
         self.cluster(ClusterId::FIRST).config.parts.as_deref()
     }

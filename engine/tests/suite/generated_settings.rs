@@ -280,14 +280,14 @@ fn python_defaults(first: &[&str]) -> Vec<PythonKeyword> {
         match all.iter_mut().find(|keyword| keyword.name == part.name) {
             // A keyword such as `compaction` was released for a part, with `None` as its default.
             Some(keyword) if is_switch => {
-                keyword.about += "; can also be a part";
+                keyword.about += "; can also be a custom component";
                 keyword.accepted += " | None";
                 (keyword.reported, keyword.value) = ("object".into(), "None".into());
             }
             Some(_) => {}
             None => all.push(PythonKeyword {
                 name: part.name,
-                about: format!("a part: {}", part.about),
+                about: format!("your code that decides {}", part.about),
                 accepted: format!("{} | None", python_part_type(part.name)),
                 reported: "object".into(),
                 value: "None".into(),

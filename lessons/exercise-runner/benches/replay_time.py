@@ -39,6 +39,8 @@ def write_solution(kvorum: str, folder: Path, exercise: str, language: str) -> N
     name = tomllib.loads((source / "exercise.toml").read_text())[language]
     # The starter's lines are comments in this file, so it runs as the solution.
     next(folder.rglob(name)).write_text(next((source / language).glob("solution.*")).read_text())
+    # A replay repeats the checks only for code that hasn't passed them.
+    run(kvorum, folder, "check", exercise, "--lang", language)
 
 
 def main() -> None:
@@ -47,7 +49,7 @@ def main() -> None:
     kvorum = sys.argv[1] if len(sys.argv) == 2 else os.environ.get("KVORUM", "kvorum")
     kvorum = str(Path(kvorum).resolve()) if os.sep in kvorum else kvorum
     exercises = [story["id"] for story in tomllib.loads(STORIES.read_text())["story"] if "part" in story]
-    replays = {name: [name] for name in exercises} | {"all together": exercises}
+    replays = {name: [name] for name in exercises} | {"store": ["store"]}
     is_over = False
     for language, target in TARGET_SECONDS.items():
         with tempfile.TemporaryDirectory() as name:

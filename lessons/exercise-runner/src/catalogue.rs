@@ -277,15 +277,9 @@ impl Exercise {
         !self.is_coding_round() || self.extras.in_lesson
     }
 
-    /// Returns whether the Python starter declares that `method` of the class under test returns nothing.
-    pub(crate) fn returns_nothing(&self, method: &str) -> bool {
-        let starter = text_for_language(&self.starters, Language::Python);
-        let class = self.card.class.as_ref();
-        let class = class.and_then(|class| starter.split_once(&format!("class {class}:")));
-        let body = class.and_then(|(_, rest)| rest.split("\nclass ").next());
-        let head = body.and_then(|body| body.split_once(&format!(" def {method}(")));
-        let result = head.and_then(|(_, rest)| rest.split_once(") -> "));
-        result.is_some_and(|(_, result)| result.starts_with("None:"))
+    /// Returns the starter with placeholders for its task and its example.
+    pub(crate) fn starter_template(&self, language: Language) -> &str {
+        text_for_language(&self.starters, language)
     }
 
     /// Returns the notes shown after the learner passes, as pairs of title and text. They end with the follow-up
@@ -356,7 +350,7 @@ impl Exercise {
         self.example_with_fakes(&example, language, python)
             .or_else(|| {
                 let starter = text_for_language(&self.starters, language);
-                let lines = self.card.format_example(&example, language).into_iter();
+                let lines = self.format_example(&example, language).into_iter();
                 Some(
                     lines
                         .map(|line| self.substitute_enum_constants(language, starter, &line))

@@ -4,6 +4,7 @@
 mod directed;
 mod isolation;
 mod named_test;
+mod passed;
 mod portability;
 mod replay;
 mod report;
@@ -95,9 +96,8 @@ pub fn check(
     seed: u64,
     on_progress: &mut dyn FnMut(&str),
 ) -> Result<Checked, ExerciseError> {
-    let first = Layer::Examples;
     let runner = CheckRunner::new(exercise, harness, file, CheckAudience::Learner, on_progress)?;
-    runner.check_from_layer(first, file, seed)
+    runner.check_and_remember(file, seed)
 }
 
 /// Checks a solution that is not on disk, with a harness from [`Harness::embedded`]. Otherwise the same as [`check`].
@@ -114,7 +114,7 @@ pub fn check_text(
     let runner =
         CheckRunner::from_text(exercise, harness, text, CheckAudience::Learner, on_progress);
     let file = runner.learner_file_name();
-    runner.check_from_layer(Layer::Examples, Path::new(&file), seed)
+    runner.check_and_remember(Path::new(&file), seed)
 }
 
 pub(super) fn lock_harness(harness: &Mutex<Harness>) -> MutexGuard<'_, Harness> {
@@ -428,7 +428,7 @@ fn check_example_result(example: &Example, done: &[Done]) -> Result<(), Wrong> {
         {
             Err(Wrong::answer(
                 example.expected.clone(),
-                format!("This is one of the task's basic cases: {}.", example.name),
+                "This is one of the task's basic cases.",
             ))
         }
         _ => Ok(()),

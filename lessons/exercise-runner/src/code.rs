@@ -1,6 +1,7 @@
 //! Formats test steps as Python or Java code that a learner can read in a failure report and paste into a program.
 
 use super::card::Card;
+use super::catalogue::Exercise;
 use super::form::{Example, Step};
 use super::language::Language;
 use super::value::Value;
@@ -62,35 +63,39 @@ impl Card {
             .map(|step| self.format_call(step, language) + end);
         lines.collect()
     }
-
-    /// Formats an example as code, with the expected result in a trailing comment.
-    pub(super) fn format_example(&self, example: &Example, language: Language) -> Vec<String> {
-        let lines = self.format_program(&example.steps, language);
-        with_result_comment(lines, &example.expected, language)
-    }
 }
 
-/// Adds a comment with the result of the last line.
-pub(super) fn with_result_comment(
-    mut lines: Vec<String>,
-    result: &Value,
-    language: Language,
-) -> Vec<String> {
-    let comment = match language {
-        Language::Python => "#",
-        Language::Java => "//",
-    };
-    let expected = result.format_for_report(language);
-    match lines.last_mut() {
-        Some(last) if last.len() + expected.len() < LINE_CHARS_MAX => {
-            last.push_str(&format!("  {comment} {expected}"));
-        }
-        _ => {
-            let result_lines = wrap_line(&expected);
-            lines.extend(result_lines.iter().map(|line| format!("{comment} {line}")));
-        }
+impl Exercise {
+    /// Formats an example as code, with the expected result in a trailing comment.
+    pub(super) fn format_example(&self, example: &Example, language: Language) -> Vec<String> {
+        let lines = self.card.format_program(&example.steps, language);
+        self.with_result_comment(lines, example, language)
     }
-    lines
+
+    /// Adds a comment with the example's result to its `lines`.
+    pub(super) fn with_result_comment(
+        &self,
+        mut lines: Vec<String>,
+        example: &Example,
+        language: Language,
+    ) -> Vec<String> {
+        let comment = match language {
+            Language::Python => "#",
+            Language::Java => "//",
+        };
+        let method = example.steps.last().map_or("", |it| it.method);
+        let expected = self.format_result(method, &example.expected, language);
+        match lines.last_mut() {
+            Some(last) if last.len() + expected.len() < LINE_CHARS_MAX => {
+                last.push_str(&format!("  {comment} {expected}"));
+            }
+            _ => {
+                let result_lines = wrap_line(&expected);
+                lines.extend(result_lines.iter().map(|line| format!("{comment} {line}")));
+            }
+        }
+        lines
+    }
 }
 
 /// Wraps a long line after commas. It never breaks inside a string, a record, or brackets nested three deep.

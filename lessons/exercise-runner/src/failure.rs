@@ -29,7 +29,7 @@ pub struct Failure {
     pub file: String,
     /// The most relevant line number in `file`, if known.
     pub line: Option<u32>,
-    /// The method that was called last.
+    /// The method that was called last. It is empty if no single method is at fault.
     pub method: String,
     /// The kind of failure and its details.
     pub happened: Happened,
@@ -90,7 +90,8 @@ pub struct Run {
     pub events: Vec<String>,
     /// An SVG diagram of the whole run.
     pub picture: String,
-    /// The path at which the SVG is saved, relative to the parent of the `kvorum-exercises` folder.
+    /// The path at which the SVG is saved, relative to the parent of the `kvorum-exercises` folder. It is empty if
+    /// the SVG isn't saved.
     pub kept: String,
 }
 
@@ -127,6 +128,7 @@ impl Failure {
         let method = &self.method;
         let what = match &self.happened {
             Happened::NotLoaded(words) => return words.clone(),
+            Happened::Wrong { .. } if method.is_empty() => "your code fails a check".to_owned(),
             Happened::Wrong { got, .. } if got.is_empty() => {
                 format!("the state after {method} is wrong")
             }
@@ -196,7 +198,7 @@ impl Failure {
             }
             lines.extend([String::new(), "  The last events of the run:".to_owned()]);
             lines.extend(run.events.iter().map(|line| format!("  {line}")));
-            lines.push(format!("  Full run: {}", run.kept));
+            lines.extend((!run.kept.is_empty()).then(|| format!("  Full run: {}", run.kept)));
         }
         lines.extend(self.format_output());
         lines

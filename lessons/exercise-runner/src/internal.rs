@@ -10,8 +10,8 @@ pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
 pub use crate::playground::{own_test_advice, run_own_test};
 pub use crate::staged_file::replace_with_backup;
 pub use crate::story::{
-    LineObserver, Replay, ReplayStep, ReplayStepKind, ShownCall, StepCalls, Story, StoryPart,
-    WHOLE_STORE,
+    FailedPartCheck, LineObserver, Replay, ReplayChecks, ReplayStep, ReplayStepKind, ShownCall,
+    StepCalls, Story, StoryPart, WHOLE_STORE,
 };
 pub use crate::workspace::rename_to_backup;
 use crate::{Exercise, ExerciseError, Harness, Language, Workshop};
@@ -28,9 +28,7 @@ pub fn store_track() -> Vec<&'static Exercise> {
 }
 
 fn is_pluggable(exercise: &Exercise) -> bool {
-    PLUGGABLE_EXERCISES
-        .iter()
-        .any(|it| it.id == exercise.card.id)
+    PluggableExercise::for_exercise(exercise).is_some()
 }
 
 /// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
@@ -72,8 +70,19 @@ pub fn cluster_program(
     exercise: &Exercise,
     language: Language,
 ) -> Option<PathBuf> {
-    let path = workshop.cluster_program(exercise, language);
-    path.filter(|path| path.is_file())
+    workshop.cluster_program(exercise, language)
+}
+
+/// Writes the missing programs that run the learner's parts in a cluster, and returns the one that runs all six, if any.
+///
+/// # Errors
+/// Returns [`ExerciseError::File`] if a file can't be written.
+pub fn whole_store_program(
+    workshop: &Workshop,
+    language: Language,
+) -> Result<Option<PathBuf>, ExerciseError> {
+    workshop.write_cluster_programs(language)?;
+    Ok(workshop.whole_store_program(language))
 }
 
 /// Returns the first lines that the learner's code has printed since the last call of this function.

@@ -36,6 +36,11 @@ impl JavaFile {
         self.package.iter().flat_map(|it| it.split('.')).collect()
     }
 
+    /// Returns the line that imports this file's `class`, unless the class is in the default package.
+    pub(crate) fn import_line(&self, class: &str) -> Option<String> {
+        Some(format!("import {}.{class};\n", self.package.as_ref()?))
+    }
+
     /// Moves the Java source `text` to this file's package, by adding, replacing or removing its `package` line.
     pub(crate) fn rewrite_package_line(&self, text: &str) -> String {
         let (_, rest) = split_package(text);

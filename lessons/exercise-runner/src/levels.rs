@@ -137,7 +137,7 @@ impl<'a> ExerciseLevels<'a> {
         let examples = (self.level_checks(level).examples)();
         if let Some(example) = examples.first().filter(|_| level > 1) {
             text.push_str("\nAn example:\n\n");
-            let lines = self.exercise.card.format_example(example, language);
+            let lines = self.exercise.format_example(example, language);
             text.extend(lines.iter().map(|line| format!("    {line}\n")));
         }
         text

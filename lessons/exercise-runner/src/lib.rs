@@ -54,6 +54,7 @@ mod races;
 mod results;
 mod script_run;
 mod sheet;
+mod signature;
 mod staged_file;
 mod starter;
 mod story;

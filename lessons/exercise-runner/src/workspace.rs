@@ -5,11 +5,12 @@
 //!   kvorum-exercises/
 //!     pyproject.toml  conftest.py           `pytest` runs in every folder
 //!     2.1-ring/       ring.py  test_ring.py  test_failure_2_1.py  results.json
-//!                     in_cluster.py  InCluster.java
+//!                     in_cluster.py          runs this part in a cluster
+//!     in_cluster.py                          runs all six parts
 //!     kvorum_testing/                        helpers for the Python tests
 //!     java/           pom.xml                `mvn test -Dtest=RingTest`
 //!       src/main/java/  Ring.java
-//!       src/test/java/  RingTest.java  RingFailureTest.java  kvorum/
+//!       src/test/java/  RingTest.java  RingFailureTest.java  RingInCluster.java  StoreInCluster.java  kvorum/
 //!     playground/     playground.py  Playground.java
 //!     .kvorum/                               settings and caches
 //! ```
@@ -321,7 +322,6 @@ impl Workshop {
         self.settings.exercise = Some(exercise.card.id.clone());
         self.save_settings()?;
         let is_new = write_if_missing(&file, &exercise.starter(language))?;
-        self.write_cluster_program(exercise, language)?;
         if self.supports_tests(exercise, language) {
             let project: &[_] = match language {
                 Language::Python => &PYTHON_PROJECT,

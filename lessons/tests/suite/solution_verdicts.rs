@@ -68,8 +68,14 @@ fn assert_verdicts(language: Language) {
                 Some(_) => JudgeScope::Directed,
             };
             let failure = judge(exercise, &harness, &code, scope, 1).unwrap();
-            let report =
-                failure.map(|it| format!("{}\n{}", it.headline(), it.details().join("\n")));
+            let report = failure.map(|it| {
+                format!(
+                    "{}\n{}\n{}",
+                    it.headline(),
+                    it.details().join("\n"),
+                    it.test
+                )
+            });
             match (&report, &variant.report) {
                 (None, None) => {}
                 (Some(report), Some(expected)) if report.contains(expected) => {}

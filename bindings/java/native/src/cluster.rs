@@ -465,7 +465,7 @@ fn query_placement(
         None => {
             let name = cluster.placement().name();
             Err(Failure::invalid(format!(
-                "this cluster places keys by {name}; only placement RING has a ring"
+                "this cluster places keys by {name}, and only the built-in ring can be shown; use owners(key) to see a key's replicas"
             )))
         }
     }

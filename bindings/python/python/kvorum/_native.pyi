@@ -451,7 +451,8 @@ class Cluster:
 
     A setting that has no effect, and an event such as a region failover, logs a warning to the "kvorum" logger.
 
-    You can replace a node component (a "part") with your own object, as in ``placement=MyRing()``. See ``kvorum.parts``.
+    Six exercises plug in unchanged: ``placement=Ring``, ``resolver=resolve_read``, ``filter=Bloom``,
+    ``versions=version_vector``, ``hints=HintStore`` and ``difference=Merkle``. For other code, see ``kvorum.parts``.
 
     The cluster takes these settings, whose defaults appear in the signature:
 
@@ -510,18 +511,18 @@ class Cluster:
     failover     how long a region is down before the others take over
     wal          whether writes go to a write-ahead log
     sstables     whether a full memtable is flushed to disk
-    compaction   how SSTables are merged; can also be a part
+    compaction   how SSTables are merged; can also be a custom component
     bloom        whether SSTables have Bloom filters
     tombstones   whether replicas remember deletes
     zoneaware    whether replicas are spread over zones
     memory       memory per node in bytes; 0 for no limit
-    eviction     which keys a node evicts when its memory is full; can also be a part
-    resolver     a part: which reply a read returns, and which replicas it repairs
-    filter       a part: which SSTables may contain a key
-    versions     a part: which versions are concurrent, and which were overwritten
-    clock        a part: the timestamps that last-write-wins compares
-    difference   a part: which leaves of two Merkle trees differ
-    node         a part: the entire behavior of a node
+    eviction     which keys a node evicts when its memory is full; can also be a custom component
+    resolver     your code that decides which reply a read returns, and which replicas it repairs
+    filter       your code that decides which SSTables may contain a key
+    versions     your code that decides which versions are concurrent, and which were overwritten
+    clock        your code that decides the timestamps that last-write-wins compares
+    difference   your code that decides which leaves of two Merkle trees differ
+    node         your code that decides the entire behavior of a node
     """
     def __new__(
         cls,
@@ -1057,7 +1058,7 @@ class Cluster:
 
     def to_script(self) -> str:
         """Returns a scenario script that reproduces this run on a new cluster. Also works after close(). The script does
-        not include custom parts.
+        not include custom components.
         """
     def is_up(self, node: str) -> bool:
         """Whether a node is running."""

@@ -97,16 +97,17 @@ def is_hook(given: Any, setting: str, methods: Sequence[str]) -> bool:
 def host_for(
     given: Any, setting: str, class_name: str | None, methods: Sequence[str], hook_methods: Sequence[str]
 ) -> Host | None:
-    """Wraps `given` if it solves the setting's exercise. The first of the exercise's `methods` identifies it."""
+    """Wraps `given` unless it is meant as a custom component. The caller reports a missing one of `methods`."""
     if is_hook(given, setting, hook_methods):
         return None
     if class_name is None and len(methods) == 1 and inspect.isfunction(given):
         return Host(SimpleNamespace(**{methods[0]: given}))
     if class_name is not None and isinstance(given, ModuleType):
-        given = getattr(given, class_name, None)
-    # Any hint store has `add`, so an incomplete one keeps the protocol's error message.
-    if not all(hasattr(given, name) for name in (methods if setting == "hints" else methods[:1])):
-        return None
+        given = getattr(given, class_name, given)
+    if not all(hasattr(given, name) for name in methods):
+        is_factory = setting == "hints" and callable(given) and not isinstance(given, type)
+        has_hook_method = any(hasattr(given, name) for name in hook_methods if name not in methods)
+        return None if is_factory or has_hook_method else Host(given)
     if class_name is None or isinstance(given, type):
         return Host(given)
     if setting == "placement":

@@ -110,7 +110,7 @@ class DiskFull(KvorumError):
 
 
 class PartFailed(KvorumError):
-    """A part of yours raised an exception, which is the cause of this, or gave an answer that makes no sense.
+    """Your solution or custom component raised an exception, which is this one's cause, or returned an invalid result.
 
     The request may live on, with the built-in decision in that place; the cluster can be used.
     """

@@ -1,7 +1,10 @@
-"""Parts of your own: an object of yours decides inside a running cluster.
+"""Custom components, which make one of the engine's decisions inside a running cluster.
 
-Each class here says what a part is asked, and nothing has to derive from it: any object with these methods will do. It
-is given where the setting's name stands:
+A class or module that solves one of six exercises needs nothing from here. Pass it unchanged, as in
+``placement=Ring``, ``resolver=resolve_read``, ``filter=Bloom``, ``versions=version_vector``, ``hints=HintStore`` or
+``difference=Merkle``.
+
+For other code, each protocol here lists a component's methods. Pass any object that has them as that setting:
 
 >>> from kvorum import Cluster
 >>> from kvorum.parts import Member
@@ -30,16 +33,11 @@ eviction      9       which block leaves a cache that is full: the class of an :
 node          10      all that a node does: the class of a :class:`Node`
 ============  ======  ==========================================================================================
 
-What keeps state for a node is given as a class, or as whatever makes objects: each life of each node has one of its
-own.
+A component that keeps state for a node is passed as a class or a factory, and each node creates one whenever it starts.
 
-A class or module that solves one of six exercises needs none of these methods. Pass it unchanged, as in
-``placement=Ring``, ``resolver=resolve_read``, ``filter=Bloom``, ``versions=version_vector``, ``hints=HintStore`` or
-``difference=Merkle``.
-
-A run is the same for the same seed as long as a part goes by its arguments alone. An exception, or an answer that makes
-no sense, ends what runs with :class:`kvorum.PartFailed`, each time; the built-in decision takes its place, and the
-cluster goes on. A part cannot call its cluster, which waits for it.
+A seed gives the same run as long as a component depends only on its arguments. An exception or an invalid result fails
+the current call with :class:`kvorum.PartFailed`. The built-in decision takes its place, and the cluster keeps running.
+A component cannot call its cluster, which is waiting for it.
 """
 
 import pickle

@@ -32,9 +32,16 @@ export async function start() {
       const isPassed = passed.has(link.getAttribute("href")?.slice(1) ?? "");
       if (isPassed) link.append(element("em", { className: "passed" }, "Passed"));
     }
-    const done = entries.filter(({ id }) => passed.has(id)).length;
-    const meter = element("progress", { max: entries.length, value: done, ariaLabel: "Exercises and hunts passed" });
-    tally.replaceChildren(meter, `${done} of ${entries.length} passed`);
+    /** @param {Element[]} all */
+    const countPassed = (all) => all.filter(({ id }) => passed.has(id)).length;
+    const hunts = entries.filter(({ id }) => id.startsWith("hunt-"));
+    const exercises = entries.filter((it) => !hunts.includes(it));
+    const [value, max] = [countPassed(exercises), exercises.length];
+    const meter = element("progress", { max, value, ariaLabel: "Exercises passed" });
+    tally.replaceChildren(
+      meter,
+      `${value} of ${max} exercises passed, and ${countPassed(hunts)} of ${hunts.length} bug hunts`,
+    );
     tally.hidden = false;
   };
   const refreshMarks = async () => {

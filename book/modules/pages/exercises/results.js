@@ -97,17 +97,20 @@ const program = ({ printed, more, failure, advice, how_to_test }) => [
   ...(advice ? [element("p", {}, ...prose(advice))] : []),
 ];
 
-// A replay that goes well gets no check mark, because it doesn't show that the code is right.
-/** @param {CodeReplay} told */
+/** A failed check comes first, and its story plays only on request. @param {CodeReplay} told */
 const replay = (told) => {
-  const { headline, details, remark, conclusion, scenes } = told;
+  const { failed_check, headline, details, remark, conclusion, scenes } = told;
   const ending = told.replay.at(-1)?.caption ?? "";
-  const again = button("Play it again", async () => (await import("./replay/main.js")).play(told));
+  const label = failed_check ? "Play the replay" : "Play it again";
+  const play = button(label, async () => (await import("./replay/main.js")).play(told));
+  const last = scenes.steps.length > 0 ? [element("p", {}, conclusion), play] : [];
+  if (failed_check) return [...failure({ ...failed_check, picture: "" }), ...last];
+  if (told.ends_well) return [verdict(conclusion, true), element("p", {}, ending), play];
   return [
-    told.ends_well ? element("p", {}, ending) : verdict(headline ?? ending, false),
+    verdict(headline ?? ending, false),
     ...detailsOf(details),
     ...(remark && !headline ? [element("p", {}, ...prose(remark))] : []),
-    ...(scenes.steps.length > 0 ? [element("p", {}, conclusion), again] : []),
+    ...last,
   ];
 };
 

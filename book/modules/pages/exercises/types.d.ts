@@ -40,6 +40,8 @@ interface Editor {
   text(): string;
   replace(other: string): void;
   mark(line: number): void;
+  /** Hides the lines after `after`, through `last`, until the learner clicks `label`. */
+  fold(after: number, last: number, label: string): void;
   scrollTo(line: number): void;
   focus(): void;
   close(): void;

@@ -11,7 +11,7 @@ const LANGUAGES = { python: "Python", java: "Java" };
 const ACTIONS = {
   check: ["Check", "Test your code"],
   run: ["Run", "Run your file as a program, and see what it prints"],
-  replay: ["Replay", "Watch a store run on your code"],
+  replay: ["Replay", "Check your code, and watch a store run on it"],
 };
 const KEYS_ID = "editor-keys";
 
@@ -50,7 +50,7 @@ const workbench = (task, host, levels) => {
     outcome.replaceChildren(...describeResult(told));
     if (told.levels) levels?.update(told.levels);
     if (told.unlocked) outcome.append(button("Read the new level", () => levels?.focusLatest()));
-    const line = Number(told.headline?.match(/^[^\s:]+:(\d+)/)?.[1] ?? told.failed?.[0]?.line);
+    const line = Number((told.failed_check ?? told).headline?.match(/^[^\s:]+:(\d+)/)?.[1] ?? told.failed?.[0]?.line);
     if (line && !told.passed) {
       draft.editor.mark(line);
       draft.editor.scrollTo(line);
@@ -95,7 +95,7 @@ const workbench = (task, host, levels) => {
       const { exercise, language } = task;
       const told = await call(`exercise/${action}`, { exercise, language }, current.signal, { onProgress });
       show(told);
-      if (replays) {
+      if (replays && !(/** @type {CodeReplay} */ (told).failed_check)) {
         // The dialog returns the focus to this button.
         starts.at(-1)?.focus();
         await replays.play(/** @type {CodeReplay} */ (told));
@@ -125,13 +125,17 @@ const workbench = (task, host, levels) => {
       showCode();
     }),
   );
-  // A starter begins with a copy of the task.
+  // A starter begins with a copy of the task, which the page already shows, and an example.
   const showCode = () => {
     const lines = draft.editor.text().split("\n");
     const first = lines.findIndex((line) =>
       /^(public |final |abstract |async )*(class|def|record|interface) /.test(line),
     );
-    if (task.kind === "exercise") draft.editor.scrollTo(Math.max(first, 0) + 1);
+    if (task.kind !== "exercise") return;
+    const title = lines.findIndex((line) => line.includes(`Exercise ${task.number}`));
+    const example = lines.slice(0, first).findIndex((line) => line.endsWith("An example:"));
+    if (title >= 0 && example > title + 1) draft.editor.fold(title + 1, example - 1, "Show the task here too");
+    draft.editor.scrollTo(Math.max(first, 0) + 1);
   };
 
   const keys = `Tab indents, and Esc and then Tab leaves the editor. Ctrl+Enter ${actions[0]}s your code.`;

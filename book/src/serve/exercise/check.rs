@@ -14,7 +14,7 @@ use axum::response::Response;
 use axum::routing::{self, MethodRouter};
 use kvorum::base::stop::Stop;
 use kvorum_lessons::exercise::internal::{
-    Story, StoryPart, run_own_test, take_printed_lines, written_language,
+    ReplayChecks, Story, StoryPart, run_own_test, take_printed_lines, written_language,
 };
 use kvorum_lessons::exercise::{
     Checked, Exercise, ExerciseError, Harness, Language, Sheet, WORKSHOP, Workshop, check as run,
@@ -136,7 +136,11 @@ impl SolutionRunner {
                     file,
                 )?);
             }
-            record_replay(story, &parts)
+            let checks = ReplayChecks {
+                seed: workshop.settings.seed,
+                on_progress: &mut |_| {},
+            };
+            record_replay(story, &parts, checks)
         })
     }
 

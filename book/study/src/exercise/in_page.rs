@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::internal::{Story, StoryPart, WHOLE_STORE, take_printed_lines};
+use kvorum_lessons::exercise::internal::{
+    ReplayChecks, Story, StoryPart, WHOLE_STORE, take_printed_lines,
+};
 use kvorum_lessons::exercise::lint::lint_embedded;
 use kvorum_lessons::exercise::{
     DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text, exercises,
@@ -134,13 +136,17 @@ impl ExerciseHost for PageExercise<'_> {
     }
 
     fn replay(&self, sent: &Value) -> Result<CodeReplay, Declined> {
+        let checks = ReplayChecks {
+            seed: self.settings.borrow().seed,
+            on_progress: &mut notify_test_started,
+        };
         if sent["exercise"] == WHOLE_STORE {
-            return replay_store(&sent["texts"]);
+            return replay_store(&sent["texts"], checks);
         }
         let (exercise, story) = story_for_task(PageTask::from_request(sent)?.0)?;
         let harness = exercise_harness(exercise)?;
         let part = StoryPart::from_text(exercise, &harness, draft_text(sent)?);
-        record_replay(story, &[part]).map_err(Declined::impossible)
+        record_replay(story, &[part], checks).map_err(Declined::impossible)
     }
 }
 
@@ -223,7 +229,7 @@ fn check_solution(
     Ok(check)
 }
 
-fn replay_store(texts: &Value) -> Result<CodeReplay, Declined> {
+fn replay_store(texts: &Value, checks: ReplayChecks<'_>) -> Result<CodeReplay, Declined> {
     let harness = Arc::new(Mutex::new(Harness::embedded(PYODIDE)));
     let mut parts = Vec::new();
     // This worker doesn't load the path, so it can't ask for the order of the track.
@@ -240,7 +246,7 @@ fn replay_store(texts: &Value) -> Result<CodeReplay, Declined> {
             "This browser has no Python code for a part that you have passed. Open one of the exercises, and write it here.",
         ));
     }
-    record_replay(Story::whole_store(), &parts).map_err(Declined::impossible)
+    record_replay(Story::whole_store(), &parts, checks).map_err(Declined::impossible)
 }
 
 fn run_program(task: PageTask, text: &str) -> Result<ProgramOutput, Declined> {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::exercise::internal::{ReplayStep, Story, StoryPart};
+use kvorum_lessons::exercise::internal::{
+    FailedPartCheck, ReplayChecks, ReplayStep, Story, StoryPart,
+};
 use kvorum_lessons::exercise::{Exercise, ExerciseError};
 use kvorum_quiz::learner::ItemState;
 use kvorum_scene::internal::{SceneLens, ScenePlay, ScenePlayer, ScriptStep};
@@ -40,12 +42,37 @@ pub struct CodeReplay {
     replay: Vec<ReplayStep>,
     /// It has no steps if the cluster didn't start.
     scenes: ScenePlay,
+    /// The first check that a part failed. The checks run before the story.
+    failed_check: Option<ReplayCheckFailure>,
+    /// Whether the checks have passed and the story went as expected.
     ends_well: bool,
-    conclusion: &'static str,
+    conclusion: String,
     remark: Option<String>,
     /// The report of the failure that stopped the run, if one did.
     headline: Option<String>,
     details: Vec<String>,
+}
+
+/// The report of a failed check.
+#[derive(Serialize)]
+struct ReplayCheckFailure {
+    headline: String,
+    /// The name of the check, unless the file didn't load.
+    test: Option<String>,
+    passed_count: usize,
+    details: Vec<String>,
+}
+
+impl ReplayCheckFailure {
+    fn new(FailedPartCheck { checked, .. }: &FailedPartCheck) -> Option<Self> {
+        let failure = checked.failure.as_ref()?;
+        Some(Self {
+            headline: failure.headline(),
+            test: checked.tests.last().map(|_| failure.test.clone()),
+            passed_count: checked.tests.len().saturating_sub(1),
+            details: failure.details(),
+        })
+    }
 }
 
 /// Returns a task's exercise and its story.
@@ -74,16 +101,17 @@ pub(super) fn list_writable_parts(items: &BTreeMap<String, ItemState>) -> Writab
     }
 }
 
-/// Runs a story with the learner's `parts`, and returns what the page plays.
+/// Checks the learner's `parts`, runs a story with them, and returns what the page plays.
 ///
 /// # Errors
 /// Returns the errors of [`Story::replay`].
 pub fn record_replay(
     story: &'static Story,
     parts: &[StoryPart],
+    checks: ReplayChecks<'_>,
 ) -> Result<CodeReplay, ExerciseError> {
     let mut player = ScenePlayer::new(&story.key, vec![SceneLens::Count]);
-    let replay = story.replay(parts, &mut |step, result, cluster| {
+    let replay = story.replay(parts, checks, &mut |step, result, cluster| {
         if let Some(result) = result {
             player.add_line(step.line, &step.source, result, cluster);
         }
@@ -105,6 +133,10 @@ pub fn record_replay(
         own_parts: own.map(|it| it.part.as_str()).collect(),
         script: replay.script.join("\n"),
         scenes: player.finish(&steps, false),
+        failed_check: replay
+            .failed_check
+            .as_ref()
+            .and_then(ReplayCheckFailure::new),
         ends_well: replay.ends_well(),
         conclusion: replay.conclusion(),
         headline: failure.map(|it| it.headline()),

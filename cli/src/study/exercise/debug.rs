@@ -107,13 +107,20 @@ pub(super) fn mention_cluster_program(
     workshop: &Workshop,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    if let Some(program) = cluster_program(workshop, exercise, language) {
-        let path = display_path(&program);
-        terminal.print_prose(&format!(
-            "{path} runs your code in a cluster of the Kvorum package, where breakpoints work. Its first lines say how to start it."
-        ))?;
+    match cluster_program(workshop, exercise, language) {
+        Some(program) => mention_program(&program, terminal),
+        None => Ok(()),
     }
-    Ok(())
+}
+
+pub(super) fn mention_program(
+    program: &std::path::Path,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    let path = display_path(program);
+    terminal.print_prose(&format!(
+        "{path} runs your code in a cluster of the Kvorum package, where breakpoints work. Its first lines say how to start it."
+    ))
 }
 
 /// `kvorum exercise attach`: reads a request from a learner's test, has the test call the learner's code, and writes

@@ -6,12 +6,13 @@ use std::sync::{Arc, Mutex};
 
 use anstyle::Style;
 use kvorum_lessons::exercise::internal::{
-    Replay, ReplayStep, ReplayStepKind, Story, StoryPart, WHOLE_STORE, written_language,
+    Replay, ReplayChecks, ReplayStep, ReplayStepKind, Story, StoryPart, WHOLE_STORE,
+    whole_store_program, written_language,
 };
 use kvorum_lessons::exercise::{Exercise, Harness, Language, Workshop};
 
-use super::check::print_failure;
-use super::debug::mention_cluster_program;
+use super::check::{print_failed_check, print_failure};
+use super::debug::{mention_cluster_program, mention_program};
 use super::{
     CourseLearner, current_exercise, environment_error, find_exercise, find_solution_file,
 };
@@ -57,21 +58,35 @@ pub(super) fn replay_story(
         files.push(exercise.card.file(language));
     }
     let line = terminal.spinner("Running your code ...".to_owned());
+    let checks = ReplayChecks {
+        seed: workshop.settings.seed,
+        on_progress: &mut |test| line.set_message(format!("Checking: {test}")),
+    };
     let replay = story
         .unwrap_or_else(Story::whole_store)
-        .replay(&parts, &mut |_, _, _| {});
+        .replay(&parts, checks, &mut |_, _, _| {});
     line.finish_and_clear();
     let replay = replay.map_err(environment_error)?;
     print_replay(&replay, &files, terminal)?;
-    if let (Some(_), [only]) = (story, &exercises[..]) {
-        if !replay.ends_well() {
-            mention_cluster_program(only, harnesses[0].0, workshop, terminal)?;
-        }
-        let check = format!("kvorum exercise check {}", only.card.number);
-        terminal.suggest_command("Check it:           ", &check)?;
-        if replay.ends_well() {
+    match (story, &exercises[..], &harnesses[..]) {
+        (Some(_), ..) if replay.ends_well() => {
             terminal.suggest_command("Run all your parts: ", "kvorum exercise replay store")?;
         }
+        (Some(_), [only], [(language, _)]) => {
+            mention_cluster_program(only, *language, workshop, terminal)?
+        }
+        (None, _, [(language, _)]) if exercises.len() == Story::with_exercises().count() => {
+            if let Some(program) =
+                whole_store_program(workshop, *language).map_err(environment_error)?
+            {
+                mention_program(&program, terminal)?;
+            }
+        }
+        _ => {}
+    }
+    if let Some(failed) = &replay.failed_check {
+        let check = format!("kvorum exercise check {}", failed.exercise.card.number);
+        terminal.suggest_command("Save the failure as a test: ", &check)?;
     }
     Ok(Exit::from_check(replay.ends_well()))
 }
@@ -137,6 +152,16 @@ fn passed_parts(
 }
 
 fn print_replay(replay: &Replay, files: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
+    if let Some(failed) = &replay.failed_check
+        && let Some(failure) = &failed.checked.failure
+    {
+        print_failure(failure, terminal)?;
+        print_failed_check(&failed.checked, failure, terminal)?;
+        writeln!(terminal)?;
+        if replay.steps.is_empty() {
+            return Ok(());
+        }
+    }
     terminal.title(&replay.story.title)?;
     let files = files.join(", ");
     terminal.print_prose(&format!(
@@ -154,7 +179,7 @@ fn print_replay(replay: &Replay, files: &[&str], terminal: &mut Terminal) -> Res
     if let Some(remark) = &replay.remark {
         terminal.print_prose(remark)?;
     }
-    terminal.print_prose(replay.conclusion())
+    terminal.print_prose(&replay.conclusion())
 }
 
 fn print_step(number: usize, step: &ReplayStep, terminal: &mut Terminal) -> Result<(), Stop> {
@@ -166,7 +191,7 @@ fn print_step(number: usize, step: &ReplayStep, terminal: &mut Terminal) -> Resu
         style(is_wrong),
         &step.caption,
     )?;
-    if step.calls.shown.is_empty() {
+    if step.calls.shown.is_empty() && step.calls.printed.is_empty() {
         return Ok(());
     }
     let [indent, call_indent] = [STEP_COLUMNS, CALL_COLUMNS].map(|it| " ".repeat(it));

@@ -24,6 +24,15 @@ pub(crate) const REGISTERS: u8 = 0xf3;
 /// The key prefix byte of the replica's metadata records.
 pub(super) const METADATA: u8 = 0xf2;
 
+/// Returns the client's key whose value a node stores under `stored`, or `None` if that is one of the node's own records.
+#[must_use]
+pub fn stored_client_key(stored: &[u8]) -> Option<&[u8]> {
+    match *stored.first()? < RECORDS {
+        true => Some(client_key(stored)),
+        false => super::partitions::key_of_value_record(stored).map(client_key),
+    }
+}
+
 /// Maps a table-prefixed key to its table, replicas and conflict policy. The results depend only on the key, not on
 /// stored data.
 #[derive(Clone, Debug)]

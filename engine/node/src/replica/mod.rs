@@ -71,7 +71,7 @@ pub use first_timestamps::FirstTimestamps;
 pub(crate) use first_timestamps::first_timestamp;
 pub use hints::HintCount;
 pub(crate) use hints::read_hints_of_key;
-pub use keyspace::Keyspace;
+pub use keyspace::{Keyspace, stored_client_key};
 pub(crate) use keyspace::{REGISTERS, is_cell_key, parse_register_key};
 pub use memory::{ReplicaUsage, replica_usage};
 pub(crate) use memory::{cell_bytes, out_of_memory_error};

@@ -158,12 +158,16 @@ impl Cluster {
             let tables = Tables::clone(&world.settings.tables);
             world.settings.tables = Arc::new(tables.with_value_merger(merge));
         }
-        let has_parts = own.is_some();
+        let idle = (own.as_deref())
+            .map(|own| super::idle_settings::describe_idle_components(own, &config));
         world.parts = own;
         let (placement, tables) = placement_and_tables(&world);
         let mut cluster = Self::from_world(config, placement, tables, World::new(world)?)?;
-        if has_parts {
+        if let Some(idle) = idle {
             cluster.journal.record_custom_parts();
+            for note in idle {
+                cluster.world.warn(&note);
+            }
         }
         Ok(cluster)
     }

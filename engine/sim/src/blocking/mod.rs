@@ -46,10 +46,12 @@ pub mod internal {
     pub use super::evidence::is_failure_tolerated;
     pub use super::storage_usage::{StorageUsage, explain_lookup, keys_by_last_use, storage_usage};
     pub use super::switches::{SWITCH_SPECS, all_setting_specs};
+    pub use crate::clock::WALL_START;
     pub use crate::facts::{FACT_BYTES_MAX, FactLog, fact_log, is_linked, watch_key};
     pub use crate::narrator::{
         Happening, Narration, Narrator, NodeNames, RequestNarration, join_with_and,
     };
+    pub use kvorum_node::internal::stored_client_key;
     pub use kvorum_node::internal::{
         ChangeCause, CompactionKind, CopyChange, CountedReplies, FANOUT, Fact, FactEvent, HeldHint,
         HintFate, KeyCopy, LoggedWrite, Refusal, RequestedWork, StoreSwitches, TreeComparison,

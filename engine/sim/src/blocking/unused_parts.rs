@@ -1,4 +1,4 @@
-//! Rejects the custom parts that a cluster would never call, and the settings that a custom part would override.
+//! Rejects the custom components that a cluster would never call, and the settings that a custom component would override.
 
 use core::time::Duration;
 use std::sync::Arc;
@@ -57,7 +57,7 @@ pub(super) fn reject_unused_custom_parts(
     }
 }
 
-/// Returns the name of a custom part that only the built-in leaderless protocol calls, if there is one.
+/// Returns the name of a custom component that only the built-in leaderless protocol calls, if there is one.
 fn leaderless_only_part_name(own: &dyn OwnParts) -> Option<&'static str> {
     let node = NodeId(1);
     let parts = [

@@ -129,7 +129,7 @@ impl ObjectParts {
         let kind = known.ok_or_else(|| {
             let names: Vec<&str> = PARTS.iter().map(|kind| kind.name).collect();
             Error::invalid(format!(
-                "there is no part '{name}': the parts are {}",
+                "there is no custom component '{name}': the components are {}",
                 names.join(", ")
             ))
         })?;

@@ -6,7 +6,7 @@ use super::block::BlockWriter;
 use super::block::seal::compress_and_checksum;
 use super::footer::{FOOTER_BYTES, Section, TableFooter};
 use super::index::{BlockBound, Handle, IndexWriter, encode_top_index};
-use super::options::{BLOCK_BYTES_RANGE, Compression, TableOptions};
+use super::options::{BLOCK_BYTES_RANGE, Compression, FilterChoice, TableOptions};
 use super::properties::Properties;
 use super::{filter, range_deletes};
 use crate::base::hash::hash64;
@@ -63,6 +63,8 @@ pub struct TableBuilder {
     bound: BlockBound,
     index: IndexWriter,
     hashes: Vec<u64>,
+    /// The distinct keys, which are kept only for a custom filter.
+    filter_keys: Vec<Vec<u8>>,
     range_deletes: Vec<RangeDelete>,
     last_key: Vec<u8>,
     last_sequence: Sequence,
@@ -94,6 +96,7 @@ impl TableBuilder {
             bound: BlockBound::default(),
             index: IndexWriter::default(),
             hashes: Vec::new(),
+            filter_keys: Vec::new(),
             range_deletes: Vec::new(),
             last_key: Vec::new(),
             last_sequence: 0,
@@ -145,6 +148,9 @@ impl TableBuilder {
                 self.hashes.reserve_exact(HASHES_MANY);
             }
             self.hashes.push(hash64(entry.key));
+            if matches!(self.options.filter, FilterChoice::Custom(_)) {
+                self.filter_keys.push(entry.key.to_vec());
+            }
         }
         if !self.block.push_if_fits(&entry, self.options.block_bytes) {
             self.finish_block()?;
@@ -293,7 +299,12 @@ impl TableBuilder {
         self.properties.meta.id = id;
         self.compute_and_set_key_range();
         let bits_per_key = self.options.bits_per_key;
-        let (name, filter) = filter::build_filter(&self.options.filter, &self.hashes, bits_per_key);
+        let (name, filter) = filter::build_filter(
+            &self.options.filter,
+            &self.hashes,
+            &self.filter_keys,
+            bits_per_key,
+        );
         self.properties.filter_name = name;
         let mut footer = TableFooter {
             filter: self.write_section(&filter),

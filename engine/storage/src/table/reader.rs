@@ -272,7 +272,7 @@ impl TableReader {
     #[inline]
     pub fn get(&self, key: &[u8], hash: u64, snapshot: Sequence) -> Result<Option<FoundEntry>> {
         let counters = &*self.context.counters;
-        if !self.filter.may_contain(hash) {
+        if !self.filter.may_contain_key(key, hash) {
             counters.record_filter_outcome(FilterOutcome::Negative);
             return Ok(None);
         }

@@ -197,7 +197,7 @@ impl TableReader {
                     "an entry cannot be found by searching its block",
                 ));
             }
-            if !self.filter.may_contain(hash64(&here.0)) {
+            if !self.filter.may_contain_key(&here.0, hash64(&here.0)) {
                 return Err(Error::corruption(
                     "the filter reports a stored key as absent",
                 ));

@@ -167,7 +167,7 @@ fn format_nodes(nodes: &[NodeId]) -> String {
 
 impl Placement for LearnerRing {
     fn name(&self) -> &'static str {
-        "ring"
+        "a custom ring"
     }
 
     fn members(&self) -> &[Member] {

@@ -1,10 +1,11 @@
 //! Plugs the learner's Bloom filter into the SSTables of a simulated cluster. A read skips any SSTable whose filter
-//! rejects the key.
+//! rejects the key. The filter gets the clients' keys, and a lookup of one of the node's own records searches every file.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use kvorum::NodeId;
+use kvorum::blocking::internal::stored_client_key;
 use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 use kvorum::storage::Options;
@@ -79,18 +80,25 @@ struct Filters {
     built: Mutex<BTreeMap<u64, Object>>,
 }
 
-fn hash_to_key(hash: u64) -> Value {
-    hash.to_le_bytes().as_slice().into()
-}
-
 impl FilterPolicy for Filters {
     fn name(&self) -> &str {
         "learner"
     }
 
-    fn build(&self, hashes: &[u64], _bits_per_key: f64) -> Vec<u8> {
-        let mut steps = vec![call!("new", hashes.len().max(1), BITS_PER_KEY)];
-        steps.extend(hashes.iter().map(|hash| call!("add", hash_to_key(*hash))));
+    /// The store calls `build_from_keys` instead.
+    fn build(&self, _hashes: &[u64], _bits_per_key: f64) -> Vec<u8> {
+        Vec::new()
+    }
+
+    /// A hash can't rule out a key, because the learner's filter hashes the keys itself.
+    fn may_contain(&self, _filter: &[u8], _hash: u64) -> bool {
+        true
+    }
+
+    fn build_from_keys(&self, keys: &[Vec<u8>], _bits_per_key: f64) -> Vec<u8> {
+        let keys = Vec::from_iter(keys.iter().filter_map(|key| stored_client_key(key)));
+        let mut steps = vec![call!("new", keys.len().max(1), BITS_PER_KEY)];
+        steps.extend(keys.into_iter().map(|key| call!("add", key)));
         let filter = self.stage.create_object(steps);
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let number = built.last_key_value().map_or(0, |(last, _)| last + 1);
@@ -101,18 +109,18 @@ impl FilterPolicy for Filters {
         number.to_le_bytes().to_vec()
     }
 
-    fn may_contain(&self, filter: &[u8], hash: u64) -> bool {
+    fn may_contain_key(&self, filter: &[u8], key: &[u8]) -> bool {
+        let Some(key) = stored_client_key(key) else {
+            return true;
+        };
         let number = filter.try_into().map_or(0, u64::from_le_bytes);
         let built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
         let filter = built.get(&number);
         let answer = filter.and_then(|filter| {
-            filter.call_read_only(
-                call!("may_contain", hash_to_key(hash)),
-                |answer| match answer {
-                    Value::Bool(may) => Ok(*may),
-                    _ => Err(Wrong::rule("`may_contain` must return true or false.")),
-                },
-            )
+            filter.call_read_only(call!("may_contain", key), |answer| match answer {
+                Value::Bool(may) => Ok(*may),
+                _ => Err(Wrong::rule("`may_contain` must return true or false.")),
+            })
         });
         // After the run has been stopped, report that every key may be present.
         answer.unwrap_or(true)

@@ -10,22 +10,17 @@ fn vector_from_counts(counts: &[u64]) -> Value {
     vector_value(&Vec::from_iter(pairs.filter(|(_, count)| *count > 0)))
 }
 
-/// Calls `method` on every pair of vectors. Java caches boxed integers up to 127, so `==` fails only above that.
-fn cases_for_every_pair(method: &'static str) -> [Vec<Step>; 8] {
-    let all: [&[u64]; 8] = [
-        &[],
-        &[1],
-        &[0, 1],
-        &[1, 1],
-        &[2, 1],
-        &[1, 2],
-        &[1_000],
-        &[1_000, 0, 0, 3],
-    ];
-    all.map(|a| {
-        all.map(|b| Step::new(method, vec![vector_from_counts(a), vector_from_counts(b)]))
-            .into()
-    })
+const SMALL_VECTORS: &[&[u64]] = &[&[], &[1], &[0, 1], &[1, 1], &[2, 1], &[1, 2], &[2, 0, 0, 3]];
+/// Java caches boxed integers up to 127, so `==` fails only above that.
+const LARGE_VECTORS: &[&[u64]] = &[&[1_000, 3], &[1_000, 4], &[999, 4]];
+
+/// Calls `method` on every pair of `vectors`.
+fn cases_for_every_pair(method: &'static str, vectors: &[&[u64]]) -> Vec<Vec<Step>> {
+    let call = |a, b| Step::new(method, vec![vector_from_counts(a), vector_from_counts(b)]);
+    let cases = vectors
+        .iter()
+        .map(|a| vectors.iter().map(|b| call(a, b)).collect());
+    cases.collect()
 }
 
 fn siblings_case(versions: &[&[u64]]) -> Vec<Step> {
@@ -38,12 +33,17 @@ pub(crate) fn rules() -> Vec<DirectedRule> {
         directed_rule(
             "A comparison looks at the servers of both vectors",
             check_against_engine,
-            cases_for_every_pair("compare"),
+            cases_for_every_pair("compare", SMALL_VECTORS),
+        ),
+        directed_rule(
+            "Large counts are compared by their values",
+            check_against_engine,
+            cases_for_every_pair("compare", LARGE_VECTORS),
         ),
         directed_rule(
             "A merge has the higher count for every server of either vector",
             check_against_engine,
-            cases_for_every_pair("join"),
+            cases_for_every_pair("join", &[SMALL_VECTORS, LARGE_VECTORS].concat()),
         ),
         directed_rule(
             "A vector is replaced from anywhere in the list, but only by a single vector",

@@ -2,13 +2,15 @@
 //! or becomes its sibling, and `join` merges what two replicas have seen.
 //!
 //! The engine uses dotted version vectors, in which each version is identified by one write, its *dot*. The adapter
-//! keeps the dots, and passes each one to `compare` as a vector with one entry. It also keeps the dots that follow a
-//! gap, because a plain vector can't represent them.
+//! turns two versions into the plain vectors that the lesson teaches, and keeps the ones that `compare` says to keep.
+//! Plain vectors misjudge some pairs, such as two concurrent writes through one server. There, the dots decide.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use kvorum::causal::{Actor, Causality, Cell, Dot, KeepSiblings, Standing, VersionVector};
+use kvorum::causal::{
+    Actor, Causality, Cell, Dot, KeepSiblings, Relation, Standing, VersionVector,
+};
 use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
@@ -113,29 +115,79 @@ impl Translation {
     }
 }
 
+/// A version of a key, with the plain vector of the writes that it has seen.
+struct PlainVersion {
+    dot: Dot,
+    counts: Counts,
+}
+
+impl PlainVersion {
+    /// The version has seen everything in `seen`, except for its `siblings`.
+    fn new(dot: Dot, seen: &VersionVector, siblings: impl Iterator<Item = Dot>) -> Self {
+        let mut counts: Counts = seen.counters().collect();
+        for sibling in siblings {
+            if let Some(count) = counts.get_mut(&sibling.actor) {
+                *count = (*count).min(sibling.counter.saturating_sub(1));
+            }
+        }
+        counts.insert(dot.actor, dot.counter);
+        counts.retain(|_, count| *count > 0);
+        Self { dot, counts }
+    }
+
+    /// Returns the versions of `cell`, except those for which `is_shared` holds.
+    fn all_in(cell: &Cell, is_shared: impl Fn(Dot) -> bool) -> Vec<Self> {
+        let dots = cell.live().dots().filter(|dot| !is_shared(*dot));
+        dots.map(|dot| Self::new(dot, cell.seen(), cell.live().dots()))
+            .collect()
+    }
+
+    /// Returns a server of which this version has seen more writes than `other` has.
+    fn actor_ahead_of(&self, other: &Self) -> Option<Actor> {
+        let mut counts = self.counts.iter();
+        let ahead =
+            counts.find(|(actor, count)| other.counts.get(actor).is_none_or(|it| it < count));
+        ahead.map(|(actor, _)| *actor)
+    }
+
+    fn relation_to(&self, other: &Self) -> Relation {
+        match (self.actor_ahead_of(other), other.actor_ahead_of(self)) {
+            (None, None) => Relation::Equal,
+            (None, Some(_)) => Relation::Before,
+            (Some(_), None) => Relation::After,
+            (Some(_), Some(_)) => Relation::Concurrent,
+        }
+    }
+}
+
+/// Returns whether each of two compared versions stays. Equal vectors are copies of one version, so the first stays.
+fn survivors(relation: Relation) -> [bool; 2] {
+    match relation {
+        Relation::Before => [false, true],
+        Relation::After | Relation::Equal => [true, false],
+        Relation::Concurrent => [true, true],
+    }
+}
+
 #[derive(Debug)]
 struct LearnerVectors(Object);
 
 impl LearnerVectors {
-    /// Asks the learner whether `seen` includes the write `dot`.
-    fn covers(&self, seen: &VersionVector, dot: Dot) -> Option<bool> {
-        if seen.dots_after_gaps().any(|other| other == dot) {
-            return Some(true);
-        }
-        let version = Counts::from([(dot.actor, dot.counter)]);
-        let counts: Counts = seen.counters().collect();
-        // Only the dot's own actor decides the answer, so the others can be left out if there are too many.
-        let others = counts.keys().copied().filter(|actor| *actor != dot.actor);
-        let actors: Vec<Actor> = [dot.actor]
-            .into_iter()
-            .chain(others)
-            .take(SERVERS.len())
-            .collect();
-        let vectors = [&version, &counts];
+    fn compare(&self, a: &PlainVersion, b: &PlainVersion) -> Option<Relation> {
+        // If there are more servers than the task allows, the call keeps those that decide its result.
+        let deciding = [a.actor_ahead_of(b), b.actor_ahead_of(a)];
+        let all: BTreeSet<Actor> = a.counts.keys().chain(b.counts.keys()).copied().collect();
+        let mut actors = Vec::from_iter(all);
+        actors.sort_by_key(|actor| !deciding.contains(&Some(*actor)));
+        actors.truncate(SERVERS.len());
+        actors.sort_unstable();
+        let vectors = [&a.counts, &b.counts];
         let call = Translation::new(&actors, vectors).to_call("compare", vectors);
         self.0.call_read_only(call, |answer| match answer.text() {
-            Some("before" | "equal") => Ok(true),
-            Some("after" | "concurrent") => Ok(false),
+            Some("equal") => Ok(Relation::Equal),
+            Some("before") => Ok(Relation::Before),
+            Some("after") => Ok(Relation::After),
+            Some("concurrent") => Ok(Relation::Concurrent),
             _ => Err(Wrong::rule(
                 "`compare` must return one of its four results.",
             )),
@@ -168,37 +220,53 @@ impl LearnerVectors {
         Some(joined)
     }
 
-    /// Returns the `versions` that `seen` doesn't include.
-    fn unseen(
+    /// Compares each `stored` version with each `incoming` one, and returns the versions that stay. `dotted` has those
+    /// that stay by their dots, which is the verdict for any version that the learner isn't asked about.
+    fn choose_versions(
         &self,
-        versions: impl Iterator<Item = Dot>,
-        seen: &VersionVector,
+        stored: &[PlainVersion],
+        incoming: &[PlainVersion],
+        dotted: &[Dot],
     ) -> Option<Vec<Dot>> {
-        let mut unseen = Vec::new();
-        for dot in versions {
-            if !self.covers(seen, dot)? {
-                unseen.push(dot);
+        let mut stays = BTreeMap::new();
+        for (a, b) in stored
+            .iter()
+            .flat_map(|a| incoming.iter().map(move |b| (a, b)))
+        {
+            let dots = [a.dot, b.dot];
+            if survivors(a.relation_to(b)) == dots.map(|dot| dotted.contains(&dot)) {
+                for (dot, is_kept) in dots.into_iter().zip(survivors(self.compare(a, b)?)) {
+                    *stays.entry(dot).or_insert(true) &= is_kept;
+                }
             }
         }
-        Some(unseen)
+        for dot in dotted {
+            stays.entry(*dot).or_insert(true);
+        }
+        stays.retain(|_, is_kept| *is_kept);
+        Some(stays.into_keys().collect())
     }
 
-    fn write(&self, cell: &Cell, dot: Dot, context: &VersionVector) -> Option<Standing> {
-        let mut live = self.unseen(cell.live().dots(), context)?;
-        live.push(dot);
+    fn write(
+        &self,
+        cell: &Cell,
+        dot: Dot,
+        context: &VersionVector,
+        dotted: &[Dot],
+    ) -> Option<Standing> {
+        let written = PlainVersion::new(dot, context, core::iter::empty());
+        let live =
+            self.choose_versions(&PlainVersion::all_in(cell, |_| false), &[written], dotted)?;
         let mut seen = self.join(cell.seen(), context)?;
         seen.see(dot);
         Some(Standing { seen, live })
     }
 
-    /// Keeps a version if both replicas have it, or if the replica that lacks it has never seen it.
-    fn merge(&self, cell: &Cell, other: &Cell) -> Option<Standing> {
-        let has = |cell: &Cell, dot: &Dot| cell.live().dots().any(|it| it == *dot);
-        let mut live: Vec<Dot> = cell.live().dots().filter(|dot| has(other, dot)).collect();
-        for (holder, peer) in [(cell, other), (other, cell)] {
-            let only_here = holder.live().dots().filter(|dot| !has(peer, dot));
-            live.extend(self.unseen(only_here, peer.seen())?);
-        }
+    fn merge(&self, cell: &Cell, other: &Cell, dotted: &[Dot]) -> Option<Standing> {
+        let [stored, incoming] = [(cell, other), (other, cell)].map(|(holder, peer)| {
+            PlainVersion::all_in(holder, |dot| peer.live().dots().any(|it| it == dot))
+        });
+        let live = self.choose_versions(&stored, &incoming, dotted)?;
         let seen = match cell.seen() == other.seen() {
             true => cell.seen().clone(),
             false => self.join(cell.seen(), other.seen())?,
@@ -209,12 +277,13 @@ impl LearnerVectors {
 
 impl Causality for LearnerVectors {
     fn update(&self, cell: &Cell, dot: Dot, context: &VersionVector) -> Standing {
-        let standing = self.write(cell, dot, context);
-        standing.unwrap_or_else(|| KeepSiblings.update(cell, dot, context))
+        let dotted = KeepSiblings.update(cell, dot, context);
+        self.write(cell, dot, context, &dotted.live)
+            .unwrap_or(dotted)
     }
 
     fn sync(&self, cell: &Cell, other: &Cell) -> Standing {
-        let standing = self.merge(cell, other);
-        standing.unwrap_or_else(|| KeepSiblings.sync(cell, other))
+        let dotted = KeepSiblings.sync(cell, other);
+        self.merge(cell, other, &dotted.live).unwrap_or(dotted)
     }
 }

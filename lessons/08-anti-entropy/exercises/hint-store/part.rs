@@ -7,11 +7,13 @@ use std::sync::Arc;
 
 use kvorum::NodeId;
 use kvorum::base::time::Wall;
+use kvorum::blocking::internal::WALL_START;
 use kvorum::causal::Cell;
 use kvorum::node::{Hint, HintStore};
 use kvorum::script::torture::FaultProfile;
 use kvorum::sim::OwnParts;
 
+use crate::failure::truncate;
 use crate::{Object, Part, Stage, Value, Wrong, call};
 
 pub(crate) const PART: Part = Part {
@@ -39,6 +41,8 @@ pub(crate) const PART: Part = Part {
 
 /// The maximum number of hints that a node accepts between two restarts. It rejects further ones.
 const HINTS_MAX: usize = 100_000;
+/// The most characters of a write that the learner's store gets. The node keeps the whole write on its disk.
+const WRITE_CHARS_MAX: usize = 100;
 
 #[derive(Debug)]
 struct Stores(Stage);
@@ -70,7 +74,7 @@ struct LearnerHintStore {
     matched: BTreeMap<(NodeId, u64), usize>,
     /// The indexes of the other hints in `kept`.
     unmatched: Vec<usize>,
-    /// The wall time of the first call, which the learner's store sees as time 0.
+    /// The wall time that the learner's store sees as 0. That is the start of the run, unless the node's clock is behind it.
     begun: Option<Wall>,
 }
 
@@ -80,18 +84,27 @@ struct HintLink {
     target: NodeId,
     /// The hint's creation time, key and cell digest, which together identify it on disk.
     write: (Wall, Vec<u8>, u64),
+    /// The write as the learner's store got it.
+    text: String,
 }
 
-impl HintLink {
-    /// Returns the placeholder that represents a hint's write in the learner's store.
-    fn placeholder_write(number: usize) -> String {
-        format!("w{number}")
+/// Describes a write by its value, such as `eggs`. Siblings are separated by commas.
+fn describe_write(cell: &Cell) -> String {
+    let values = cell.values_ignoring_expiry();
+    let texts = values.iter().map(|value| match str::from_utf8(value) {
+        Ok(text) => text.to_owned(),
+        Err(_) => value.escape_ascii().to_string(),
+    });
+    match values.is_empty() {
+        true => "(delete)".to_owned(),
+        false => truncate(&Vec::from_iter(texts).join(","), WRITE_CHARS_MAX),
     }
 }
 
 impl LearnerHintStore {
     fn elapsed_ms(&mut self, now: Wall) -> u64 {
-        now.0.saturating_sub(self.begun.get_or_insert(now).0)
+        now.0
+            .saturating_sub(self.begun.get_or_insert(now.min(WALL_START)).0)
     }
 
     /// Returns the index in `kept` of the hint that was already matched to the on-disk number `on_disk`.
@@ -131,8 +144,7 @@ impl LearnerHintStore {
             };
             let number = usize::try_from(number.int()?).ok()?;
             let kept = self.kept.get(number.checked_sub(1)?)?;
-            let is_its =
-                kept.target == target && write.text()? == HintLink::placeholder_write(number);
+            let is_its = kept.target == target && write.text()? == kept.text;
             is_its.then_some(number)
         };
         let hints = answer.items().ok_or_else(wrong)?;
@@ -152,8 +164,13 @@ impl HintStore for LearnerHintStore {
         if self.kept.len() >= HINTS_MAX {
             return false;
         }
-        let name = HintLink::placeholder_write(self.kept.len() + 1);
-        let missed = call!("add", target.to_string(), name, self.elapsed_ms(now));
+        let text = describe_write(cell);
+        let missed = call!(
+            "add",
+            target.to_string(),
+            text.as_str(),
+            self.elapsed_ms(now)
+        );
         let is_kept = self.store.call(missed, |answer| match answer {
             Value::Bool(is_kept) => Ok(*is_kept),
             _ => Err(Wrong::rule(
@@ -165,6 +182,7 @@ impl HintStore for LearnerHintStore {
             self.kept.push(HintLink {
                 target,
                 write: (now, key.to_vec(), cell.digest()),
+                text,
             });
         }
         is_kept.unwrap_or(true)

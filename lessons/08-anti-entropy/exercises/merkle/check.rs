@@ -11,8 +11,8 @@ pub(super) mod directed;
 pub(crate) mod part;
 
 use directed::{
-    identical_trees, leaf_edges, mirrored_children, one_differing_leaf, reordered_items,
-    scattered_items, several_peers, weak_hash_collisions,
+    identical_trees, items_beside_empty_leaves, leaf_edges, mirrored_children, one_differing_leaf,
+    reordered_items, scattered_items, several_peers, weak_hash_collisions,
 };
 
 pub(super) const CHECKS: Checks = Checks {
@@ -23,6 +23,7 @@ pub(super) const CHECKS: Checks = Checks {
         rule "The order of the items doesn't affect the hashes": 1 of reordered_items => check_differing_leaves;
         rule "A leaf's hash covers every position together with its version": 1 of weak_hash_collisions => check_differing_leaves;
         rule "Differences in two children don't cancel out": 1 of mirrored_children => check_differing_leaves;
+        rule "A parent's hash covers both children, even if one is empty": 1 of items_beside_empty_leaves => check_differing_leaves;
         rule "Every differing leaf is found through the other tree's hashes, in order": 1 of scattered_items => check_leaves_and_request_count;
         rule "Identical trees need only the root hash": 1 of identical_trees => check_hash_request_count;
         rule "One differing leaf needs only the hashes along its path": 1 of one_differing_leaf => check_hash_request_count;

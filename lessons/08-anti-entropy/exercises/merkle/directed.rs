@@ -73,6 +73,18 @@ pub(super) fn mirrored_children(_: &mut Rng) -> Vec<Step> {
     diff_case(&a, &b, 2)
 }
 
+/// Gives each quarter of the tree the same items in different leaves. If the leaves hash only offsets, then a parent that
+/// copies a child's hash when the other child is empty misses the difference.
+pub(super) fn items_beside_empty_leaves(_: &mut Rng) -> Vec<Step> {
+    const DEPTH: u64 = 4;
+    let in_leaves = |items: [(u64, u64); 6]| {
+        items.map(|(leaf, version)| (leaf * (POSITIONS >> DEPTH), version))
+    };
+    let a = in_leaves([(0, 1), (4, 1), (5, 2), (10, 1), (11, 2), (12, 1)]);
+    let b = in_leaves([(1, 1), (4, 1), (6, 2), (9, 1), (11, 2), (14, 1)]);
+    diff_case(&a, &b, DEPTH)
+}
+
 pub(super) fn reordered_items(_: &mut Rng) -> Vec<Step> {
     // The positions collide in a small hash table, so copying the items into one doesn't hide their order.
     let a = [(0, 2), (1_024, 1), (2_048, 1)];

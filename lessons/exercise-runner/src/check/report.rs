@@ -112,6 +112,9 @@ impl CheckRunner<'_> {
         let program = calls
             .into_iter()
             .flat_map(|call| wrap_line(&with_enums(call)));
+        let method = last.as_ref().map_or("", |step| step.method);
+        let is_measured =
+            matches!(miss.what, FailureCause::Wrong(..)) && self.exercise.is_supplied(method);
         let (happened, line) = match miss.what {
             FailureCause::Raised(raised) => self.describe_error_with_line(raised),
             // The value is what the adapter observed. A judge's explanation already has a mere count.
@@ -139,16 +142,23 @@ impl CheckRunner<'_> {
                 };
                 (happened, None)
             }
-            FailureCause::Wrong(Wrong { expected, why }, got) => {
+            FailureCause::Wrong(Wrong { expected, mut why }, got) => {
+                if is_measured {
+                    why += &format!(" The supplied `{method}` only measures your code.");
+                }
+                let format = |result| {
+                    with_enums(self.exercise.format_result(method, &result, self.language))
+                };
                 let happened = Happened::Wrong {
-                    got: with_enums(got.format_for_report(self.language)),
-                    expected: expected
-                        .map(|expected| with_enums(expected.format_for_report(self.language))),
+                    got: format(got),
+                    expected: expected.map(format),
                     why: with_enums(self.language.convert_inline_code(&why)),
                 };
                 (happened, None)
             }
         };
+        // The mistake isn't in a method that the learner may not change.
+        let last = last.filter(|_| !is_measured);
         Failure {
             layer,
             test: test.to_owned(),

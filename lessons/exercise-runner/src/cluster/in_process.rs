@@ -13,6 +13,7 @@ use kvorum::base::stop::Stop;
 use kvorum::parts::{PartObject, PartValue, Raised};
 use serde_json::Value as Json;
 
+use super::PluggableExercise;
 use crate::form::{Step, Wrong};
 use crate::language::Language;
 use crate::value::Value;
@@ -23,8 +24,7 @@ const SHOWN_CHARS_MAX: usize = 200;
 /// A solution in this process. If it fails, only the cluster's current call fails, so its objects must stay usable.
 #[derive(Debug)]
 pub(super) struct InProcessSolution {
-    /// The cluster setting that received the solution.
-    setting: &'static str,
+    solves: PluggableExercise,
     language: Language,
     /// A binding discards its cluster after a panic. The wrapper keeps `Stage` unwind safe, as it was released.
     host: AssertUnwindSafe<Arc<dyn PartObject>>,
@@ -58,13 +58,13 @@ impl Drop for ObjectLease {
 
 impl InProcessSolution {
     pub(super) fn new(
-        setting: &'static str,
+        solves: PluggableExercise,
         language: Language,
         host: Arc<dyn PartObject>,
         stop: Stop,
     ) -> Self {
         Self {
-            setting,
+            solves,
             language,
             host: AssertUnwindSafe(host),
             stop,
@@ -137,7 +137,11 @@ impl InProcessSolution {
 
     /// Fails the cluster's current call, because `step` returned an `answer` that the cluster can't use.
     pub(super) fn reject_answer(&self, step: &Step, answer: &Value, wrong: &Wrong) {
-        let answer = shorten(answer.format_for_report(self.language));
+        let answer = shorten(self.solves.exercise().format_result(
+            step.method,
+            answer,
+            self.language,
+        ));
         let why = self.language.adapt_text(&wrong.why);
         self.fail(step, &format!("returned {answer}. {why}"));
     }
@@ -149,7 +153,11 @@ impl InProcessSolution {
         };
         let arguments: Vec<String> = step.with.iter().map(show).collect();
         let method = self.language.convert_identifier(step.method);
-        let detail = format!("{}.{method}({}) {what}", self.setting, arguments.join(", "));
+        let detail = format!(
+            "{}.{method}({}) {what}",
+            self.solves.setting,
+            arguments.join(", ")
+        );
         self.stop.abort_operation(Error::PartFailed { detail });
     }
 }

@@ -9,7 +9,7 @@ use kvorum::{Error, Result};
 
 use super::Stage;
 use super::in_process::InProcessSolution;
-use crate::catalogue::{lesson_02, lesson_03, lesson_05, lesson_07, lesson_08};
+use crate::catalogue::{Exercise, find, lesson_02, lesson_03, lesson_05, lesson_07, lesson_08};
 use crate::language::Language;
 
 /// An exercise whose solution can replace a component of a cluster.
@@ -23,8 +23,8 @@ pub struct PluggableExercise {
     pub class: Option<&'static str>,
     /// The methods or functions that the cluster calls, as spelled in Python.
     pub methods: &'static [&'static str],
-    /// Creates the adapter, which the exercise's cluster test uses too.
-    adapter: fn(&Stage) -> Arc<dyn OwnParts>,
+    /// Creates the adapter, which a replay uses too.
+    pub(crate) adapter: fn(&Stage) -> Arc<dyn OwnParts>,
     /// The short programs that run the solution in a cluster, in Python and in Java.
     pub(crate) programs: [&'static str; 2],
 }
@@ -53,7 +53,7 @@ pub const PLUGGABLE_EXERCISES: &[PluggableExercise] = &[
         setting: "resolver",
         class: None,
         methods: &["resolve_read"],
-        adapter: lesson_03::resolve_read::part::PART.made,
+        adapter: lesson_03::resolve_read::part::create_adapter,
         programs: programs!("03-replication/exercises/resolve-read"),
     },
     PluggableExercise {
@@ -97,6 +97,16 @@ impl PluggableExercise {
         PLUGGABLE_EXERCISES.iter().find(|it| it.setting == name)
     }
 
+    pub(crate) fn for_exercise(exercise: &Exercise) -> Option<&'static Self> {
+        PLUGGABLE_EXERCISES
+            .iter()
+            .find(|it| it.id == exercise.card.id)
+    }
+
+    pub(crate) fn exercise(&self) -> &'static Exercise {
+        find(self.id).expect("a pluggable exercise must be in the catalog")
+    }
+
     /// Adapts the solution that `host` wraps to the cluster that `stop` interrupts.
     ///
     /// # Errors
@@ -107,13 +117,21 @@ impl PluggableExercise {
         host: Arc<dyn PartObject>,
         stop: &Stop,
     ) -> Result<Arc<dyn OwnParts>> {
-        let solution = InProcessSolution::new(self.setting, language, host, stop.clone());
+        let solution = InProcessSolution::new(*self, language, host, stop.clone());
         if let Some(missing) = self.methods.iter().find(|it| !solution.has_method(it)) {
+            let (card, method) = (&self.exercise().card, language.convert_identifier(missing));
+            let wanted = match (self.class, language) {
+                (None, Language::Python) => {
+                    format!("the module {}, with the function", card.file_stem(language))
+                }
+                (class, _) => format!(
+                    "the class {}, with the method",
+                    class.unwrap_or(card.file_stem(language))
+                ),
+            };
             return Err(Error::invalid(format!(
-                "{}: expected your solution to the exercise '{}', which has the method {}()",
-                self.setting,
-                self.id,
-                language.convert_identifier(missing)
+                "{}: expected your solution to exercise {}, which is {wanted} {method}()",
+                self.setting, card.number
             )));
         }
         Ok((self.adapter)(&Stage::in_process(solution, stop.clone())))

@@ -58,15 +58,16 @@ pub(super) fn resolve_library_jars(
     Ok(cached().unwrap_or_default())
 }
 
-/// Returns whether `pom` has a dependency that is not only for tests.
+/// Returns whether `pom` has a dependency that is not only for tests. Kvorum's JAR is only for the cluster programs.
 fn has_non_test_dependencies(pom: &str) -> bool {
     let mut parts = pom.split("<!--");
     let first = parts.next().unwrap_or_default();
     let after_comments = parts.filter_map(|part| Some(part.split_once("-->")?.1));
     let code: String = [first].into_iter().chain(after_comments).collect();
     let code: String = code.split_whitespace().collect();
-    let mut dependencies = code.split("<dependency>").skip(1);
-    dependencies.any(|dependency| !dependency.contains("<scope>test</scope>"))
+    let dependencies = code.split("<dependency>").skip(1);
+    let mut dependencies = dependencies.filter_map(|it| it.split("</dependency>").next());
+    dependencies.any(|it| !it.contains("<scope>test</scope>") && !it.contains("${kvorum.path}"))
 }
 
 /// Runs Maven in `project`, which writes the class path to the file `list`.
@@ -149,7 +150,10 @@ mod tests {
 
     #[test]
     fn maven_is_needed_only_for_a_dependency_outside_comments_and_tests() {
-        let pom = include_str!("../project/pom.xml");
+        let pom = concat!(
+            include_str!("../project/pom.xml"),
+            include_str!("../project/in-cluster/profiles.xml")
+        );
         let with = |text: &str| pom.replace("<dependencies>", &format!("<dependencies>{text}"));
         let guava = "<dependency><artifactId>guava</artifactId></dependency>";
         assert!(!has_non_test_dependencies(pom));

@@ -53,6 +53,8 @@ pub struct Harness {
     printed: (Vec<String>, u64),
     /// The inputs of the latest failure that a check reported since the file was loaded.
     pub(crate) failing_case: Option<FailingCase>,
+    /// The folder for files that are safe to delete, if this harness uses the disk.
+    pub(crate) cache: Option<PathBuf>,
 }
 
 /// How requests reach the learner's code. All transports carry the same JSON.
@@ -123,10 +125,12 @@ impl Harness {
     /// can't be written.
     pub fn start(language: Language, cache: &Path) -> Result<Self, ExerciseError> {
         let (runtime, process) = Runtime::find_and_start(language, cache)?;
-        Ok(Self::new(HarnessTransport::Child {
+        let mut harness = Self::new(HarnessTransport::Child {
             runtime,
             process: Some(process),
-        }))
+        });
+        harness.cache = Some(cache.to_owned());
+        Ok(harness)
     }
 
     fn new(transport: HarnessTransport) -> Self {
@@ -138,6 +142,7 @@ impl Harness {
             stop: Stop::default(),
             printed: Default::default(),
             failing_case: None,
+            cache: None,
         }
     }
 

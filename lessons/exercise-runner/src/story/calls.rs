@@ -1,6 +1,6 @@
-//! Logs the calls to the learner's code during a replay, and picks a few of them for each step.
+//! Logs the calls to the learner's code during a replay, and picks the ones that explain each step.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde::Serialize;
 
@@ -16,6 +16,8 @@ use crate::value::Value;
 const CALLS_KEPT_MAX: usize = 2_000;
 /// The most calls that a step shows, apart from one that stops the run.
 const CALLS_SHOWN_MAX: usize = 6;
+/// The most calls that one entry of a step's `calls` selects.
+const SIMILAR_CALLS_MAX: usize = 3;
 /// The most items of a collection that an argument shows, and that a result shows.
 const ARGUMENT_ITEMS_MAX: usize = 3;
 const RESULT_ITEMS_MAX: usize = 8;
@@ -42,7 +44,7 @@ pub struct ShownCall {
 pub struct StepCalls {
     /// A sentence that counts the calls of each method.
     pub summary: String,
-    /// Some of the calls. Those to the same part are in their order.
+    /// The calls that explain the step, in their order.
     pub shown: Vec<ShownCall>,
     /// The first lines that the code printed.
     pub printed: Vec<String>,
@@ -50,8 +52,9 @@ pub struct StepCalls {
 
 #[derive(Clone, Debug)]
 struct LoggedCall {
-    method: String,
-    is_constructor: bool,
+    method: &'static str,
+    /// Its arguments, followed by its result.
+    values: Vec<Value>,
     /// The numbers of its receiver and of the objects among its arguments.
     objects: Vec<u64>,
     shown: ShownCall,
@@ -96,7 +99,7 @@ impl CallLog {
     pub(crate) fn record(&mut self, step: &Step, reply: &Reply) {
         let shown = ShownCall {
             code: truncate(&self.format_call(step), TEXT_CHARS_MAX),
-            result: truncate(&self.format_result(&reply.answer), TEXT_CHARS_MAX),
+            result: truncate(&self.format_result(step, &reply.answer), TEXT_CHARS_MAX),
             is_wrong: false,
         };
         self.latest = Some(shown.clone());
@@ -109,7 +112,7 @@ impl CallLog {
         };
         match self.counts.iter_mut().find(|(name, _)| *name == method) {
             Some((_, count)) => *count += 1,
-            None => self.counts.push((method.clone(), 1)),
+            None => self.counts.push((method, 1)),
         }
         if self.kept.len() < CALLS_KEPT_MAX {
             let arguments = step.with.iter().filter_map(|argument| match argument {
@@ -117,8 +120,8 @@ impl CallLog {
                 _ => None,
             });
             self.kept.push(LoggedCall {
-                method,
-                is_constructor: step.method == "new",
+                method: step.method,
+                values: step.with.iter().chain(&reply.answer).cloned().collect(),
                 objects: [step.on].into_iter().chain(arguments).collect(),
                 shown,
             });
@@ -157,11 +160,15 @@ impl CallLog {
         }
     }
 
-    fn format_result(&self, answer: &Result<Value, Raised>) -> String {
+    fn format_result(&self, step: &Step, answer: &Result<Value, Raised>) -> String {
         match (answer, self.language) {
             (Ok(Value::Nothing), _) => String::new(),
             (Ok(value), language) => {
-                let text = shorten(value, RESULT_ITEMS_MAX).format_for_report(language);
+                let text = self.exercise.format_result(
+                    step.method,
+                    &shorten(value, RESULT_ITEMS_MAX),
+                    language,
+                );
                 self.enums.substitute_enum_constants(&merge_ellipses(&text))
             }
             (Err(Raised::Exception { text, .. }), Language::Python) => format!("raised {text}"),
@@ -177,87 +184,85 @@ impl CallLog {
         core::mem::replace(self, empty)
     }
 
-    /// Returns the rank of each call among those of its method, counting from 0, with the call's index. Calls that mention
-    /// one of the `subjects` come first, and then those with a new result. Constructors and repeated calls have no rank.
-    fn rank_calls(&self, subjects: &[&str]) -> Vec<(usize, usize)> {
-        let quoted = Vec::from_iter(subjects.iter().map(|it| format!("\"{it}\"")));
-        let (mut calls, mut results) = (BTreeSet::new(), BTreeSet::new());
-        let mut preferred = Vec::new();
+    /// Returns the indices of the calls that an entry of a step's `calls` selects. Those with a new result come first.
+    fn find_calls(&self, entry: &str) -> Vec<usize> {
+        let (method, word) = entry
+            .split_once(' ')
+            .map_or((entry, None), |(method, word)| (method, Some(word)));
+        let (mut calls, mut results, mut found) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
         for (index, call) in self.kept.iter().enumerate() {
             let ShownCall { code, result, .. } = &call.shown;
-            if !call.is_constructor && calls.insert((code, result)) {
-                let is_mentioned = quoted.iter().any(|it| code.contains(it));
-                let is_new_result = results.insert((&call.method, result));
-                preferred.push((!is_mentioned, !is_new_result, index));
+            // Without a result, the same call to another object shows nothing new.
+            let code = match result.is_empty() {
+                true => code.split_once('(').map_or("", |it| it.1),
+                false => code.as_str(),
+            };
+            let has_word = word.is_none_or(|word| call.values.iter().any(|it| mentions(it, word)));
+            if call.method == method && has_word && calls.insert((code, result)) {
+                found.push((!results.insert(result), index));
             }
         }
-        preferred.sort_unstable();
-        let mut counts = BTreeMap::new();
-        let ranked = preferred.into_iter().map(|(.., index)| {
-            let count = counts.entry(&self.kept[index].method).or_insert(0);
-            *count += 1;
-            (*count - 1, index)
-        });
-        ranked.collect()
+        found.sort_unstable();
+        found
+            .into_iter()
+            .map(|(_, index)| index)
+            .take(SIMILAR_CALLS_MAX)
+            .collect()
     }
 
-    /// Returns the indices of the calls that created one of the `objects`.
-    fn constructors_of(&self, objects: &[u64]) -> impl Iterator<Item = usize> {
-        let calls = self.kept.iter().enumerate();
-        calls
-            .filter(|(_, it)| it.is_constructor && objects.contains(&it.objects[0]))
-            .map(|(index, _)| index)
+    /// Picks the calls that the `wanted` entries select, with their objects' constructors if those have arguments.
+    /// The entries take turns.
+    fn pick_calls(&self, wanted: &[String]) -> Vec<ShownCall> {
+        let mut ranked = Vec::from_iter(
+            wanted
+                .iter()
+                .flat_map(|it| self.find_calls(it).into_iter().enumerate()),
+        );
+        ranked.sort_by_key(|(rank, _)| *rank);
+        let mut picked = BTreeSet::new();
+        for (_, index) in ranked {
+            let objects = &self.kept[index].objects;
+            let calls = self.kept.iter().enumerate();
+            let constructors = calls.filter(|(_, it)| {
+                it.method == "new" && it.values.len() > 1 && objects.contains(&it.objects[0])
+            });
+            let mut more = picked.clone();
+            more.extend(constructors.map(|(index, _)| index).chain([index]));
+            if more.len() <= CALLS_SHOWN_MAX {
+                picked = more;
+            }
+        }
+        picked
+            .into_iter()
+            .map(|index| self.kept[index].shown.clone())
+            .collect()
     }
 }
 
-/// Picks the calls to show, with the constructors of their objects, and returns the indices of their parts and of the calls.
-fn pick_calls(logs: &[&CallLog], subjects: &[&str]) -> BTreeSet<(usize, usize)> {
-    let mut ranked = Vec::new();
-    for (part, log) in logs.iter().enumerate() {
-        for (rank, index) in log.rank_calls(subjects) {
-            ranked.push((rank, log.kept[index].shown.result.is_empty(), part, index));
-        }
+/// Returns whether `value` is `word`, or a list or record that contains it.
+fn mentions(value: &Value, word: &str) -> bool {
+    match value {
+        Value::Text(text) => text == word,
+        Value::Bytes(bytes) => bytes == word.as_bytes(),
+        other => other
+            .items()
+            .unwrap_or_default()
+            .iter()
+            .any(|it| mentions(it, word)),
     }
-    ranked.sort_unstable();
-    let mut picked = BTreeSet::new();
-    for (.., part, index) in ranked.into_iter().take(CALLS_SHOWN_MAX) {
-        let log = logs[part];
-        let needed = log.constructors_of(&log.kept[index].objects).chain([index]);
-        let mut more = picked.clone();
-        more.extend(needed.map(|index| (part, index)));
-        if more.len() <= CALLS_SHOWN_MAX {
-            picked = more;
-        }
-    }
-    if picked.is_empty() {
-        // The step has only created objects, and one of them is enough.
-        picked.extend(
-            logs.iter()
-                .position(|it| !it.kept.is_empty())
-                .map(|part| (part, 0)),
-        );
-    }
-    picked
 }
 
 impl StepCalls {
-    /// Sums up the logs of all parts. If the exercise called `about` has calls, only those are shown. `failed` is the index
-    /// of the part whose latest call stopped the run.
+    /// Sums up the logs of all parts, and shows the `wanted` calls to the exercise called `about`. `failed` is the index of
+    /// the part whose latest call stopped the run.
     pub(super) fn from_logs(
         logs: &[CallLog],
-        about: Option<&str>,
-        subjects: &[&str],
+        about: &str,
+        wanted: &[String],
         failed: Option<usize>,
     ) -> Self {
-        let is_main =
-            |log: &&CallLog| about == Some(log.exercise.card.id.as_str()) && !log.kept.is_empty();
-        let sources = logs
-            .iter()
-            .find(is_main)
-            .map_or_else(|| logs.iter().collect(), |it| vec![it]);
-        let picked = pick_calls(&sources, subjects).into_iter();
-        let mut shown =
-            Vec::from_iter(picked.map(|(part, index)| sources[part].kept[index].shown.clone()));
+        let log = logs.iter().find(|log| log.exercise.card.id == about);
+        let mut shown = log.map(|it| it.pick_calls(wanted)).unwrap_or_default();
         if let Some(latest) = failed.and_then(|part| logs[part].latest.clone()) {
             shown.retain(|it| *it != latest);
             shown.push(ShownCall {

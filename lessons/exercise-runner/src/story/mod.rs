@@ -5,10 +5,11 @@
 //!                       '--> each step's caption, and its calls from calls.rs
 //! ```
 //!
-//! A replay only illustrates. It records no attempt, because one run misses most of the bugs that the checks find.
+//! One run misses most bugs, so each part's checks run first, and `verdict.rs` reports them. A replay records no attempt.
 
 mod calls;
 mod run;
+mod verdict;
 
 use std::sync::LazyLock;
 
@@ -17,6 +18,7 @@ use serde::Deserialize;
 pub(crate) use self::calls::CallLog;
 pub use self::calls::{ShownCall, StepCalls};
 pub use self::run::{LineObserver, Replay, ReplayStep, ReplayStepKind, StoryPart};
+pub use self::verdict::{FailedPartCheck, ReplayChecks};
 use crate::catalogue::Exercise;
 use crate::internal::store_track;
 
@@ -55,6 +57,8 @@ struct StoryStep {
     badge: Option<String>,
     client: Option<String>,
     about: Option<String>,
+    #[serde(default)]
+    calls: Vec<String>,
     measure: Option<Measure>,
 }
 

@@ -11,12 +11,12 @@ use kvorum::blocking::{Cluster, sample_keys};
 use kvorum::script::{RunOptions, Session, Step, StepResult};
 use serde::Serialize;
 
-use super::{CallLog, Measure, StepCalls, Story, StoryStep, WHOLE_STORE};
+use super::{CallLog, FailedPartCheck, Measure, ReplayChecks, StepCalls, Story, StoryStep};
 use crate::catalogue::Exercise;
 use crate::check::{CheckAudience, CheckRunner, lock_harness};
-use crate::cluster::{Stage, combine_parts};
+use crate::cluster::{PluggableExercise, Stage, combine_parts};
 use crate::error::ExerciseError;
-use crate::failure::Failure;
+use crate::failure::{Failure, Happened};
 use crate::harness::Harness;
 use crate::script_run::step_without_expectation;
 
@@ -26,10 +26,11 @@ const SAMPLE_KEYS: u64 = 120;
 /// The learner's code for one exercise. Parts in the same language can share a harness.
 #[derive(Debug)]
 pub struct StoryPart {
-    exercise: &'static Exercise,
-    harness: Arc<Mutex<Harness>>,
-    file: PathBuf,
-    text: String,
+    pub(super) exercise: &'static Exercise,
+    pub(super) harness: Arc<Mutex<Harness>>,
+    /// There is no file in the browser.
+    pub(super) file: Option<PathBuf>,
+    pub(super) text: String,
 }
 
 /// Is called after each line of the script, with its result unless the learner's code ended it.
@@ -40,6 +41,10 @@ pub type LineObserver<'a> = &'a mut dyn FnMut(&Step, Option<&StepResult>, &Clust
 pub struct Replay {
     /// The story.
     pub story: &'static Story,
+    /// The number of parts that are the learner's.
+    pub(super) part_count: usize,
+    /// The first check that a part failed.
+    pub failed_check: Option<FailedPartCheck>,
     /// The lines that ran.
     pub script: Vec<String>,
     /// The steps that ran. There are none if a file didn't load.
@@ -100,7 +105,7 @@ impl StoryPart {
     ) -> Result<Self, ExerciseError> {
         let bytes = std::fs::read(&file).map_err(ExerciseError::map_io_error(&file))?;
         Ok(Self {
-            file,
+            file: Some(file),
             ..Self::from_text(exercise, harness, &String::from_utf8_lossy(&bytes))
         })
     }
@@ -115,7 +120,7 @@ impl StoryPart {
         Self {
             exercise,
             harness: Arc::clone(harness),
-            file: PathBuf::new(),
+            file: None,
             text: text.to_owned(),
         }
     }
@@ -126,7 +131,7 @@ impl StoryPart {
         self.exercise
     }
 
-    fn with_runner<T>(&self, work: impl FnOnce(&CheckRunner<'_>) -> T) -> T {
+    pub(super) fn with_runner<T>(&self, work: impl FnOnce(&CheckRunner<'_>) -> T) -> T {
         let (audience, quiet) = (CheckAudience::Nobody, &mut |_: &str| ());
         let runner =
             CheckRunner::from_text(self.exercise, &self.harness, &self.text, audience, quiet);
@@ -134,44 +139,18 @@ impl StoryPart {
     }
 }
 
-impl Replay {
-    /// Returns whether every step went as the story expects. That doesn't make the code right.
-    #[must_use]
-    pub fn ends_well(&self) -> bool {
-        let is_wrong = |it: &ReplayStep| it.kind == ReplayStepKind::Violation;
-        self.failure.is_none() && !self.steps.iter().any(is_wrong)
-    }
-
-    /// Returns the sentences that follow the last step.
-    #[must_use]
-    pub fn conclusion(&self) -> &'static str {
-        match (self.ends_well(), self.story.id == WHOLE_STORE) {
-            (true, false) => {
-                "This run went well, but one run misses most bugs. Only the checks decide whether your code is right."
-            }
-            (true, true) => {
-                "This run of a Dynamo-style store on your code went well. One run misses most bugs, so only the checks \
-                 decide whether a part is right."
-            }
-            (false, false) => {
-                "This run went wrong, and the cause may be in an earlier step. To look for it, check your code."
-            }
-            (false, true) => "This run went wrong. To look for the cause, check each part again.",
-        }
-    }
-}
-
 impl Story {
-    /// Runs the story with the learner's `parts`. The engine supplies all the others.
+    /// Checks the learner's `parts`, and then runs the story with them. The engine supplies all the others.
     ///
     /// # Errors
     /// Returns [`ExerciseError`] for problems that the learner's code didn't cause.
     pub fn replay(
         &'static self,
         parts: &[StoryPart],
+        checks: ReplayChecks<'_>,
         observer: LineObserver<'_>,
     ) -> Result<Replay, ExerciseError> {
-        let replay = self.load_and_run(parts, observer);
+        let replay = self.load_and_run(parts, checks.find_failure(parts)?, observer);
         // A check that reuses a harness expects the first slot.
         for part in parts {
             lock_harness(&part.harness).select_slot(0);
@@ -182,29 +161,40 @@ impl Story {
     fn load_and_run(
         &'static self,
         parts: &[StoryPart],
+        failed_check: Option<FailedPartCheck>,
         observer: LineObserver<'_>,
     ) -> Result<Replay, ExerciseError> {
+        let failure = failed_check
+            .as_ref()
+            .and_then(|it| it.checked.failure.as_ref());
+        let is_loadable = !failure.is_some_and(|it| matches!(it.happened, Happened::NotLoaded(_)));
         let mut replay = Replay {
             story: self,
+            part_count: parts.len(),
+            failed_check,
             script: Vec::new(),
             steps: Vec::new(),
             failure: None,
             remark: None,
             cluster: None,
         };
+        if !is_loadable {
+            return Ok(replay);
+        }
         let (stop, mut stages, mut adapters) = (Stop::default(), Vec::new(), Vec::new());
         for (slot, part) in parts.iter().enumerate() {
-            let Some(adapter) = part.exercise.part else {
+            let Some(pluggable) = PluggableExercise::for_exercise(part.exercise) else {
                 return Err(self.malformed("its exercise isn't a part of the store"));
             };
             lock_harness(&part.harness).select_slot(slot);
-            replay.failure = part.with_runner(|it| it.load_learner_file(&part.file))?;
+            let file = part.file.clone().unwrap_or_default();
+            replay.failure = part.with_runner(|it| it.load_learner_file(&file))?;
             if replay.failure.is_some() {
                 return Ok(replay);
             }
             let log = CallLog::new(part.exercise, lock_harness(&part.harness).language());
             let stage = Stage::logged(&part.harness, stop.clone(), slot, log);
-            adapters.push((adapter.made)(&stage));
+            adapters.push((pluggable.adapter)(&stage));
             stages.push(stage);
         }
         let mut run = StoryRun {
@@ -223,7 +213,7 @@ impl Story {
         run.execute(&format!("cluster {}", self.cluster))?;
         for step in &self.steps {
             run.play_step(step)?;
-            if !run.replay.ends_well() {
+            if !run.replay.follows_story() {
                 run.replay.remark = run.first_remark();
                 break;
             }
@@ -306,17 +296,9 @@ impl StoryRun<'_, '_> {
             .stages
             .iter()
             .filter_map(|it| it.with_log(CallLog::take));
-        let subjects = Vec::from_iter(
-            [self.replay.story.key.as_str()]
-                .into_iter()
-                .chain(node.as_deref()),
-        );
-        let calls = StepCalls::from_logs(
-            &Vec::from_iter(logs),
-            step.about.as_deref(),
-            &subjects,
-            failed,
-        );
+        let about = step.about.as_ref().unwrap_or(&self.replay.story.id);
+        let wanted = Vec::from_iter(step.calls.iter().map(|it| self.fill(it)));
+        let calls = StepCalls::from_logs(&Vec::from_iter(logs), about, &wanted, failed);
         let badge = match searched {
             Some(_) => Some(self.fill("searches {searched} of {files}")),
             None => step.badge.clone(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::catalogue::Exercise;
-use crate::code::{with_result_comment, wrap_line};
+use crate::code::wrap_line;
 use crate::form::{Example, Step};
 use crate::language::Language;
 use crate::value::Value;
@@ -128,7 +128,8 @@ impl<'a> TestCode<'a> {
         lines.push(self.format_solution_definition());
         let calls = self.format_calls(&example.steps, false);
         lines.extend(calls.iter().flat_map(|call| wrap_line(call)));
-        with_result_comment(lines, &example.expected, self.language)
+        self.exercise
+            .with_result_comment(lines, example, self.language)
     }
 
     /// Formats steps as plain Python calls to the learner's class or functions.

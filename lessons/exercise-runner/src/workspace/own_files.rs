@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::cluster_program::pom_with_jar;
 use super::test_files::{JUNIT_SETTINGS, JUNIT_SETTINGS_FILE, SCRIPT};
 use super::{JAVA_PROJECT, PYTHON_PROJECT, Workshop};
 use crate::catalogue::{Exercise, exercises};
@@ -80,11 +81,14 @@ impl Workshop {
         let project = PYTHON_PROJECT.iter().chain(&JAVA_PROJECT);
         let project = project.map(|(name, text)| (self.root.join(name), *text));
         let junit = (tests.with_file_name(JUNIT_SETTINGS_FILE), JUNIT_SETTINGS);
+        let [(pom_name, pom)] = JAVA_PROJECT;
+        let pom = pom_with_jar(pom).unwrap_or_default();
         let unchanged = project
-            .chain([junit])
+            .chain([junit, (self.root.join(pom_name), pom.as_str())])
             .filter(|(path, text)| has_text(path, text));
         let mut paths = Vec::from_iter(unchanged.map(|it| it.0));
         paths.extend(["kvorum/Harness.java", "kvorum/Solution.java"].map(|it| tests.join(it)));
+        paths.extend(self.unchanged_cluster_programs());
         for exercise in exercises() {
             for language in Language::ALL {
                 paths.extend(self.generated_test_paths(exercise, language));
@@ -95,7 +99,7 @@ impl Workshop {
     }
 
     fn unchanged_paths(&self, exercise: &Exercise, language: Language) -> Vec<PathBuf> {
-        let mut paths = Vec::from_iter(self.unchanged_cluster_program(exercise, language));
+        let mut paths = Vec::new();
         let Some(examples) = self.example_tests_path(exercise, language) else {
             return paths;
         };

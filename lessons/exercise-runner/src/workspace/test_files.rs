@@ -9,6 +9,7 @@ use super::packages::find_file_below;
 use super::{JAVA, Workshop, rename_to_backup, write_if_missing};
 use crate::catalogue::Exercise;
 use crate::check::FailingCase;
+use crate::cluster::PluggableExercise;
 use crate::error::ExerciseError;
 use crate::failure::Failure;
 use crate::growth::TIMERS;
@@ -145,12 +146,15 @@ impl Workshop {
         find_file_below(&self.java_tests_folder(), &java_file_name(exercise, suffix))
     }
 
-    /// Brings the helpers and the exercise's fakes up to date, and moves Java tests to the solution's package.
+    /// Brings the helpers, the exercise's fakes and the cluster programs up to date, and moves Java tests to the solution's package.
     pub(crate) fn update_test_helpers(
         &self,
         exercise: &Exercise,
         language: Language,
     ) -> Result<(), ExerciseError> {
+        if PluggableExercise::for_exercise(exercise).is_some() {
+            self.write_cluster_programs(language)?;
+        }
         match language {
             _ if !self.supports_tests(exercise, language) => Ok(()),
             Language::Python => self.update_python_helpers(exercise),

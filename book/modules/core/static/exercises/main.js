@@ -82,7 +82,8 @@ const HANDLERS = {
     const parts = (await study.record({ call: "exercise/parts" })).parts.filter((it) => it.is_passed);
     const drafts = await Promise.all(parts.map(async ({ id }) => [id, await readDraft({ item: id })]));
     const texts = Object.fromEntries(drafts.filter(([, text]) => text !== null));
-    const request = { call: "exercise/replay", sent: { exercise: "store", texts } };
+    const sent = { exercise: "store", texts, settings: await storage.get(SETTINGS_KEY) };
+    const request = { call: "exercise/replay", sent };
     onProgress?.("Starting Python…");
     return exchange(request, { needsPython: true, signal, onProgress });
   },

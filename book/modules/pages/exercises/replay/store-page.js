@@ -47,7 +47,7 @@ export async function storePage(describe) {
       const missing = own.filter((it) => !told.own_parts.includes(it.name)).map((it) => it.number);
       const note = `Your code for ${missing.join(", ")} wasn't found here, so Kvorum's own code took its place.`;
       outcome.replaceChildren(...describe(told), missing.length > 0 ? element("p", {}, note) : "");
-      await play(told);
+      if (!told.failed_check) await play(told);
     } catch (error) {
       outcome.replaceChildren(element("p", { className: "refused" }, ...prose(error.message)));
     }

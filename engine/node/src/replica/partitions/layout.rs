@@ -72,6 +72,14 @@ pub(super) fn log_key(partition: PartitionId, number: u64) -> Vec<u8> {
     [&section_prefix(partition, LOG)[..], &number.to_be_bytes()].concat()
 }
 
+/// Returns the table-prefixed key whose value is stored under `stored`, or `None` for any other record.
+pub(in crate::replica) fn key_of_value_record(stored: &[u8]) -> Option<&[u8]> {
+    match stored {
+        [PARTITIONS, _, _, _, _, FIRST_SLOT..END, VALUE, key @ ..] => Some(key),
+        _ => None,
+    }
+}
+
 /// Returns the name of the index record that expires `record`. Names are keys without the slot's prefix.
 pub(super) fn deadline_record_name(deadline: Wall, record: &[u8]) -> Vec<u8> {
     [&[DEADLINE][..], &deadline.0.to_be_bytes(), record].concat()

@@ -33,6 +33,7 @@ use machine::{PartitionMachine, delete_sections, put_header, write_and_clear_bat
 use read::LogBatches;
 
 pub(crate) use layout::WriteOutcome;
+pub(super) use layout::key_of_value_record;
 pub use read::{StoredPartition, read_partition_key, read_partitions, scan_partition};
 pub use services::scan_partition_locks;
 

@@ -1,7 +1,7 @@
 //! SSTable filters, which use a few bits per key to let lookups skip SSTables that don't contain the key.
 //!
 //! A filter is built from the hashes of an SSTable's keys. It can return false positives, but never false negatives.
-//! The hash is the [`hash64`](crate::base::hash::hash64) of the key, which a lookup computes once and reuses for every
+//! The hash is the [`hash64`] of the key, which a lookup computes once and reuses for every
 //! SSTable.
 //!
 //! The built-in filter is [`BlockedBloom`]. Implement [`FilterPolicy`] to use a different one.
@@ -17,6 +17,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::options::FilterChoice;
+use crate::base::hash::hash64;
 
 pub use blocked::{BlockedBloom, expected_false_positive_rate};
 pub use monkey::monkey_bits;
@@ -38,6 +39,18 @@ pub trait FilterPolicy: Debug + Send + Sync {
     /// Returns whether `filter` may contain the key with this hash. The filter's checksum has already been verified, so
     /// implementations don't need to handle disk corruption.
     fn may_contain(&self, filter: &[u8], hash: u64) -> bool;
+
+    /// Builds a filter from an SSTable's distinct `keys`. By default, it passes their hashes to [`build`](Self::build). A
+    /// policy that needs the keys themselves overrides this method and [`may_contain_key`](Self::may_contain_key).
+    fn build_from_keys(&self, keys: &[Vec<u8>], bits_per_key: f64) -> Vec<u8> {
+        let hashes = Vec::from_iter(keys.iter().map(|key| hash64(key)));
+        self.build(&hashes, bits_per_key)
+    }
+
+    /// Returns whether `filter` may contain `key`. By default, it passes its hash to [`may_contain`](Self::may_contain).
+    fn may_contain_key(&self, filter: &[u8], key: &[u8]) -> bool {
+        self.may_contain(filter, hash64(key))
+    }
 }
 
 /// The in-memory filter of an open SSTable.
@@ -50,10 +63,11 @@ pub(super) enum TableFilter {
 }
 
 /// Builds an SSTable's filter, and returns the policy name and the encoded filter. Both are empty if there are no keys
-/// or filters are disabled.
+/// or filters are disabled. Only a custom policy needs the `keys`.
 pub(super) fn build_filter(
     choice: &FilterChoice,
     hashes: &[u64],
+    keys: &[Vec<u8>],
     bits_per_key: f64,
 ) -> (String, Vec<u8>) {
     if hashes.is_empty() || bits_per_key <= 0.0 || bits_per_key.is_nan() {
@@ -64,9 +78,10 @@ pub(super) fn build_filter(
             BLOCKED_BLOOM_NAME.to_owned(),
             BlockedBloom::build(hashes, bits_per_key).encode(),
         ),
-        FilterChoice::Custom(policy) => {
-            (policy.name().to_owned(), policy.build(hashes, bits_per_key))
-        }
+        FilterChoice::Custom(policy) => (
+            policy.name().to_owned(),
+            policy.build_from_keys(keys, bits_per_key),
+        ),
     }
 }
 
@@ -89,6 +104,15 @@ impl TableFilter {
             Self::Blocked(filter) => filter.may_contain(hash),
             Self::None => true,
             Self::Custom(policy, section) => policy.may_contain(section, hash),
+        }
+    }
+
+    /// Works like [`may_contain`](Self::may_contain), but gives a custom policy the key itself.
+    #[inline]
+    pub(super) fn may_contain_key(&self, key: &[u8], hash: u64) -> bool {
+        match self {
+            Self::Custom(policy, section) => policy.may_contain_key(section, key),
+            _ => self.may_contain(hash),
         }
     }
 

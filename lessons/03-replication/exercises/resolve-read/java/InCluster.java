@@ -23,18 +23,15 @@ public class InCluster {
             cluster.put("cart", "eggs", PutOptions.none().withVia("n1"));
             cluster.restart("n3");
             cluster.runFor(Duration.ofSeconds(5));
-            System.out.println("n3 was down during a write, so it has " + peek(cluster, "n3", "cart"));
+            System.out.println("n3 was down during a write, so it has " + cluster.peekStrings("n3", "cart"));
 
             Read read = cluster.get("cart", GetOptions.none().withRead(3).withVia("n3"));
             cluster.runFor(Duration.ofSeconds(1));
-            System.out.println("A read returned " + read.strings() + " and n3 now has " + peek(cluster, "n3", "cart"));
+            System.out.println(
+                    "A read returned " + read.strings() + " and n3 now has " + cluster.peekStrings("n3", "cart"));
             check(read.strings().equals(List.of("eggs")), "the read should return the newest value");
-            check(peek(cluster, "n3", "cart").equals(List.of("eggs")), "the read should repair n3");
+            check(cluster.peekStrings("n3", "cart").equals(List.of("eggs")), "the read should repair n3");
         }
-    }
-
-    static List<String> peek(Cluster cluster, String node, String key) {
-        return cluster.peek(node, key).stream().map(String::new).toList();
     }
 
     static void check(boolean condition, String message) {

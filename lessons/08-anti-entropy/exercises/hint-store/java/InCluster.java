@@ -21,13 +21,9 @@ public class InCluster {
 
             cluster.restart("n3");
             cluster.runFor(Duration.ofSeconds(30));
-            System.out.println("n3 is back, and has " + peek(cluster, "n3", "cart"));
-            check(peek(cluster, "n3", "cart").equals(List.of("milk")), "n1 should replay its hint to n3");
+            System.out.println("n3 is back, and has " + cluster.peekStrings("n3", "cart"));
+            check(cluster.peekStrings("n3", "cart").equals(List.of("milk")), "n1 should replay its hint to n3");
         }
-    }
-
-    static List<String> peek(Cluster cluster, String node, String key) {
-        return cluster.peek(node, key).stream().map(String::new).toList();
     }
 
     static void check(boolean condition, String message) {

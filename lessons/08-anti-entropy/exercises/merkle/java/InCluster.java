@@ -23,16 +23,14 @@ public class InCluster {
             cluster.put("cart-7", "eggs", PutOptions.none().withVia("n1"));
             cluster.runFor(Duration.ofSeconds(5));
             cluster.restart("n3");
-            System.out.println("n3 was down during a write, so it has " + peek(cluster, "n3", "cart-7"));
+            System.out.println("n3 was down during a write, so it has " + cluster.peekStrings("n3", "cart-7"));
 
             cluster.runFor(Duration.ofSeconds(30));
-            System.out.println("After 30 seconds of anti-entropy, n3 has " + peek(cluster, "n3", "cart-7"));
-            check(peek(cluster, "n3", "cart-7").equals(List.of("eggs")), "diff should find the leaf that differs");
+            System.out.println("After 30 seconds of anti-entropy, n3 has " + cluster.peekStrings("n3", "cart-7"));
+            check(
+                    cluster.peekStrings("n3", "cart-7").equals(List.of("eggs")),
+                    "diff should find the leaf that differs");
         }
-    }
-
-    static List<String> peek(Cluster cluster, String node, String key) {
-        return cluster.peek(node, key).stream().map(String::new).toList();
     }
 
     static void check(boolean condition, String message) {

@@ -52,6 +52,7 @@ public class Merkle {
         return hashes[node];
     }
 
+    /** Returns the number of calls to {@code hashOf}. Do not change this method. */
     public int told() {
         return told;
     }

@@ -42,6 +42,7 @@ class Merkle:
         return self._hashes[node]
 
     def told(self) -> int:
+        """Returns the number of calls to `hash_of`. Do not change this method."""
         return self._told
 
 

@@ -7,6 +7,7 @@ import dev.kvorum.internal.Op;
 import dev.kvorum.internal.PlayerPage;
 import dev.kvorum.internal.Request;
 import dev.kvorum.internal.Response;
+import dev.kvorum.internal.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -512,6 +513,31 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      */
     public List<byte[]> peek(String node, String key) {
         return peek(node, bytes(key, "key"));
+    }
+
+    /**
+     * Returns the values of {@link #peek(String, String)} as text, which prints readably.
+     *
+     * @param node such as {@code n1}
+     * @param key the key
+     * @return the values, sorted by bytes
+     * @throws InvalidArgumentException when a value is not UTF-8
+     */
+    public List<String> peekStrings(String node, String key) {
+        return peek(node, key).stream().map(Utf8::decode).toList();
+    }
+
+    /**
+     * Returns the values of {@link #peek(String, String, String)} as text, which prints readably.
+     *
+     * @param node such as {@code n1}
+     * @param key the key
+     * @param table its name
+     * @return the values, sorted by bytes
+     * @throws InvalidArgumentException when a value is not UTF-8
+     */
+    public List<String> peekStrings(String node, String key, String table) {
+        return peek(node, key, table).stream().map(Utf8::decode).toList();
     }
 
     /**

@@ -829,7 +829,7 @@ public record ClusterConfig(
     // END GENERATED
 
     /**
-     * Returns a copy that uses your {@code placement} part, which decides which nodes store a key.
+     * Returns a copy that uses your {@code placement} component, which decides which nodes store a key.
      *
      * @param part an object that all nodes share
      * @return the new settings
@@ -850,7 +850,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code resolver} part, which decides which reply a read returns, and which
+     * Returns a copy that uses your {@code resolver} component, which decides which reply a read returns, and which
      * replicas it repairs.
      *
      * @param part an object that all nodes share
@@ -872,7 +872,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code compaction} part, which decides which sorted runs are compacted next.
+     * Returns a copy that uses your {@code compaction} component, which decides which sorted runs are compacted next.
      *
      * @param part an object that all nodes share
      * @return the new settings
@@ -883,7 +883,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code filter} part, which decides which SSTables may contain a key.
+     * Returns a copy that uses your {@code filter} component, which decides which SSTables may contain a key.
      *
      * @param part an object that all nodes share
      * @return the new settings
@@ -904,7 +904,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code detector} part, which decides how strongly a silent peer is suspected of
+     * Returns a copy that uses your {@code detector} component, which decides how strongly a silent peer is suspected of
      * being down.
      *
      * @param part a factory, such as {@code MyDetector::new}, that is called each time a node starts; it receives the
@@ -917,7 +917,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code conflict} part, which decides how concurrent values are merged into one.
+     * Returns a copy that uses your {@code conflict} component, which decides how concurrent values are merged into one.
      *
      * @param part an object that all nodes share
      * @return the new settings
@@ -931,7 +931,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code versions} part, which decides which versions are concurrent, and which were
+     * Returns a copy that uses your {@code versions} component, which decides which versions are concurrent, and which were
      * overwritten.
      *
      * @param part an object that all nodes share
@@ -953,7 +953,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code clock} part, which decides the timestamps that last-write-wins compares.
+     * Returns a copy that uses your {@code clock} component, which decides the timestamps that last-write-wins compares.
      *
      * @param part a factory, such as {@code MyClock::new}, that is called each time a node starts
      * @return the new settings
@@ -964,7 +964,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code hints} part, which decides which hints are stored for a node that is down,
+     * Returns a copy that uses your {@code hints} component, which decides which hints are stored for a node that is down,
      * and which are replayed.
      *
      * @param part a factory, such as {@code MyHints::new}, that is called each time a node starts; it receives the
@@ -987,7 +987,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code difference} part, which decides which leaves of two Merkle trees differ.
+     * Returns a copy that uses your {@code difference} component, which decides which leaves of two Merkle trees differ.
      *
      * @param part an object that all nodes share
      * @return the new settings
@@ -1008,7 +1008,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code eviction} part, which decides which block is evicted from a full cache.
+     * Returns a copy that uses your {@code eviction} component, which decides which block is evicted from a full cache.
      *
      * @param part a factory, such as {@code MyEviction::new}, that is called each time a node starts; it receives the
      *     cache size in bytes
@@ -1020,7 +1020,7 @@ public record ClusterConfig(
     }
 
     /**
-     * Returns a copy that uses your {@code node} part, which decides the entire behavior of a node.
+     * Returns a copy that uses your {@code node} component, which decides the entire behavior of a node.
      *
      * @param part a factory, such as {@code MyNode::new}, that is called each time a node starts
      * @return the new settings

@@ -1,10 +1,10 @@
 package dev.kvorum;
 
 /**
- * A part of yours threw an exception, which is the cause of this, or gave an answer that makes no sense.
+ * Your solution or custom component threw an exception, which is this one's cause, or returned an invalid result.
  *
  * <p>State: the request may live on, with the built-in decision in that place; the cluster can be used. Retry: does not help
- * before the part is mended.
+ * until you fix the code.
  */
 public final class PartFailedException extends KvorumException {
 
@@ -13,7 +13,7 @@ public final class PartFailedException extends KvorumException {
     /**
      * A failure of this kind.
      *
-     * @param message which part, which method with which arguments, and what was wrong
+     * @param message which setting, which method with which arguments, and what was wrong
      * @param cause what it threw; null where it answered
      */
     public PartFailedException(String message, Throwable cause) {

@@ -66,11 +66,11 @@ public final class Parts {
         return number;
     }
 
-    /** Throws if a custom part is running on this thread. */
+    /** Throws if a custom component is running on this thread. */
     public static void refuseInsideAPart() {
         if (DECIDING.get()) {
             throw new InvalidArgumentException(
-                    "invalid argument: a custom part cannot call a cluster while its own cluster is"
+                    "invalid argument: a custom component cannot call a cluster while its own cluster is"
                             + " waiting for it; use the arguments passed to its method");
         }
     }

@@ -1,6 +1,11 @@
 /**
- * Parts of your own: an object of yours decides inside a running cluster. Each interface says what a part is asked, and is
- * given to {@link dev.kvorum.ClusterConfig} where the setting's name stands.
+ * Custom components, which make one of the engine's decisions inside a running cluster.
+ *
+ * <p>A class that solves one of six exercises needs none of these interfaces. Pass it unchanged, as in {@code
+ * withPlacement(Ring.class)}, {@code withResolver(ResolveRead.class)}, {@code withFilter(Bloom.class)}, {@code
+ * withVersions(VersionVector.class)}, {@code withHints(HintStore.class)} or {@code withDifference(Merkle.class)}.
+ *
+ * <p>For other code, implement one of these interfaces, and pass it to {@link dev.kvorum.ClusterConfig}:
  *
  * <pre>{@code
  * Partitioner alphabet = (key, copies, members) -> {
@@ -15,12 +20,8 @@
  * }
  * }</pre>
  *
- * <p>A class that solves one of six exercises needs none of these interfaces. Pass it unchanged, as in {@code
- * withPlacement(Ring.class)}, {@code withResolver(ResolveRead.class)}, {@code withFilter(Bloom.class)}, {@code
- * withVersions(VersionVector.class)}, {@code withHints(HintStore.class)} or {@code withDifference(Merkle.class)}.
- *
- * <p>A run is the same for the same seed as long as a part goes by its arguments alone. An exception, or an answer that
- * makes no sense, ends what runs with {@link dev.kvorum.PartFailedException}, once; the built-in decision takes its place,
- * and the cluster goes on. A part cannot call its cluster, which waits for it.
+ * <p>A seed gives the same run as long as a component depends only on its arguments. An exception or an invalid result
+ * fails the current call once, with {@link dev.kvorum.PartFailedException}. The built-in decision takes its place, and
+ * the cluster keeps running. A component cannot call its cluster, which is waiting for it.
  */
 package dev.kvorum.parts;
