@@ -4200,7 +4200,7 @@ type ShownCall = {
 type StepCalls = {
   /** A sentence that counts the calls of each method. */
   summary: string;
-  /** Some of the calls. Those to the same part are in their order. */
+  /** The calls that explain the step, in their order. */
   shown: Array<ShownCall>;
   /** The first lines that the code printed. */
   printed: Array<string>;
@@ -4228,17 +4228,29 @@ type ReplayStep = {
   calls: StepCalls;
 };
 
+/** The report of a failed check. */
+type ReplayCheckFailure = {
+  headline: string;
+  /** The name of the check, unless the file didn't load. */
+  test: string | null;
+  passed_count: number;
+  details: Array<string>;
+};
+
 /** A story that has run with the learner's code. */
 type CodeReplay = {
   title: string;
   key: string;
-  /** The names of the parts that the picture shows, and of those that are the learner's. */
+  /** The names of the store's parts, and of those that are the learner's. */
   parts: Array<string>;
   own_parts: Array<string>;
   script: string;
   replay: Array<ReplayStep>;
   /** It has no steps if the cluster didn't start. */
   scenes: ScenePlay;
+  /** The first check that a part failed. The checks run before the story. */
+  failed_check: ReplayCheckFailure | null;
+  /** Whether the checks have passed and the story went as expected. */
   ends_well: boolean;
   conclusion: string;
   remark: string | null;

@@ -33,7 +33,7 @@ test("a reader changes a lab and sees it run", async () => {
   await lab.locator("textarea").fill("cluster nodes=3 seed=1\nput cart milk\nget cart -> milk");
   await lab.getByRole("button", { name: "Run", exact: true }).click();
   await lab.locator(".lab-status", { hasText: "This is your changed script." }).waitFor();
-  await lab.locator(".node").first().waitFor();
+  await lab.locator("[data-seat]").first().waitFor();
   await lab.locator(".lab-transcript > summary").click();
   assert.match(await lab.locator(".note").innerText(), /^trace hash [0-9a-f]{16}$/);
   for (const [keys, value] of [

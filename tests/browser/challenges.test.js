@@ -12,8 +12,8 @@ import {
   solveChallenge,
   source,
 } from "./boards.js";
-import { unreadableStoreLabels } from "./labels.js";
 import { host, showProvisionalResults, staticSite } from "./programs.js";
+import { findFaults } from "./scenes.js";
 import { folder, open, violations } from "./served.js";
 import { deployments } from "./sweeps.js";
 
@@ -58,6 +58,12 @@ for (const isStatic of deployments("served"))
       await reaches(state);
     };
     const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+    const scene = () => page.locator(".is-chosen .scene");
+    const caption = () => page.locator(".is-chosen .scene-caption");
+    const draws = (hasText) => shows(".is-chosen .scene", hasText);
+    const plays = (outcome) => page.locator(`.scene-side.is-chosen[aria-label$="which ${outcome}"]`).waitFor();
+    /** The map is behind the run. */
+    const maps = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
     const goals = (status) => page.locator(`.challenge-goals [data-status="${status}"] b`).allTextContents();
     const screen = () => page.locator(".store-challenge").innerText();
     const field = () => control(page, "textbox", "Your answer");
@@ -74,8 +80,9 @@ for (const isStatic of deployments("served"))
     test("a main challenge's address leads to its step, where the failure plays beside the question", async () => {
       await reaches("failed");
       assert.match(page.url(), /01-single-node\.html#challenge-power-failure$/);
-      await shows("[data-seat]", "no cart");
-      for (const part of [".challenge-story", "[data-seat]", ".wb-caption", ".wb-verdict", ".challenge-ask h2"])
+      await draws("erased by the crash");
+      await plays("fails");
+      for (const part of [".challenge-story", ".scene > svg", ".scene-caption", ".challenge-ask h2"])
         await isInView(page.locator(part));
       for (const part of [field(), main()]) await isInView(part);
       await shows(".challenge-ask", "What would you add?");
@@ -102,11 +109,11 @@ for (const isStatic of deployments("served"))
     test("hints come one at a time, and the work survives a reload", async () => {
       await press(page, "Hint");
       await reaches("failed");
-      for (const part of [page.locator(".challenge-hint"), page.locator(".os-picture"), field()]) await isInView(part);
+      for (const part of [page.locator(".challenge-hint"), scene(), field()]) await isInView(part);
       assert.doesNotMatch(await screen(), /Hint 2/);
       await page.reload();
       await reaches("failed");
-      await shows(".os-chip", "Replication");
+      await maps(".os-chip", "Replication");
       assert.match(await screen(), /Your changes from last time are kept[\s\S]*Hint 1/);
     });
 
@@ -139,15 +146,14 @@ for (const isStatic of deployments("served"))
       await solveChallenge(page, "checksums");
       assert.match(await page.locator(".challenge-change").innerText(), /^(?=.*Checksums)(?=.*Write-ahead log)/);
       assert.doesNotMatch(await screen(), /Replication/);
-      await shows(".wb-verdict", "This run meets the requirement");
+      await plays("passes");
       // The end of the search replaces the text above the picture.
       await shows(".challenge-notes", "and found none");
-      for (const part of [page.locator(".store-challenge blockquote"), page.locator("[data-seat]"), main()])
-        await isInView(part);
-      const [caption, dock] = await Promise.all(
-        [".wb-caption", ".challenge-dock"].map((it) => page.locator(it).boundingBox()),
+      for (const part of [page.locator(".store-challenge blockquote"), scene(), main()]) await isInView(part);
+      const [text, dock] = await Promise.all(
+        [caption(), page.locator(".challenge-dock")].map((it) => it.boundingBox()),
       );
-      assert.ok(caption.y + caption.height <= dock.y, "the dock covers the passing run's caption");
+      assert.ok(text.y + text.height <= dock.y, "the dock covers the passing run's caption");
       assert.equal(await main().innerText(), "Continue");
       assert.equal((await statuses())["power-failure"], "passed");
       assert.deepEqual(await violations(page, HEADING_RULES), []);
@@ -155,9 +161,10 @@ for (const isStatic of deployments("served"))
 
     test("the next challenge continues the learner's store, and checks the earlier requirement again", async () => {
       await openStep("double-charge");
-      await shows(".os-chip", "Checksums");
+      await maps(".os-chip", "Checksums");
       await shows(".challenge-fold summary", "1 of 2 requirements met");
       assert.ok(await page.locator('.challenge-goals [data-status="met"]').isHidden());
+      await press(page, "Store");
       await press(page, "Write-ahead log");
       await press(page, "Remove");
       await reaches("edited");
@@ -179,7 +186,7 @@ for (const isStatic of deployments("served"))
       await main().tap();
       await reaches("passed");
       await shows(".challenge-change", "The model answer is");
-      await shows(".os-chip", "Write-ahead log");
+      await maps(".os-chip", "Write-ahead log");
       assert.equal((await statuses())["double-charge"], "passed");
       await main().tap();
       await page.locator(".store-challenge").waitFor({ state: "detached" });
@@ -187,9 +194,9 @@ for (const isStatic of deployments("served"))
 
     test("a passed challenge reopens with its solution and makes no copy of it, but a review starts over", async () => {
       await openStep("power-failure", "passed");
-      await shows(".os-chip", "Checksums");
-      await press(page, "Watch the failure");
-      await shows(".wb-verdict", "fails");
+      await maps(".os-chip", "Checksums");
+      await press(page, "Before");
+      await plays("fails");
       await openStep("power-failure&review=1");
       assert.equal(await page.locator('[data-part="checksums"]').count(), 0);
       assert.deepEqual(
@@ -200,18 +207,21 @@ for (const isStatic of deployments("served"))
 
     test("one machine fills up, and hash mod N is drawn as a table", async () => {
       await openStep("full-disk");
-      await shows(".os-inside", "Full:");
+      await draws(/full.*writes are rejected/);
       await solveChallenge(page, "hash mod N");
-      await shows(".os-ring", /hash mod 6.*0 → n1.*5 → n6/);
+      await draws("hash(key) mod 6");
+      await maps(".os-ring", /hash mod 6.*0 → n1.*5 → n6/);
     });
 
     test("a challenge that an earlier answer solved shows the failure without the part, and needs no click", async () => {
       await openStep("node-joins");
       await solveChallenge(page, "consistent hashing with virtual nodes");
       await openStep("uneven-ring", "passed");
-      assert.match(await screen(), /Virtual nodes[\s\S]*a store without your fix/i);
-      await shows(".wb-verdict", "fails");
-      assert.equal(await page.locator('[data-part="virtual nodes"]').count(), 0);
+      assert.match(await screen(), /because it has Virtual nodes/);
+      await plays("passes");
+      await press(page, "Before");
+      await draws("has this one arc");
+      await plays("fails");
       assert.equal((await statuses())["uneven-ring"], "passed");
     });
 
@@ -237,10 +247,11 @@ for (const isStatic of deployments("served"))
       await assert.rejects(draw("cart"), /no store 'cart'/);
     });
 
-    test("a phone's picture has no covered or tiny text, even beside a long story and many badges", async () => {
-      for (const id of ["stale-read", "dead-node", "extra-hop"]) {
+    test("a phone's picture has no covered or tiny text, and its caption is in view below a long story", async () => {
+      for (const id of ["stale-read", "dead-node", "extra-hop", "deleted-key"]) {
         await openStep(`${id}&review=1`);
-        assert.deepEqual(await page.evaluate(unreadableStoreLabels), [], id);
+        assert.deepEqual(await scene().evaluate(findFaults), [], id);
+        await isInView(caption().locator("b"));
       }
     });
 
@@ -300,7 +311,7 @@ for (const isStatic of deployments("served"))
       await start("09-expiry.html#challenge-diskless-cache", LAPTOP);
       await reaches("failed");
       const [story, picture] = await Promise.all(
-        [".challenge-story", ".os-picture"].map((it) => page.locator(it).boundingBox()),
+        [".challenge-story", ".scene"].map((it) => page.locator(it).boundingBox()),
       );
       assert.ok(story.x + story.width <= picture.x, "the story is beside the picture");
       assert.ok(await hasFocus(field()));
@@ -330,52 +341,48 @@ for (const isStatic of deployments("served"))
       assert.equal((await statuses())["stale-read"], "new");
       await press(page, "2 Two");
       await reaches("failed");
-      await shows(".os-chip", "W=3, R=2");
+      await maps(".os-chip", "W=3, R=2");
       await solveChallenge(page, "W = 2");
       await shows(".challenge-change", "W = 2 and R = 2");
-      // This run has two network partitions, and the caption recalls the one that the picture shows.
-      const [, isolated] =
-        (await page.locator(".wb-caption").innerText()).match(/^Now n(\d) is cut off[^…]*reads[^…]*$/) ?? [];
-      assert.equal(await page.locator(".os-seat.is-behind").getAttribute("data-seat"), isolated);
+      await draws(/in both.*/);
+      assert.match(await page.locator(".scene-side").first().textContent(), /no overlap/);
     });
 
     test("a write after the hint window leaves no hint, in the caption or in the picture", async () => {
       await openStep("long-outage");
-      const caption = page.locator(".wb-caption");
-      while (!(await caption.innerText()).startsWith("A client writes cart = tea"))
-        await page.getByRole("button", { name: /previous/i }).press("Enter");
+      while (!(await caption().innerText()).includes("A client writes cart = eggs")) await press(page, "Previous step");
       assert.match(
-        await caption.innerText(),
-        /keeps no hint for n\d, because that outage has outlasted the hint window/,
+        await caption().innerText(),
+        /keeps no hint for A, because that outage has outlasted the hint window/,
       );
-      assert.doesNotMatch(await page.locator(".os-picture").textContent(), /hints? for n\d|hints expired/);
+      assert.doesNotMatch(await scene().textContent(), /for A|hint expired/);
     });
 
     test("a counterexample from the search shows the design's own quorum sizes", async () => {
       await openStep("stale-read&review=1");
       await answerChallenge(page, "N = 5, W = 2 and R = 2");
-      await shows(".wb-verdict", "fails");
+      await plays("fails");
       assert.match(await page.locator('[data-part="quorums"]').textContent(), /W=2, R=2/);
     });
 
     test("a node whose disk died says when it has its keys back", async () => {
       await openStep("dead-disk");
-      await shows(".wb-badge", "its disk died");
+      await draws("1 copy of each key, and none left");
       await solveChallenge(page, "three replicas");
-      await shows(".wb-badge", "new disk, refilled");
+      await draws(/new disk.*milk \(copy\)/);
     });
 
     test("the picture marks a failure, and then the work of the part that prevents it", async () => {
       await openStep("cold-reads");
-      await shows(".os-gauge .is-bad", /\d/);
-      assert.ok((await page.locator(".os-file.is-bad").count()) > 1);
+      await draws(/\d\d files read from disk/);
+      assert.ok((await page.locator(".scene-file.is-work").count()) > 1);
       await solveChallenge(page, "Bloom filters");
-      await shows(".os-inside .wb-badge", "skips all");
+      await draws(/0 files read from disk, \d+ ruled out/);
       await openStep("old-sessions");
-      await shows('.wb-badge[data-tone="bad"]', "still valid");
+      await draws("valid forever");
       await solveChallenge(page, "TTLs");
-      await shows('.wb-badge[data-tone="good"]', "session expired");
-      assert.equal(await page.locator(".os-seat.is-behind").count(), 0);
+      await draws(/valid for its TTL.*expired/);
+      assert.equal(await scene().locator(".scene-chip.is-old").count(), 0);
     });
 
     test("Teach me shows the hints where no step explains the challenge", async () => {

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { addClaims, configure, fromMenu, source, typeFile } from "./boards.js";
-import { labelsOnZones } from "./labels.js";
 import { host, KVORUM, kvorum, showProvisionalResults, staticSite } from "./programs.js";
+import { findFaults } from "./scenes.js";
 import { folder, learn, open, record, violations } from "./served.js";
 import { deployments } from "./sweeps.js";
 
@@ -201,7 +201,7 @@ onPage(
     assert.equal(await page.locator(".iv-cure").count(), 0, "the fix must wait for the candidate's explanation");
     await control(page, "button", "Skip to the result").click();
     assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
-    assert.equal(await page.locator(".open-store [data-seat]", { hasText: /leader|follower|down/ }).count(), 3);
+    assert.equal(await page.locator(".open-store .scene-shelf").count(), 3);
     await isAccessible(page);
 
     assert.equal(await answer(page, "A follower can lag, so reads must go to the leader."), "mend");
@@ -788,12 +788,12 @@ for (const { conflict, gossip, claim, said } of [
       const captions = [];
       while ((await page.locator(".is-at-end").count()) === 0) {
         captions.push(await page.locator(".wb-caption").innerText());
-        assert.deepEqual(await page.evaluate(labelsOnZones), [], captions.at(-1));
+        assert.deepEqual(await page.locator(".iv-results .scene").evaluate(findFaults), [], captions.at(-1));
         await press(page, "Next step");
       }
       assert.match(captions.join(), said);
       assert.doesNotMatch(captions.join(), /“(replay|hinted)”/);
-      for (const part of [".os-picture", ".wb-playback-text"])
+      for (const part of [".os-run", ".wb-playback-text"])
         assert.ok(
           await page.locator(`.iv-results ${part}`).evaluate((it) => it.scrollHeight <= it.clientHeight + 1),
           part,
@@ -884,7 +884,7 @@ onPage(
     await press(page, "Skip to the result");
     await press(page, "Previous step");
     assert.match(await page.locator(".wb-caption").innerText(), /acknowledges the write/);
-    assert.equal(await page.locator(".iv-results [data-seat]", { hasText: "tea" }).count(), 1);
+    assert.equal(await page.locator(".iv-results .scene [data-seat]", { hasText: "tea" }).count(), 1);
     await end(page);
   },
 );
@@ -902,10 +902,10 @@ onPage(
     while (!/the write to/.test(await caption.innerText())) await press(page, "Previous step");
     assert.match(await caption.innerText(), /lost/);
     while (!/crashes/.test(await caption.innerText())) await press(page, "Next step");
-    const crashed = page.locator(".iv-results [data-seat]", { hasText: "down" });
+    const crashed = page.locator(".iv-results .scene [data-seat]", { hasText: "down" });
     assert.match(await crashed.textContent(), /pen/);
     await press(page, "Next step");
-    assert.match(await crashed.textContent(), /disk lost/);
+    assert.match(await crashed.textContent(), /nothing/);
     await end(page);
   },
 );
@@ -967,7 +967,7 @@ onPage(
     await page.locator(".iv-results .open-store:not(.is-opening) .wb-playback").waitFor();
     const measure = () =>
       page.locator(".iv-results").evaluate((results) => {
-        const parts = [".os-picture > svg", ".wb-playback-top", ".wb-playback-text", ".wb-playback-controls"];
+        const parts = [".scene > svg", ".wb-playback-top", ".wb-playback-text", ".wb-playback-controls"];
         const [desk, ...areas] = [results.parentElement, ...parts.map((it) => results.querySelector(it))].map((it) =>
           it?.getBoundingClientRect(),
         );

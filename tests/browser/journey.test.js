@@ -106,7 +106,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   );
   // Without reduced motion, the run plays for over a minute on a busy machine, so this presses "Show why".
   await shows(".prediction .outcome", /Watch what happens|Correct/);
-  await shows('.lab[data-name="failover.kv"][aria-busy="false"] .stage .node');
+  await shows('.lab[data-name="failover.kv"][aria-busy="false"] [data-seat]');
   await evaluate(() =>
     /** @type {HTMLElement | null} */ (document.querySelector('[data-phase="watch"] .lab-main'))?.click(),
   );

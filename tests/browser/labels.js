@@ -36,16 +36,16 @@ export const unreadableLabels = () => {
   return problems;
 };
 
-// The open store's picture has moved groups, so its labels are measured on the screen.
+// A store's map has moved groups, so its labels are measured on the screen.
 export const unreadableStoreLabels = () => {
-  const [FONT_PIXELS_MIN, SLACK_PIXELS] = [10, 1];
+  const [FONT_PIXELS_MIN, SLACK_PIXELS] = [11.99, 1];
   const svg = /** @type {SVGSVGElement} */ (document.querySelector(".os-picture > svg"));
   const labels = [...svg.querySelectorAll("text")].filter((text) => text.textContent?.trim());
   const inks = labels.map((text) => {
     const { left, right, top, height } = text.getBoundingClientRect();
     return { left, right, top: top + height * 0.2, bottom: top + height * 0.85 };
   });
-  const pills = [...svg.querySelectorAll(".wb-badge, .wb-token, .os-chip")].map((pill) => ({
+  const pills = [...svg.querySelectorAll(".os-chip")].map((pill) => ({
     pill,
     area: pill.getBoundingClientRect(),
   }));
@@ -71,16 +71,5 @@ export const unreadableStoreLabels = () => {
       cover && `is under "${cover.pill.querySelector("text")?.textContent}"`,
       other >= 0 && `overlaps "${labels[other].textContent}"`,
     ].flatMap((problem) => (problem ? `"${text.textContent}" ${problem}` : []));
-  });
-};
-
-// Finds the ring's labels that reach into a zone.
-export const labelsOnZones = () => {
-  const zones = [...document.querySelectorAll(".os-zone")].map((it) => it.getBoundingClientRect());
-  return [...document.querySelectorAll(".os-ring text")].flatMap((text) => {
-    const { left, right, top, height } = text.getBoundingClientRect();
-    const [inkTop, inkBottom] = [top + height * 0.2, top + height * 0.85];
-    const isOnZone = zones.some((it) => it.left < right && left < it.right && it.top < inkBottom && inkTop < it.bottom);
-    return isOnZone ? text.textContent : [];
   });
 };

@@ -1,6 +1,7 @@
 // Labs: the choices and then the explanation are in view, and the reader can change the run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { findFaults } from "./scenes.js";
 import { open, servedLink, violations } from "./served.js";
 import { everyKind, roleOf } from "./sweeps.js";
 
@@ -69,14 +70,8 @@ async function answerEveryLab() {
           report(`${selector} is out of view`);
       }
       const [[picture], [caption]] = [all(".lab-picture"), all(".lab-caption > span")];
-      const parts = all(".node, .timer, .stage-client b:not(:empty), .store-part, .store-tables li, .lab-shares li");
-      for (const part of parts)
+      for (const part of all(".lab-picture :is([data-seat], .scene text)"))
         if (!isInside(boxOf(part), boxOf(picture))) report(`the picture cuts off “${part.textContent}”`);
-      for (const response of all(".stage-client b:not(:empty)")) {
-        const isCovered = all(".node").some((node) => boxOf(node).top < boxOf(response).bottom - 2);
-        if (isCovered || response.scrollHeight > response.clientHeight + 1)
-          report(`“${response.textContent}” is cut off`);
-      }
       const lines = Math.round(boxOf(caption).height / Number.parseFloat(getComputedStyle(caption).lineHeight));
       if (lines < 1 || lines > CAPTION_LINES_MAX) report(`the caption “${caption.textContent}” has ${lines} lines`);
     };
@@ -93,7 +88,7 @@ async function answerEveryLab() {
       scrollBy(0, boxOf(player).top);
       scrollBy(0, boxOf(player).top - freeArea().top);
     }
-    await waitFor(".lab-picture :is(.node, .service-card, svg)");
+    await waitFor(".lab-picture :is(.service-card, svg)");
     // A picture that was hidden while the window changed its size places its nodes again before it is painted.
     // A frame calls resize observers after its animation callbacks, so their work is only complete in the second frame.
     await nextFrame();
@@ -109,7 +104,7 @@ async function answerEveryLab() {
     }
     check("before the answer", [".lab-picture", ".lab-question", ".lab-choice"]);
     const question = boxOf(all(".prediction")[0]);
-    const covered = all(".node").filter(
+    const covered = all("[data-seat]").filter(
       (node) => boxOf(node).bottom > question.top && boxOf(node).left < question.right,
     );
     if (covered.length > 0) problems.push(`${name} at ${innerWidth} px: the question covers a node`);
@@ -170,7 +165,8 @@ const inLab = (title, name, selector, body, settings = {}) =>
 const named = (name) => `.lab[data-name="${name}"]`;
 const press = (lab, name) => lab.getByRole("button", { name, exact: true }).click();
 const captionOf = (lab) => lab.locator(".lab-caption > span").textContent();
-const card = (lab, node) => lab.getByRole("button", { name: new RegExp(`^${node}(,|$)`) });
+const card = (lab, node) => lab.locator(`[data-seat="${node}"]`);
+const chips = (lab, layer) => lab.locator(`.scene-${layer} .scene-chip text`).allTextContents();
 const timeSlider = (lab) => lab.getByRole("slider", { name: "Time", exact: true });
 const waitForRun = (lab) => lab.locator(".lab-caption > small:not(:empty)").waitFor();
 const skip = async (lab) => {
@@ -184,13 +180,8 @@ const stepTo = async (lab, pattern) => {
   }
   assert.fail(`no caption matches ${pattern}`);
 };
-/** Returns the fraction of a node's election timer that is left. */
-const timerOf = async (lab, node) =>
-  Number(
-    await card(lab, node)
-      .locator(".timer")
-      .evaluate((timer) => timer.style.getPropertyValue("--left")),
-  );
+/** Returns the width of what is left of a node's election timer. */
+const timerOf = async (lab, node) => Number(await card(lab, node).locator(".scene-timer").getAttribute("width"));
 
 inLab(
   "an election shows its timers, a refused vote and the new leader",
@@ -206,11 +197,10 @@ inLab(
 
     await timeSlider(lab).press("Home");
     await stepTo(lab, /A majority has entry 4/);
-    assert.equal(await lab.locator(".timer:visible").count(), 2);
-    const committed = (node) => card(lab, node).locator('.safe[data-index="4"]').count();
-    assert.deepEqual([await committed("n1"), await committed("n2")], [1, 0]);
-    assert.equal(await lab.locator(".cut-cross").count(), 2);
-    assert.doesNotMatch(await card(lab, "n3").innerText(), /voted/);
+    assert.equal(await lab.locator(".scene-timer").count(), 2);
+    assert.equal(await lab.locator(".scene-bands .scene-chip.is-work", { hasText: "#4" }).count(), 1);
+    assert.equal(await lab.locator(".scene-cut").count(), 1);
+    assert.doesNotMatch(await card(lab, "n3").textContent(), /voted/);
     await stepTo(lab, /The network heals/);
     assert.ok((await timerOf(lab, "n2")) < (await timerOf(lab, "n3")), "the stale follower's timer is shorter");
     await stepTo(lab, /The election timer of n2 expires, so it becomes a candidate in term 2/);
@@ -219,7 +209,7 @@ inLab(
     await lab.getByRole("button", { name: "no vote, n3 to n2" }).waitFor();
     assert.deepEqual(await violations(page), []);
     await stepTo(lab, /The election timer of n3 expires/);
-    assert.match(await card(lab, "n2").innerText(), /refused by n3/);
+    assert.match(await card(lab, "n2").textContent(), /refused by n3/);
     await stepTo(lab, /n3 becomes the leader of term 3/);
   },
   { viewport: PHONE, colorScheme: "dark" },
@@ -247,27 +237,22 @@ test("the main button leads through choose, watch, why and next", async (context
 });
 
 inLab("a picture shows the delays that the question is about", ELECTION, named("second-ack.kv"), async (lab) => {
-  await lab.locator(".delay").first().waitFor();
-  assert.deepEqual(
-    await lab
-      .locator(".delay")
-      .allInnerTexts()
-      .then((all) => all.sort()),
-    ["20 ms", "4.5 ms"],
-  );
+  await card(lab, "n1").waitFor();
+  assert.deepEqual((await chips(lab, "cuts")).sort(), ["20 ms", "4.5 ms"]);
   await skip(lab);
-  assert.equal(await lab.locator(".delay").count(), 2);
+  assert.equal((await chips(lab, "cuts")).length, 2);
   assert.match(await lab.locator(".lab-verdict").innerText(), /The result is 9 ms\./);
 });
 
 inLab("a picture shows the zones", "03-replication.html", named("owners.kv"), async (lab) => {
-  await lab.locator(".site").first().waitFor();
-  assert.deepEqual(await lab.locator(".site").allInnerTexts(), ["Zone 1", "Zone 2", "Zone 3"]);
+  await card(lab, "n1").waitFor();
+  const zones = (await chips(lab, "seats")).filter((it) => it.startsWith("zone"));
+  assert.deepEqual([...new Set(zones)].sort(), ["zone 1", "zone 2", "zone 3"]);
 });
 
 inLab("a picture shows a read that finds no node", "01-single-node.html", named("one-machine.kv"), async (lab) => {
   await skip(lab);
-  assert.match(await lab.locator(".stage-client").innerText(), /get cart:alice\s+→ error unavailable/);
+  assert.match(await lab.locator(".scene-client").textContent(), /get cart:alice\s+error/);
 });
 
 inLab("each heartbeat restarts the follower's election timer", ELECTION, named("election.kv"), async (lab) => {
@@ -277,9 +262,9 @@ inLab("each heartbeat restarts the follower's election timer", ELECTION, named("
   const samples = await timeSlider(lab).evaluate((slider) => {
     const lab = slider.closest(".lab");
     const found = [];
-    while (!lab.querySelector(".cut") && slider.valueAsNumber < Number(slider.max)) {
-      const left = Number(lab.querySelector('[aria-label^="n2,"] .timer').style.getPropertyValue("--left"));
-      found.push({ left, hasHeartbeat: lab.querySelector('[aria-label="heartbeat, n1 to n2"]') !== null });
+    while (!lab.querySelector(".scene-cut") && slider.valueAsNumber < Number(slider.max)) {
+      const left = Number(lab.querySelector('[data-seat="n2"] .scene-timer').getAttribute("width"));
+      found.push({ left, hasHeartbeat: lab.querySelector('.scene-message circle[r="3"]') !== null });
       slider.valueAsNumber += 0.005;
       slider.dispatchEvent(new Event("input"));
     }
@@ -297,7 +282,7 @@ inLab("a click crashes a node or drops a message, and can be undone", ELECTION, 
   await stepTo(lab, /n3 refuses to vote/);
   await card(lab, "n3").click();
   await status.getByText(/You crashed n3 at .* The result is now error/).waitFor();
-  assert.match(await card(lab, "n3").innerText(), /down/);
+  assert.match(await card(lab, "n3").textContent(), /down/);
   const { y, height } = await status.boundingBox();
   assert.ok(y > 0 && y + height < lab.page().viewportSize().height, `the outcome is at ${y} px`);
   await press(lab, "Undo");
@@ -340,10 +325,8 @@ inLab(
     await skip(lab);
     await timeSlider(lab).press("Home");
     await stepTo(lab, /error ambiguous/);
-    const response = lab.locator(".stage-client b");
-    assert.equal(await response.innerText(), "→ error ambiguous");
-    assert.ok(await response.evaluate((it) => it.scrollWidth <= it.clientWidth && it.scrollHeight <= it.clientHeight));
-    assert.doesNotMatch(await lab.locator(".stage-ring").innerText(), /…/);
+    assert.equal(await lab.locator(".scene-client .scene-result").textContent(), "timeout");
+    assert.deepEqual(await lab.locator(".scene").evaluate(findFaults), []);
   },
   { viewport: PHONE },
 );
@@ -382,12 +365,14 @@ inLab(
 
 inLab("each node names its region", "language.html", named("regions.kv"), async (lab) => {
   await skip(lab);
-  const labels = await lab.locator(".node").evaluateAll((cards) => cards.map((it) => it.ariaLabel.split(", ", 2)));
-  assert.deepEqual(await lab.locator(".site").allInnerTexts(), ["Region 1", "Region 2"]);
+  const labels = await lab
+    .locator("[data-seat]")
+    .evaluateAll((cards) => cards.map((it) => it.ariaDescription.split(", ", 2)));
+  assert.equal((await chips(lab, "seats")).filter((it) => /^region [12]$/.test(it)).length, 4);
   assert.deepEqual(labels.map((it) => it.join(", ")).sort(), [
-    "n1, Region 1",
-    "n2, Region 2",
-    "n3, Region 1",
-    "n4, Region 2",
+    "n1, region 1",
+    "n2, region 2",
+    "n3, region 1",
+    "n4, region 2",
   ]);
 });

@@ -66,14 +66,21 @@ const stepTo = async (page, pattern) => {
   assert.fail(`no caption matches ${pattern}`);
 };
 const toEnd = (page) => page.getByRole("slider", { name: "Time", exact: true }).press("End");
-const card = (page, node) => page.locator(".node", { has: page.getByText(node, { exact: true }) }).last();
-const cardName = (page, node) => card(page, node).getAttribute("aria-label");
-const logOf = (page, name) =>
-  page
-    .getByRole("row")
-    .filter({ has: page.getByRole("rowheader", { name }) })
-    .locator(".entry, .snapshot")
-    .allTextContents();
+const card = (page, node) => page.locator(`[data-seat="${node}"]`).last();
+const cardName = (page, node) => card(page, node).getAttribute("aria-description");
+/** Returns the entries that the scene draws below a node, each with its look. */
+const logOf = (page, node) =>
+  card(page, node).evaluate((seat) => {
+    const { left, right } = seat.getBoundingClientRect();
+    const entries = [...seat.closest("svg").querySelectorAll(".scene-bands .scene-chip")];
+    return entries
+      .filter((it) => it.getBoundingClientRect().left >= left - 2 && it.getBoundingClientRect().right <= right + 2)
+      .map((it) => `${it.textContent.trim()}, ${it.classList[1]}`);
+  });
+const inspected = async (page, node) => {
+  await card(page, node).click();
+  return page.locator(".inspector").textContent();
+};
 
 inPlayer("a failover has the same trace hash in the browser as in the command", FAILOVER, async (page) => {
   const { passed, trace_hash } = natively(FAILOVER);
@@ -108,24 +115,24 @@ inPlayer(
 const RAFT_SPLIT_BRAIN = splitBrain("mode=raft checkquorum=off", "error ambiguous");
 inPlayer("a stale leader's uncommitted entry is overwritten", RAFT_SPLIT_BRAIN, async (page) => {
   const old = printedBy(RAFT_SPLIT_BRAIN, "leader");
-  const shared = ["term 1 no-op, committed", "term 1 put cart milk, committed"];
-  const repaired = [...shared, "term 2 no-op, committed", "term 2 put cart tea, committed"];
   const [, next] = await stepTo(page, /(n\d) commits entry 5/);
   assert.match(await cardName(page, old), /stale leader, term 1/);
-  assert.deepEqual(await logOf(page, `${old} stale leader`), [...shared, "term 1 put cart eggs, uncommitted"]);
-  assert.deepEqual(await logOf(page, `${next} leader`), repaired);
+  assert.deepEqual(await logOf(page, old), ["#3 t1 milk, is-work", "#4 t1 eggs, is-waiting"]);
+  const repaired = ["#4 t2 no-op, is-work", "#5 t2 tea, is-work"];
+  assert.deepEqual(await logOf(page, next), repaired);
   assert.deepEqual(await violations(page), []);
 
   await stepTo(page, new RegExp(`${old} discards uncommitted entry 4 \\(put cart eggs\\)`));
-  assert.deepEqual(await logOf(page, `${old} discarded`), ["term 1 put cart eggs, discarded"]);
   await toEnd(page);
-  assert.deepEqual(await logOf(page, `${old} follower`), repaired);
-  await card(page, old).click();
-  assert.match(await page.locator(".inspector").textContent(), /follower, term 2.*last log index 5, commit index 5/);
+  assert.equal((await logOf(page, old)).at(-1), repaired[1]);
+  const details = await inspected(page, old);
+  assert.match(details, /follower, term 2.*last log index 5, commit index 5/);
+  assert.match(details, /#3 put cart milk \(term 1\), #4 no-op \(term 2\), #5 put cart tea \(term 2\)/);
+  assert.match(details, /discarded: #4 put cart eggs \(term 1\)/);
   assert.deepEqual(await violations(page), []);
 
   await page.getByRole("slider", { name: "Time", exact: true }).press("Home");
-  assert.deepEqual(await logOf(page, `${old} discarded`), []);
+  assert.doesNotMatch(await inspected(page, old), /discarded/);
 });
 
 const PRIMARY_SPLIT_BRAIN = splitBrain("mode=primary", "ok");
@@ -135,32 +142,27 @@ inPlayer("a primary's acknowledged write is lost in a failover", PRIMARY_SPLIT_B
   const [, next] = await stepTo(page, /(n\d) asks all nodes to make it the primary/);
   assert.match(await cardName(page, next), /candidate, epoch 1, 1 of 3 votes/);
   await stepTo(page, /becomes the primary of epoch 2 with votes from n\d, n\d, and n\d/);
-  assert.deepEqual(await logOf(page, `${old} stale primary`), [
-    "epoch 1 put cart milk, replicated",
-    "epoch 1 put cart eggs, on one node only",
-  ]);
+  assert.match(`${await logOf(page, old)}`, /^#\d t1 milk, is-work,#\d t1 eggs, is-waiting$/);
   await toEnd(page);
-  assert.deepEqual(await logOf(page, `${old} discarded`), ["epoch 1 put cart eggs, discarded"]);
-  assert.match((await logOf(page, `${old} replica`))[0], /^snapshot through/);
+  assert.match(await inspected(page, old), /snapshot through.*discarded: #\d put cart eggs \(epoch 1\)/);
   assert.match(await cardName(page, old), new RegExp(`replica, epoch 2, follows ${next}, tea`));
   assert.deepEqual(await violations(page), []);
 });
 
 const TWO_KEYS = "cluster nodes=5 mode=raft partitions=64 seed=7\nput cart milk\nput hat red\nrun 1s";
-inPlayer("the log panel follows the key in use until the reader picks another", TWO_KEYS, async (page) => {
-  const logs = () => page.locator(".logs table").textContent();
+inPlayer("the logs follow the key in use until the reader picks another", TWO_KEYS, async (page) => {
+  const logs = () => page.locator(".scene-bands").textContent();
   await stepTo(page, /commits entry 3/);
-  assert.match(await logs(), /put cart milk/);
+  assert.match(await logs(), /milk/);
   await toEnd(page);
-  assert.match(await logs(), /put hat red/);
-  assert.doesNotMatch(await logs(), /cart/);
+  assert.match(await logs(), /red/);
+  assert.doesNotMatch(await logs(), /milk/);
   const picker = page.getByLabel("Key or partition to show");
   await picker.selectOption("key cart");
-  assert.match(await logs(), /put cart milk/);
+  assert.match(await logs(), /milk/);
   assert.ok(await picker.evaluate((it) => it === document.activeElement));
   await picker.selectOption("partition p1");
-  assert.equal(await page.locator(".logs strong").textContent(), "Logs of partition p1");
-  assert.doesNotMatch(await logs(), /put/);
+  assert.doesNotMatch(await logs(), /milk|red/);
 });
 
 inPlayer(
@@ -168,9 +170,9 @@ inPlayer(
   "cluster nodes=3 write=2 seed=7\nput cart milk\nrun 1s",
   async (page) => {
     const script = () => page.locator(".try textarea").inputValue();
-    assert.equal(await page.locator(".logs").count(), 0);
+    assert.equal(await page.locator(".scene-shelf").count(), 0);
     await page.getByLabel("Replication mode").selectOption("raft");
-    await page.locator(".logs").waitFor();
+    await page.locator(".scene-shelf").first().waitFor();
     assert.match(await script(), /^cluster nodes=3 seed=7 mode=raft$/m);
     assert.doesNotMatch(await page.locator(".bench").innerText(), LEADERLESS_TERMS);
 
@@ -207,6 +209,7 @@ test("a leaderless recording has no replica frames, and an unknown mode is rejec
     "frames",
     "is_cut",
     "keys",
+    "moments",
     "nodes",
     "settings",
     "stores",

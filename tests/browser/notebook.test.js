@@ -58,6 +58,6 @@ test("a notebook shows an open store, and plays a requirement in it", async (con
   assert.deepEqual(await page.locator(".os-chip text").allTextContents(), ["Hash ring"]);
   await press(page, /^Play the counterexample/);
   await press(page, "Skip to the result");
-  await page.locator("[data-seat]", { hasText: "no cart" }).waitFor();
+  await page.locator(".scene", { hasText: /nothing/ }).waitFor();
   assert.deepEqual(wrong, []);
 });

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { control, example, fromMenu, linkTo, press, source } from "./boards.js";
 import { unreadableStoreLabels } from "./labels.js";
+import { findFaults } from "./scenes.js";
 import { open, served, violations } from "./served.js";
 
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
@@ -19,7 +20,8 @@ const inStore = (title, address, device, body) =>
     assert.deepEqual(wrong, []);
   });
 const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-const seats = (page, hasText) => page.locator("[data-seat]", { hasText }).count();
+const seats = (page, hasText) => page.locator("[data-seat]:visible", { hasText }).count();
+const scene = (page) => page.locator(".os-run .scene").textContent();
 const add = async (page, wording) => {
   await control(page, "textbox", "Add a part").fill(wording);
   await page.keyboard.press("Enter");
@@ -36,7 +38,7 @@ const attempt = async (page, name, caption) => {
 
 inStore("without Merkle trees, the first design shows its stale replica", "whiteboard.html", LAPTOP, async (page) => {
   assert.deepEqual([await seats(page, ""), await seats(page, "cart = milk")], [6, 3]);
-  assert.ok((await page.locator(".os-file").count()) > 0);
+  await shows(page, ".os-inside", /[1-9] files?/);
   await shows(page, ".os-figure", "latency");
   assert.deepEqual(await violations(page), []);
   await control(page, "button", "Merkle trees").press("Enter");
@@ -44,26 +46,26 @@ inStore("without Merkle trees, the first design shows its stale replica", "white
   await press(page, "Remove");
   await page.locator('[data-requirement="day"]').click();
   await playToTheEnd(page, "Counterexample: A node is gone for a day");
-  assert.deepEqual([await seats(page, /cart = milk.*stale/), await seats(page, "cart = tea")], [1, 2]);
-  assert.match(await page.locator(".os-picture").textContent(), /back after a day/);
-  assert.equal(await seats(page, /hints? for n\d|hints expired/), 0);
+  assert.deepEqual([await seats(page, /back.*milk \(old\)/), await seats(page, "tea")], [1, 2]);
+  assert.match(await scene(page), /\d+ differs?/);
+  assert.equal(await seats(page, /for n\d|hint expired/), 0);
   await shows(page, '[data-requirement="day"]', "Now fails");
   await shows(page, '[data-figure="repair-traffic"]', /[1-9].* → 0 bytes/);
 
   const [download] = await Promise.all([page.waitForEvent("download"), fromMenu(page, "Export SVG")]);
   const svg = readFileSync(await download.path(), "utf8");
   assert.doesNotMatch(svg, /var\(|color\(|class=|Merkle/);
-  for (const text of ["Hinted handoff", "stale", "Zone 3", "Memtable"]) assert.ok(svg.includes(`>${text}<`), text);
+  for (const text of ["Hinted handoff", "replica", "Zone 3", "Memtable"]) assert.ok(svg.includes(`>${text}<`), text);
 
   await page.keyboard.press("Control+z");
   await playToTheEnd(page, "A passing run: A node is gone for a day");
-  assert.equal(await seats(page, "cart = tea"), 3);
+  assert.equal(await seats(page, "tea"), 3);
 });
 
 // Without gossip, the first write starts the outage, so it leaves a hint.
 for (const { product, grace, note } of [
-  { product: "dynamo", grace: "1m", note: /hints expired/ },
-  { product: "cassandra", grace: "10d", note: /hints? for n\d/ },
+  { product: "dynamo", grace: "1m", note: /hint expired/ },
+  { product: "cassandra", grace: "10d", note: /for n\d/ },
 ]) {
   const settings = `parts = ["${product}"]\ngossip = false\nantientropy = false\ngrace = "${grace}"`;
   const address = linkTo(example("hash-map").replace("parts = []", settings));
@@ -75,37 +77,37 @@ for (const { product, grace, note } of [
       await page.locator('[data-requirement="day"]').click();
       await playToTheEnd(page, "Counterexample: A node is gone for a day");
       const caption = page.locator(".wb-caption");
-      while (!(await caption.innerText()).startsWith("A day passes"))
+      while (!(await caption.innerText()).includes("A day passes"))
         await page.getByRole("button", { name: /previous/i }).press("Enter");
-      assert.match(await page.locator(".os-picture").textContent(), note);
+      assert.match(await scene(page), note);
     },
   );
 }
 
-inStore("a node's log lists the batch of hints that brought it up to date", "whiteboard.html", LAPTOP, async (page) => {
+inStore("a passing run shows the hint that brought a node up to date", "whiteboard.html", LAPTOP, async (page) => {
   await page.locator('[data-requirement="minute"]').click();
   await playToTheEnd(page, "A passing run: A node is gone for a minute");
-  const inside = await page.locator(".os-inside").textContent();
-  assert.match(inside, /cart = eggs.*batch of keys/);
-  assert.doesNotMatch(inside, /milk/);
+  assert.match(await scene(page), /eggs \(hint\)/);
+  assert.deepEqual([await seats(page, "eggs"), await seats(page, "milk")], [3, 0]);
 });
 
 inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(storeOf()), PHONE, async (page) => {
   await press(page, /^Requirements /);
   await page.locator('[data-requirement="power"]').tap();
   await playToTheEnd(page, "Counterexample: The power fails");
-  assert.match(await page.locator(".os-picture").textContent(), /no cart.*Nothing is written to disk/);
+  assert.match(await scene(page), /erased by the crash.*nothing is written to disk/);
   assert.deepEqual(await violations(page), []);
   await add(page, "commit log");
   await playToTheEnd(page, "A passing run: The power fails");
   await press(page, /^Requirements /);
   await page.locator('[data-requirement="retry"]').tap();
   await playToTheEnd(page, /^Counterexample: A retry/);
-  assert.match(await page.locator(".os-picture").textContent(), /eggs \(retry\).*cart = eggs.*stale/);
+  assert.match(await scene(page), /'s retry.*applied again.*eggs \(old\)/);
   await add(page, "<img src=x>");
   await shows(page, ".os-reply", "doesn't know that part");
   await add(page, "B-tree");
   await shows(page, ".os-reply", "runs as storage on disk");
+  await press(page, "Store");
   await press(page, "Runs differently: B-tree");
   await press(page, "Remove");
   await shows(page, ".os-reply", "Removed: SSTables, Compaction, Bloom filters.");
@@ -113,13 +115,15 @@ inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(st
   await press(page, "SSTables");
   await press(page, "All parts");
   await press(page, /^Replication /);
+  await press(page, "Cluster");
   await press(page, "Replication: N=3");
   const factor = control(page, "textbox", "Replication factor");
   await factor.fill("many").then(() => factor.press("Enter"));
   await shows(page, "dialog .os-reply", "many");
   await factor.fill("2").then(() => factor.press("Enter"));
   await press(page, "Close");
-  await shows(page, ".os-chip", "N=2");
+  await page.locator(".os-chip", { hasText: "N=2" }).waitFor({ state: "attached" });
+  await press(page, "Cluster");
   assert.equal(await seats(page, ""), 2);
   assert.match(await source(page), /parts = \[\s*"write-ahead log",\s+"sstables",\s+"replication",?\s*\]/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
@@ -135,12 +139,12 @@ inStore("the user's own requests and faults run on the engine", linkTo(HINTED), 
   await attempt(page, `Crash ${name}`, `${name} is down`);
   await attempt(page, "Put", "acknowledges");
   await attempt(page, "Wait", `keeps a hint for ${name}`);
-  assert.deepEqual([await seats(page, "cart = eggs "), await seats(page, `1 hint for ${name}`)], [2, 1]);
+  assert.deepEqual([await seats(page, "eggs"), await seats(page, `for ${name}`)], [2, 1]);
   await attempt(page, `Restart ${name}`, "running again");
   await attempt(page, "Wait", new RegExp(`Hinted handoff delivers eggs from n. to ${name}`));
-  assert.equal(await seats(page, "cart = eggs "), 3);
+  assert.equal(await seats(page, "eggs"), 3);
   await attempt(page, "Add a node", "the new node");
-  assert.match(await page.locator(".os-ring").textContent(), /[1-9]\d* of 120 sample keys moved/);
+  assert.match(await scene(page), /[1-9]\d* of 120 sample keys moved/);
   await control(page, "textbox", "Value").fill(value);
   await attempt(page, "Put", "acknowledges");
   await press(page, "Cut a link");
@@ -161,6 +165,7 @@ inStore("an experiment survives an edit and a reload, and travels in a link", li
   await attempt(page, `Restart ${name}`, "running again");
   await attempt(page, "Wait", "Hinted handoff delivers");
   await control(page, "combobox", "Coordinator").selectOption(`via ${name}`);
+  await press(page, "Store");
   await control(page, "button", "Hinted handoff").press("Enter");
   await attempt(
     page,
@@ -170,7 +175,7 @@ inStore("an experiment survives an edit and a reload, and travels in a link", li
   assert.equal(await control(page, "combobox", "Coordinator").inputValue(), name.slice(1));
   await page.reload();
   await shows(page, ".wb-caption", "Your 4 moves ran again");
-  assert.equal(await seats(page, /cart = milk.*stale/), 1);
+  assert.equal(await seats(page, "milk (old)"), 1);
 
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await fromMenu(page, "Copy link");
@@ -193,7 +198,7 @@ inStore("a day outlasts a hint, and an edit reads before it writes", linkTo(HINT
   await attempt(page, `Restart ${name}`, "running again");
   await attempt(page, "Wait", "60 seconds pass");
   assert.doesNotMatch(await page.locator(".wb-caption").innerText(), /delivers|copies|sends/);
-  assert.equal(await seats(page, /cart = milk.*stale/), 1);
+  assert.equal(await seats(page, "milk (old)"), 1);
 });
 
 test("a drawn node keeps its name in the picture and in the captions", async (context) => {
@@ -244,25 +249,26 @@ inStore("a replay draws no zones for a store that ignores them", linkTo(storeOf(
     storeOf("wal", "hash ring", "replication", "quorums"),
   );
   await press(page, "Skip to the result");
-  assert.equal(await page.locator("dialog [data-seat]").count(), 3);
+  assert.equal(await page.locator("dialog [data-seat]:visible").count(), 3);
   assert.doesNotMatch(await page.locator("dialog .os-picture").textContent(), /Zone \d/);
 });
 
 inStore(
-  "on a phone, a run that has fewer nodes than the design says so",
+  "a map that has fewer nodes than the design says so, and its tabs fit a phone",
   linkTo(storeOf("wal", "hash ring", "replication", "quorums").replace("parts =", "nodes = 24\nparts =")),
   PHONE,
   async (page) => {
-    await control(page, "button", `24 nodes, run on ${await seats(page, "")}`).waitFor();
     for (const tab of await page.locator(".os-tabs button:visible").all())
       assert.ok(await tab.evaluate((it) => it.scrollWidth <= it.clientWidth && it.offsetHeight < 48));
     assert.deepEqual(await violations(page), []);
+    await page.setViewportSize(LAPTOP.viewport);
+    await shows(page, ".os-picture", `${await seats(page, "")} of its 24 nodes`);
   },
 );
 
 const PICTURES = [
   { parts: ["quorums"], shape: /96 ranges cart goes to n\d, n\d, n\d/, other: /Raft group|Hash slots/ },
-  { parts: ["raft", "partition map"], shape: /Router.*Partition map cart in p\d.*Raft groups/, other: /ranges|slots/ },
+  { parts: ["raft", "partition map"], shape: /by the map.*Raft groups/, other: /Router|ranges|slots/ },
   { parts: ["primary"], shape: /owns 0–2729.*Hash slots/, other: /Router|Raft group|96 ranges/ },
 ];
 
@@ -277,12 +283,11 @@ for (const { parts, shape, other } of PICTURES)
       assert.doesNotMatch(text, other);
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
       await attempt(page, "Put", "acknowledges");
-      assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
+      assert.deepEqual(await page.locator(".scene").evaluate(findFaults), []);
       await page.setViewportSize(PHONE.viewport);
-      await control(page, "button", /^\d+ nodes, run on 6$/).waitFor();
-      await page.locator(".os-picture").evaluate((it) => it.setAttribute("style", "height: 330px"));
+      await press(page, "Cluster");
       assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
-      const nodes = await page.locator('[data-seat][role="button"][tabindex="0"]').all();
+      const nodes = await page.locator('.os-picture [data-seat][role="button"][tabindex="0"]').all();
       const zones = await Promise.all(nodes.map((it) => it.getAttribute("aria-description")));
       assert.equal(zones.join(), "Zone 1,Zone 2,Zone 3,Zone 1,Zone 2,Zone 3");
       for (const node of nodes) {
@@ -292,25 +297,18 @@ for (const { parts, shape, other } of PICTURES)
     },
   );
 
-inStore(
-  "new nodes get their own colors and shares, and a long reply opens",
-  "whiteboard.html",
-  LAPTOP,
-  async (page) => {
-    for (const node of [7, 8, 9]) {
-      await press(page, "Add a node");
-      await page.locator(`[data-seat="${node}"]`).waitFor();
-    }
-    const colors = await page.$$eval("[data-seat] .os-dot", (all) => all.map((it) => getComputedStyle(it).fill));
-    assert.equal(new Set(colors).size, 9);
-    const shares = (await page.locator("[data-seat]").allTextContents()).map((it) =>
-      Number(it.match(/(\d+)% of/)?.[1]),
-    );
-    assert.ok(Math.max(...shares) < 3 * Math.min(...shares), `${shares}`);
-    assert.deepEqual(await page.evaluate(unreadableStoreLabels), []);
+inStore("new nodes get their own shares, and a long reply opens", "whiteboard.html", LAPTOP, async (page) => {
+  for (const node of [7, 8, 9]) {
+    await press(page, "Add a node");
+    await page.locator(`[data-seat="n${node}"]`).waitFor();
+  }
+  const shares = await page.$$eval(".scene-lens rect.scene-fill", (all) =>
+    all.map((it) => Number(it.getAttribute("height"))),
+  );
+  assert.ok(shares.length === 9 && Math.max(...shares) < 3 * Math.min(...shares), `${shares}`);
+  assert.deepEqual(await page.locator(".scene").evaluate(findFaults), []);
 
-    await add(page, "raft");
-    await press(page, "Read all");
-    await shows(page, "dialog", /Added: Raft.*needs no hints/);
-  },
-);
+  await add(page, "raft");
+  await press(page, "Read all");
+  await shows(page, "dialog", /Added: Raft.*needs no hints/);
+});

@@ -132,10 +132,10 @@ onPage(
       assert.ok(frame < 500, "the run never ends");
       await page.clock.fastForward(200);
     }
-    assert.deepEqual(await lab.locator(".node span").allInnerTexts(), ["milk", "milk", "milk"]);
+    assert.deepEqual(await lab.locator("[data-seat] .scene-chip text").allTextContents(), ["milk", "milk", "milk"]);
     await lab.locator(".mark.acknowledged").click();
     await shows(lab, ".inspector", "Line 5: put cart:alice milk via n1");
-    await press(lab, "n2, nothing");
+    await press(lab, /^n2 .*nothing/);
     await shows(lab, ".inspector", "cart:alice: nothing");
 
     // Without the fast owner's answer the put waits for the slow one's.
@@ -145,9 +145,9 @@ onPage(
     await shows(lab, ".inspector", "arrives after 4.5 ms");
     await press(lab, "Drop message");
     await shows(lab, ".differences", /ok, after 9\.\d ms\s*ok, after 40\.\d ms/);
-    assert.equal(await lab.locator(".stage").count(), 2);
+    assert.equal(await lab.locator(".scene").count(), 2);
     await lab.locator(".mark.lost").click();
-    await lab.locator(".stage").last().getByRole("button", { name: /^n2/ }).click();
+    await lab.locator(".scene").last().getByRole("button", { name: /^n2/ }).click();
     await press(lab, "Kill");
     await shows(lab, ".differences", "error ambiguous");
     await press(lab, "Show script");
@@ -157,7 +157,7 @@ onPage(
     await lab.locator(".mark.refused").click();
     await press(lab, "Share");
     assert.deepEqual(await violations(page), []);
-    const seen = (part) => part.locator(".clock, .caption, .differences, .node").allTextContents();
+    const seen = (part) => part.locator(".clock, .caption, .differences, [data-seat]").allTextContents();
     const other = await open(await lab.getByLabel("Link to this run", { exact: true }).inputValue(), { offline: true });
     await shows(other.page, ".note", "trace");
     assert.deepEqual([await seen(other.page), other.wrong], [await seen(lab), []]);
@@ -172,9 +172,9 @@ onPage(
   async (page) => {
     const lab = await openInFullPlayer(page, "second-ack.kv");
     await press(lab, "Run");
-    await shows(lab, ".node", "milk");
+    await shows(lab, "[data-seat]", "milk");
     assert.equal(await lab.locator(".play").innerText(), "Play");
-    await press(lab, "n2, milk");
+    await press(lab, /^n2 .*milk/);
     await lab.getByLabel("Value to write").fill("<b> tea");
     await press(lab, "Put");
     await shows(lab, ".differences", /cart:alice on n3.*<b> tea/);
@@ -371,10 +371,10 @@ test("a challenge can be played from the offline copy, and the next one continue
   await page.waitForFunction(() => navigator.serviceWorker.controller);
   server.close();
   await page.goto(`${server.home}challenges.html?challenge=power-failure`);
-  await shows(page, ".wb-verdict", "fails");
+  await page.getByRole("region", { name: "Before, which fails" }).waitFor();
   await showProvisionalResults(page);
   await solveChallenge(page, "a write-ahead log");
-  await shows(page, ".wb-verdict", "This run meets the requirement");
+  await page.getByRole("region", { name: "After, which passes" }).waitFor();
   await shows(page, ".challenge-notes", "and found none");
   await page.goto(`${server.home}challenges.html?challenge=double-charge`);
   await reachChallenge(page, "failed");
@@ -493,11 +493,11 @@ test("the engine downloads after the page has loaded, and a lab's picture doesn'
   });
   await page.goto(`${server.home}${LESSON}#unit-leader`);
   assert.equal(await page.locator("body[data-engine-requested]").getAttribute("data-engine-requested"), "true");
-  assert.equal(await page.locator(".lab .node").count(), 0, "a lab in a hidden step was drawn");
+  assert.equal(await page.locator(".lab [data-seat]").count(), 0, "a lab in a hidden step was drawn");
 
   const lab = page.locator('.lab[data-name="election.kv"]');
   await lab.evaluate((lab) => location.assign(`#${lab.closest(".lesson-step").firstElementChild.id}`));
-  await shows(lab, ".node", "leader");
+  await shows(lab, "[data-seat]", "leader");
   await press(lab, "eggs");
   await shows(lab, ".outcome", "Checking your answer");
   await page.evaluate("allowEngine()");
@@ -569,7 +569,7 @@ onPage(
   "on a phone, tapping a node brings its actions into view",
   "play.html",
   async (page) => {
-    await page.locator(".node").first().click();
+    await page.locator("[data-seat]").first().click();
     const { y, height } = await page.getByRole("button", { name: "Kill", exact: true }).boundingBox();
     assert.ok(y >= 0 && y + height <= PHONE.viewport.height, `Kill is at ${y} px`);
     assert.deepEqual(await violations(page), []);

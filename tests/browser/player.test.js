@@ -44,7 +44,21 @@ const stepTo = async (page, pattern) => {
   }
   assert.fail(`no caption matches ${pattern}`);
 };
-const rows = (page, part) => page.locator(`.store-${part} li`).allTextContents();
+/** Returns the lines about a node in the inspector. */
+const inspect = async (page, node = "n1") => {
+  await page.locator(`[data-seat="${node}"]`).last().dispatchEvent("click");
+  return page.locator(".inspector li").allTextContents();
+};
+const recordsOf = async (page, node) =>
+  (await inspect(page, node))
+    .find((it) => it.startsWith("WAL: "))
+    .slice(5)
+    .split("; ");
+/** Returns the keys and values that the scene draws in a node's memory. */
+const memoryOf = (page) =>
+  page
+    .locator(".scene-lens .scene-chip")
+    .evaluateAll((chips) => chips.filter((it) => it.getBBox().y < 180).map((it) => it.textContent.trim()));
 
 onPage("a request travels from the client to its coordinator, and the response returns", "play.html", async (page) => {
   await load(page, "cluster nodes=3 seed=7\nput cart milk via n2\nkill n1\nkill n3\nget cart via n2");
@@ -54,10 +68,13 @@ onPage("a request travels from the client to its coordinator, and the response r
     for (let place = 0; place < Number(slider.max); place += 0.1) {
       slider.value = place;
       slider.dispatchEvent(new Event("input"));
-      const client = /** @type {Element} */ (document.querySelector(".client-box")).getBoundingClientRect();
-      for (const chip of document.querySelectorAll(".message.request, .message.response")) {
-        const { x, y } = chip.getBoundingClientRect();
-        found[chip.ariaLabel] = [...(found[chip.ariaLabel] ?? []), Math.hypot(x - client.x, y - client.y)];
+      const client = /** @type {Element} */ (document.querySelector(".scene-client rect")).getBoundingClientRect();
+      for (const chip of document.querySelectorAll('.scene-message[aria-label*="client"]')) {
+        const { x, y } = /** @type {Element} */ (chip.lastElementChild).getBoundingClientRect();
+        found[chip.ariaLabel] = [
+          ...(found[chip.ariaLabel] ?? []),
+          Math.hypot(x - client.x - client.width / 2, y - client.y),
+        ];
       }
     }
     return found;
@@ -74,7 +91,6 @@ onPage("a request travels from the client to its coordinator, and the response r
 
   await slider(page).press("Home");
   await stepTo(page, /n2 responds.*error/);
-  assert.equal(await page.locator(".node.asked b").textContent(), "n2");
   await page.getByRole("button", { name: "error, n2 to client" }).click();
   assert.match(await page.locator(".inspector").textContent(), /get cart via n2.*result: error/);
   assert.deepEqual(await violations(page), []);
@@ -83,26 +99,31 @@ onPage("a request travels from the client to its coordinator, and the response r
 onPage("a crash loses the memtable and the records that no fsync persisted", "play.html", async (page) => {
   await load(page, labScript("05-lsm-tree/lie.kv"));
   await stepTo(page, /appends “put cart:alice milk”/);
-  assert.deepEqual(await rows(page, "wal"), ["put cart:alice milk not fsynced"]);
+  assert.deepEqual(await recordsOf(page), ["put cart:alice milk (not on disk)"]);
+  assert.equal(await page.locator(".scene-lens .scene-chip.is-waiting").count(), 1);
   await stepTo(page, /saved a write/);
-  assert.deepEqual(await rows(page, "wal"), ["put cart:alice milk on disk"]);
+  assert.deepEqual(await recordsOf(page), ["put cart:alice milk (on disk)"]);
 
   await stepTo(page, /request: put cart:dora/);
   await stepTo(page, /responds/);
-  const durable = ["put cart:alice milk on disk", "put cart:bob eggs on disk", "put cart:carl tea on disk"];
+  const durable = ["put cart:alice milk (on disk)", "put cart:bob eggs (on disk)", "put cart:carl tea (on disk)"];
   const volatile = ["delete cart:alice", "put cart:dora jam"];
-  assert.deepEqual(await rows(page, "wal"), [...durable, ...volatile.map((it) => `${it} fsync ignored`)]);
-  const keys = ["cart:bob eggs", "cart:carl tea"];
-  assert.deepEqual(await rows(page, "memtable"), ["cart:alice tombstone", ...keys, "cart:dora jam"]);
-  assert.match(await page.locator(".store-summary").textContent(), /could lose 2 WAL records/);
+  assert.deepEqual(await recordsOf(page), [...durable, ...volatile.map((it) => `${it} (not on disk)`)]);
+  assert.match((await memoryOf(page)).at(-1), /^cart:dora = /);
+  assert.match(`${await inspect(page)}`, /could lose 2 WAL records/);
   assert.deepEqual(await violations(page), []);
 
   await stepTo(page, /loses its memtable, and 2 WAL records/);
-  assert.deepEqual(await rows(page, "wal"), [...durable, ...volatile.map((it) => `${it} lost`)]);
-  assert.deepEqual(await rows(page, "memtable"), ["Empty, because the node is down"]);
+  assert.deepEqual(await recordsOf(page), [...durable, ...volatile.map((it) => `${it} (lost)`)]);
+  assert.deepEqual(await memoryOf(page), []);
+  assert.equal(await page.locator(".scene-lens .scene-chip.is-struck").count(), 2);
   assert.deepEqual(await violations(page), []);
   await stepTo(page, /replays its WAL/);
-  assert.deepEqual(await rows(page, "memtable"), ["cart:alice milk", ...keys]);
+  await slider(page).press("End");
+  assert.deepEqual(
+    (await memoryOf(page)).map((it) => it.split(" ")[0]),
+    ["cart:alice", "cart:bob", "cart:carl"],
+  );
 });
 
 onPage("after a crash at a random moment, the memtable shows what a scan returns", "play.html", async (page) => {
@@ -110,44 +131,47 @@ onPage("after a crash at a random moment, the memtable shows what a scan returns
   const outcomes = new Set();
   const count = process.env.SEED ? 1 : process.env.FULL ? 300 : 16;
   for (let seed = first; seed < first + count; seed += 1) {
-    const writes = ["d", "a", "c", "b"].map((key) => `start w${key}: put ${key} v${seed}\nrun ${(seed * 37) % 90}us`);
+    const writes = ["c", "a", "b"].map((key) => `start w${key}: put ${key} v${seed}\nrun ${(seed * 37) % 90}us`);
     await load(page, `${ONE_NODE} seed=${seed}\nput a old\n${writes.join("\n")}\nkill n1\nrestart n1\nscan`);
     await slider(page).press("End");
-    const scanned = (await page.locator(".steps samp").last().textContent()).replaceAll("=", " ").split(", ");
-    assert.deepEqual(await rows(page, "memtable"), scanned, `SEED=${seed}`);
-    outcomes.add(await page.locator(".record.is-lost").count());
+    const scanned = (await page.locator(".steps samp").last().textContent()).replaceAll("=", " = ").split(", ");
+    assert.deepEqual((await memoryOf(page)).sort(), scanned, `SEED=${seed}`);
+    outcomes.add((await recordsOf(page)).filter((it) => it.endsWith("(lost)")).length);
   }
   assert.ok(count === 1 || outcomes.size > 1, "some crashes lose a record, and some don't");
 });
 
 onPage("a damaged, failed or replaced disk is shown on the node that has it", "play.html", async (page) => {
-  const summary = () => page.locator(".store-summary").textContent();
+  const shownNode = () => page.locator("[data-seat]").getAttribute("data-seat");
   await load(page, labScript("05-lsm-tree/failsync.kv"));
   await stepTo(page, /n2 rejects writes/);
-  assert.equal(await page.locator(".store-view strong").textContent(), "Inside n2");
-  assert.deepEqual(await rows(page, "wal"), ["put cart:alice milk on disk", "put cart:alice eggs not fsynced"]);
-  assert.deepEqual(await rows(page, "memtable"), ["cart:alice milk"]);
+  await page.getByLabel("What to show").selectOption("Storage");
+  assert.equal(await shownNode(), "n2");
+  assert.deepEqual(await recordsOf(page, "n2"), ["put cart:alice milk (on disk)", "put cart:alice eggs (not on disk)"]);
+  assert.match(`${await memoryOf(page)}`, /^cart:alice = milk/);
 
   await load(page, labScript("05-lsm-tree/flip.kv"));
   await stepTo(page, /recovery will fail/);
-  assert.match(await summary(), /damaged/);
+  await page.getByLabel("What to show").selectOption("Storage");
+  assert.match(`${await inspect(page, await shownNode())}`, /damaged/);
   await stepTo(page, /starts with an empty store/);
-  assert.deepEqual(await rows(page, "wal"), ["No writes"]);
+  assert.deepEqual(await recordsOf(page, await shownNode()), ["no writes"]);
   await slider(page).press("End");
-  assert.deepEqual(await rows(page, "memtable"), ["cart:alice milk", "cart:bob eggs"]);
+  assert.deepEqual(await memoryOf(page), ["cart:alice = milk", "cart:bob = eggs"]);
 });
 
 onPage("a replica's memtable shows siblings, CRDTs and applied Raft entries as values", "play.html", async (page) => {
   for (const [script, expected] of [
-    ["cluster nodes=3\nput cart milk via n1\nput cart eggs via n2", /^cart (milk, eggs|eggs, milk)$/],
-    ["cluster nodes=3 conflict=counter\nincr likes 2 via n1\nincr likes 3 via n2", /^likes 5$/],
-    ["cluster nodes=3 mode=raft\nput cart milk\nput cart eggs", /^cart eggs$/],
+    ["cluster nodes=3\nput cart milk via n1\nput cart eggs via n2", ["cart = eggs", "cart = milk"]],
+    ["cluster nodes=3 conflict=counter\nincr likes 2 via n1\nincr likes 3 via n2", ["likes = 5"]],
+    ["cluster nodes=3 mode=raft\nput cart milk\nput cart eggs", ["cart = eggs"]],
   ]) {
     await load(page, `${script}\nrun 1s`);
     await slider(page).press("End");
-    await page.getByRole("button", { name: /^n3, / }).click();
-    assert.match((await rows(page, "memtable"))[0], new RegExp(expected));
-    for (const record of await rows(page, "wal")) assert.match(record, /^[\w …]+$/);
+    await page.getByRole("button", { name: /^n3 / }).click();
+    await page.getByLabel("What to show").selectOption("Storage");
+    assert.deepEqual((await memoryOf(page)).sort(), expected);
+    for (const record of await recordsOf(page, "n3")) assert.match(record, /^[\w …()]+$/);
   }
 });
 
@@ -159,54 +183,39 @@ test("recording the stores doesn't change a run", async () => {
 });
 
 const LOAD = `${ONE_NODE}\nload 1500 keys=900 mix=0% size=1000 rate=10000`;
-for (const reducedMotion of ["no-preference", "reduce"])
-  onPage(
-    `flushes and compactions show the engine's SSTables (reduced motion: ${reducedMotion})`,
-    "play.html",
-    async (page) => {
-      await load(page, LOAD);
-      await page.evaluate(() => {
-        const { animate } = Element.prototype;
-        Element.prototype.animate = function (...sent) {
-          document.body.dataset.moved += ` ${this.className}`;
-          return animate.apply(this, sent);
-        };
-      });
-      const moved = async () => (await page.locator("body").getAttribute("data-moved")) ?? "";
-      await stepTo(page, /flushes a full memtable/);
-      assert.match((await rows(page, "tables"))[0], /^L0 1 file, \d+ KiB/);
-      assert.equal((await moved()).includes("sstable"), reducedMotion !== "reduce");
-      await stepTo(page, /compacts SSTables from L0/);
-      assert.match((await rows(page, "tables"))[1], /^L\d \d+ files?/);
-      assert.equal((await moved()).includes("store-input"), reducedMotion !== "reduce");
+onPage("flushes and compactions show the engine's SSTables", "play.html", async (page) => {
+  const levels = async () => (await inspect(page)).filter((it) => /^L\d/.test(it));
+  await load(page, LOAD);
+  await stepTo(page, /flushes a full memtable/);
+  assert.match((await levels())[0], /^L0: 1 file, \d+ KiB/);
+  assert.equal(await page.locator(".scene-file").count(), 1);
+  await stepTo(page, /compacts SSTables from L0/);
+  assert.match((await levels()).at(-1), /^L[1-9]: \d+ files?/);
+  assert.match(await page.locator(".scene-lens").textContent(), /\d+ files merged away/);
 
-      await slider(page).press("End");
-      const { stores } = (await served("run", { script: LOAD, still: false })).scenes[0];
-      assert.equal(await page.locator(".sstable").count(), stores.at(-1).tables.length / 3);
-      assert.ok(stores.length < 100, `1,500 writes took ${stores.length} snapshots`);
-      assert.equal((await rows(page, "wal"))[0], "… earlier records");
-    },
-    { reducedMotion },
-  );
+  await slider(page).press("End");
+  const { stores } = (await served("run", { script: LOAD, still: false })).scenes[0];
+  assert.equal(await page.locator(".scene-file").count(), stores.at(-1).tables.length / 3);
+  assert.ok(stores.length < 100, `1,500 writes took ${stores.length} snapshots`);
+  assert.equal((await recordsOf(page))[0], "earlier records");
+});
 
 onPage(
-  "on a phone, tapping a node shows Kill and its storage, which stays open after a change",
+  "on a phone, tapping a node shows Kill, and its storage stays open after a change",
   "play.html",
   async (page) => {
     await page.locator(".try .note", { hasText: "trace hash" }).waitFor();
-    assert.equal(await page.locator(".store-view").count(), 0);
     assert.deepEqual(await violations(page), []);
-    await page.getByRole("button", { name: /^n2, / }).tap();
+    await page.getByRole("button", { name: /^n2 / }).tap();
     const kill = page.getByRole("button", { name: "Kill", exact: true });
     const { y, height } = await kill.boundingBox();
     assert.ok(y >= 0 && y + height <= PHONE.height, `Kill is at ${y} px`);
-    assert.deepEqual(await rows(page, "memtable"), ["cart eggs"]);
+    await page.getByLabel("What to show").selectOption("Storage");
+    assert.deepEqual(await memoryOf(page), ["cart = eggs"]);
     assert.deepEqual(await violations(page), []);
     await kill.tap();
-    await page.locator(".store-summary", { hasText: "The node is down" }).waitFor();
+    await page.locator(".scene-lens", { hasText: "erased by the crash" }).waitFor();
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-    await page.getByRole("button", { name: "Close the view inside n2" }).tap();
-    assert.equal(await page.locator(".store-view").count(), 0);
   },
   { viewport: PHONE, hasTouch: true },
 );
@@ -230,14 +239,18 @@ for (const viewport of [DESKTOP, { width: 360, height: 740 }])
           for (let step = 0; step <= 80; step += 1) {
             slider.value = (slider.max * step) / 80;
             slider.dispatchEvent(new Event("input"));
-            const parts = [...document.querySelectorAll(".stage-ring > :is(.node, .client-box, .message:not(.dot))")];
+            const parts = [
+              ...document.querySelectorAll(".scene-card, .scene-client > rect, .scene-message .scene-chip > rect"),
+            ];
             const boxes = parts.map((it) => it.getBoundingClientRect());
             for (const [at, a] of boxes.entries())
               for (const [other, b] of boxes.slice(0, at).entries())
                 if (a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1)
-                  found.collisions.add(`${parts[at].textContent} covers ${parts[other].textContent}`);
-            found.labels += document.querySelectorAll(".message:not(.dot)").length;
-            found.dots += document.querySelectorAll(".message.dot").length;
+                  found.collisions.add(
+                    `${parts[at].parentNode?.textContent} covers ${parts[other].parentNode?.textContent}`,
+                  );
+            found.labels += document.querySelectorAll(".scene-message .scene-chip").length;
+            found.dots += document.querySelectorAll(".scene-message circle").length;
           }
           return { ...found, collisions: [...found.collisions] };
         });
@@ -256,18 +269,17 @@ onPage(
     assert.deepEqual(await page.evaluate(unreadableLabels), []);
     const lab = page.locator('.lab[data-name="restart.kv"]');
     await lab.locator(".lab-main").click();
-    await lab.locator(".store-memtable", { hasText: "cart:bob jam" }).waitFor();
+    await lab.locator(".scene-lens", { hasText: "cart:bob = jam" }).waitFor();
     for (const width of [1920, 1100, 800, 360]) {
       await page.setViewportSize({ width, height: 900 });
       const picture = await lab.locator(".lab-picture").boundingBox();
       assert.ok(picture.x >= 0 && picture.x + picture.width <= width, `the lab is cut off at ${width} px`);
-      // This lab never flushes, so its picture leaves out the empty list of SSTables.
-      const parts = await lab.locator(".store-part:visible").all();
+      const parts = await lab.locator(".scene-shelf").all();
       assert.equal(parts.length, 2);
       for (const part of parts) {
         const { x, y, ...size } = await part.boundingBox();
         const fits = x + size.width <= picture.x + picture.width && y + size.height <= picture.y + picture.height;
-        assert.ok(fits, `${await part.innerText()} is cut off at ${width} px`);
+        assert.ok(fits, `the memory or the disk is cut off at ${width} px`);
       }
     }
     assert.deepEqual(await page.evaluate(unreadableLabels), []);

@@ -42,11 +42,14 @@ test("a failure of the learner's node opens at the failed line, and its messages
   }
 });
 
+const stateOf = (page, role) =>
+  page.locator(`[data-seat][aria-description*="${role}, "]`).first().getAttribute("aria-description");
+
 test("a run with the learner's ring shows what each node stores", async () => {
   const code = solutionOf("02-consistent-hashing/exercises/ring");
   const { page, wrong, close } = await play("2.1-ring/ring.py", code, "cluster nodes=5\nput cart milk\nrun 1s");
   try {
-    assert.equal(await page.locator(".node.owner", { hasText: "milk" }).count(), 3);
+    assert.equal(await page.locator("[data-seat]", { hasText: "milk" }).count(), 3);
     assert.deepEqual(wrong, []);
   } finally {
     await close();
@@ -57,8 +60,11 @@ test("the learner's Raft nodes show their roles, terms, logs and commit indexes"
   const code = solutionOf("03-replication/exercises/raft-replication");
   const { page, wrong, close } = await play("3.5-raft-replication/raft_replication.py", code, "settle");
   try {
-    assert.match(await page.locator(".node.role-leader").innerText(), /leader\s+term \d.*log 1, commit 1/s);
-    assert.equal(await page.locator(".logs td.entry.safe").count(), await page.locator(".stage .node").count());
+    assert.match(await stateOf(page, "leader"), /leader, term \d.*log 1, commit 1/s);
+    assert.equal(
+      await page.locator(".scene-bands .scene-chip.is-work").count(),
+      await page.locator("[data-seat]").count(),
+    );
     assert.equal(await page.getByRole("button", { name: "Kill the leader" }).count(), 0);
     assert.deepEqual([...(await violations(page)), ...wrong], []);
   } finally {
@@ -82,7 +88,7 @@ RaftReplication.on_message = forgetful
     const { page } = alone;
     const [lines, fields] = [page.locator(".node-output button"), page.locator(".message-fields")];
     assert.match(await page.locator(".caption").innerText(), /The check fails here/);
-    assert.match(await page.locator(".node.role-follower").innerText(), /term 1.*log 2, commit 0/s);
+    assert.match(await stateOf(page, "follower"), /term 1.*log 2, commit 0/s);
     assert.match(await fields.innerText(), /from n2 to n1\s+AppendEntries\(term=1, prev_log_index=2,/);
     assert.equal(await lines.count(), 2);
     await lines.first().click();
@@ -117,7 +123,7 @@ test("a failed stage of the project shows the reported roles, message fields and
   try {
     assert.match(await page.locator(".caption").innerText(), /The check fails here/);
     await page.locator(".mark.elected").first().click();
-    assert.match(await page.locator(".node.role-leader").first().innerText(), /leader\s+term \d.*log \d+, commit/s);
+    assert.match(await stateOf(page, "leader"), /leader, term \d.*log \d+, commit/s);
     assert.match(await page.locator(".message-fields").innerText(), /^term: \d/m);
     assert.match(await page.locator(".node-output").innerText(), /appends \d+ bytes.*no fsync/s);
     assert.doesNotMatch(await page.locator("#recorded").innerText(), /undefined/);

@@ -37,13 +37,13 @@ test(`the first failure plays after at most ${FIRST_FAILURE_BYTES_MAX} bytes, wh
     bytes ||= totalBytes(new Map([...requested].map((path) => [path, server.bodyOf(path)?.length ?? 0])));
   });
   await page.addInitScript(() => {
-    const count = () => document.querySelector(".store-challenge .wb-playback") && Reflect.get(window, "countBytes")();
+    const count = () => document.querySelector(".store-challenge .scene-run") && Reflect.get(window, "countBytes")();
     new MutationObserver(count).observe(document, { childList: true, subtree: true });
   });
 
   await page.goto(`${server.home}challenges.html?challenge=power-failure`);
   await reachChallenge(page, "failed");
-  await page.locator(".wb-verdict", { hasText: "fails" }).waitFor();
+  await control(page, "region", "Before, which fails").waitFor();
   context.diagnostic(`${bytes} bytes`);
   assert.ok(bytes > 0 && bytes <= FIRST_FAILURE_BYTES_MAX, `${bytes} bytes: ${[...requested].join(" ")}`);
 

@@ -64,10 +64,11 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     assert.doesNotMatch(await page.locator(".editor").innerText(), /Constraints/);
     await replayFailure(page, "diff returned the wrong result");
     await shows(page, ".wb-caption", "this replica stays stale");
-    assert.equal(await page.locator(".os-seat.is-behind").count(), 1);
+    assert.equal(await page.locator("[data-seat] .scene-chip.is-old").count(), 1);
     await press(page, "Previous step");
     await shows(page, ".replay-calls li", /\.diff\(merkle\d+\) → \[\]/);
-    assert.deepEqual(await taggedParts(page), ["merkle trees"]);
+    await shows(page, ".replay-parts", /^Your code: merkle trees$/);
+    await shows(page, ".code-replay .scene", /1 differs/);
     assert.deepEqual(await violations(page), []);
     await page.keyboard.press("Escape");
 
@@ -81,12 +82,37 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     await write(page, `${MERKLE}\nif __name__ == "__main__":\n    print(Merkle({1: 1}, 1).diff(Merkle({}, 1)))\n`);
     await replayToEnd(page);
     await shows(page, ".wb-verdict", "has passed its checks, and the store runs on it");
-    assert.equal(await page.locator(".os-seat.is-behind").count(), 0);
+    assert.equal(await page.locator("[data-seat] .scene-chip.is-old").count(), 0);
+    await shows(page, ".code-replay .scene", /roots differ.*1 leaf differs/);
     await press(page, "Close the replay");
     await press(page, "Run");
     await shows(page, ".outcome pre", /^\[0\]\s*$/);
     const { text } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/export", {}));
     assert.doesNotMatch(text, /"item":"merkle"/);
+  });
+
+  onPage("the scenes show what the learner's filter, ring and vectors did", "exercises.html#5.1", async (page) => {
+    const scene = () => page.locator(".code-replay .scene").textContent();
+    const figuresOf = async (pattern) => (await page.locator(".wb-caption").innerText()).match(pattern)?.slice(1) ?? [];
+    await write(page, solutionOf("05-lsm-tree/exercises/bloom"));
+    await replayToEnd(page);
+    await press(page, "Previous step");
+    const [searched] = await figuresOf(/searches (\d+) of its/);
+    assert.match(await scene(), new RegExp(`\\b${searched} files? read from disk, \\d+ ruled out`));
+    await press(page, "Close the replay");
+
+    await go(page, "2.1", "2.1");
+    await write(page, solutionOf("02-consistent-hashing/exercises/ring"));
+    await replayToEnd(page);
+    await press(page, "Previous step");
+    assert.match(await scene(), /n6 is new: ◆ [1-9]\d* of 120 sample keys moved/);
+    await press(page, "Close the replay");
+
+    await go(page, "7.1", "7.1");
+    await write(page, solutionOf("07-conflicts/exercises/version-vector"));
+    await replayToEnd(page);
+    await press(page, "Previous step");
+    assert.match(await scene(), /neither vector covers the other, so both stay/);
   });
 
   onPage(
@@ -125,7 +151,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
       assert.deepEqual(requests, [], "a link must not run any code");
       await replayToEnd(page, "Run my store");
       await shows(page, ".wb-verdict", "runs on your code for 2 of its 6 parts");
-      assert.deepEqual(await taggedParts(page), ["hinted handoff", "read repair"]);
+      await shows(page, ".replay-parts", /^Your code: (?=.*hinted handoff)(?=.*read repair)[^,]*,[^,]*$/);
     },
   );
 }

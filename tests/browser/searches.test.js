@@ -92,7 +92,9 @@ for (const isStatic of deployments("static"))
       await control(page, "link", "Watch it fail, and fix it").click();
       await reachChallenge(page, "failed");
       await shows(".challenge-changes", REFUTED);
-      await shows(".wb-verdict", "fails");
+      await control(page, "region", /which fails$/)
+        .first()
+        .waitFor();
       await shows('[data-part="quorums"]', "W=2");
       assert.equal(await page.locator(".search-notice").count(), 0);
     });
@@ -131,7 +133,9 @@ for (const isStatic of deployments("static"))
       await shows(".study-result", "The search broke your store");
       await control(page, "link", "Watch it fail, and fix it").click();
       await shows(".drill-task .refused", REFUTED);
-      await shows(".wb-verdict", "fails");
+      await control(page, "region", /which fails$/)
+        .first()
+        .waitFor();
       await page.locator(".search-notice").waitFor({ state: "detached" });
       await finish("Raft");
       await shows(".study-result", "and found none");

@@ -9,7 +9,7 @@ import { bookOption, KVORUM, launch, limitRandomRuns } from "./programs.js";
 
 export { KVORUM };
 
-const WAIT_MS = 90_000;
+const WAIT_MS = Number(process.env.WAIT_MS ?? 90_000);
 export const folder = mkdtempSync(join(tmpdir(), "kvorum-browser-"));
 export const record = join(folder, "record.sqlite");
 let server, launching, starting;

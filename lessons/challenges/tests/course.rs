@@ -1289,7 +1289,7 @@ fn a_run_shows_the_failure_that_its_story_tells() {
         (
             "last-item",
             "replace quorums with a primary",
-            "Cam and Dee have both bought",
+            "Ann and Bob have both bought",
         ),
         ("last-item", "raft", "The store rejects that"),
     ] {

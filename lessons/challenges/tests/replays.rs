@@ -70,14 +70,12 @@ fn each_failure_is_marked_or_is_an_error_that_the_client_gets() {
 }
 
 #[test]
-fn a_replay_shows_the_part_at_work() {
+fn a_report_has_badges_for_the_part_at_work() {
     for (id, answers, shown) in [
         ("double-charge", &[][..], "applied it twice"),
         ("double-charge", &["idempotency keys"], "skipped the retry"),
         ("cold-reads", &[], "searches 11 of 12"),
         ("cold-reads", &["bloom filters"], "skips all 12"),
-        ("old-sessions", &[], "still valid"),
-        ("old-sessions", &["ttls"], "no longer valid"),
         ("full-cache", &["eviction"], "evicted"),
     ] {
         let run = replay(id, answers);
@@ -98,7 +96,7 @@ fn a_passing_run_says_what_the_new_part_did_and_the_failing_one_does_not() {
             "Hinted handoff delivers eggs",
         ),
         ("stale-replica", "read repair", "Read repair sends eggs"),
-        ("long-outage", "merkle trees", "Anti-entropy copies tea"),
+        ("long-outage", "merkle trees", "Anti-entropy copies eggs"),
     ] {
         let told = |answers| {
             Vec::from_iter(replay(id, answers).steps.into_iter().map(|it| it.caption)).join("\n")

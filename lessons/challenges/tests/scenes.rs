@@ -66,8 +66,16 @@ fn check_frame(frame: &SceneFrame, cluster: &Cluster, key: &str) -> Result<(), S
         inside.map(|it| (it, storage_usage(cluster, NodeId(it.node))))
     {
         expect("files", &(inside.files.len() as u64), &usage.sstables)?;
-        let evicted = inside.recency.iter().filter(|it| it.is_evicted).count();
-        expect("evictions", &(evicted as u64), &usage.evictions)?;
+        for it in &inside.recency {
+            let stored = cluster
+                .peek(NodeId(inside.node), it.key.as_bytes())
+                .unwrap();
+            expect(
+                &format!("{} is evicted", it.key),
+                &it.is_evicted,
+                &stored.is_empty(),
+            )?;
+        }
     }
     Ok(())
 }

@@ -57,7 +57,7 @@ impl SceneFrame {
             .any(|it| it.node == node && (it.is_down || Some(it.side) != side))
     }
 
-    fn stale_replicas(&self) -> Vec<u32> {
+    pub(crate) fn stale_replicas(&self) -> Vec<u32> {
         let is_stale =
             |it: &&SceneNode| !it.is_down && it.values.iter().all(|it| it.age == ValueAge::Old);
         self.replicas().filter(is_stale).map(|it| it.node).collect()
@@ -195,7 +195,10 @@ fn about_versions(frame: &SceneFrame) -> Option<String> {
         });
     }
     if frame.has_vectors {
-        let has_siblings = frame.replicas().any(|it| it.values.len() > 1);
+        // A learner's code can also keep a version that another has replaced.
+        let has_siblings = frame
+            .replicas()
+            .any(|it| it.values.len() > 1 && it.values.iter().all(|it| it.age != ValueAge::Old));
         return has_siblings
             .then(|| "Neither version vector covers the other, so both versions stay.".to_owned());
     }

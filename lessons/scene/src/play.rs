@@ -82,11 +82,14 @@ pub struct SceneStep {
 #[derive(Debug)]
 pub struct ScenePlayer {
     key: String,
-    lenses: Vec<SceneLens>,
+    /// The lenses that the next line's frame has to serve. The first is that of any step that names none.
+    pub lenses: Vec<SceneLens>,
     /// The node to look inside. By default, it is the key's first replica.
     pub inside_node: Option<NodeId>,
     /// Whether the cluster calls a learner's code to place its keys.
     pub has_own_placement: bool,
+    /// Another key, which the next line makes all of its replicas read.
+    pub read_key: Option<String>,
     /// The first line of the first step. The lenses skip all but the last of the lines before it.
     first_line: usize,
     recorder: SceneRecorder,
@@ -217,7 +220,12 @@ fn keep_explanation(frames: &mut [SceneFrame], lens: SceneLens) {
         && let Some(work) = work.find(|it| !it.is_empty())
     {
         // A read only shows the result, and its messages would hide the work.
-        if last.requests.last().is_some_and(|it| !it.is_write) {
+        // They stay if the node that answers needs another's value.
+        let stale = last.stale_replicas();
+        if last.requests.last().is_some_and(|it| {
+            !it.is_write
+                && (!stale.contains(&it.via) || it.values.iter().all(|it| it.age == ValueAge::Old))
+        }) {
             last.wires.retain(|it| it.from == 0 || it.to == 0);
         }
         last.wires.splice(..0, work.into_iter().map(as_earlier));
@@ -261,6 +269,7 @@ impl ScenePlayer {
             lenses,
             inside_node: None,
             has_own_placement: false,
+            read_key: None,
             recorder: SceneRecorder::new(full_key(0, key.as_bytes()).to_vec()),
             first_line: 0,
             first_ring: None,
@@ -302,7 +311,12 @@ impl ScenePlayer {
             let node = *self.inside_node.get_or_insert(first);
             let own = frame.nodes.iter().find(|it| it.node == node.0);
             let values = own.map_or(&[][..], |it| &it.values);
-            let sought = line.subject.as_deref().filter(|_| line.verb == "get");
+            let read = frame.requests.last().filter(|it| it.is_new && !it.is_write);
+            let is_asked = read.is_some_and(|it| it.counted.contains(&node.0));
+            let sought = is_asked
+                .then_some(&self.key)
+                .or(self.read_key.as_ref())
+                .map(String::as_str);
             frame.inside = Some(SceneInside {
                 age_ms: self.recorder.age_ms(cluster),
                 ..SceneInside::observe(cluster, node, (&self.key, values), sought)

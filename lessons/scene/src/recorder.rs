@@ -305,8 +305,8 @@ impl SceneRecorder {
         };
         request.apply(fact, &mut self.writes);
         match fact.event {
-            // If every attempt gets an error, the caption tells the first.
-            FactEvent::Answered(Err(_)) if request.outcome == Some(RequestOutcome::Error) => {
+            // If every attempt fails alike, the caption tells the first.
+            FactEvent::Answered(Err(_)) => {
                 if let Some(first) = self
                     .failed_attempt
                     .take_if(|it| it.outcome == request.outcome)

@@ -111,21 +111,49 @@ function noteOf({ faults, view }, node, mode) {
   return [words.shortRole(replica, mode, view), words.isStale(replica, view) ? "old" : "work"];
 }
 
+/** Returns a replica's part in an election that isn't over. @param {ReplicaState} replica @param {PartitionView} view @param {Scene} scene @returns {Chip | undefined} */
+function ballotOf(replica, view, scene) {
+  const hasCandidate = [...view.replicas.values()].some((it) => it.role === "candidate" && it.term === replica.term);
+  const isOpen = replica.votes.length > 0 || (scene.leaders?.mode === "raft" && hasCandidate);
+  if (replica.refusals.length > 0) return { text: `refused by ${words.nodes(replica.refusals)}`, tone: "broken" };
+  const text = isOpen && replica.role !== "leader" && words.vote(replica, scene);
+  return text ? { text, tone: "work" } : undefined;
+}
+
+/** Lists a replica's role, term and vote. An exercise's replica also has the ends of its log. @param {ReplicaState} replica @param {PartitionView} view @param {Scene} scene */
+const standingOf = (replica, view, scene) => [
+  replica.role !== "down" && words.role(replica, scene.leaders?.mode, view),
+  words.term(replica, scene.leaders?.mode),
+  ballotOf(replica, view, scene)?.text ??
+    ((scene.leaders?.mode === "primary" || replica.exercise) && words.vote(replica, scene)),
+  replica.exercise && `log ${replica.last}`,
+  replica.exercise === "replication" && `commit ${replica.commit}`,
+];
+
 /** Describes one node's storage. @param {Film} film @param {Moment} moment @param {number} node @param {(key: number) => SceneValue[]} valuesAt @returns {SceneInside} */
-function insideOf({ scene, stores }, { place, sights }, node, valuesAt) {
+function insideOf({ scene, stores }, { place }, node, valuesAt) {
   const states = stores.get(node)?.filter((it) => it.place <= place) ?? [];
   const state = states.at(-1);
   const records = state?.records.filter((it) => it.key && !it.key.includes("\ufffd")) ?? [];
   const isUp = (state?.status ?? "up") === "up";
-  // After a flush, only the log says which keys are in the memtable.
-  const isInMemory = (/** @type {Key} */ key) =>
-    !state?.flushed || records.some((it) => it.key === key.name && !it.isLost);
+  const applied = state?.records.filter((it) => !it.isLost && it.sequence <= state.sequence) ?? [];
+  const lastUnnamed = applied.findLast((it) => !it.key)?.sequence ?? 0;
+  /** The log says what the memtable has. The node's values fill in what a record doesn't name, such as a batch of repairs. @param {Key} key @param {number} at */
+  const inMemory = ({ name }, at) => {
+    const [own, held] = [records.filter((it) => it.key === name), valuesAt(at)];
+    const newest = own.findLast((it) => applied.includes(it));
+    if (!newest) return state?.flushed || (own.length > 0 && lastUnnamed === 0) ? [] : held;
+    const [is_tombstone, text] = [newest.action === "delete", newest.action === "put" ? newest.value : null];
+    const isVague = (text === null && !is_tombstone) || text?.endsWith("…") || newest.sequence < lastUnnamed;
+    if (isVague || held.some((it) => it.text === text && it.is_tombstone === is_tombstone)) return held;
+    return [{ text, is_tombstone, age: /** @type {const} */ ("unconfirmed") }];
+  };
   const restart = states.findLast((it) => it.cause === "restart");
-  const hasLostWrites =
-    restart && (sights.get(node)?.index ?? 0) < restart.frames_before && records.some((it) => it.isLost);
   const entries = scene.keys.flatMap((key, at) =>
-    isUp && !hasLostWrites && isInMemory(key) && !words.isGenerated(key)
-      ? valuesAt(at).flatMap((value) => (value.text === null && !value.is_tombstone ? [] : { key: key.name, value }))
+    isUp && !words.isGenerated(key)
+      ? inMemory(key, at).flatMap((value) =>
+          value.text === null && !value.is_tombstone ? [] : { key: key.name, value },
+        )
       : [],
   );
   const tables = (/** @type {StoreState[]} */ some) => new Set(some.flatMap((it) => it.tables.map((it) => it.id))).size;
@@ -195,6 +223,7 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
       step.verb !== "wait" &&
       !exchanges.some((it) => it.step === step),
   );
+  const hasElection = film.frames.some((it) => it.state?.role === "candidate");
   let [lens, insideNode] = [firstLens, film.featured ?? ids[0]];
 
   /** @param {Moment} moment @returns {ShownFrame["exchange"]} */
@@ -230,10 +259,24 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
       const hasValue =
         is_replica && !hides_values && keys[key] && (!words.isGenerated(keys[key]) || sight?.holds[key]?.length);
       const has = (/** @type {string} */ kind) => past.some((it) => it.kind === kind && it.node === node);
+      const [is_down, note] = [
+        faults.some((it) => it.kind === "kill" && it.node === node),
+        noteOf(moment, node, leaders?.mode),
+      ];
+      const description = [
+        `n${node}`,
+        siteOf(node),
+        ...(replica && view ? standingOf(replica, view, film.scene) : []),
+        hasValue && words.values(sight?.holds[key], at),
+        ...(sight && !is_down ? words.beliefs(sight) : []),
+        is_down ? "down" : note?.[1] === "broken" && note[0],
+      ];
       return {
         node,
         is_replica,
-        is_down: faults.some((it) => it.kind === "kill" && it.node === node),
+        is_down,
+        description: description.filter(Boolean).join(", "),
+        ballot: replica && view && !is_down ? ballotOf(replica, view, film.scene) : undefined,
         is_back: has("restart"),
         is_wiped: has("wipe"),
         outage_seconds: null,
@@ -247,7 +290,7 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
         values: hasValue ? valuesAt(node, key) : [],
         hints: (sight?.hints ?? []).map(([target]) => ({ target, state: "held" })),
         log: replica && view ? entriesOf(replica, view, leaders?.mode === "raft") : [],
-        note: noteOf(moment, node, leaders?.mode),
+        note,
         term: isStill ? undefined : replica?.term,
         timer: isStill || !timers.has(node) ? undefined : Number(timers.get(node)?.toFixed(2)),
         site: lens === "copies" && !isStill ? undefined : siteOf(node),
@@ -337,6 +380,7 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
         ...node,
         hints: hints.map(([target]) => ({ target, state: /** @type {const} */ ("held") })),
         values: valuesOf(siblings, undefined, 0),
+        ballot: hasElection && !isStill ? { text: "", tone: "work" } : undefined,
       };
     };
     /** @type {SceneWire[]} */

@@ -4,6 +4,8 @@ import { words } from "../narrator/words.js";
 
 // The number of WAL records that a state remembers.
 const RECORDS_MAX = 64;
+// The number of those that a description lists.
+const LISTED_RECORDS_MAX = 8;
 
 const { counted, size } = words;
 /** @param {StoredTable[]} tables */
@@ -65,12 +67,32 @@ export const featuredNode = ({ nodes, frames, leaders, stores }) => {
   )?.node;
 };
 
-/** Returns sentences about what a crash would do to a store. @param {StoreState} state @param {boolean} isLastRecorded */
+/** Lists the newest records of the WAL. @param {StoreState} state */
+const describeLog = ({ records, synced, omittedThrough, flushed }) => {
+  const listed = records
+    .slice(-LISTED_RECORDS_MAX)
+    .map((it) => `${words.record(it)} (${it.isLost ? "lost" : it.sequence <= synced ? "on disk" : "not on disk"})`);
+  const isCut = records.length > LISTED_RECORDS_MAX || omittedThrough > flushed;
+  return `WAL: ${[...(isCut ? ["earlier records"] : []), ...listed].join("; ") || "no writes"}`;
+};
+
+/** @param {StoreState} state */
+const describeLevels = ({ tables }) =>
+  [...new Set(tables.map((it) => it.level))]
+    .sort((a, b) => a - b)
+    .map((level) => {
+      const own = tables.filter((it) => it.level === level);
+      return `L${level}: ${counted(own.length, "file")}, ${size(bytesOf(own))}`;
+    });
+
+/** Lists a store's files, and says what a crash would do to it. @param {StoreState} state @param {boolean} isLastRecorded */
 export const describeStore = (state, isLastRecorded) => {
   const count = (test) => state.records.filter(test).length;
   const [lost, open] = [count((it) => it.isLost), count((it) => !it.isLost && it.sequence > state.synced)];
   const isPartial = state.omittedThrough > Math.max(state.synced, state.flushed);
   return [
+    describeLog(state),
+    ...describeLevels(state),
     state.status === "damaged" && "The disk is damaged, so the store can't be opened.",
     state.is_poisoned && "An fsync failed, so the store rejects writes until the node restarts.",
     state.status === "up" &&

@@ -69,6 +69,7 @@ function chipsOf(node, frame, cast, lines) {
   const targets = new Set(hints.filter((it) => it.state === state).map((it) => cast.nameOf(it.target)));
   const remark =
     hintChip?.([...targets].sort().join(",")) ??
+    node.ballot ??
     (cast.lens === "liveness" ? beliefChip(node, frame, cast) : undefined) ??
     (site && values.length < 2 ? { text: site, tone: "gone" } : undefined);
   // A replica doesn't fsync what it applies, so after a crash its log may be all that it has.
@@ -208,7 +209,12 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
     );
   };
   if (cast.lens === "ring" || cast.hasNoClient) return [];
-  return cast.clients.length > 0 ? cast.clients.map(drawOne) : [drawOne()];
+  const [[first], via] = [cast.clients, frame.requests.at(-1)?.via];
+  // The only note that a client can have is its partition map.
+  const hasMap = clientNote && via && first && cast.lens === "latency" && cast.seats.every((it) => !it.isTop);
+  const map = hasMap && { text: `its map: this key is on ${cast.nameOf(via)}`, tone: "work" };
+  const clients = first ? cast.clients.map(drawOne) : [drawOne()];
+  return [...clients, map ? chip(centerOf(first) + 40, first.y + first.height + 16, map) : ""];
 }
 
 /** Outlines each side of a partition, apart from the largest. @param {ShownFrame} frame @param {Cast} cast */

@@ -141,7 +141,8 @@ export function castOf(frames, names, options) {
   const replicas = ids.filter((node) => everyNode.some((it) => it.node === node && it.is_replica));
   const seated = replicas.length > 0 ? replicas : ids.slice(0, TOP_SEATS);
   /** @param {ShownNode} it */
-  const needsLine = (it) => it.hints.length > 0 || it.values.length > 1 || !!it.site || options.lens === "liveness";
+  const needsLine = (it) =>
+    it.hints.length > 0 || it.values.length > 1 || !!(it.site || it.ballot) || options.lens === "liveness";
   const hasThirdLine = everyNode.some((it) => seated.includes(it.node) && needsLine(it));
   const height = ROW_HEIGHT + (hasThirdLine ? CARD_LINE : 0) + (seated.length > TOP_SEATS ? NOTE_HEIGHT : 0);
   const row = seatRow(shareSeats(seated, ROW_SEATS_MAX), nameOf, ROW, height);

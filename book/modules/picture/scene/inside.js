@@ -1,7 +1,7 @@
 // The lens that looks inside one node: its memory above, and its disk below.
 import { words } from "../narrator/words.js";
 import { centerOf } from "./cast.js";
-import { arrow, box, chip, firstFitting, label, line, optional, valueChip, WIDTH } from "./shapes.js";
+import { arrow, box, chip, firstFitting, label, line, optional, textWidth, valueChip, WIDTH } from "./shapes.js";
 
 const MEMORY = { x: 10, y: 90, width: WIDTH - 20, height: 90 };
 const DISK = { ...MEMORY, y: 200, height: 92 };
@@ -9,6 +9,14 @@ const [LEFT, RIGHT] = [MEMORY.x + 8, MEMORY.x + MEMORY.width - 8];
 const [CHIPS_MAX, FILES_MAX, FILE_WIDTH_MAX, FILE_GAP] = [3, 40, 56, 3];
 /** A smaller fill wouldn't be visible in the memory's bar. */
 const FILL_MIN = 0.03;
+/** A memtable is only a part of the memory, so its bar is shorter. */
+const MEMTABLE_FRACTION = 0.3;
+
+const FLOW_EFFECTS = {
+  replay: "rebuilds the memory",
+  flush: "empties the memtable",
+  append: "each put costs disk I/O",
+};
 
 /** @param {{ bytes: number }[]} files */
 const bytesOf = (files) => files.reduce((sum, it) => sum + it.bytes, 0);
@@ -140,7 +148,12 @@ function drawMemory({ others, nodes }, inside, cast) {
   const fill = memory_bytes_max > 0 ? Math.min(1, memory_bytes / memory_bytes_max) : 0;
   const isFull = !has_sstables && fill > 0.9 && !!others?.failures;
   const hasBar = cast.lens === "inside" && (fill > FILL_MIN || files.length > 0) && memory_bytes_max > 0;
-  const track = { x: LEFT, y: MEMORY.y + 26, width: RIGHT - LEFT, height: 12 };
+  const track = {
+    x: LEFT,
+    y: MEMORY.y + 26,
+    width: (RIGHT - LEFT) * (has_sstables ? MEMTABLE_FRACTION : 1),
+    height: 12,
+  };
   const limit = words.size(memory_bytes_max);
   const size = has_sstables
     ? `memtable, flushed at ${limit}`
@@ -166,6 +179,22 @@ function drawMemory({ others, nodes }, inside, cast) {
       ? drawChips(chips, y)
       : [empty ? label(WIDTH / 2, y, hasCrashed ? "is-broken" : "is-soft", empty) : ""];
   return [...(hasBar ? bar : []), ...(cast.lens === "expiry" ? drawLifetime(inside) : []), ...contents];
+}
+
+/** Draws the files that compaction has merged into the others, if there is room. @param {number} count @param {Area} last */
+function drawMerge(count, { x, y, width, height }) {
+  const [left, rule] = [x + width + 34, "a merge keeps only the newest values"];
+  if (count === 0 || height < 36 || left + textWidth(rule) - 26 > RIGHT) return [];
+  const pitch = Math.min(12, (RIGHT - left) / count);
+  const files = Array.from({ length: Math.min(count, FILES_MAX) }, (_, at) =>
+    box({ x: left + at * pitch, y, width: Math.max(1, pitch - 2), height: 18 }, 1, "scene-bar is-old"),
+  );
+  return [
+    ...files,
+    ...arrow([left - 3, y + 9], [x + width + 3, y + 9], "work"),
+    label(RIGHT, y + 31, "scene-note is-work", rule),
+    " ",
+  ];
 }
 
 /** @param {SceneInside} inside @param {ReturnType<typeof placeFiles>} placed */
@@ -194,6 +223,7 @@ function drawFiles({ files, sought, merged_files }, placed) {
   const old = Math.round((100 * files.reduce((sum, it) => sum + it.replaced * it.bytes, 0)) / bytesOf(files));
   return [
     ...shapes,
+    ...drawMerge(merged_files, placed[placed.length - 1].place),
     old > 0 ? label(LEFT, y, "is-start is-old", `${old}% old values`) : "",
     " ",
     merged_files > 0 ? label(RIGHT, y, "scene-note is-work", `${merged_files} files merged away`) : "",
@@ -235,6 +265,8 @@ export function inside(frame, cast) {
       ? [
           ...arrow([x, is_replayed ? bottom : top], [x, is_replayed ? top : bottom], "work"),
           label(x + 10, (top + bottom) / 2, "is-start is-work", flow),
+          " ",
+          optional(label(x - 10, (top + bottom) / 2, "scene-note is-soft", FLOW_EFFECTS[flow])),
           " ",
         ]
       : []),

@@ -83,7 +83,10 @@ export function log(frame, cast) {
     logLegend || isWaiting || (areAlike && entriesOf(row[0]).length > 0)
       ? legend
       : "the new entries in each replica's log";
-  return [...entries, optional(label(WIDTH / 2, area.y + ENTRY_HEIGHT * lines + 14, "is-soft", text))];
+  const y = area.y + ENTRY_HEIGHT * lines + 14;
+  if (hasRivals)
+    return [...entries, label(WIDTH / 2, y, "is-work", "a write fails if the key has changed since its read")];
+  return [...entries, optional(label(WIDTH / 2, y, "is-soft", text))];
 }
 
 /** Draws the writes in the order of their arrival, with their idempotency keys. @type {Lens} */
@@ -137,7 +140,7 @@ function timestamps({ versions, requests }, { area }) {
 }
 
 /** @type {Lens} */
-function vectors({ versions }, cast) {
+function vectors({ versions, wires }, cast) {
   const countIn = (/** @type {SceneVersion} */ { vector }, /** @type {number} */ node) =>
     vector.find((it) => it.node === node)?.count ?? 0;
   const covers = (/** @type {SceneVersion} */ a, /** @type {SceneVersion} */ b) =>
@@ -163,13 +166,19 @@ function vectors({ versions }, cast) {
   });
   const bottom = cast.area.y + cast.area.height;
   const isPurged = heads.length === 1 && heads[0].value.is_tombstone && !heads[0].is_held;
+  const sent = wires.find((it) => it.purpose === "sync" && it.values[0]?.is_tombstone);
+  const whyPurged = sent
+    ? `${cast.nameOf(sent.from)} kept the tombstone until ${cast.nameOf(sent.to)} had it too`
+    : "no old copy is left, so the tombstone can go";
   const [rule, tone] =
     heads.length > 1
-      ? ["neither vector covers the other, so both stay", "work"]
+      ? heads.every((it) => it.is_held)
+        ? ["neither vector covers the other, so both stay", "work"]
+        : ["neither vector covers the other, but one is gone", "broken"]
       : isPurged
         ? parent?.is_held
           ? ["no replica remembers the delete", "broken"]
-          : ["no old copy is left, so the tombstone can go", "work"]
+          : [whyPurged, "work"]
         : [parent ? "the larger vector replaces the smaller one" : "", "work"];
   return [
     ...drawings,

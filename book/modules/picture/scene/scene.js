@@ -48,7 +48,8 @@ export function createScene(onNode) {
   const elementOf = ({ name, nodes }) => {
     const isButton = onNode && nodes.length === 1;
     const made =
-      seats.get(name) ?? drawn("g", { ...(isButton ? { role: "button", tabindex: 0 } : {}), "data-seat": name });
+      seats.get(name) ??
+      drawn("g", { ...(isButton ? { role: "button", tabindex: 0 } : { role: "group" }), "data-seat": name });
     if (isButton) {
       made.onclick = () => onNode(name, nodes[0]);
       made.onkeydown = (event) => {
@@ -76,9 +77,10 @@ export function createScene(onNode) {
     for (const seat of cast.seats) {
       const made = elementOf(seat);
       made.replaceChildren(...drawSeat(seat, frame, cast));
+      const [node, ...others] = frame.nodes.filter((it) => seat.nodes.includes(it.node));
+      made.ariaDescription = others.length === 0 ? (node?.description ?? null) : null;
       // A card that is too narrow for its name still needs one.
-      if (made.textContent?.trim() || !onNode) made.removeAttribute("aria-label");
-      else made.setAttribute("aria-label", seat.name);
+      made.ariaLabel = onNode && !made.textContent?.trim() ? seat.name : null;
     }
     const corner = cast.seats.concat(cast.clients).some((it) => it.isTop && it.x < 90);
     const subject =

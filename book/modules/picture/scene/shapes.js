@@ -109,7 +109,7 @@ export function valueChip(value) {
 /** Returns one chip for several siblings, which is current if any of them is. @param {SceneValue[]} values @returns {Chip} */
 export const valuesChip = (values) => ({
   ...valueChip(values.find((it) => it.age !== "old") ?? values[0]),
-  text: values.map(valueText).join(", "),
+  text: values.map(valueText).join(values.some((it) => it.text?.includes(",")) ? " | " : ", "),
 });
 
 /** @param {Chip} chip */

@@ -4,6 +4,7 @@ import { count } from "./replicas.js";
 import { box, chip, label, textWidth, WIDTH } from "./shapes.js";
 
 const [BAR_HEIGHT, TIME_HEIGHT] = [24, 48];
+const LEASE_RULE = "the followers promised not to vote for a while";
 
 /** Returns the ways to name what a request waited for, from the longest. @param {SceneRequest} request @param {Cast} cast */
 function describeWait({ time, missed, counted, coordinator }, { nameOf }) {
@@ -56,7 +57,7 @@ export function latency(frame, cast) {
   // A lease that both runs have isn't what they are about.
   const above =
     request.has_lease && !cast.compared?.at(-1)?.requests.at(-1)?.has_lease
-      ? [chip(x, area.y + 14, lease)]
+      ? [chip(x, area.y + 14, lease), " ", area.height > 44 ? label(WIDTH / 2, area.y + 36, "is-soft", LEASE_RULE) : ""]
       : request.is_write
         ? count({ ...frame, requests: [request] }, { ...cast, area })
         : [];

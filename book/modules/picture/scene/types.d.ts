@@ -18,6 +18,10 @@ interface ShownNode extends SceneNode {
   timer?: number;
   /** Its zone or region, if the run is about those. */
   site?: string;
+  /** Its part in an election. */
+  ballot?: Chip;
+  /** Its whole state in words, for a screen reader. */
+  description?: string;
 }
 
 interface ShownFrame extends SceneFrame {

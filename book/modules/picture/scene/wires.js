@@ -206,7 +206,7 @@ export function createFlights() {
         travelers.delete(id);
       }
       /** @type {Area[]} */
-      const taken = [...cast.seats, ...cast.clients].map((it) => grown(it, -2));
+      const taken = [...cast.seats, ...cast.clients];
       const links = [...(trails.ownerSVGElement?.querySelectorAll(".scene-cuts .scene-chip > rect") ?? [])];
       for (const it of links) {
         const [x, y, width, height] = ["x", "y", "width", "height"].map((name) => Number(it.getAttribute(name)));

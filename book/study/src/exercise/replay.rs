@@ -35,7 +35,7 @@ struct WritablePart {
 pub struct CodeReplay {
     title: &'static str,
     key: &'static str,
-    /// The names of the parts that the picture shows, and of those that are the learner's.
+    /// The names of the store's parts, and of those that are the learner's.
     parts: &'static [String],
     own_parts: Vec<&'static str>,
     script: String,
@@ -110,8 +110,14 @@ pub fn record_replay(
     parts: &[StoryPart],
     checks: ReplayChecks<'_>,
 ) -> Result<CodeReplay, ExerciseError> {
-    let mut player = ScenePlayer::new(&story.key, vec![SceneLens::Count]);
+    let lens_of =
+        |line| serde_json::from_value::<SceneLens>(story.view_of_line(line).0.into()).ok();
+    let mut player = ScenePlayer::new(&story.key, Vec::new());
+    player.has_own_placement = true;
     let replay = story.replay(parts, checks, &mut |step, result, cluster| {
+        // A lens can call the learner's code, so it sees only its own steps and the moment before each.
+        player.lenses = Vec::from_iter([step.line, step.line + 1].into_iter().filter_map(lens_of));
+        player.read_key = story.view_of_line(step.line).1.map(str::to_owned);
         if let Some(result) = result {
             player.add_line(step.line, &step.source, result, cluster);
         }
@@ -120,7 +126,8 @@ pub fn record_replay(
         first_line: it.first_line,
         caption: it.caption.clone(),
         client: it.client.clone(),
-        ..ScriptStep::default()
+        lens: lens_of(it.first_line),
+        is_reply_lost: false,
     }));
     let own = parts
         .iter()

@@ -39,6 +39,12 @@ pub struct TableSight {
     pub bits: Vec<bool>,
 }
 
+/// Unlike a lookup, this changes none of the store's counters of searches.
+fn has_key(cursor: &mut TableCursor, key: &[u8]) -> Result<bool> {
+    cursor.seek(key, u64::MAX)?;
+    Ok(cursor.entry().is_some_and(|it| it.key == key))
+}
+
 /// Returns whether a memtable has `key`, and the SSTables in the order in which [`Store::get`] considers them.
 ///
 /// # Errors
@@ -56,21 +62,21 @@ pub fn explain_lookup(store: &Store, key: Option<&[u8]>) -> Result<(bool, Vec<Ta
         let visited = wanted.and_then(|key| Some((key, run.table_for(key)?.meta().id)));
         for table in run.tables() {
             let (meta, reader) = (table.meta(), table.reader_arc()?);
+            let mut cursor = TableCursor::new(reader.clone(), FillCache::No);
             let (mut lookup, mut bits) = (TableLookup::Unvisited, Vec::new());
             if let Some((key, _)) = visited.filter(|it| it.1 == meta.id) {
                 let hash = hash64(key);
                 bits = reader.filter_bits(hash);
-                lookup = if !reader.may_contain(hash) {
+                lookup = if !reader.may_contain_key(key, hash) {
                     TableLookup::RuledOut
-                } else if reader.get(key, hash, snapshot)?.is_none() {
+                } else if !has_key(&mut cursor, key)? {
                     TableLookup::Missed
                 } else {
                     wanted = None;
                     TableLookup::Found
                 };
             }
-            let (mut cursor, mut all, mut replaced) =
-                (TableCursor::new(reader, FillCache::No), 0, 0);
+            let (mut all, mut replaced) = (0, 0);
             if is_scanned {
                 cursor.seek_first()?;
                 while let Some(entry) = cursor.entry() {

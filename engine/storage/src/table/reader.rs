@@ -264,6 +264,11 @@ impl TableReader {
         self.filter.may_contain(hash)
     }
 
+    /// Works like [`may_contain`](Self::may_contain), but gives a custom filter the key itself.
+    pub(crate) fn may_contain_key(&self, key: &[u8], hash: u64) -> bool {
+        self.filter.may_contain_key(key, hash)
+    }
+
     /// Returns the newest version of `key` that is visible at `snapshot`, ignoring range tombstones. `hash` must be the
     /// [`hash64`](crate::base::hash::hash64) of the key.
     ///

@@ -40,6 +40,7 @@ pub struct Story {
     pub parts: Vec<String>,
     /// The key that the picture follows.
     pub key: String,
+    lens: String,
     cluster: String,
     #[serde(rename = "step")]
     steps: Vec<StoryStep>,
@@ -50,6 +51,8 @@ pub struct Story {
 struct StoryStep {
     script: String,
     caption: String,
+    lens: Option<String>,
+    reads: Option<String>,
     otherwise: Option<String>,
     #[serde(default)]
     is_fault: bool,
@@ -85,6 +88,19 @@ impl Story {
     #[must_use]
     pub fn for_exercise(exercise: &Exercise) -> Option<&'static Self> {
         STORIES.iter().find(|it| it.id == exercise.card.id)
+    }
+
+    /// Returns the name of the lens for a line of the script, counted from 1, and the key that its `load` reads.
+    #[must_use]
+    pub fn view_of_line(&self, line: usize) -> (&str, Option<&str>) {
+        // The first line starts the cluster.
+        let mut last_line = 1;
+        let step = self.steps.iter().find(|it| {
+            last_line += it.script.lines().count();
+            line <= last_line
+        });
+        let lens = step.and_then(|it| it.lens.as_ref()).unwrap_or(&self.lens);
+        (lens, step.and_then(|it| it.reads.as_deref()))
     }
 
     /// Returns the story that runs several parts together.

@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex};
 
 use kvorum::NodeId;
 use kvorum::base::stop::Stop;
-use kvorum::blocking::internal::storage_usage;
+use kvorum::blocking::internal::{storage_usage, watch_key};
 use kvorum::blocking::{Cluster, sample_keys};
+use kvorum::node::full_key;
 use kvorum::script::{RunOptions, Session, Step, StepResult};
 use serde::Serialize;
 
@@ -211,6 +212,9 @@ impl Story {
             facts: BTreeMap::new(),
         };
         run.execute(&format!("cluster {}", self.cluster))?;
+        if let Some(Ok(cluster)) = (!run.stop.is_stopped()).then(|| run.session.cluster_mut()) {
+            watch_key(cluster.world_mut(), full_key(0, self.key.as_bytes()));
+        }
         for step in &self.steps {
             run.play_step(step)?;
             if !run.replay.follows_story() {

@@ -63,6 +63,7 @@ export async function play(told) {
     "header",
     { className: "whiteboard" },
     element("h2", {}, told.title),
+    element("p", { className: "replay-parts" }, `Your code: ${told.own_parts.join(", ")}`),
     iconButton("close", "Close the replay", close),
   );
   const dialog = element(
