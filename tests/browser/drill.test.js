@@ -80,7 +80,7 @@ for (const isStatic of deployments("served"))
       await shows(".study-result", "Parts recalled: 3 of 4. Requests traced: 1 of 2. Parts explained: 3 of 3.");
       await shows(".study-result", "You left out: Idempotency keys.");
       await page.locator(".drill-board").evaluate((board) => board.scrollIntoView({ block: "center" }));
-      await shows(".drill-run .wb-playback", "retried write");
+      await shows(".drill-run .scene-side", "retried write");
       await shows('.drill-model [data-state="bad"]', "Idempotency keys");
       await isUsable();
       const onward = () => page.getByRole("link", { name: "Continue" }).getAttribute("href");

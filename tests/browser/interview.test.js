@@ -812,7 +812,7 @@ for (const { conflict, gossip, claim, said } of [
   );
 
 onPage(
-  "the run that explains a question has no verdict, and shows its slow links and the part that it turns off",
+  "the run that explains a question has no verdict, and shows its slow links",
   `${STATIC}?scenario=cart&phase=deep-dive`,
   { ...PHONE, viewport: { width: 390, height: 664 } },
   async (page) => {
@@ -828,11 +828,9 @@ onPage(
     await run.getByRole("button", { name: "Skip to the result" }).click();
     assert.equal(await run.locator(".wb-playback h2").innerText(), "Example for the question");
     assert.equal(await run.locator(".wb-verdict").textContent(), "");
-    assert.deepEqual(await run.locator(".wb-badge").allTextContents(), ["slow links"]);
-    await control(run, "button", "Read repair: off").tap();
-    assert.match(await page.locator("dialog .os-idle").innerText(), /a read can't rely on it/);
+    assert.equal(await run.locator(".scene [data-seat]", { hasText: "slow links" }).count(), 1);
+    assert.doesNotMatch(await run.locator(".scene").textContent(), /read repair/i);
     await isAccessible(page);
-    await page.keyboard.press("Escape");
     await end(page);
   },
 );
@@ -848,11 +846,14 @@ onPage(
     await answer(page, "A majority is enough.");
     await press(page, "Watch the run");
     const run = page.locator(".iv-answer-run");
-    await run.locator(".os-inside", { hasText: /Write-ahead log\s*no fsync/ }).waitFor();
-    await run.getByRole("button", { name: "Next step" }).click();
-    assert.match(await run.locator(".wb-caption").innerText(), /Every machine loses power/);
-    assert.match(await run.locator(".os-inside").textContent(), /Its unsynced records are at risk/);
-    assert.doesNotMatch((await run.locator("[data-seat], .os-inside").allTextContents()).join(), /v2/);
+    await run.locator(".scene [data-seat]").first().waitFor();
+    const caption = run.locator(".wb-caption");
+    while (!/loses power/.test(await caption.innerText())) await run.getByRole("button", { name: "Next step" }).click();
+    await run.getByRole("button", { name: "Skip to the result" }).click();
+    assert.doesNotMatch(
+      (await run.locator(".scene :is([data-seat], .scene-chip:not(.is-struck))").allTextContents()).join(),
+      /v2/,
+    );
     await end(page);
   },
 );

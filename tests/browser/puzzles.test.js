@@ -79,7 +79,7 @@ inPuzzle(
     await shows(page, ".puzzle-caption", "Raft needs a majority");
     await assertAllInView(page);
     for (const name of ["A", "B"]) assert.match(await seat(page, name).textContent(), /down milk \(old\)/);
-    assert.deepEqual(await page.locator(".scene-lens .is-waiting text").allTextContents(), ["#4 eggs", "#4 eggs"]);
+    assert.deepEqual(await page.locator(".scene-bands .is-waiting text").allTextContents(), ["#4 eggs", "#4 eggs"]);
     assert.match(await seat(page, "C").textContent(), / milk \(old\)\s*$/);
   },
 );
@@ -103,7 +103,7 @@ inPuzzle(
     await play(page, "B", "Get via", "had acknowledged eggs");
     await shows(page, ".puzzle h2", /^Solved$/);
     assert.equal((await trail(page)).at(-1), "4. get via B → milk");
-    assert.equal(await page.locator(".scene-result").textContent(), "milk (old)");
+    assert.equal(await page.locator(".scene-result").textContent(), "get: milk (old)");
     assert.equal(await page.locator(".scene-client .is-current").count(), 0, "a stale value isn't green");
 
     await press(page, "Replay on another store");
@@ -132,7 +132,7 @@ inPuzzle("a replica with a concurrent version isn't stale", "review.html?puzzle=
   await move("B", "Get via");
   for (const part of [seat(page, "A"), page.locator(".scene-client"), page.locator(".puzzle-trail")])
     assert.match(await part.textContent(), /eggs(,| and)? tea/);
-  assert.match(await page.locator(".scene-lens").textContent(), /eggs \[A:2 B:0\].*tea \[A:1 B:1\].*both stay/);
+  assert.match(await page.locator(".scene-bands").textContent(), /eggs \[A:2 B:0\].*tea \[A:1 B:1\].*both stay/);
 });
 
 inPuzzle(

@@ -455,7 +455,7 @@ onPage("transactions fail without recovery, play their crash and need Raft", lin
   assert.match(await page.locator(".wb-fix").textContent(), /transactions.recovery = "on"/);
   assert.deepEqual(await violations(page), []);
   assert.match(await playToTheEnd(page), /but it gave “new; old”/);
-  assert.match(await page.locator(".os-run").textContent(), /coordinator down/i);
+  assert.match(await page.locator(".os-run").textContent(), /coordinator\s+down/i);
   await press(page, "Close playback");
   await configure(page, "store", "transactions.recovery", true);
   assert.deepEqual(Object.values(await checks(page)), ["passed"]);

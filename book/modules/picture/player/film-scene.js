@@ -101,11 +101,13 @@ function entriesOf({ entries, discarded, commit, exercise }, view, isRaft) {
 }
 
 /** Returns the word for a node's fault or role. @param {Moment} moment @param {number} node @param {string | undefined} mode @returns {ShownNode["note"]} */
-function noteOf({ faults, view }, node, mode) {
+function noteOf({ faults, view, past }, node, mode) {
   const fault = faults.findLast((it) => it.node === node);
   const event = fault?.event;
-  if (event?.kind === "ClockSkewed") return [`clock ${event.is_ahead ? "+" : "−"}${words.time(event.by)}`, "broken"];
+  if (event?.kind === "ClockSkewed") return [`${words.time(event.by)} ${event.is_ahead ? "fast" : "slow"}`, "broken"];
   if (fault) return [FAULT_NAMES[fault.kind] ?? FAULT_NAMES[event?.kind ?? ""] ?? `${fault.kind} fault`, "broken"];
+  const link = past.findLast(({ step }) => step?.verb === "link" && step.subject === `n${node}`);
+  if (link?.step.command.includes("delay=")) return ["slow links", "broken"];
   const replica = view?.replicas.get(node);
   if (!replica || replica.role === "follower") return undefined;
   return [words.shortRole(replica, mode, view), words.isStale(replica, view) ? "old" : "work"];
@@ -299,6 +301,9 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
     const held = faults
       .filter((it) => it.kind === "hold")
       .map(({ groups = [] }) => ({ from: groups[0][0], to: groups[1][0], label: "held" }));
+    const [exchange, read] = [exchangeAt(moment), facts?.requests.at(-1)];
+    const isStale =
+      read?.is_write === false && read.values.every((it) => it.age === "old" && it.text === exchange?.result);
     const legend =
       leaders?.mode === "raft"
         ? "logs: t is the term, and dashes mean uncommitted"
@@ -318,7 +323,9 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
       trees: null,
       inside:
         lens === "inside" && !isStill ? insideOf(film, moment, insideNode, (key) => valuesAt(insideNode, key)) : null,
-      exchange: exchangeAt(moment) ?? { name: "Client", asked: "", isGood: true },
+      exchange: exchange
+        ? { ...exchange, isGood: exchange.isGood && !(isStale && read.values.length > 0) }
+        : { name: "Client", asked: "", isGood: true },
       links: [...delaysOf(film.scene), ...held],
       subject: keys.length > 1 ? keys[key] && words.key(keys[key]) : undefined,
       logLegend: leaders && legend,

@@ -43,7 +43,7 @@ function noteOf(node, frame) {
   if (is_down) return ["down", "broken"];
   if (node.note) return node.note;
   if (role) return is_replaced ? [`ex-${role}`, "old"] : [role, "work"];
-  if (clock_lead_seconds > 0) return [`clock +${clock_lead_seconds} s`, "broken"];
+  if (clock_lead_seconds > 0) return [`${clock_lead_seconds} s fast`, "broken"];
   if (!is_replica && hints.length > 0) return ["fallback", "work"];
   if (side !== mainSide(frame)) return ["cut off", "broken"];
   if (node.is_wiped) return ["new disk", "broken"];
@@ -101,7 +101,9 @@ export function drawSeat(seat, frame, cast) {
   if (width < NAMED_CARD_MIN) return [card];
   const isNarrow = width < WIDE_CARD_MIN;
   const [note, tone] = node && cast.lens !== "ring" ? noteOf(node, frame) : [""];
-  const term = node?.term === undefined ? "" : ` t${node.term}`;
+  const hasRoom =
+    isNarrow || textWidth(`${note} t${node?.term}`) + textWidth(seat.name, 700, NAME_SIZE) < width - 2 * PADDING;
+  const term = node?.term !== undefined && hasRoom ? ` t${node.term}` : "";
   const name = shortened(seat.name, width - 2 * PADDING - (isNarrow || !note ? 0 : 40), NAME_SIZE);
   const noteRoom = isNarrow ? width - 4 : width - 2 * PADDING - textWidth(name, 700, NAME_SIZE) - textWidth(term, 400);
   const noteLabel = isNarrow
@@ -181,7 +183,7 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
     const verdict = (/** @type {number} */ x, /** @type {number} */ y) => (isDone ? mark(x, y, isGood) : "");
     const resultClass = `${isDone ? "scene-result" : "is-light"} ${isGood ? "" : "is-broken"}`;
     if (!seat) {
-      if (texts.length === 0) return "";
+      if (!texts[0]) return "";
       const area = { x: 10, y: HEIGHT - 23, width: WIDTH - 20, height: 22 };
       const start = `${name}${via ? ` via ${cast.nameOf(via)}` : ""}: `;
       const text = shortened(`${start}${texts[0]}${result ? ` → ${result}` : ""}`, area.width - 26);
