@@ -216,7 +216,7 @@ type SettingEdit = {
 type VerifiedCure = {
   /** A sentence that describes the change. */
   text: string;
-  /** The lines of the design file to change. This is empty if the only fix would break a requirement. */
+  /** The lines of the design file to change. This is empty if another fix has to be applied first. */
   changes: Array<SettingEdit>;
   /** A claim that held before the change and fails after it, if there is one. */
   breaks: string | null;
@@ -3082,6 +3082,8 @@ type InterviewClaim = {
   claimed: boolean;
   /** Whether the result comes from the load model, in which case `script` is a design file. */
   load: boolean;
+  /** What a pass doesn't cover, because the scenario waives it. */
+  waiver?: string;
   why: string;
   script: string;
   steps?: Array<CounterexampleStep>;

@@ -829,3 +829,25 @@ fn a_review_that_release_0db0bad0_saved_still_opens() {
         "{review}"
     );
 }
+
+#[test]
+fn a_queue_is_blamed_only_if_the_reply_does_not_wait_for_the_store() {
+    let assumption = |arrows: &str| {
+        let drawing = format!(
+            "graph LR\n{arrows}\napi --> q[Kafka] --> w[Cleanup worker] --> db[(PostgreSQL)]"
+        );
+        let review = review("", &drawing, "--problem other --rate 100 --data 1GB");
+        let check = find(&review["checks"], "claim", "read-your-writes").unwrap();
+        assert_eq!(check["verdict"], "fails", "{check}");
+        text(&check["assumption"]).to_owned()
+    };
+    let cached = assumption(
+        "u[Browser] -->|read| cdn[CDN] --> api[API server]\nu -->|write| api --> notes[Notes service] --> db",
+    );
+    assert!(
+        cached.contains("CDN") && !cached.contains("queue"),
+        "{cached}"
+    );
+    let queued = assumption("u[Browser] --> api[API server] -->|read| db");
+    assert!(queued.contains("queue"), "{queued}");
+}

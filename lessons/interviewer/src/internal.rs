@@ -30,6 +30,7 @@ pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
 pub use crate::submission::read_submission;
 use crate::transcript::rules::{CURRENT_VERSION, journal_version};
 use crate::transcript::{Entry, Event};
+pub use crate::waiver::describe_waiver;
 
 /// Checks that this release can open the interview `id`.
 ///

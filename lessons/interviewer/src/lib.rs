@@ -91,5 +91,6 @@ pub mod talk;
 pub mod transcript;
 pub mod trial;
 mod twist;
+mod waiver;
 
 pub use crate::compat::{predict, run, verdict};

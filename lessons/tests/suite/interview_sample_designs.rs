@@ -317,19 +317,15 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
             .filter(|it| it.status == ClaimStatus::Fell)
         {
             let name = format!("{}/{}: {}", scenario.id, sample.id, fallen.claim);
-            let cure = fallen
-                .cure
-                .as_ref()
-                .unwrap_or_else(|| panic!("{name} has no cure"));
-            // A claim beyond the requirements can conflict with one of them, and then no change is offered.
-            if cure.changes.is_empty() {
-                let required = Requirements::new(scenario, 0);
-                let is_required =
-                    |claim: &str| required.checks().iter().any(|it| it.name() == claim);
-                assert!(!is_required(&fallen.claim), "{name}: {}", cure.text);
-                assert!(cure.breaks.as_deref().is_some_and(is_required), "{name}");
+            let required = Requirements::new(scenario, 0);
+            let is_required = |claim: &str| required.checks().iter().any(|it| it.name() == claim);
+            // A claim beyond the requirements can conflict with one of them, and then no fix is offered.
+            let Some(cure) = &fallen.cure else {
+                assert!(!is_required(&fallen.claim), "{name} has no cure");
                 continue;
-            }
+            };
+            assert!(!cure.changes.is_empty(), "{name}: {}", cure.text);
+            assert!(!cure.breaks.as_deref().is_some_and(is_required), "{name}");
             let text = edited(older_text(&scenario.id, &sample.id).unwrap(), cure);
             let cured = Design::read_for(scenario, &text)
                 .unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{text}"));

@@ -294,6 +294,16 @@ fn each_level_has_its_twists_and_the_design_runs_after_each() {
             .filter(|it| it["who"] == "run")
             .collect();
         assert_eq!((asked.count(), runs.len()), (twists, twists + 1));
+        let waived = list(&runs[0]["claims"])
+            .iter()
+            .filter(|it| it["waiver"].is_string());
+        assert_eq!(
+            Vec::from_iter(waived.map(|it| it["claim"].as_str().unwrap())),
+            [
+                "no acknowledged add is lost",
+                "checkout shows every acknowledged add, even with a zone down"
+            ]
+        );
         let is_overloaded = |run: &&Value| {
             list(&run["claims"])
                 .iter()
@@ -305,8 +315,14 @@ fn each_level_has_its_twists_and_the_design_runs_after_each() {
             .unwrap()
             .to_owned();
         assert!(
-            markdown.contains("| no page is refused | held |"),
+            markdown.contains(
+                "| no acknowledged add is lost | held. Not covered: One zone is destroyed along"
+            ),
             "{markdown}"
+        );
+        assert_eq!(
+            markdown.contains("| no page is refused | held |"),
+            twists == 0
         );
         assert_eq!(
             markdown.contains("[failed](#counterexample-1-of-run-"),

@@ -14,6 +14,7 @@ mod interview_model_answers;
 mod interview_requirements;
 mod interview_sample_designs;
 mod interview_services;
+mod interview_verdicts;
 mod interview_whole_systems;
 mod interviews_are_scored;
 mod learners_tests_run;

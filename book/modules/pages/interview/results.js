@@ -83,7 +83,9 @@ export const createResults = (parent, signal) => {
 
   /** @param {ShownClaim} claim */
   const requirementRow = (claim) => [
-    sentence(claim.claim),
+    claim.waiver
+      ? element("span", {}, sentence(claim.claim), element("br"), aside(claim.waiver))
+      : sentence(claim.claim),
     claimOutcome(claim),
     player(claim, claim.load ? "Open" : "Play", "iv-link"),
   ];

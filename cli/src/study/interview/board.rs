@@ -11,7 +11,7 @@ use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::{Design, Problem};
 use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::internal::{NO_FIX, read_submission};
+use kvorum_lessons::interview::internal::{NO_FIX, describe_waiver, read_submission};
 use kvorum_lessons::interview::journal::DESIGN;
 use kvorum_lessons::interview::measure::{self, RecordedRun};
 use kvorum_lessons::interview::scenario::Scenario;
@@ -360,6 +360,9 @@ impl InterviewDialog<'_> {
         }
         for claim in brief {
             self.print_labeled(GOOD, claim.outcome(), &claim.claim)?;
+            if let Some(waiver) = describe_waiver(&self.session, claim) {
+                self.print_with_hanging_indent(INDENT, ASIDE, &waiver)?;
+            }
         }
         for claim in explained {
             let (style, word) = match claim.is_refuted() {

@@ -13,6 +13,7 @@ use serde_json::Value;
 use super::{BoardMode, BoardProblem, convert};
 use crate::design::{Design, Problem, find_setting_line_number};
 use crate::reading::released_reading_json;
+use crate::requirements::Requirements;
 use crate::trial::{ClaimFinding, DesignGoal, DesignUnderTest, SearchProgress, reopen_graph_file};
 
 /// A valid design file, with or without a scenario.
@@ -205,8 +206,11 @@ impl RunnableDesign<'_> {
         effort: &CheckEffort,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> Option<ClaimFinding> {
-        let goals = Vec::from_iter(self.claims.iter().cloned().map(DesignGoal::Claimed));
-        (index < goals.len()).then(|| {
+        let requirements = (self.design.as_ref()).map(|it| Requirements::new(it.scenario, 0));
+        let required = requirements.iter().flat_map(Requirements::checks);
+        let claimed = self.claims.iter().cloned().map(DesignGoal::Claimed);
+        let goals = Vec::from_iter(claimed.chain(required.map(DesignGoal::Required)));
+        (index < self.claims.len()).then(|| {
             self.under_test(&goals, effort)
                 .test_and_fix(index, progress)
         })

@@ -83,6 +83,7 @@ pub(crate) fn assumptions_of_pass(
     });
     let has_primary =
         stores().any(|it| it.architecture == StoreArchitecture::Primary && it.replication > 1);
+    let relies_on_promotion = has_primary && graph.boxes.iter().any(|it| it.preset.promotes_newest);
     let uses_timestamps = stores().any(|it| {
         it.architecture == StoreArchitecture::Leaderless
             && it.replication > 1
@@ -106,8 +107,18 @@ pub(crate) fn assumptions_of_pass(
              another one is promoted.",
         ),
         (
+            relies_on_promotion
+                && FaultClass::Delay.threatens(claim.guarantee)
+                && has_run(FaultClass::Divide),
+            "This assumes that a failover promotes the newest replica in reach, even if its links are slow.",
+        ),
+        (
             skips_clocks && uses_timestamps,
             "This assumes that the nodes' clocks agree, because timestamps order the writes.",
+        ),
+        (
+            matches!(claim.guarantee, Available(_)) && has_faults,
+            "This allows requests to fail for up to a minute after a fault.",
         ),
         (
             matches!(claim.guarantee, Available(_)) && context.catalog.is_none(),

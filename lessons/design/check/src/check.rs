@@ -18,6 +18,7 @@ use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::scripts::{
     Data, InterviewFault, ScriptedStore, StoreRequirement, run_fault_scripts, run_service_scripts,
+    test_at_full_size,
 };
 use crate::verdict::{CheckResult, RefutingRun};
 
@@ -42,6 +43,14 @@ pub struct CheckContext<'a> {
     /// The hardware for the design's load run. It is `None` if separate requirements judge the load.
     pub catalog: Option<&'a Catalog>,
     pub effort: CheckEffort,
+}
+
+impl CheckContext<'_> {
+    /// Returns the faults that a claim would have to survive if they weren't waived.
+    pub fn waivers(&self, claim: &SystemClaim) -> impl Iterator<Item = FaultClass> {
+        let waived = self.rules.waived.iter().copied();
+        waived.filter(|it| it.threatens(claim.guarantee) && it.row().scope <= claim.scope)
+    }
 }
 
 /// Judges a claim, and calls `progress` after each run.
@@ -77,8 +86,7 @@ pub fn check(
     let reason = "The operations in this claim don't reach a store. Draw an arrow for them.";
     let result = parts.result.unwrap_or(CheckResult::untested(reason));
     let mut result = result.unless_doubtful(find_doubt(graph, claim, context));
-    let applies = |it: &&FaultClass| it.threatens(claim.guarantee) && it.row().scope <= claim.scope;
-    let waived = context.rules.waived.iter().filter(applies);
+    let waived = context.waivers(claim);
     // A waiver doesn't matter to a claim that has failed anyway.
     match Vec::from_iter(waived.filter(|_| result.status != Fell).map(|it| it.row()))[..] {
         [] => {}
@@ -303,6 +311,22 @@ impl CheckParts<'_, '_> {
             })
         });
         self.add(|progress| search(graph, searched.as_ref()?, context, progress));
+        if matches!(claim.guarantee, Available(_))
+            && context.effort != CheckEffort::WithoutRandomRuns
+        {
+            let input = (
+                "full size",
+                &graph.drawing,
+                claim,
+                &context.rules,
+                context.data,
+            );
+            self.add(|progress| {
+                reuse_or_run(&RECENT_SCRIPTS, &input, &context.effort, progress, |it| {
+                    test_at_full_size(graph, claim, context, it)
+                })
+            });
+        }
         // The other runs store too little to fill a node's memory.
         let main = graph.main_store().and_then(|it| graph.boxes[it].as_store());
         if forbids_eviction(claim) && main.is_some_and(|it| it.evicts) {
@@ -333,7 +357,7 @@ impl CheckParts<'_, '_> {
                 Some(result.with_reason(reason))
             });
         }
-        if !matches!(&context.effort, CheckEffort::Replay(run) if *run != RefutingRun::Load) {
+        if context.effort.includes_load() {
             self.add(|_| crate::load::test_under_load(graph, context.catalog?, claim));
         }
     }

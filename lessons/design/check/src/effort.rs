@@ -32,6 +32,14 @@ pub enum CheckEffort {
     },
 }
 
+impl CheckEffort {
+    /// Returns whether a check with this effort makes its load runs.
+    #[must_use]
+    pub fn includes_load(&self) -> bool {
+        !matches!(self, Self::Replay(run) if *run != RefutingRun::Load)
+    }
+}
+
 /// The default is the full search, with the number of random runs that is set for the process.
 impl Default for CheckEffort {
     fn default() -> Self {

@@ -145,7 +145,7 @@ pub struct SimulatedNode {
 pub struct VerifiedCure {
     /// A sentence that describes the change.
     pub text: String,
-    /// The lines of the design file to change. This is empty if the only fix would break a requirement.
+    /// The lines of the design file to change. This is empty if another fix has to be applied first.
     pub changes: Vec<SettingEdit>,
     /// A claim that held before the change and fails after it, if there is one.
     pub breaks: Option<String>,

@@ -7,7 +7,8 @@
 //!       |-- sweep      each single fault, through every box
 //!       |-- load run   errors, latency and backlogs at full traffic
 //!       |-- pairs      two events that have to line up
-//!       '-- random     several faults at once, through every box
+//!       |-- random     several faults at once, through every box
+//!       '-- full size  how long requests fail when a store loses a zone
 //! ```
 //!
 //! A claim fails as soon as any of these refutes it. It holds only if every one that applies has tested it.
@@ -51,7 +52,7 @@ pub mod internal {
         find_fix, reroute_by_name,
     };
     pub use crate::load::{
-        LOAD_FAULT_PREFIX, judge_background_work, judge_latency, judge_load_run,
+        LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,
     };
     pub use crate::scripts::*;
     pub use crate::steps::*;

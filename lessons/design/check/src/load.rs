@@ -111,20 +111,7 @@ pub(crate) fn test_under_load(
         }
         // The claim allows errors until a failover ends, and the search judges what happens after that.
         SystemGuarantee::Available(_) => run(&|_| false, &|it| {
-            judge_each(it, &|name, metrics| {
-                let failed = metrics.error_ratio - metrics.limited_ratio;
-                let share = match 100.0 * failed {
-                    ..=0.0 => "none".to_owned(),
-                    ..0.1 => "fewer than 0.1%".to_owned(),
-                    percent => format!("{percent:.1}%"),
-                };
-                (
-                    failed <= FAILED_RATIO_MAX,
-                    format!(
-                        "With the design's timeouts, pauses and queue limits, {share} of the {name} requests fail."
-                    ),
-                )
-            })
+            judge_each(it, &|name, metrics| judge_availability(name, metrics, ""))
         }),
         SystemGuarantee::Fresh(limit) if limit > 0.0 => run(&|it| is_spike(it, graph), &|it| {
             judge_backlogs(graph, &sent, it, limit)
@@ -239,6 +226,23 @@ fn judge_backlogs(
         }
     });
     (why.is_none(), why.unwrap_or_default())
+}
+
+/// Says whether an operation's requests succeed, and why. `when` is empty, or a phrase after a space.
+#[must_use]
+pub fn judge_availability(name: &str, metrics: &LoadMetrics, when: &str) -> LoadVerdict {
+    let failed = metrics.error_ratio - metrics.limited_ratio;
+    let share = match 100.0 * failed {
+        ..=0.0 => "none".to_owned(),
+        ..0.1 => "fewer than 0.1%".to_owned(),
+        percent => format!("{percent:.1}%"),
+    };
+    (
+        failed <= FAILED_RATIO_MAX,
+        format!(
+            "With the design's timeouts, pauses and queue limits, {share} of the {name} requests fail{when}."
+        ),
+    )
 }
 
 /// Says whether an operation's p99 is below a limit in seconds, and why. `when` is empty, or a phrase after a space.

@@ -65,6 +65,8 @@ pub struct CheckResult {
     /// The story of a counterexample from the search of the whole design.
     pub steps: Vec<CounterexampleStep>,
     pub(crate) refuting_run: Option<RefutingRun>,
+    /// The ID of the box that has the wrong value or gave the wrong answer, in a counterexample from the search.
+    pub(crate) culprit: Option<String>,
 }
 
 impl CheckResult {
@@ -72,6 +74,15 @@ impl CheckResult {
     #[must_use]
     pub fn replay(&self) -> Option<CheckEffort> {
         self.refuting_run.clone().map(CheckEffort::Replay)
+    }
+
+    /// Returns whether this counterexample may show the same flaw as `other`: it has the same kind of fault, needs no more
+    /// to go wrong, and ends at the same box.
+    pub(crate) fn resembles(&self, other: &Self) -> bool {
+        let count = |it: &Self| it.steps.iter().filter(|it| it.kind == "fault").count();
+        let [own, its] = [self, other].map(|it| it.example.as_ref().map(|it| &it.fault));
+        let culprits = self.culprit.as_ref().zip(other.culprit.as_ref());
+        own == its && count(self) <= count(other) && culprits.is_none_or(|it| it.0 == it.1)
     }
 
     /// Combines this result with that of any earlier runs.
@@ -99,6 +110,7 @@ impl CheckResult {
             example: None,
             steps: Vec::new(),
             refuting_run: None,
+            culprit: None,
         }
     }
 
@@ -165,6 +177,7 @@ impl CheckResult {
                 step: run.script.failing_line,
                 hit: FaultFootprint::default(),
             });
+            result.culprit = run.culprit;
             (result.status, result.refuting_run) = (Fell, Some(RefutingRun::Plan(run.plan)));
         }
         result.unless_doubtful(found.doubt)

@@ -192,8 +192,8 @@ const GENERAL_WORDINGS: &[ClaimWording] = wordings! {
         "Requests also succeed on the minority side of a network partition.";
     MinorityRejects, "split brain", ["no split brain", "the minority refuses every OP", "the minority rejects every OP"],
         "Clients on the minority side of a network partition can't write.";
-    OneWinner, "a lock with two holders", ["mutual exclusion", "two clients cannot both OP"],
-        "If two clients try to take the same lock, at most one can use it. With a TTL, the lock is a lease, which needs fencing.";
+    OneWinner, "a lock with two holders", ["mutual exclusion", "two clients cannot both OP", "two concurrent OP requests cannot both succeed"],
+        "If two clients try to take the same lock, at most one can use it. With a TTL, the lock is a lease, which needs fencing. For a put, this is compare-and-set.";
     Limited(1.0), "an exceeded limit", ["rate limited", "the limit holds", "at most NUMBER times the limit gets through"],
         "No more requests get through than the limiter allows.";
     Latency(0.0), "a missed latency target", ["p99 under TIME", "p99 OP under TIME"],

@@ -30,6 +30,8 @@ pub struct BoxPreset {
     pub part: Option<StorePart>,
     /// Whether nothing is known about what the box does to the data.
     pub is_opaque: bool,
+    /// Whether a failover waits for the newest replica in reach, instead of letting one that is behind win.
+    pub promotes_newest: bool,
 }
 
 fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
@@ -58,6 +60,7 @@ fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
             .unwrap_or_default(),
         part: choice("part", StorePart::WORDS).map(FromOption::from_option),
         is_opaque: entry.get("opaque").is_some(),
+        promotes_newest: entry.get("promotes_newest").is_some(),
     })
 }
 

@@ -18,17 +18,19 @@ use crate::story::RunEvent;
 use crate::subject::SearchSubject;
 use store::StoreInquiry;
 
+/// Returns the diagnosis, and the box that has the wrong value or gave the wrong answer.
 pub(crate) fn explain_violation(
     subject: &SearchSubject,
     plan: &RunPlan,
     history: &SystemHistory,
     violation: &ClaimViolation,
-) -> String {
+) -> (String, Option<BoxIndex>) {
     let anomaly = match (*violation, subject.claim.guarantee) {
         (Lost(write, Some((index, _))), _) if history.replicas.is_stranded(index, write) => {
             "a write that can no longer be read"
         }
         (Lost(..), SystemGuarantee::ExactlyOnce) => SystemGuarantee::Durable.wording().anomaly,
+        (SecondWinner(_), _) if subject.is_conditional_put() => "a lost update",
         (Regressed(..), _) => SystemGuarantee::MonotonicReads.wording().anomaly,
         (Inconsistent(..), SystemGuarantee::Linearizable) => "a read that contradicts the writes",
         (_, guarantee) => guarantee.wording().anomaly,
@@ -55,7 +57,10 @@ pub(crate) fn explain_violation(
     let cause = inquiry
         .find_cause()
         .map_or(String::new(), |it| format!(" It is possible because {it}."));
-    format!("This is {anomaly}.{cause} {needs}.")
+    (
+        format!("This is {anomaly}.{cause} {needs}."),
+        inquiry.holder(),
+    )
 }
 
 /// Each method that returns a cause words it as a clause that can follow "because".

@@ -4,6 +4,9 @@
 use kvorum_design::internal::ClaimScope::{self, Always, Healthy, Outages};
 use kvorum_design::internal::SystemGuarantee;
 
+/// The name for slow replication and slow links together.
+const LAG: &str = "lag";
+
 macro_rules! fault_table {
     ($($kind:ident, $id:literal, $scope:ident, $group:literal, $description:literal;)*) => {
         /// A kind of fault. A run is named after the last of its kinds in this order.
@@ -31,7 +34,8 @@ pub struct FaultRow {
 fault_table! {
     Quiet, "quiet", Healthy, "concurrent requests", "Nothing fails, but requests overlap and caches evict the key.";
     Delay, "delay", Healthy, "delays", "Messages between boxes are delayed, by at most 700 ms in all.";
-    Lag, "lag", Healthy, "delays", "Messages between a store's replicas take 60 ms.";
+    SlowReplication, "slow-replication", Healthy, "delays", "The replicas that a write doesn't wait for get it after 60 ms, or only after a failover if the primary crashes.";
+    SlowLinks, "slow-links", Healthy, "delays", "Messages between some of a store's nodes take 60 ms, or long enough to hold up a failover.";
     Loss, "loss", Always, "lost messages", "A request or its reply is lost.";
     Late, "duplicate", Always, "late messages", "A write arrives up to 3 seconds after its sender has given up or retried.";
     Pause, "pause", Always, "pauses", "A worker or a lock's holder pauses until it has been replaced, for at most an hour.";
@@ -65,8 +69,15 @@ impl FaultClass {
             "leader-crash" => Some(Self::Node),
             "leader-cut" | "leader-lag" | "split-brain" => Some(Self::Divide),
             "clock-cut" => Some(Self::Clock),
+            LAG => Some(Self::SlowLinks),
             _ => FAULT_TABLE.iter().find(|it| it.id == id).map(|it| it.kind),
         }
+    }
+
+    /// Returns every fault that a name in a list of waivers stands for.
+    pub fn all_named(id: &str) -> impl Iterator<Item = Self> + use<> {
+        let second = (id == LAG).then_some(Self::SlowReplication);
+        second.into_iter().chain(Self::named(id))
     }
 
     /// Returns whether a guarantee has to survive this fault, unless the claim has a narrower scope.

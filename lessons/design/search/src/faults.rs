@@ -47,8 +47,10 @@ pub(crate) enum MessageFault {
         by: Millis,
         is_reset: bool,
     },
-    /// The store node that gets the write is slow to pass it to the other replicas.
-    SlowReplication,
+    /// The links of the store node that gets the write are slow, while it passes the write to the other replicas.
+    SlowCoordinator,
+    /// The replicas that a write waits for get it at once, and the others after this time.
+    LateReplicas(Millis),
     /// A worker pauses before it sends the request, until its message has gone to another worker.
     Pause,
     /// The target crashes after it receives the request.
@@ -93,6 +95,8 @@ pub(crate) enum LastingFault {
     Skew(BoxServer),
     /// The links between these store nodes and the others are slow.
     Lag(Vec<BoxServer>),
+    /// The links of a cluster are too slow for an election to finish. Those of this node recover first.
+    SlowElection(BoxServer),
     /// A lock's holder pauses for longer than the TTL of this store.
     LeaseExpiry(BoxServer),
 }
@@ -103,7 +107,8 @@ impl MessageFault {
             Self::Delay(..) => FaultClass::Delay,
             Self::Lose(_) => FaultClass::Loss,
             Self::Late { .. } => FaultClass::Late,
-            Self::SlowReplication => FaultClass::Lag,
+            Self::SlowCoordinator => FaultClass::SlowLinks,
+            Self::LateReplicas(_) => FaultClass::SlowReplication,
             Self::Pause => FaultClass::Pause,
             Self::CrashTarget | Self::CrashSender | Self::CrashCaller => FaultClass::Crash,
         }
@@ -125,7 +130,7 @@ impl LastingFault {
             Self::Isolate(_) => FaultClass::Cut,
             Self::CutArrow(_) => FaultClass::Arrow,
             Self::Skew(_) => FaultClass::Clock,
-            Self::Lag(_) => FaultClass::Lag,
+            Self::Lag(_) | Self::SlowElection(_) => FaultClass::SlowLinks,
             Self::LeaseExpiry(_) => FaultClass::Pause,
         }
     }
@@ -136,7 +141,9 @@ impl LastingFault {
                 Some(domain.clone())
             }
             Self::Lag(servers) => Some(FaultDomain::Servers(servers.clone())),
-            Self::Skew(server) => Some(FaultDomain::Servers(vec![*server])),
+            Self::Skew(server) | Self::SlowElection(server) => {
+                Some(FaultDomain::Servers(vec![*server]))
+            }
             Self::CutArrow(_) | Self::LeaseExpiry(_) => None,
         }
     }
@@ -209,8 +216,9 @@ impl SystemRun {
             LastingFault::CutArrow(arrow) => self.faults.borrow_mut().cut_arrow = Some(*arrow),
             LastingFault::Lag(servers) => {
                 self.faults.borrow_mut().lagging.clone_from(servers);
-                self.set_replica_lag(servers, true);
+                self.set_replica_lag(servers, Some(REPLICA_LAG));
             }
+            LastingFault::SlowElection(server) => self.hold_up_election(*server).await,
             LastingFault::LeaseExpiry(server) => self.expire_lease(*server).await,
             LastingFault::Skew(server) => {
                 self.faults.borrow_mut().skewed = Some(*server);
@@ -293,7 +301,7 @@ impl SystemRun {
         faults.heal_count += 1;
         faults.failed_region = None;
         faults.are_known = false;
-        self.set_replica_lag(&core::mem::take(&mut faults.lagging), false);
+        self.set_replica_lag(&core::mem::take(&mut faults.lagging), None);
         drop(faults);
         self.partition_stores(None);
         down.into_iter().for_each(|it| self.restart(it));

@@ -167,7 +167,7 @@ impl SystemRun {
         // A cache inside the caller has no network that could fail.
         let can_strike = |it: &MessageFault| from != to || !matches!(it, Late { .. } | Lose(_));
         let fault = trap.map(|it| it.1).filter(can_strike);
-        if let Some(fault @ (Late { .. } | Pause | SlowReplication)) = fault {
+        if let Some(fault @ (Late { .. } | Pause | SlowCoordinator | LateReplicas(_))) = fault {
             self.record(call, RunEvent::Struck(arrow, message, fault));
         }
         if fault == Some(Pause) {

@@ -67,6 +67,8 @@ pub struct SystemCounterexample {
     pub why: String,
     /// Names the anomaly, its cause in the design, and how many things had to go wrong.
     pub diagnosis: String,
+    /// The ID of the box that has the wrong value, or that gave the wrong answer.
+    pub culprit: Option<String>,
     pub steps: Vec<StoryStep>,
     pub script: ReplayScript,
     pub plan: RefutingPlan,
@@ -340,13 +342,15 @@ fn describe(subject: &Rc<SearchSubject>, plan: RunPlan) -> SystemCounterexample 
         history: &history,
     };
     teller.narrate(&mut steps);
+    let (diagnosis, culprit) = explain_violation(subject, &plan, &history, &violation);
     SystemCounterexample {
         fault: plan.worst_fault(),
         title: Some(faults)
             .filter(|it| !it.is_empty())
             .unwrap_or_else(|| "Nothing fails.".to_owned()),
         why,
-        diagnosis: explain_violation(subject, &plan, &history, &violation),
+        diagnosis,
+        culprit: culprit.map(|it| subject.graph.boxes[it].id.clone()),
         steps,
         script,
         plan: RefutingPlan {

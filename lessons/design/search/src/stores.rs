@@ -1,9 +1,10 @@
 //! Runs each store as a small cluster of the real engine.
 //!
-//! A cluster advances with the run's clock while it has requests or is recovering from a fault. In between, it would only
+//! A cluster advances with the run's clock while it has requests or has yet to settle after a fault. In between, it would only
 //! exchange heartbeats, so it sleeps. That makes an hour's wait for a cache's TTL as cheap as a second's.
 
 mod changes;
+mod lag;
 mod placement;
 pub(crate) mod replicas;
 
@@ -15,8 +16,9 @@ use std::rc::Rc;
 use kvorum::blocking::{
     Cluster, ClusterConfig, Conflict, Context, GetOptions, PutOptions, Read, Ticket,
 };
+use kvorum::membership::Liveness;
 use kvorum::node::{Condition, Edit, Hints, Level, Quorum, ReadRepair, ReplicationMode};
-use kvorum::sim::{ClockFault, Delay, DiskFault, LinkConfig};
+use kvorum::sim::{ClockFault, DiskFault};
 use kvorum::{Code, NodeId};
 use kvorum_design::internal::{
     ArrowIndex, FlowStep, OperationEffect, ReplicaLevel, StoreArchitecture, StoreOptions,
@@ -48,7 +50,9 @@ const SLOPPY_REQUEST_TIMEOUT: Millis = 3 * (2 * REPLICA_LAG + 10);
 const CATCH_UP: Millis = 250;
 /// The time that a cluster gets to recover from a fault: in all if it is leaderless, and otherwise in election timeouts.
 const LEADERLESS_RECOVERY: Millis = 30_000;
-const RECOVERY_ELECTIONS: Millis = 8;
+pub(crate) const RECOVERY_ELECTIONS: Millis = 8;
+/// How often a recovering cluster is checked for having settled.
+const SETTLING_STEP: Millis = 1_000;
 /// The number of rounds of gossip in a wait for expiry, and the longest interval that the engine allows.
 const ROUNDS_PER_WAIT: Millis = 100;
 const TIMER_MAX: Millis = 3_600_000;
@@ -72,7 +76,10 @@ pub(crate) struct StoreCluster {
     awake_until: Millis,
     /// The times at which the open requests started.
     pub(crate) open: Vec<Millis>,
-    is_partitioned: bool,
+    /// The nodes on one side of a network partition, if there is one.
+    isolated: Vec<NodeId>,
+    /// Whether only its recovery changes the cluster between requests, and nothing else that depends on its clock.
+    can_settle: bool,
     /// Whether anything depends on the changes that the replicas apply.
     pub(crate) is_followed: bool,
     pub(crate) submitted: Vec<SubmittedWrite>,
@@ -271,7 +278,8 @@ impl StoreCluster {
             },
             awake_until: 0,
             open: Vec::new(),
-            is_partitioned: false,
+            isolated: Vec::new(),
+            can_settle: is_leaderless && !has_ttl && !plan.depends_on_store_time(),
             is_followed: arrows().any(|it| graph.arrows[it].from == first.index)
                 || servers.len() < subject.servers[first.index].len(),
             submitted: Vec::new(),
@@ -315,15 +323,36 @@ impl StoreCluster {
 
     pub(crate) fn advance(&mut self, now: Millis, time: Millis) -> kvorum::Result<()> {
         let is_awake = self.next_visit(now).is_some() || self.engine.config().ttl.is_some();
-        let mut starts = (0..time)
-            .step_by(TIMER_MAX as usize)
-            .take_while(|_| is_awake);
-        starts.try_for_each(|start| {
+        let can_settle = self.can_settle && self.open.is_empty();
+        let step = if can_settle { SETTLING_STEP } else { TIMER_MAX };
+        for start in (0..time).step_by(step as usize).take_while(|_| is_awake) {
+            if can_settle && start > 0 && self.has_settled() {
+                break;
+            }
             self.engine
-                .run_for(Duration::from_millis((time - start).min(TIMER_MAX)))
-        })?;
+                .run_for(Duration::from_millis((time - start).min(step)))?;
+        }
         mark_time(&mut self.engine, now + time);
         Ok(())
+    }
+
+    /// Returns whether more time would change nothing: the replicas agree, no hint waits, and every node knows which of
+    /// the others it can reach.
+    fn has_settled(&self) -> bool {
+        let engine = &self.engine;
+        let is_informed = |node: NodeId| {
+            engine.view(node).into_iter().flatten().all(|other| {
+                let is_reachable = engine.is_up(other.node)
+                    && self.isolated.contains(&node) == self.isolated.contains(&other.node);
+                other.liveness
+                    == if is_reachable {
+                        Liveness::Alive
+                    } else {
+                        Liveness::Dead
+                    }
+            })
+        };
+        engine.nodes().into_iter().all(is_informed) && engine.check_converged().is_ok()
     }
 
     pub(crate) fn into_script(mut self) -> StoreScript {
@@ -470,37 +499,6 @@ impl SystemRun {
         });
     }
 
-    /// Slows the links between some nodes and the rest of their cluster, or restores them.
-    pub(crate) fn set_replica_lag(&self, servers: &[BoxServer], is_slow: bool) {
-        let delay = is_slow.then_some(Delay::Fixed(Duration::from_millis(REPLICA_LAG)));
-        let option = if is_slow {
-            format!(" delay={REPLICA_LAG}ms")
-        } else {
-            String::new()
-        };
-        for &server in servers {
-            let Some(mut cluster) = self.cluster(server) else {
-                continue;
-            };
-            for other in self
-                .subject
-                .peers(server)
-                .filter(|it| !servers.contains(it))
-            {
-                let (a, b, link) = (node_id(server), node_id(other), || LinkConfig {
-                    delay,
-                    ..LinkConfig::default()
-                });
-                let line = || format!("link {a} {b}{option}");
-                self.check_engine(
-                    cluster.engine.record_as_line(line, |it| {
-                        it.link(a, b, link()).and(it.link(b, a, link()))
-                    }),
-                );
-            }
-        }
-    }
-
     /// Removes the lock, as its TTL does while the holder is paused. A holder that keeps running renews its lease, so the
     /// clusters of these runs have no TTL of their own.
     pub(crate) async fn expire_lease(&self, at: BoxServer) {
@@ -552,7 +550,12 @@ impl SystemRun {
                 .map(|&it| node_id(it))
                 .collect();
             let is_divided = (1..cluster.servers.len()).contains(&inside.len());
-            if core::mem::replace(&mut cluster.is_partitioned, is_divided) || is_divided {
+            let side = if is_divided {
+                inside.clone()
+            } else {
+                Vec::new()
+            };
+            if !core::mem::replace(&mut cluster.isolated, side).is_empty() || is_divided {
                 cluster.start_recovery(self.executor.now.get());
                 self.check_engine(if is_divided {
                     cluster.engine.partition(&[inside])
@@ -578,7 +581,7 @@ impl SystemRun {
         for cluster in self.stores.borrow_mut().iter_mut() {
             let engine = &cluster.engine;
             let can_deliver = |(holder, replica, _)| engine.is_up(holder) && engine.is_up(replica);
-            if !cluster.is_partitioned && engine.hints().into_iter().any(can_deliver) {
+            if cluster.isolated.is_empty() && engine.hints().into_iter().any(can_deliver) {
                 cluster.start_recovery(self.executor.now.get());
                 has_started = true;
             }
@@ -786,16 +789,22 @@ impl SystemRun {
             _ => engine.start_put(key, value.to_string().as_bytes(), &options),
         };
         let restore = async {
-            if let Some((call, MessageFault::SlowReplication)) = struck {
-                self.set_replica_lag(&[at], true);
+            if let Some((call, MessageFault::SlowCoordinator)) = struck {
+                self.set_replica_lag(&[at], Some(REPLICA_LAG));
                 self.executor.sleep(2).await;
-                self.set_replica_lag(&[at], false);
+                self.set_replica_lag(&[at], None);
                 self.stall(call);
             }
             None
         };
         let send = async { Some(self.ask_engine(at, &start).await) };
+        let mut late = Vec::new();
+        if let Some((_, MessageFault::LateReplicas(delay))) = struck {
+            late = self.replicas_beyond_quorum(at, key, level);
+            self.set_replica_lag(&late, Some(delay));
+        }
         let results = join_all(vec![Box::pin(restore), Box::pin(send)]).await;
+        self.set_replica_lag(&late, None);
         let written = results
             .into_iter()
             .flatten()

@@ -287,6 +287,7 @@ impl Storyteller<'_> {
         let operation = self.subject.operation();
         let mut events = self.history.events.iter();
         let is_lock = operation.effect != OperationEffect::Take
+            && !self.subject.is_conditional_put()
             || operation.name == "lock"
             || events.any(|it| matches!(it.2, RunEvent::Fault(LastingFault::LeaseExpiry(_))));
         (!is_lock).then_some(&operation.name)
@@ -406,6 +407,13 @@ impl Storyteller<'_> {
                 &FaultDomain::Servers(servers.clone()),
                 "can reach the other replicas only slowly",
             ),
+            LastingFault::SlowElection(server) => {
+                let (store, node) = (self.name(server.index), self.server(*server));
+                let caption = format!(
+                    "Slow links inside {store} hold up the failover. Those of {node} recover first."
+                );
+                return (StoryPlace::Boxes(vec![server.index]), caption);
+            }
             LastingFault::LeaseExpiry(server) => {
                 let caption = format!(
                     "The lock's holder pauses until its lease in {} has expired.",
@@ -602,7 +610,10 @@ impl Storyteller<'_> {
             Struck(_, message, fault) => match fault {
                 MessageFault::Delay(leg, _) => format!("{} is delayed.", in_transit(message, leg)),
                 MessageFault::Pause => format!("{from} pauses before it sends {request} to {to}."),
-                MessageFault::SlowReplication => format!("{to} is slow to replicate {request}."),
+                MessageFault::SlowCoordinator => format!("{to} is slow to replicate {request}."),
+                MessageFault::LateReplicas(_) => format!(
+                    "{to} is slow to send {request} to the replicas that it doesn't wait for."
+                ),
                 _ => format!(
                     "{} is delayed until {from} has given up.",
                     in_transit(message, MessageLeg::Request)
@@ -717,6 +728,13 @@ impl Storyteller<'_> {
             ),
             AcceptedByMinority(_) => {
                 format!("{user} writes successfully on the minority side of the network partition.")
+            }
+            SecondWinner(_)
+                if self.contested_operation().is_some() && self.subject.is_conditional_put() =>
+            {
+                format!(
+                    "{user} succeeds, although another request has already replaced the version that it expects."
+                )
             }
             SecondWinner(_) if self.contested_operation().is_some() => {
                 format!(

@@ -432,6 +432,13 @@ impl SearchSubject {
         self.claim.guarantee == OneWinner || self.keeps_effect(OperationEffect::Take)
     }
 
+    /// Returns whether the claim names a put of which only one may win, which makes it a compare-and-set.
+    pub(crate) fn is_conditional_put(&self) -> bool {
+        self.claim.guarantee == OneWinner
+            && self.claim.operations == [self.source.operation]
+            && self.operation().effect == OperationEffect::Put
+    }
+
     /// Returns whether the tested operation has this effect in a run. Claims about order and agreement need plain puts.
     fn keeps_effect(&self, effect: OperationEffect) -> bool {
         let guarantee = self.claim.guarantee;

@@ -143,12 +143,6 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
                 .zip(mistake.cause.as_ref())
                 .is_some_and(|(a, b)| a.name == b.name)
         };
-        // A check can have another cause in each run, and the first in this order is the one that matters now.
-        let is_explained =
-            |it: &InterviewMistake| it.cause.is_some() && it.evidence == mistake.evidence;
-        if session.rules().reports_facts && groups.iter().flatten().any(is_explained) {
-            continue;
-        }
         match groups.iter_mut().find(|it| shares_cause(&it[0])) {
             Some(group) if group.iter().any(|it| it.evidence == mistake.evidence) => {}
             Some(group) => group.push(mistake),
@@ -334,6 +328,13 @@ fn describe_failed_check(runs: &[ReviewedRun], name: &str) -> String {
     format!("Your design failed the requirement \"{name}\"{when}.{later}")
 }
 
+fn is_answered_in_words(session: &Session, question_entry: usize) -> bool {
+    let mut later = session.transcript.events().skip(question_entry);
+    let reply =
+        later.find(|it| matches!(it, Event::Said { .. } | Event::Passed) || it.ends_questions());
+    matches!(reply, Some(Event::Said { text }) if !text.is_empty() && !session.is_conversational_remark(text))
+}
+
 fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
     use MistakeRank::{FixedRequirement, Omission, UnmetRequirement, WrongAnswer};
 
@@ -369,6 +370,8 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             PuzzleOutcome::SolvedAlone => continue,
             PuzzleOutcome::NotSolved => WrongAnswer(1),
             PuzzleOutcome::SolvedWithHints => FixedRequirement,
+            // Kvorum doesn't judge an answer in words, so it can't call that a mistake.
+            PuzzleOutcome::NotPlayed if is_answered_in_words(session, puzzle.entry) => continue,
             PuzzleOutcome::NotPlayed => Omission,
         };
         let subject = format!("{PUZZLE_PREFIX}{}", puzzle.attempt.id);

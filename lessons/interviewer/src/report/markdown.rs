@@ -9,6 +9,7 @@ use crate::design::Design;
 use crate::measure::{self, RecordedRun};
 use crate::session::Session;
 use crate::transcript::Event;
+use crate::waiver::describe_waiver;
 
 /// Returns the report, followed by the model answers and the full transcript.
 #[must_use]
@@ -166,7 +167,9 @@ fn render_requirements(session: &Session) -> String {
             ),
             None => claim.outcome().to_owned(),
         };
-        table += &format!("| {} | {result} |\n", escape_inline(&claim.claim));
+        let waiver = describe_waiver(session, claim);
+        let waiver = waiver.map_or(String::new(), |it| format!(". {}", escape_inline(&it)));
+        table += &format!("| {} | {result}{waiver} |\n", escape_inline(&claim.claim));
     }
     let design = run.design.and_then(|it| Design::read(it).ok());
     for note in design.iter().flat_map(Design::unrun_notes) {

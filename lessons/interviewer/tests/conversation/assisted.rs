@@ -4,7 +4,8 @@ use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::requirements::scenario_twists;
 use kvorum_interviewer::internal::{
     all_deep_dives, announce_assisted_twist, describe_assisted_design, fitting_questions,
-    hand_to_assistant, run_assisted_design, submit_assisted_design, summarize_latest_run,
+    hand_to_assistant, next_fixes, run_assisted_design, submit_assisted_design,
+    summarize_latest_run,
 };
 use kvorum_interviewer::measure;
 use kvorum_interviewer::phase::{Length, Level};
@@ -148,4 +149,31 @@ fn a_protocol_that_does_not_run_is_neither_described_by_defaults_nor_forgotten()
         store.summary.contains("them: 'chain replication'."),
         "{store:?}"
     );
+}
+
+#[test]
+fn the_report_keeps_each_cause_of_one_failed_check() {
+    let mut session = held_interview("kv");
+    let parts = "'write-ahead log', 'LSM tree', 'tombstones', 'hash ring', 'virtual nodes', '3 replicas', 'zones', \
+        'quorums', 'gossip', 'hinted handoff', 'merkle trees'";
+    for more in [
+        "'last write wins', 'sloppy quorums'",
+        "'last write wins'",
+        "'version vectors'",
+    ] {
+        let design = store_design(&format!("{parts}, {more}")).replace("] }", "], nodes = 57 }");
+        assert!(submit_assisted_design(&mut session, 0, &design).unwrap());
+        run_assisted_design(&mut session, &CheckEffort::default(), &|| 0, &mut |_| {});
+    }
+    let fixes = next_fixes(&session);
+    for cause in ["The sloppy quorum", "Last write wins"] {
+        let fix = fixes.iter().find(|it| it.evidence.starts_with(cause));
+        let mistakes = &fix
+            .unwrap_or_else(|| panic!("{cause}: {fixes:#?}"))
+            .mistakes;
+        assert!(
+            mistakes.iter().any(|it| it.contains("is lost")),
+            "{fixes:#?}"
+        );
+    }
 }

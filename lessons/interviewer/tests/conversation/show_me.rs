@@ -212,3 +212,31 @@ fn a_first_attempt_can_get_any_of_the_general_questions() {
         assert!(asked.contains(topic), "{topic}");
     }
 }
+
+#[test]
+fn a_puzzle_that_is_answered_in_words_is_not_a_thing_to_practice() {
+    for (text, is_listed) in [
+        ("", true),
+        (
+            "I'd cut one replica off, write, and then read from it.",
+            false,
+        ),
+    ] {
+        let mut session = after_opening("kv", "'LSM tree', '3 replicas'", 8, 0);
+        assert!(
+            session
+                .unanswered_question()
+                .unwrap()
+                .contains("a small store of mine")
+        );
+        session.record_event(
+            0,
+            Event::Said {
+                text: text.to_owned(),
+            },
+        );
+        let fixes = kvorum_interviewer::internal::next_fixes(&session);
+        let has_puzzle = fixes.iter().any(|it| it.evidence.contains("puzzle"));
+        assert_eq!(has_puzzle, is_listed, "{fixes:#?}");
+    }
+}

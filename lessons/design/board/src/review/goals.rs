@@ -213,7 +213,7 @@ impl ReviewGoal {
                     .problem()
                     .waived
                     .iter()
-                    .filter_map(|it| FaultClass::named(it)),
+                    .flat_map(|it| FaultClass::all_named(it)),
             );
             // An overload is its own finding.
             context

@@ -2,6 +2,7 @@
 
 use kvorum_design::internal::BehaviorKind::{Cache, Queue, Store};
 use kvorum_design::internal::{BoxIndex, DataRole, DesignGraph, FlowStep, OperationEffect};
+use kvorum_design_check::internal::waits_for;
 use serde::Deserialize;
 
 /// The place of a box on the paths.
@@ -72,7 +73,17 @@ fn leads_to_store(graph: &DesignGraph, operation: usize, from: BoxIndex) -> bool
         .is_some_and(|it| from == it || graph.targets(operation, &[from]).contains(&it))
 }
 
-/// Returns each write of the main store's data, paired with each box that it passes on its way there.
+/// Returns whether every client of a write gets its reply only after the store has it.
+fn is_awaited(graph: &DesignGraph, write: usize, store: BoxIndex) -> bool {
+    let (flows, mut clients) = (
+        &graph.operations[write].flows,
+        graph.operations[write].clients.iter(),
+    );
+    clients.all(|it| waits_for(graph, flows, &flows[it.0], store))
+}
+
+/// Returns each write of the main store's data that can be acknowledged before it gets there, paired with each box that it
+/// passes on its way.
 fn boxes_before_store(graph: &DesignGraph) -> Vec<(usize, BoxIndex)> {
     let Some(store) = graph.main_store() else {
         return Vec::new();
@@ -82,6 +93,7 @@ fn boxes_before_store(graph: &DesignGraph) -> Vec<(usize, BoxIndex)> {
         .writes()
         .filter(|&it| graph.reaches(it, store) && is_home(it));
     writes
+        .filter(|&it| !is_awaited(graph, it, store))
         .flat_map(|write| {
             // A worker behind the store can write a status back, which isn't the write's own path.
             let (behind, mut before) = (graph.targets(write, &[store]), graph.reached_boxes(write));

@@ -78,9 +78,9 @@ pub fn find_cause_of_run<D: EditableDesign>(
     is_suspect: &dyn Fn(&DesignChoice, BoxIndex) -> bool,
     check: &mut dyn FnMut(&D, CheckEffort) -> Option<CheckResult>,
 ) -> Option<FoundCause<D>> {
-    let (replay, fault) = (shown.replay()?, &shown.example.as_ref()?.fault);
+    let replay = shown.replay()?;
     let avoids_fault = |result: CheckResult| match result.status {
-        Fell => result.example.is_some_and(|it| it.fault != *fault),
+        Fell => !result.resembles(shown),
         status => status == Held,
     };
     // The sweep can miss what a random run found, and every edit would then seem to help.

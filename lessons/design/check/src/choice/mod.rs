@@ -209,8 +209,10 @@ impl DesignChoice {
     #[must_use]
     pub fn applies_to(&self, graph: &DesignGraph, index: BoxIndex) -> bool {
         let (each, mut with) = (&graph.boxes[index], self.with.iter());
+        // Nobody can tune a managed cache, but requests can go around it.
+        let is_fixed = each.managed_product().is_some() && each.as_cache().is_some();
         self.suits(graph, each)
-            && (each.managed_product().is_none() || each.as_cache().is_none())
+            && (!is_fixed || self.safe.contains_key("route"))
             && with.all(|(name, it)| matches_pattern(&running_value(each, name), it))
     }
 

@@ -1,14 +1,13 @@
-//! The edits that the search for a fix tries, and their description.
+//! The edits that the search for a fix tries.
 
 use core::ops::RangeInclusive;
 
 use kvorum_design::internal::BehaviorKind::{self, Cache, Client, Queue, Service, Store, Worker};
 use kvorum_design::internal::{
-    AvailableTo, DesignDrawing, DesignGraph, DrawnArrow, DrawnBox, GraphBox, OperationEffect,
-    PartChange, PartSpec, ServiceClaim, SettingsByName, StoreClaim, SystemClaim, SystemGuarantee,
-    WrittenSettings, find_preset, part_table,
+    AvailableTo, DesignDrawing, DesignGraph, DrawnBox, GraphBox, OperationEffect, PartChange,
+    PartSpec, ServiceClaim, StoreClaim, SystemClaim, SystemGuarantee, WrittenSettings, find_preset,
+    part_table,
 };
-use kvorum_design_search::internal::join_with_and;
 
 use crate::choice::{EditPrice, design_choices};
 use crate::scripts::format_seconds;
@@ -22,6 +21,8 @@ const LAST_RESORT_SIZE: u32 = 50;
 /// The settings that don't carry over to another architecture.
 const PROTOCOL_SETTINGS: &str =
     "conflict sloppy minreplicas read write vnodes placement purge grace writers leasereads";
+/// The `route` with which a choice takes its own box off the paths.
+const AROUND_CACHE: &str = "around-cache";
 /// The counts that an edit never lowers.
 const COUNTS: [&str; 3] = ["nodes", "zones", "replication"];
 
@@ -116,7 +117,10 @@ pub(super) fn candidates(
             }));
             choices.sort_by_key(|it| it.price);
             Vec::from_iter(choices.into_iter().flat_map(|choice| {
-                change_settings(written, graph, &|it| choice.suits(graph, it), &choice.safe)
+                let edits = narrow_read_level(graph, claim, &choice.safe).into_iter();
+                let suits = |it: &GraphBox| choice.suits(graph, it);
+                let edits = edits.chain([choice.safe.clone()]);
+                Vec::from_iter(edits.flat_map(|it| change_settings(written, graph, &suits, &it)))
             }))
         };
         add(SETTING_SIZE, undo_choices(Logic..=Consensus));
@@ -153,6 +157,24 @@ pub(super) fn candidates(
         drawings.retain(|it| !adds_siblings(written, &it.1));
     }
     drawings
+}
+
+/// Returns an edit of the read level for only the read that a claim names, if the design has other reads.
+fn narrow_read_level(
+    graph: &DesignGraph,
+    claim: &SystemClaim,
+    edit: &WrittenSettings,
+) -> Option<WrittenSettings> {
+    let level = edit.get("read").filter(|_| edit.len() == 1)?;
+    let (named, others): (Vec<_>, Vec<_>) =
+        graph.reads().partition(|it| claim.operations.contains(it));
+    let setting = |&it: &usize| {
+        (
+            format!("levels.{}", graph.operations[it].name),
+            level.clone(),
+        )
+    };
+    (!named.is_empty() && !others.is_empty()).then(|| named.iter().map(setting).collect())
 }
 
 pub(super) fn added_parts(old: &DesignDrawing, new: &DesignDrawing) -> Vec<&'static PartSpec> {
@@ -214,9 +236,31 @@ pub(crate) fn apply_edit(
     edit: &WrittenSettings,
 ) -> Option<DesignDrawing> {
     match edit.get("route") {
+        Some(name) if name == AROUND_CACHE => route_around_cache(written, graph, each),
         Some(name) => reroute_by_name(written, graph, name),
         None => apply_to_box(written, graph, each, edit),
     }
+}
+
+/// Sends the requests for a cache that passes its misses on, such as a CDN, straight to the box behind it.
+fn route_around_cache(
+    written: &DesignDrawing,
+    graph: &DesignGraph,
+    cache: &GraphBox,
+) -> Option<DesignDrawing> {
+    let behind = &written.arrows.iter().find(|it| it.from == cache.id)?.to;
+    let mut drawing = written.clone();
+    drawing
+        .arrows
+        .retain(|it| it.to != cache.id && it.from != cache.id);
+    for arrow in (0..graph.arrows.len()).filter(|&it| graph.target(it).id == cache.id) {
+        let uses = |&it: &usize| graph.arrows_of_operation(it).contains(&arrow);
+        let operations = (0..graph.operations.len()).filter(uses);
+        let names = Vec::from_iter(operations.map(|it| graph.operations[it].name.as_str()));
+        let from = &graph.source(arrow).id;
+        drawing.add_arrow(from, behind, &[("operations", &names.join(", "))]);
+    }
+    Some(drawing)
 }
 
 /// Applies a rerouting such as `no-cache` to the first arrow that it suits.
@@ -448,107 +492,4 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<(&'static str, D
         drawings.push((name, drawing));
     }
     drawings
-}
-
-/// Lists every difference between two drawings, as instructions.
-#[must_use]
-pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
-    let mut edits: Vec<(String, Vec<String>)> = Vec::new();
-    let mut compare = |place: String, before: &WrittenSettings, after: &WrittenSettings| {
-        let changed = after.iter().filter(|it| before.get(it.0) != Some(it.1));
-        let set = Vec::from_iter(changed.map(|(name, value)| format!("{name} = \"{value}\"")));
-        let removed = Vec::from_iter(before.keys().filter(|it| !after.contains_key(*it)).cloned());
-        for (verb, list, preposition) in [("set", set, "on"), ("remove", removed, "from")]
-            .into_iter()
-            .filter(|it| !it.1.is_empty())
-        {
-            let edit = format!("{verb} {} {preposition}", join_with_and(&list));
-            match edits.iter_mut().find(|it| it.0 == edit) {
-                Some((_, places)) => places.push(place.clone()),
-                None => edits.push((edit, vec![place.clone()])),
-            }
-        }
-    };
-    let name = |id: &str| {
-        let drawn = old.box_index(id).map(|it| &old.boxes[it]);
-        drawn.map_or(id, DrawnBox::name).to_owned()
-    };
-    let mut parts = Vec::new();
-    for (index, (before, after)) in old.boxes.iter().zip(&new.boxes).enumerate() {
-        let change = PartChange::from_settings(&before.settings, &after.settings);
-        let phrase = change.as_ref().and_then(PartChange::describe);
-        parts.extend(phrase.map(|it| format!("{it} in {}", name(&before.id))));
-        // A list of parts can also hold settings, such as "R=1", and a fix may depend on dropping them.
-        let [listed, kept] = [before, after].map(|it| it.settings.text("parts"));
-        // Editing a list writes out the settings that its entries stand for, and most of those don't change.
-        let open = |drawing: &DesignDrawing, parts: &str| {
-            let mut opened = drawing.clone();
-            opened.boxes[index].settings.set("parts", parts);
-            opened.open_store(&before.id).ok()?;
-            Some(opened.boxes.swap_remove(index).settings)
-        };
-        let implied = (listed != kept).then(|| open(old, listed)).flatten();
-        // An entry can stay if the fixed store is the same with it.
-        let is_overridden = |entry: &str| {
-            let name = entry
-                .split('=')
-                .next()
-                .unwrap_or_default()
-                .trim()
-                .to_lowercase();
-            let value = entry.rsplit('=').next().unwrap_or_default().trim();
-            let setting = match name.as_str() {
-                "r" => "read",
-                "w" => "write",
-                _ => return open(new, &format!("{kept}, {entry}")) != open(new, kept),
-            };
-            after.settings.text(setting) != value
-        };
-        let dropped = listed.split(',').map(str::trim).filter(|it| {
-            change.is_some() && it.contains('=') && !kept.contains(it) && is_overridden(it)
-        });
-        let dropped = Vec::from_iter(dropped.map(|it| format!("\"{it}\"")));
-        let is_implied = |name: &String| {
-            let value = after.settings.get(name);
-            !before.settings.contains_key(name)
-                && implied.as_ref().is_some_and(|it| it.get(name) == value)
-        };
-        parts.extend((!dropped.is_empty()).then(|| {
-            format!(
-                "remove {} from the parts of {}",
-                join_with_and(&dropped),
-                name(&before.id)
-            )
-        }));
-        let [old, new] = [before, after].map(|it| {
-            let mut settings = it.settings.clone();
-            settings.set("kind", it.kind.clone());
-            settings.retain(|name, _| {
-                name == "kind" || !is_implied(name) && (change.is_none() || name != "parts")
-            });
-            settings
-        });
-        compare(name(&before.id), &old, &new);
-    }
-    for (before, after) in old.tables.iter().zip(&new.tables) {
-        compare(format!("the table {}", before.0), &before.1, &after.1);
-    }
-    let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
-    let mut added = Vec::from_iter(new.arrows.iter().filter(|it| !old.arrows.contains(it)));
-    let mut rerouted = Vec::new();
-    for before in old.arrows.iter().filter(|it| !new.arrows.contains(it)) {
-        let is_same = |it: &mut &DrawnArrow| it.from == before.from && it.to == before.to;
-        match added.extract_if(.., is_same).next() {
-            Some(after) => compare(title(before), &before.settings, &after.settings),
-            None => rerouted.push(format!("remove {}", title(before))),
-        }
-    }
-    rerouted.extend(added.iter().map(|it| match it.settings.get("operations") {
-        Some(operations) => format!("add {} for {operations}", title(it)),
-        None => format!("add {} (change data capture)", title(it)),
-    }));
-    let settings = edits
-        .into_iter()
-        .map(|(edit, places)| format!("{edit} {}", join_with_and(&places)));
-    Vec::from_iter(parts.into_iter().chain(settings).chain(rerouted)).join(", and ")
 }

@@ -2,17 +2,19 @@
 //!
 //! The search ignores when an edit in `choices.toml` is meant to help. An edit is kept if it gets past the current counterexample, and
 //! the next counterexample then selects the next edit. Each edit has a size, and the smallest total goes first: a setting,
-//! then a part, and only then another architecture. The edited file has to pass a full check with new seeds, and the
-//! advice is generated from the difference between the two files, so it says exactly what was verified.
+//! then a part, and only then another architecture. The edited file has to pass a full check with new seeds, and has to
+//! keep every requirement that held. If it breaks one, that counterexample selects the next edit too.
 
 mod edits;
+mod instructions;
 
 use core::cmp::Reverse;
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
 
 pub(crate) use edits::apply_edit;
-pub use edits::{describe_edits, reroute_by_name};
+pub use edits::reroute_by_name;
+pub use instructions::describe_edits;
 
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
@@ -28,10 +30,14 @@ const LOAD_RUN_WEIGHT: u32 = 100;
 const LISTING_WEIGHT: u32 = 50;
 /// The number of fixes of either kind to compare, if each breaks something else.
 const ALTERNATIVES_MAX: usize = 3;
+/// The number of fixes of either kind that may turn out to break a requirement.
+const REJECTIONS_MAX: usize = 8;
 
 /// How far the fix for one goal goes in order to keep another. It names each goal that it breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GoalPriority {
+    /// An edit that breaks the goal isn't a fix.
+    Required,
     /// It changes the architecture if it has to.
     Essential,
     /// It makes a larger edit within the architecture.
@@ -89,7 +95,7 @@ pub struct DesignFix<D> {
     pub design: D,
     /// The number of runs that the edited design passed.
     pub runs: u32,
-    /// The goals that held before the edit, and fail after it.
+    /// The goals that held before the edit, and fail after it. None of them is required.
     pub broken: Vec<usize>,
 }
 
@@ -105,6 +111,8 @@ pub fn find_fix<D: FixableDesign>(
         return None;
     };
     let first = design.check_goal(goal, effort.clone(), progress);
+    let mut required = Vec::from_iter(0..design.goal_count());
+    required.retain(|&it| it != goal && design.priority(it) == GoalPriority::Required);
     let mut search = FixSearch {
         original: design,
         goal,
@@ -116,8 +124,9 @@ pub fn find_fix<D: FixableDesign>(
         listings: 0,
         known: vec![design.drawing().clone()],
         budgets: Default::default(),
+        required,
     };
-    search.queue_edits(design, first, 0, 1);
+    search.queue_edits(design, goal, first, 0, 1);
     search.find_smallest()
 }
 
@@ -152,7 +161,8 @@ struct FixCandidate<D> {
     /// The number of the list of edits that it comes from, and the parts that its last edit adds.
     listing: usize,
     added_parts: Vec<&'static PartSpec>,
-    /// The counterexample that its last edit has to get past, and the number of runs that it took to find that.
+    /// The counterexample that its last edit has to get past, that run's goal, and the number of runs that it took to find it.
+    refuted_goal: usize,
     refuting: RefutingRun,
     runs_to_refute: u32,
     /// The other goals that it breaks, once it has passed a provisional check.
@@ -165,6 +175,8 @@ struct FixBudget {
     runs: u32,
     /// The number of candidates in the queue that seem to work, but break another goal.
     alternatives: usize,
+    /// The number of candidates that worked, but broke a requirement.
+    rejections: usize,
 }
 
 struct FixSearch<'a, D> {
@@ -179,6 +191,8 @@ struct FixSearch<'a, D> {
     /// The drawings that have had a provisional check.
     known: Vec<DesignDrawing>,
     budgets: [FixBudget; 2],
+    /// The other goals that a fix has to keep, starting with the one that was broken last.
+    required: Vec<usize>,
 }
 
 impl<D: FixableDesign> FixSearch<'_, D> {
@@ -196,7 +210,10 @@ impl<D: FixableDesign> FixSearch<'_, D> {
                         broken,
                     });
                 }
-            } else if budget.runs < RUNS_MAX && budget.alternatives < ALTERNATIVES_MAX {
+            } else if budget.runs < RUNS_MAX
+                && budget.alternatives < ALTERNATIVES_MAX
+                && budget.rejections < REJECTIONS_MAX
+            {
                 self.screen(candidate);
             }
         }
@@ -207,19 +224,28 @@ impl<D: FixableDesign> FixSearch<'_, D> {
     fn screen(&mut self, mut candidate: FixCandidate<D>) {
         let replay = CheckEffort::Replay(candidate.refuting.clone());
         if self.known.contains(candidate.design.drawing())
-            || self.check(&candidate, replay).status == Fell
+            || self
+                .check(&candidate, candidate.refuted_goal, replay)
+                .status
+                == Fell
         {
             return;
         }
         self.known.push(candidate.design.drawing().clone());
-        let result = self.check(&candidate, CheckEffort::WithoutRandomRuns);
+        let result = self.check(&candidate, self.goal, CheckEffort::WithoutRandomRuns);
         if result.status != Held {
-            return self.queue_further_edits(&candidate, result);
+            return self.queue_further_edits(&candidate, self.goal, result);
+        }
+        if !self.keeps_requirements(&candidate, &CheckEffort::WithoutRandomRuns) {
+            return;
         }
         let mut meets = |design: &D, goal| design.seems_met(goal, self.progress);
         let mut broken = Vec::from_iter(0..self.original.goal_count());
         broken.retain(|&it| {
-            it != self.goal && !meets(&candidate.design, it) && meets(self.original, it)
+            it != self.goal
+                && !self.required.contains(&it)
+                && !meets(&candidate.design, it)
+                && meets(self.original, it)
         });
         candidate.broken = Some(broken);
         self.budgets[usize::from(candidate.has_other_architecture)].alternatives += 1;
@@ -230,26 +256,46 @@ impl<D: FixableDesign> FixSearch<'_, D> {
     fn verify(&mut self, candidate: &FixCandidate<D>) -> Option<u32> {
         let mut runs = 0;
         for effort in self.verification.clone() {
-            let result = self.check(candidate, effort);
+            let result = self.check(candidate, self.goal, effort);
             if result.status != Held {
-                self.queue_further_edits(candidate, result);
+                self.queue_further_edits(candidate, self.goal, result);
                 return None;
             }
             runs = result.runs;
         }
-        Some(runs)
+        let [_, usual] = self.verification.clone();
+        self.keeps_requirements(candidate, &usual).then_some(runs)
     }
 
-    fn check(&mut self, candidate: &FixCandidate<D>, effort: CheckEffort) -> CheckResult {
-        let result = candidate
-            .design
-            .check_goal(self.goal, effort, self.progress);
+    /// If a candidate breaks a requirement, this also queues the edits that may repair that.
+    fn keeps_requirements(&mut self, candidate: &FixCandidate<D>, effort: &CheckEffort) -> bool {
+        for position in 0..self.required.len() {
+            let goal = self.required[position];
+            let mut check = |design: &D| design.check_goal(goal, effort.clone(), self.progress);
+            let result = check(&candidate.design);
+            if result.status != Held && check(self.original).status == Held {
+                self.required[..=position].rotate_right(1);
+                self.budgets[usize::from(candidate.has_other_architecture)].rejections += 1;
+                self.queue_further_edits(candidate, goal, result);
+                return false;
+            }
+        }
+        true
+    }
+
+    fn check(
+        &mut self,
+        candidate: &FixCandidate<D>,
+        goal: usize,
+        effort: CheckEffort,
+    ) -> CheckResult {
+        let result = candidate.design.check_goal(goal, effort, self.progress);
         self.budgets[usize::from(candidate.has_other_architecture)].runs += result.runs.max(1)
             + LOAD_RUN_WEIGHT * u32::from(result.refuting_run == Some(RefutingRun::Load));
         result
     }
 
-    fn queue_further_edits(&mut self, failed: &FixCandidate<D>, result: CheckResult) {
+    fn queue_further_edits(&mut self, failed: &FixCandidate<D>, goal: usize, result: CheckResult) {
         let has_alternative = self.budgets.iter().any(|it| it.alternatives > 0);
         if failed.edit_count < EDITS_MAX && !has_alternative {
             self.budgets[usize::from(failed.has_other_architecture)].runs += LISTING_WEIGHT;
@@ -260,18 +306,28 @@ impl<D: FixableDesign> FixSearch<'_, D> {
                     && own.iter().all(|part| it.added_parts.contains(part));
                 own.is_empty() || it.listing != failed.listing || !is_superset
             });
-            self.queue_edits(&failed.design, result, failed.size, failed.edit_count + 1);
+            self.queue_edits(
+                &failed.design,
+                goal,
+                result,
+                failed.size,
+                failed.edit_count + 1,
+            );
         }
     }
 
-    fn queue_edits(&mut self, base: &D, result: CheckResult, size: u32, edit_count: usize) {
+    fn queue_edits(
+        &mut self,
+        base: &D,
+        goal: usize,
+        result: CheckResult,
+        size: u32,
+        edit_count: usize,
+    ) {
         let Some(refuting) = result.refuting_run else {
             return;
         };
-        let (claim, is_about_load) = (
-            self.original.claim(self.goal),
-            refuting == RefutingRun::Load,
-        );
+        let (claim, is_about_load) = (self.original.claim(goal), refuting == RefutingRun::Load);
         let (written, graph) = (base.drawing(), base.graph());
         self.listings += 1;
         for (added, drawing) in edits::candidates(written, graph, claim, self.hints, is_about_load)
@@ -285,6 +341,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
                     edit_count,
                     listing: self.listings,
                     added_parts: edits::added_parts(written, &drawing),
+                    refuted_goal: goal,
                     refuting: refuting.clone(),
                     runs_to_refute: result.runs,
                     broken: None,

@@ -6,6 +6,8 @@ use kvorum_design::internal::{
 };
 use kvorum_design_search::internal::FaultClass;
 
+use super::setup::{FAILOVER_ELECTIONS, RECOVERY_MAX};
+use super::writes::MergeStyle;
 use super::{ScriptCheck, ScriptedStore};
 use crate::finding::ExampleRun;
 
@@ -46,6 +48,8 @@ pub(super) fn explain_script_run(
     let wiped = Vec::from_iter(struck().map(|it| it.node.as_str()).filter(is_wiped));
     let merges = !store.has_leaders() && !store.uses_leaderless_consensus();
     let uses_timestamps = merges && store.conflict().starts_with("lww");
+    let takes_union = store.merge_style() == MergeStyle::Versions
+        && store.operation_of_kind(OperationEffect::Add).is_some();
     let read_count = check.read.and_then(|it| replicas_counted(store, it));
     Some(match (check.guarantee, read_count) {
         (Available(_), _) if copies == 1 => format!("{name} keeps only one copy"),
@@ -66,6 +70,9 @@ pub(super) fn explain_script_run(
         }
         (StaysDeleted, _) if options.purges_by_age && count > 0 => format!(
             "a replica missed the delete for longer than the grace period, and {name} purges tombstones by their age"
+        ),
+        (StaysDeleted, _) if takes_union && fault == Some(FaultClass::Quiet) => format!(
+            "concurrent versions in {name} are merged by a union, which has no record of what was removed"
         ),
         _ if uses_timestamps && fault == Some(Clock) => {
             format!("{name} orders writes by the clocks of different machines")
@@ -161,6 +168,8 @@ fn explain_outage(
         true => ". Too few fallback nodes are reachable",
         false => "",
     };
+    let has_slow_election =
+        store.options.election * f64::from(FAILOVER_ELECTIONS) > RECOVERY_MAX.as_secs_f64();
     match rule.filter(|it| reached < *it) {
         Some(needed) => Some(format!(
             "each {} {needs} {needed} of the {copies} replicas, and {contact} can reach {}{fallback}",
@@ -171,6 +180,12 @@ fn explain_outage(
                 format!("only {reached}")
             }
         )),
+        None if store.options.architecture == StoreArchitecture::Raft && has_slow_election => {
+            Some(format!(
+                "no new leader had been elected within a minute, with an election timeout of {} seconds",
+                store.options.election
+            ))
+        }
         None => (store.options.architecture == StoreArchitecture::Primary)
             .then(|| format!("{contact} can't reach a primary that accepts the request")),
     }

@@ -3,7 +3,7 @@
 
 use kvorum::Error;
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{GraphOperation, OperationEffect, StoreArchitecture};
+use kvorum_design::internal::{GraphOperation, OperationEffect};
 
 use super::answer::{is_success, items, store_was_available};
 use super::fixture::{Client, DesignFixture, key_for_value, key_prefix};
@@ -152,7 +152,7 @@ impl DesignFixture<'_> {
         };
         let level = match request.starts_with("lease ") {
             true => String::new(),
-            false => self.consistency_level_option(operation),
+            false => self.design.consistency_level_option(operation),
         };
         Ok(format!("{request}{via}{level}"))
     }
@@ -163,7 +163,7 @@ impl DesignFixture<'_> {
         operation: &GraphOperation,
         side: Client,
     ) -> String {
-        let level = self.consistency_level_option(operation);
+        let level = self.design.consistency_level_option(operation);
         self.build_get_or_scan_line(&format!("{}{level}", self.via_clause(side)))
     }
 
@@ -171,33 +171,6 @@ impl DesignFixture<'_> {
         match self.design.splits_item_across_keys() {
             true => format!("scan prefix={}{rest}", key_prefix(self.design)),
             false => format!("get {}{rest}", self.design.data.key),
-        }
-    }
-
-    /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
-    /// consistency level.
-    fn consistency_level_option(&self, operation: &GraphOperation) -> String {
-        let design = self.design;
-        let level = design.level(&operation.name);
-        let is_read = operation.effect == OperationEffect::Read;
-        let usual = match design.uses_leaderless_consensus() {
-            true => "serial",
-            false => design
-                .usual_operation(is_read)
-                .map_or(level, |it| design.level(&it.name)),
-        };
-        match (design.options.architecture, is_read) {
-            (StoreArchitecture::Leaderless, true) if level != usual => format!(" read={level}"),
-            (StoreArchitecture::Leaderless, false) if level != usual => format!(" write={level}"),
-            (StoreArchitecture::Leaderless, _) => String::new(),
-            (_, true) if level == "replica" => " read=one".to_owned(),
-            (StoreArchitecture::Primary, false) if level != usual => {
-                format!(
-                    " wait={}",
-                    design.replicas_needed_for_operation(operation) - 1
-                )
-            }
-            _ => String::new(),
         }
     }
 

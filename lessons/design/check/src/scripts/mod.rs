@@ -18,6 +18,7 @@ mod client;
 mod data_checks;
 mod fault;
 mod fixture;
+mod full_size;
 mod hot_key_checks;
 mod injection;
 mod placeholders;
@@ -46,6 +47,7 @@ pub use fault::{
     parse_fault,
 };
 pub use fixture::{Client, DesignFixture};
+pub(crate) use full_size::test_at_full_size;
 pub use requirements::{
     OpeningScript, RequirementResult, RequirementStep, SCALE_NOTE, StoreFigure, StoreRequirement,
     check_requirement, measure_figure, opening_script, retell_with_story, search_requirement,
@@ -82,9 +84,12 @@ pub(crate) fn run_fault_scripts(
             Expires(_) if check.guarantee != claim.guarantee => Some(format!(
                 "a cache can keep what {name} returns here until after the deadline"
             )),
-            Expires(_) | Retained(_) => {
-                Some(format!("the TTL of {name} decides how long a value lasts"))
-            }
+            Expires(_) if store.options.ttl.is_infinite() => Some(format!("{name} has no TTL")),
+            Expires(_) | Retained(_) => store
+                .options
+                .ttl
+                .is_finite()
+                .then(|| format!("the TTL of {name} decides how long a value lasts")),
             EvenLoad(_) => Some(format!("{name} keeps a hot item on too few nodes")),
             FewVersions(_) => Some(format!("{name} keeps a sibling for each concurrent write")),
             OneWinner if is_unfenced => {
@@ -254,7 +259,8 @@ fn decides(graph: &DesignGraph, store: BoxIndex, check: ScriptCheck) -> bool {
 }
 
 /// Returns whether a request that takes `steps`, and misses every cache, always waits for `store`.
-fn waits_for(
+#[must_use]
+pub fn waits_for(
     graph: &DesignGraph,
     flows: &[Vec<FlowStep>],
     steps: &[FlowStep],

@@ -26,7 +26,7 @@ const LONG_WAIT_ROUNDS: u32 = 30;
 /// How long a replica can be down and still get new hints. A stored hint lasts this long, or until the grace period ends.
 const HINT_WINDOW: Duration = Duration::from_secs(3 * 3600);
 /// How long after a fault requests may still fail.
-const RECOVERY_MAX: Duration = Duration::from_secs(60);
+pub(super) const RECOVERY_MAX: Duration = Duration::from_secs(60);
 /// The most partitions to simulate for an item that is spread over many keys.
 const PARTITIONS_MAX: u32 = 3;
 

@@ -1,5 +1,7 @@
 //! Writes a request in the form that a store's conflict resolution needs. The clients of faults and of stories share these forms.
 
+use kvorum_design::internal::{GraphOperation, OperationEffect, StoreArchitecture};
+
 use super::store::ScriptedStore;
 
 /// The conflict resolution policies, grouped by how clients have to write.
@@ -50,6 +52,32 @@ impl ScriptedStore<'_> {
             (MergeStyle::Agreed, Some(read)) => format!(" if=version:${read}"),
             (MergeStyle::Versions | MergeStyle::Latest, Some(read)) => format!(" context=${read}"),
             _ => self.blind_write_option().to_owned(),
+        }
+    }
+
+    /// Returns the `read=` or `write=` option for an operation, or an empty string if it uses the cluster's default
+    /// consistency level.
+    pub(super) fn consistency_level_option(&self, operation: &GraphOperation) -> String {
+        let level = self.level(&operation.name);
+        let is_read = operation.effect == OperationEffect::Read;
+        let usual = match self.uses_leaderless_consensus() {
+            true => "serial",
+            false => self
+                .usual_operation(is_read)
+                .map_or(level, |it| self.level(&it.name)),
+        };
+        match (self.options.architecture, is_read) {
+            (StoreArchitecture::Leaderless, true) if level != usual => format!(" read={level}"),
+            (StoreArchitecture::Leaderless, false) if level != usual => format!(" write={level}"),
+            (StoreArchitecture::Leaderless, _) => String::new(),
+            (_, true) if level == "replica" => " read=one".to_owned(),
+            (StoreArchitecture::Primary, false) if level != usual => {
+                format!(
+                    " wait={}",
+                    self.replicas_needed_for_operation(operation) - 1
+                )
+            }
+            _ => String::new(),
         }
     }
 

@@ -56,6 +56,9 @@ fn each_flaw_of_a_store_gets_its_own_name() {
         ("replication = 5, write = 5", "put is highly available", "Waiting for every replica"),
         ("nodes = 9, replication = 5, write = 4", "put is highly available", "Waiting for more than a majority"),
         ("architecture = 'raft', zones = 1", "highly available", "Placing replicas in the same zone"),
+        ("architecture = 'raft', election = '40s'", "highly available", "The long election timeout"),
+        ("architecture = 'primary', nodes = 3", "no stale reads", "Asynchronous replication"),
+        ("architecture = 'primary', nodes = 3, write = 2", "durable", "A failover without consensus"),
         ("parts = []", "the store survives a power failure", "Acknowledging writes from memory"),
         ("parts = ['write-ahead log']", "the store survives a dead disk", "Keeping only one copy"),
         ("durability = 'memory'", "the store holds more data than fits in memory", "Keeping all data in memory"),
@@ -144,7 +147,8 @@ fn every_row_names_real_settings_and_is_of_use() {
         assert!(!choice.safe.is_empty() && names.all(is_known), "{choice:?}");
         let is_worded = !choice.name.is_empty() || !choice.condition.is_empty();
         assert_eq!(is_worded, !choice.harms.is_empty(), "{choice:?}");
-        assert!(choice.condition.is_empty() || choice.safe.contains_key(&choice.setting));
+        let undoes = |name: &str| choice.safe.contains_key(name);
+        assert!(choice.condition.is_empty() || undoes(&choice.setting) || undoes("route"));
     }
 }
 

@@ -153,7 +153,7 @@ fn a_setting_comes_before_a_part() {
             "set replication = \"5\" on db",
         ),
         (
-            "no stale reads",
+            "no stale reads, even with a zone down",
             "architecture = 'primary', nodes = 3",
             "set write = \"quorum\" on db",
         ),

@@ -6,8 +6,8 @@ use kvorum_design::internal::{
     BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox,
 };
 use kvorum_design_check::internal::{
-    CheckResult, ClaimStatus, LoadDemand, LoadVerdict, fill_ratio_max, judge_background_work,
-    judge_budget, judge_latency, judge_load_run,
+    CheckResult, ClaimStatus, FaultClass, LoadDemand, LoadVerdict, fill_ratio_max,
+    judge_availability, judge_background_work, judge_budget, judge_latency, judge_load_run,
 };
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
 use kvorum_load_model::internal::run_or_reuse;
@@ -123,6 +123,16 @@ impl LoadCase {
                 format_request_rate(target.hot_key.unwrap_or_default())
             ),
             Self::RegionDown => "keeps up while a region is down".to_owned(),
+        }
+    }
+
+    /// Returns the case's fault in the table, or `None` if it only changes the traffic.
+    pub(super) fn fault(self) -> Option<FaultClass> {
+        match self {
+            Self::Peak => Some(FaultClass::Quiet),
+            Self::ZoneDown => Some(FaultClass::Zone),
+            Self::RegionDown => Some(FaultClass::RegionLoss),
+            Self::Spike | Self::HotKey => None,
         }
     }
 
@@ -288,6 +298,34 @@ pub(super) fn test_latency(
         }
     }
     finding
+}
+
+/// Returns the first of `cases` that ends while requests of the `operations` still fail.
+pub(super) fn find_rejections(
+    design: &Design,
+    target: LoadTarget,
+    cases: &[LoadCase],
+    operations: &[&str],
+) -> Option<CheckResult> {
+    let mut results = cases.iter().map(|&case| {
+        let when = match case {
+            LoadCase::Peak => "",
+            _ => " after the failover",
+        };
+        run_load_case(design, target, case, &|_, result| {
+            let named = result.operations.iter();
+            let named = named.filter(|it| operations.contains(&it.name.as_str()));
+            let mut verdicts = named.map(|it| judge_availability(&it.name, &it.settled, when));
+            match (verdicts.find(|it| !it.0), &result.bottleneck) {
+                (None, _) => (true, String::new()),
+                (Some((_, why)), busiest) if busiest.utilization > 1.0 => {
+                    (false, format!("{why} {}", busiest.sentence))
+                }
+                (Some(failure), _) => failure,
+            }
+        })
+    });
+    results.find(|it| it.status == ClaimStatus::Fell)
 }
 
 pub(super) fn test_background_work(design: &Design, target: LoadTarget, name: &str) -> CheckResult {

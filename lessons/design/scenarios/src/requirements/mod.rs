@@ -11,11 +11,11 @@ mod file;
 mod load;
 mod twists;
 
-use kvorum_design::internal::SystemGuarantee::{self, *};
+use kvorum_design::internal::SystemGuarantee::*;
 use kvorum_design::internal::{AvailableTo, ClaimScope, DesignGraph, SystemClaim};
 pub use kvorum_design_check::internal::LOAD_FAULT_PREFIX;
 use kvorum_design_check::internal::{
-    CheckEffort, CheckResult, FaultClass, check, format_seconds, stores_with_service,
+    CheckContext, CheckEffort, CheckResult, FaultClass, check, format_seconds, stores_with_service,
 };
 use kvorum_estimator::Catalog;
 
@@ -29,6 +29,9 @@ use crate::design::graph::DesignMethods as _;
 use crate::design::{DECIDING_SETTINGS, Design, service_claim};
 use crate::scenario::Scenario;
 use crate::trial::{ClaimFinding, ClaimStatus, SearchProgress, count_runs, scenario_context};
+
+/// What a scenario with `may_evict` excuses.
+const EVICTION: &str = "A full node evicts the value earlier.";
 
 /// The checks that a design must pass, in the order of the report.
 #[derive(Clone, Debug)]
@@ -130,7 +133,7 @@ impl Requirements {
                     .iter()
                     .filter(|it| it.id == topic)
                     .flat_map(|it| &it.waived)
-                    .filter_map(|it| FaultClass::named(it)),
+                    .flat_map(|it| FaultClass::all_named(it)),
             ),
             is_for_some_callers: entries.iter().any(|it| it.id == topic && it.some_callers),
         };
@@ -199,6 +202,8 @@ impl RequirementCheck {
 pub trait CheckMethods: Sized {
     /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
     fn title(&self) -> String;
+    /// Says what a pass doesn't cover because the scenario waives it, if anything.
+    fn waiver(&self, scenario: &Scenario) -> Option<String>;
     fn claim(&self) -> Option<&SystemClaim>;
     fn test(&self) -> &RequirementTest;
     /// Returns the same check, with another test.
@@ -233,6 +238,13 @@ impl CheckMethods for RequirementCheck {
         } else {
             format!("{term} ({})", self.name)
         }
+    }
+
+    fn waiver(&self, scenario: &Scenario) -> Option<String> {
+        let (claim, context) = (self.claim()?, self.context(scenario));
+        let mut cases = Vec::from_iter(context.waivers(claim).map(|it| it.row().description));
+        cases.extend(allows_eviction(scenario, claim).then_some(EVICTION));
+        (!cases.is_empty()).then(|| format!("Not covered: {}", cases.join(" ")))
     }
 
     fn claim(&self) -> Option<&SystemClaim> {
@@ -288,6 +300,12 @@ impl CheckMethods for RequirementCheck {
 }
 
 impl RequirementCheck {
+    fn context<'a>(&self, scenario: &'a Scenario) -> CheckContext<'a> {
+        let mut context = scenario_context(scenario);
+        context.rules.waived.extend(&self.waived);
+        context
+    }
+
     fn check_claim(
         &self,
         design: &Design,
@@ -296,17 +314,15 @@ impl RequirementCheck {
         progress: &mut dyn FnMut(),
     ) -> CheckResult {
         let graph = match design.to_graph(Catalog::built_in()) {
-            Ok(graph)
-                if design.scenario.requirements.may_evict
-                    && matches!(claim.guarantee, Retained(_)) =>
-            {
-                without_eviction(&graph).unwrap_or(graph)
-            }
             Ok(graph) => graph,
             Err(error) => {
                 return CheckResult::untested(&format!("The whole design can't run: {error}."));
             }
         };
+        let roomy = allows_eviction(design.scenario, claim)
+            .then(|| without_eviction(&graph))
+            .flatten();
+        let (is_eviction_waived, graph) = (roomy.is_some(), roomy.unwrap_or(graph));
         // A service's defaults are the safe choices, so they don't count as the candidate's answer.
         if let Service(service) = claim.guarantee {
             let setting = DECIDING_SETTINGS
@@ -324,29 +340,52 @@ impl RequirementCheck {
                 ));
             }
         }
-        let mut context = scenario_context(design.scenario);
+        let mut context = self.context(design.scenario);
         context.effort = effort.clone();
-        context.rules.waived.extend(&self.waived);
         context.rules.loses_only_region =
             self.terms.survives_region && matches!(claim.guarantee, Durable | Available(_));
         let result = check(&graph, claim, &context, progress);
-        let (SystemGuarantee::Latency(limit), false) =
-            (claim.guarantee, result.status == ClaimStatus::Fell)
-        else {
+        if result.status == ClaimStatus::Fell {
             return result;
-        };
-        // The scripts have no load, so the scenario's load cases have the last word.
-        let (cases, operations) = (
-            self.terms.latency_cases(claim.scope),
-            (0..graph.operations.len()).filter(|&it| claim.is_about(&graph.operations, it)),
-        );
-        let loaded = operations
-            .map(|it| load::test_latency(design, self.terms.target, &cases, it, limit))
-            .reduce(CheckResult::and);
-        let doubt = (result.status == ClaimStatus::Untested && result.runs > 0)
-            .then(|| result.summary.clone());
-        loaded.unwrap_or(result).unless_doubtful(doubt)
+        }
+        // The other runs have no load, so the scenario's load cases have the last word.
+        let (target, mut cases) = (self.terms.target, self.terms.latency_cases(claim.scope));
+        let operations =
+            (0..graph.operations.len()).filter(|&it| claim.is_about(&graph.operations, it));
+        match claim.guarantee {
+            Latency(limit) => {
+                let loaded = operations
+                    .map(|it| load::test_latency(design, target, &cases, it, limit))
+                    .reduce(CheckResult::and);
+                let doubt = (result.status == ClaimStatus::Untested && result.runs > 0)
+                    .then(|| result.summary.clone());
+                loaded.unwrap_or(result).unless_doubtful(doubt)
+            }
+            Available(_) if effort.includes_load() => {
+                cases.retain(|case| {
+                    case.fault()
+                        .is_some_and(|it| !context.rules.waived.contains(&it))
+                });
+                let names = Vec::from_iter(operations.map(|it| graph.operations[it].name.as_str()));
+                match load::find_rejections(design, target, &cases, &names) {
+                    Some(failure) => result.and(failure),
+                    None => result,
+                }
+            }
+            _ if is_eviction_waived && result.status == ClaimStatus::Held => {
+                let mut result = result;
+                result.summary += &format!(
+                    " This result doesn't cover eviction, which is waived here: {EVICTION}"
+                );
+                result
+            }
+            _ => result,
+        }
     }
+}
+
+fn allows_eviction(scenario: &Scenario, claim: &SystemClaim) -> bool {
+    scenario.requirements.may_evict && matches!(claim.guarantee, Retained(_))
 }
 
 /// Returns `None` if the main store doesn't evict.

@@ -1,8 +1,10 @@
 //! Presents a design file, its claims and its requirements to the judge and to the search for fixes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
+use kvorum_design::internal::{
+    DesignDrawing, DesignGraph, SystemClaim, WrittenSettings, to_settings,
+};
 use kvorum_design_check::internal::{
     CheckContext, CheckEffort, CheckResult, DesignFix, EditableDesign, FaultClass, FixableDesign,
     GoalPriority, SettingEdit, check, describe_edits, find_fix, join_with_and,
@@ -12,7 +14,7 @@ use kvorum_estimator::Catalog;
 use super::{ClaimFinding, ClaimStatus, SearchProgress, VerifiedCure, cure_edits};
 use crate::design::Design;
 use crate::internal::methods::*;
-use crate::requirements::RequirementCheck;
+use crate::requirements::{RequirementCheck, reference_design, scenario_twists};
 use crate::scenario::Scenario;
 
 #[derive(Clone, Debug)]
@@ -46,7 +48,9 @@ pub fn scenario_context(scenario: &Scenario) -> CheckContext<'_> {
     };
     let waived = scenario.requirements.waived.iter();
     let unscripted = waived.filter(|it| scenario.fault(it).is_none());
-    context.rules.waived = unscripted.filter_map(|it| FaultClass::named(it)).collect();
+    context.rules.waived = unscripted
+        .flat_map(|it| FaultClass::all_named(it))
+        .collect();
     context
 }
 
@@ -157,10 +161,14 @@ impl<'a> DesignUnderTest<'a> {
             cures.extend(self.fix(goal, progress).map(|it| (goal, it)));
             return cures;
         }
+        if failed.is_empty() {
+            return cures;
+        }
+        let sizes = self.reference_sizes();
         let (mut fixed, mut costly, effort) = (None, Vec::new(), self.effort.clone());
         for &goal in failed {
             let count = &mut count_runs(self.goals[goal].name(), true, progress);
-            match find_fix(fixed.as_ref().unwrap_or(self), goal, &[], &effort, count) {
+            match find_fix(fixed.as_ref().unwrap_or(self), goal, &sizes, &effort, count) {
                 Some(fix) if fix.broken.is_empty() => fixed = Some(fix.design),
                 Some(_) => costly.push(goal),
                 None => {}
@@ -217,9 +225,25 @@ impl<'a> DesignUnderTest<'a> {
         cures
     }
 
+    /// Returns the numbers of nodes in the scenario's model answers, as edits for a design that fails under load.
+    fn reference_sizes(&self) -> Vec<WrittenSettings> {
+        let Some(scenario) = self.design.as_ref().map(|it| it.scenario) else {
+            return Vec::new();
+        };
+        let texts =
+            (0..=scenario_twists(scenario).count()).map(|it| reference_design(scenario, it));
+        let designs = texts.filter_map(|it| Design::read_for(scenario, &it).ok());
+        let counts = BTreeSet::from_iter(designs.filter_map(|it| Some(it.store()?.nodes)));
+        Vec::from_iter(
+            counts
+                .iter()
+                .map(|it| to_settings(&[("nodes", &it.to_string())])),
+        )
+    }
+
     fn fix(&self, goal: usize, progress: &mut dyn FnMut(SearchProgress)) -> Option<VerifiedCure> {
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
-        let fix = find_fix(self, goal, &[], &self.effort, progress)?;
+        let fix = find_fix(self, goal, &self.reference_sizes(), &self.effort, progress)?;
         let (before, after) = (self.drawing(), fix.design.drawing());
         let text = format!("The claim holds if you {}.", describe_edits(before, after));
         let changes = cure_edits(before, after);
@@ -227,32 +251,23 @@ impl<'a> DesignUnderTest<'a> {
     }
 }
 
-/// Adds what a fix breaks to its description. A fix that breaks a requirement offers no changes.
+/// Adds the claims that a fix breaks to its description.
 pub(crate) fn describe_cure<D>(
     goals: &[DesignGoal<'_>],
     fix: &DesignFix<D>,
     mut text: String,
-    mut changes: Vec<SettingEdit>,
+    changes: Vec<SettingEdit>,
 ) -> VerifiedCure {
-    let all = || fix.broken.iter().map(|&it| &goals[it]);
-    let is_unique = |name: &str| all().filter(|it| it.name() == name).count() == 1;
-    let mut broken = Vec::from_iter(all().filter(|it| it.is_required() || is_unique(it.name())));
-    broken.sort_by_key(|it| !it.is_required());
-    if let Some(first) = broken.first() {
-        let names = Vec::from_iter(broken.iter().map(|goal| match goal {
-            DesignGoal::Claimed(claim) | DesignGoal::Unclaimed(claim, _) => {
-                format!("\"{}\"", claim.text)
-            }
-            DesignGoal::Required(check) => format!("the requirement \"{}\"", check.name()),
-        }));
+    let broken = || fix.broken.iter().map(|&it| goals[it].name());
+    let names = Vec::from_iter(broken().map(|it| format!("\"{it}\"")));
+    if !names.is_empty() {
         let verb = if names.len() == 1 { "fails" } else { "fail" };
         text += &format!(" But then {} {verb}.", join_with_and(&names));
-        changes.retain(|_| !first.is_required());
     }
     VerifiedCure {
         text,
         changes,
-        breaks: broken.first().map(|it| it.name().to_owned()),
+        breaks: broken().next().map(str::to_owned),
         runs: fix.runs,
     }
 }
@@ -310,7 +325,8 @@ impl FixableDesign for DesignUnderTest<'_> {
     fn priority(&self, goal: usize) -> GoalPriority {
         match self.goals[goal] {
             DesignGoal::Unclaimed(_, priority) => priority,
-            _ => GoalPriority::Essential,
+            DesignGoal::Claimed(_) => GoalPriority::Essential,
+            DesignGoal::Required(_) => GoalPriority::Required,
         }
     }
 

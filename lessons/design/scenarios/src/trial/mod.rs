@@ -87,8 +87,8 @@ fn untested(goal: &DesignGoal<'_>, reason: &str) -> ClaimFinding {
 
 /// Finds a small change to the design with which `claim` holds. Returns `None` if there is none.
 ///
-/// It prefers a change that breaks neither a requirement nor a claim in `keep`, and otherwise names what it breaks. If
-/// that is a requirement, the result has no changes.
+/// The change breaks no requirement of the scenario. It keeps the claims in `keep` if it can, and otherwise names what it
+/// breaks.
 pub fn find_cure(
     design: &Design,
     claim: &Claim,

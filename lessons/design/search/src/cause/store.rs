@@ -6,12 +6,13 @@ use kvorum_design::internal::StoreArchitecture::{Leaderless, Primary, Raft};
 use kvorum_design::internal::{BoxIndex, ReplicaLevel, StoreOptions};
 
 use super::join_with_and;
-use crate::executor::Millis;
-use crate::faults::FaultDomain;
+use crate::executor::{Millis, millis};
+use crate::faults::{FAILOVER_MAX, FaultDomain};
 use crate::interpreter::{KeyWrite, WriteEffect};
 use crate::judge::ClaimViolation::{self, *};
 use crate::network::BoxServer;
 use crate::run::SystemHistory;
+use crate::stores::RECOVERY_ELECTIONS;
 use crate::stores::replicas::{NodeState, ReplicaHistory, StoreVisit};
 use crate::story::Storyteller;
 use crate::subject::SearchSubject;
@@ -108,6 +109,10 @@ impl<'a> StoreInquiry<'a> {
                     "each {operation} needs {needed} of the {copies} replicas, and {facts}{fallback}"
                 )
             }
+            _ if needs_leader && self.can_outlast_failover(visit) => format!(
+                "no new {title} had been elected within a minute, with an election timeout of {} seconds",
+                store.election
+            ),
             _ if needs_leader => {
                 format!("{contact} can't reach enough of the other nodes to have a {title}")
             }
@@ -117,6 +122,13 @@ impl<'a> StoreInquiry<'a> {
             }
             _ => return None,
         })
+    }
+
+    /// Returns whether a request could reach enough nodes for an election, but didn't wait as long as one may take.
+    fn can_outlast_failover(&self, visit: &StoreVisit) -> bool {
+        let in_reach = visit.after.iter().filter(|it| it.is_reachable).count();
+        (self.store.architecture == Raft || 2 * in_reach > visit.after.len())
+            && RECOVERY_ELECTIONS * millis(self.store.election) > FAILOVER_MAX
     }
 
     fn explain_read(&self, read: &StoreVisit, write: KeyWrite) -> Option<String> {
@@ -325,6 +337,9 @@ impl<'a> StoreInquiry<'a> {
                 "replicates asynchronously between regions, so each region decides without the others"
             }
             _ if self.store.architecture != Leaderless || conflict == "cas" => return None,
+            _ if self.teller.subject.is_conditional_put() => {
+                "has no consensus on the key, so two requests can both find the version that they expect"
+            }
             _ if has(Take) => "has no consensus on the key, so two requests can both find it free",
             _ if has(Delete) && !self.store.has_tombstones => {
                 "deletes without tombstones, so an old copy looks like a write that the other replicas missed"

@@ -1,14 +1,15 @@
 //! Assembles a plan from requests, faults and the reads that look for their effects.
 
-use kvorum_design::internal::{AvailableTo, SystemGuarantee};
+use kvorum_design::internal::{AvailableTo, BoxIndex, SystemGuarantee};
 
 use super::{PlanAction, RequestSender, RunPlan, RunPlanner};
 use crate::executor::{Millis, millis};
 use crate::fault_table::FaultClass;
 use crate::faults::LastingFault;
+use crate::faults::MessageFault::LateReplicas;
 use crate::interpreter::{FlowCall, KeyWrite, SCALED_LIMIT, WriteEffect};
-use crate::network::BoxServer;
-use crate::subject::RequestSource;
+use crate::network::{BoxServer, MessageSite};
+use crate::subject::{RequestRoute, RequestSource};
 
 /// How long before a copy expires another cache takes it over.
 const REFILL_MARGIN: Millis = 400;
@@ -142,6 +143,23 @@ impl PlanBuilder<'_> {
             writer: Some(sender.user),
             ..self.send(planner.subject.source, sender, planner.route)
         }
+    }
+
+    /// Sends a write that reaches the replicas of a store that it doesn't wait for only after `delay`.
+    pub(super) fn write_to_quorum(
+        mut self,
+        sender: RequestSender,
+        store: BoxIndex,
+        delay: Millis,
+    ) -> Self {
+        let (subject, request) = (self.planner.subject, self.plan.actions.len());
+        let arrows = RequestRoute::new(&subject.graph, subject.source, self.planner.route).arrows;
+        let input = arrows
+            .into_iter()
+            .find(|&it| subject.graph.arrows[it].to == store);
+        let trap = |arrow| (MessageSite::new(request, arrow, 0), LateReplicas(delay));
+        self.plan.traps.extend(input.map(trap));
+        self.write(sender)
     }
 
     /// Lets another user try to take the lock after a failover, if the claim is about one.

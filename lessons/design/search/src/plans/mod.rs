@@ -1,7 +1,9 @@
-//! A plan lists a run's requests and faults. `sweep` goes through the single faults of a design, `pairs` lines up two
-//! events, `random` combines more, and `builder` adds the reads that would show any damage.
+//! A plan lists a run's requests and faults. `sweep` goes through the single faults of a design, `lag` adds the
+//! races with slow replicas, `pairs` lines up two events, `random` combines more, and `builder` adds the reads that would
+//! show any damage.
 
 mod builder;
+mod lag;
 mod pairs;
 mod random;
 mod sweep;
@@ -101,6 +103,11 @@ impl RunPlan {
         self.actions.contains(&PlanAction::Outlast)
     }
 
+    /// Returns whether it matters how much time passes in a store, even once its replicas agree.
+    pub(crate) fn depends_on_store_time(&self) -> bool {
+        self.outlasts_hints() || self.lasting_faults().any(|it| matches!(it, Skew(_)))
+    }
+
     pub(crate) fn worst_fault(&self) -> FaultClass {
         self.faults().into_iter().max().unwrap_or(FaultClass::Quiet)
     }
@@ -180,9 +187,10 @@ impl RunPlanner<'_> {
             MessageFault::Late { .. } => {
                 target.kind() != Worker || !matches!(source, Queue | Store)
             }
-            MessageFault::SlowReplication => target
+            MessageFault::SlowCoordinator => target
                 .as_store()
                 .is_some_and(|it| it.architecture == StoreArchitecture::Leaderless),
+            MessageFault::LateReplicas(_) => target.as_store().is_some_and(|it| it.replication > 1),
             MessageFault::Pause => source == Worker,
             MessageFault::CrashSender if !graph.arrows[site.arrow].options.is_async => false,
             MessageFault::CrashSender | MessageFault::CrashCaller => {

@@ -128,9 +128,9 @@ impl<'a> PlanGenerator<'a> {
             let mut classes = Vec::from_iter(all.iter().map(LastingFault::class));
             classes.sort_unstable();
             classes.dedup();
-            // The runs without failures already cover lag by itself.
+            // The runs without failures already cover slow links by themselves.
             classes.retain(|it| {
-                *it != FaultClass::Lag || self.scope == ClaimScope::Healthy || place.is_some()
+                *it != FaultClass::SlowLinks || self.scope == ClaimScope::Healthy || place.is_some()
             });
             if classes.is_empty() {
                 break;
@@ -160,7 +160,7 @@ impl<'a> PlanGenerator<'a> {
 
     fn add_steps(&mut self, mut builder: PlanBuilder<'a>, most: u64) -> PlanBuilder<'a> {
         for _ in 0..self.rng.below(most + 1) {
-            let has_outage = builder.plan.worst_fault() > FaultClass::Lag;
+            let has_outage = builder.plan.worst_fault() > FaultClass::SlowLinks;
             builder = match self.rng.below(10) {
                 0..4 if !self.faults.is_empty() => self.add_fault(builder),
                 4 if has_outage => builder.then(FailOver),
@@ -178,7 +178,7 @@ impl<'a> PlanGenerator<'a> {
     fn add_fault(&mut self, builder: PlanBuilder<'a>) -> PlanBuilder<'a> {
         let fault = self.faults.remove(0);
         let builder = self.add_pause(builder, FAILOVER_MAX).inject(&fault);
-        match fault.class() != FaultClass::Lag && self.rng.chance(0.4) {
+        match fault.class() != FaultClass::SlowLinks && self.rng.chance(0.4) {
             true => builder.heal(),
             false => builder,
         }
@@ -263,7 +263,7 @@ impl<'a> PlanGenerator<'a> {
             let kinds = [
                 Delay(Request, delay),
                 Delay(Reply, delay),
-                SlowReplication,
+                SlowCoordinator,
                 Lose(leg),
                 late,
                 Pause,

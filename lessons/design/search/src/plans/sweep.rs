@@ -10,10 +10,10 @@ use super::{RunPlan, RunPlanner};
 use crate::fault_table::FaultClass;
 use crate::faults::FaultDomain::{self, Everything, Region, Servers, Zone};
 use crate::faults::LastingFault::{
-    self, Crash, CutArrow, Destroy, Isolate, Lag, LeaseExpiry, Skew,
+    self, Crash, CutArrow, Destroy, Isolate, Lag, LeaseExpiry, Skew, SlowElection,
 };
 use crate::faults::MessageFault::{
-    CrashCaller, CrashSender, CrashTarget, Delay, Lose, Pause, SlowReplication,
+    CrashCaller, CrashSender, CrashTarget, Delay, Lose, Pause, SlowCoordinator,
 };
 use crate::faults::MessageLeg::{Reply, Request};
 use crate::faults::{DELAY_MAX, LATEST_WRITE};
@@ -74,7 +74,7 @@ impl RunPlanner<'_> {
             .into_iter()
             .chain(delays)
             .chain([
-                SlowReplication,
+                SlowCoordinator,
                 Lose(Reply),
                 Lose(Request),
                 LATEST_WRITE,
@@ -116,6 +116,7 @@ impl RunPlanner<'_> {
             }
             plans.extend(self.handoff_plans());
             plans.extend(self.delivered_plans());
+            plans.extend(self.lag_plans());
         }
         plans.extend(
             self.lasting_faults()
@@ -133,7 +134,9 @@ impl RunPlanner<'_> {
             Skew(server) if self.subject.has_regional_copies(server.index) => {
                 self.sides(&Region(server.region))
             }
-            Skew(server) | LeaseExpiry(server) => self.sides(&Servers(vec![*server])),
+            Skew(server) | LeaseExpiry(server) | SlowElection(server) => {
+                self.sides(&Servers(vec![*server]))
+            }
             CutArrow(_) => self.sides(&Everything),
         };
         let warm = || self.plan().read_everywhere();
@@ -168,7 +171,7 @@ impl RunPlanner<'_> {
                 }),
             ),
             Skew(_) => vec![struck().write(inside).write(outside).recover()],
-            Crash(Everything) | Destroy(_) | LeaseExpiry(_) => vec![after_write],
+            Crash(Everything) | Destroy(_) | LeaseExpiry(_) | SlowElection(_) => vec![after_write],
             Crash(_) | CutArrow(_) => vec![after_write, settled().write(inside).observe()],
             Isolate(domain) => {
                 let unnoticed = struck().write(inside).read_everywhere().compete(outside);

@@ -8,7 +8,7 @@ use kvorum_design::internal::{BehaviorKind, BoxIndex, DrawnNode};
 
 use super::{RunEvent, Storyteller};
 use crate::executor::Millis;
-use crate::faults::LastingFault::{Crash, Destroy, Isolate, Lag, Skew};
+use crate::faults::LastingFault::{Crash, Destroy, Isolate, Lag, Skew, SlowElection};
 use crate::network::BoxServer;
 
 /// Returns the text before the number of a store's node, whose name ends as it does in scripts and pictures.
@@ -100,7 +100,7 @@ impl Storyteller<'_> {
             Some(Stored(_, at, _) | Cached(_, at, ..) | Replicated(at) | Elected(at)) => {
                 at == *server
             }
-            Some(Fault(Skew(at))) => at == *server,
+            Some(Fault(Skew(at) | SlowElection(at))) => at == *server,
             Some(Fault(Lag(servers))) => servers.contains(server),
             Some(Fault(Crash(it) | Destroy(it) | Isolate(it))) => it.contains(**server),
             _ => false,

@@ -17,6 +17,7 @@ use crate::practice;
 use crate::requirements::Requirements;
 use crate::session::Session;
 use crate::transcript::{Change, Event};
+use crate::waiver::describe_waiver;
 
 /// `held`, `fell` or `untested`.
 type OutcomeWord = &'static str;
@@ -90,6 +91,9 @@ struct InterviewClaim<'a> {
     claimed: bool,
     /// Whether the result comes from the load model, in which case `script` is a design file.
     load: bool,
+    /// What a pass doesn't cover, because the scenario waives it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiver: Option<String>,
     why: &'a str,
     script: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -208,6 +212,7 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
             required: required.contains(&claim),
             claimed: claimed.contains(&claim.claim),
             load: run.is_load_model_outcome(claim),
+            waiver: describe_waiver(session, claim),
             why: &claim.why,
             script: match steps {
                 Some(_) => runnable_script(&claim.script),

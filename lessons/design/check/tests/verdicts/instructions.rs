@@ -1,0 +1,109 @@
+//! Someone who edits their file exactly as a fix says gets the store that was verified.
+
+use kvorum_design::internal::{DesignDrawing, SettingsByName, part_table};
+use kvorum_design_check::internal::describe_edits;
+
+use crate::sample::OneIn as _;
+
+/// Lists whose entries stand for settings.
+const LISTS: [&str; 6] = [
+    "sharding, LRU, 2 replicas",
+    "hash ring, 5 replicas, W = 3, R = 3",
+    "hash ring, N=2, R=1, W=1",
+    "LSM tree, N=4, W=2, R=1, zones",
+    "Raft per partition, 5 replicas",
+    "Cassandra",
+];
+const SETTINGS: [(&str, &str); 6] = [
+    ("replication", "3"),
+    ("replication", "5"),
+    ("read", "quorum"),
+    ("write", "quorum"),
+    ("sloppy", "on"),
+    ("architecture", "raft"),
+];
+
+fn listed(text: &str) -> impl Iterator<Item = &str> {
+    text.split(" and ").flat_map(|it| it.split(", "))
+}
+
+/// Follows the advice for the box `db`, with nothing but its words.
+fn follow(advice: &str, drawing: &DesignDrawing) -> DesignDrawing {
+    let mut edited = drawing.clone();
+    let (mut added, mut removed, mut set) = (Vec::new(), Vec::new(), Vec::new());
+    for phrase in advice.split(", and ").filter(|it| !it.is_empty()) {
+        let settings = &mut edited.boxes[0].settings;
+        if let Some(parts) = phrase.strip_suffix(" in db") {
+            let (new, old) = parts.split_once("remove the part").unwrap_or((parts, ""));
+            for (all, text) in [(&mut added, new), (&mut removed, old)] {
+                let titles = part_table().parts.iter().map(|it| it.title.as_str());
+                all.extend(titles.filter(|it| text.contains(&format!(" {it}"))));
+            }
+        } else if let Some(entries) = phrase.strip_suffix(" from the parts of db") {
+            let kept = settings.text("parts").split(", ");
+            let kept = Vec::from_iter(kept.filter(|it| !entries.contains(&format!("\"{it}\""))));
+            settings.set("parts", kept.join(", "));
+        } else if let Some(names) = phrase.strip_suffix(" from db") {
+            listed(&names["remove ".len()..]).for_each(|it| drop(settings.remove(it)));
+        } else {
+            let pairs = phrase
+                .strip_prefix("set ")
+                .and_then(|it| it.strip_suffix(" on db"));
+            set.extend(listed(pairs.expect(advice)).map(|it| it.split_once(" = ").expect(advice)));
+        }
+    }
+    if drawing.boxes[0].settings.text("parts") == "Cassandra" && !removed.is_empty() {
+        for title in added.drain(..) {
+            edited.add_part("db", title).expect(advice);
+        }
+    }
+    for title in removed {
+        edited.remove_part("db", title).ok();
+    }
+    let settings = &mut edited.boxes[0].settings;
+    let list = [&[settings.text("parts")], &added[..]].concat().join(", ");
+    settings.set("parts", list);
+    for (name, value) in set {
+        settings.set(name, value.trim_matches('"'));
+    }
+    edited
+}
+
+#[test]
+fn the_advice_names_every_edit_and_keeps_the_authors_list() {
+    let mut wrong = Vec::new();
+    for list in LISTS {
+        let mut written = DesignDrawing::default();
+        written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
+        written.add_box("users", "client", &[]);
+        written.add_arrow("users", "db", &[]);
+        let mut starts = vec![written.clone()];
+        starts.extend(SETTINGS.into_iter().filter_map(|setting| {
+            let mut drawing = written.clone();
+            drawing.set_store_settings("db", &[setting]).ok()?;
+            Some(drawing)
+        }));
+        let parts = || part_table().parts.iter();
+        let pairs = starts
+            .iter()
+            .flat_map(|start| parts().map(move |part| (start, part)));
+        for (start, part) in pairs.one_in(if std::env::var_os("EXHAUSTIVE").is_some() {
+            1
+        } else {
+            5
+        }) {
+            let mut fixed = start.clone();
+            if fixed.add_part_with_needs("db", &part.name).is_err() {
+                continue;
+            }
+            let advice = describe_edits(&written, &fixed);
+            let behavior = |it: &DesignDrawing| Some(it.read().ok()?.boxes[0].behavior.clone());
+            if advice.contains("parts = ")
+                || behavior(&follow(&advice, &written)) != behavior(&fixed)
+            {
+                wrong.push(format!("{list}: {advice}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

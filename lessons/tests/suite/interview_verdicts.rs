@@ -1,0 +1,359 @@
+//! The scenarios' traps fail for their own reason, and the verdicts on a learner's design obey some laws.
+//!
+//! A learner's design is a model answer with one to three mistakes. `EXHAUSTIVE=1` checks 200 of them, `DESIGNS=N` checks
+//! that many, and `SEED=` replays one.
+
+use kvorum::base::rng::Rng;
+use kvorum_design::internal::DesignDrawing;
+use kvorum_lessons::interview::design::Design;
+use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
+use kvorum_lessons::interview::scenario;
+use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
+use kvorum_lessons::interview::trial::{self, ClaimFinding, VerifiedCure};
+
+use crate::interview_requirements::{assert_requirement, findings, is_exhaustive};
+use crate::sample::OneIn as _;
+
+const DESIGNS: u64 = 200;
+/// The number of designs in a sample.
+const SAMPLE_DESIGNS: u64 = 2;
+
+/// The words of each trap that a file can express, its store, the requirement that it fails, and words of the explanation.
+#[rustfmt::skip]
+const TRAPS: &[(&str, &str, &str, &str, &str)] = &[
+    ("kv", "mod N", "nodes = 57, placement = 'modulo'", "rebalancing", "move"),
+    ("kv", "in the background", "nodes = 57, architecture = 'primary'", "durability", "primary"),
+    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "durability", "last write"),
+    ("cart", "R + W > N", "nodes = 6, conflict = 'orset'", "availability", "needs 2 of the 3"),
+    ("cart", "union", "nodes = 6, conflict = 'merge', sloppy = true", "deletes", "merged by a union"),
+    ("cache", "mod N", "nodes = 45, placement = 'modulo'", "rebalancing", "move"),
+    ("cache", "need replicas", "nodes = 45, replication = 1", "availability", "only one copy"),
+    ("locks", "R + W > N", "nodes = 3, fencing = true", "consistency", "no consensus"),
+    ("locks", "R + W > N", "nodes = 3, fencing = true", "conflicts", "a lost update"),
+    ("locks", "has a lease", "kind = 'etcd', fencing = false", "consistency", "fences"),
+    ("locks", "sloppy quorum", "nodes = 9, sloppy = true, fencing = true", "consistency", "Clients anna and bert both succeeded"),
+];
+
+/// The traps that are false statements about a design, each with the claim that it makes.
+#[rustfmt::skip]
+const FALSE_STATEMENTS: [(&str, &str, &str); 2] = [
+    ("kv", "linearizable", "claims = ['linearizable']\narrows = ['users -> db']\nboxes = { users = 'client', db = 'store' }"),
+    ("cache", "never stale", "claims = ['get has no stale reads, without failures']\narrows = ['users -> cache', 'users -> db']\nboxes = { users = 'client', cache = 'cache', db = 'raft' }"),
+];
+
+/// The sample designs for the other scenarios' traps, each with the requirement that it fails.
+const SAMPLE_TRAPS: &[(&str, &str, &str)] = &[
+    ("chat", "list", "durability"),
+    ("chat", "quick", "consistency"),
+    ("chat", "aged", "deletes"),
+    ("flags", "three", "latency"),
+    ("flags", "quorum", "availability"),
+    ("flags", "clocks", "durability"),
+    ("jobs", "early-ack", "durability"),
+    ("jobs", "fire-and-forget", "durability"),
+    ("leaderboard", "redis-only", "durability"),
+    ("leaderboard", "dual-writes", "conflicts"),
+    ("likes", "number", "durability"),
+    ("likes", "retried", "retries"),
+    ("limiter", "everybody", "availability"),
+    ("limiter", "number", "consistency"),
+    ("payments", "look", "consistency"),
+    ("payments", "memory", "durability"),
+    ("payments", "short", "retention"),
+    ("session", "everywhere", "write-latency"),
+    ("shortener", "check-first", "conflicts"),
+    ("views", "direct", "throughput"),
+    ("views", "buffered", "durability"),
+];
+
+/// These traps promise more than their scenario requires. Only the sample's own claim fails, and this requirement holds.
+/// The hot key of `likes` isn't a requirement either, but its sample is too small for the scenario's load.
+const PASSING_TRAPS: [(&str, &str, &str); 3] = [
+    ("limiter", "exact", "consistency"),
+    ("session", "sharp", "retention"),
+    ("session", "pushed", "consistency"),
+];
+
+/// Each mistake changes the store's settings, and an empty value removes one.
+const MISTAKES: &[&str] = &[
+    "read=1",
+    "write=1",
+    "read=1 write=1",
+    "read=1 write=2 levels.checkout=",
+    "replication=4 read=2 write=2",
+    "read=replica",
+    "read=all",
+    "write=all",
+    "sloppy=on",
+    "sloppy=off",
+    "conflict=lww",
+    "conflict=siblings",
+    "zones=1",
+    "zones=2",
+    "zoneaware=off",
+    "replication=1",
+    "replication=2",
+    "nodes=3",
+    "durability=memory",
+    "election=40s",
+    "fencing=off",
+    "ttl=",
+    "ttl=5m",
+    "architecture=primary",
+    "architecture=primary write=2",
+    "architecture=leaderless partitions=",
+];
+
+fn one_store(scenario: &str, settings: &str) -> Design {
+    let text = format!(
+        "scenario = '{scenario}'\narrows = ['users -> db']\nboxes = {{ users = 'client', db = {{ {settings} }} }}"
+    );
+    Design::read(&text).unwrap()
+}
+
+#[test]
+fn each_trap_of_a_store_fails_for_its_reason() {
+    for &(id, _, settings, requirement, words) in TRAPS {
+        assert_requirement(&one_store(id, settings), 0, requirement, Fell, words);
+    }
+    for (id, _, text) in FALSE_STATEMENTS {
+        let design = Design::read(&format!("scenario = '{id}'\n{text}")).unwrap();
+        let finding = trial::test_claim_at_index(&design, 0).unwrap();
+        assert_eq!(finding.status, Fell, "{id}: {}", finding.summary);
+    }
+    let tested = TRAPS.iter().map(|it| (it.0, it.1));
+    let tested = Vec::from_iter(tested.chain(FALSE_STATEMENTS.map(|it| (it.0, it.1))));
+    for id in ["kv", "cart", "cache", "locks"] {
+        for trap in &scenario::find(id).unwrap().traps {
+            let is_tested = |it: &(&str, &str)| it.0 == id && trap.says.contains(it.1);
+            assert!(tested.iter().any(is_tested), "{id}: {}", trap.says);
+        }
+    }
+}
+
+#[test]
+fn the_traps_of_the_other_scenarios_fail_unless_they_are_listed_as_passing() {
+    let failing = SAMPLE_TRAPS.iter().map(|it| (it, true));
+    let all = failing.chain(PASSING_TRAPS.iter().map(|it| (it, false)));
+    let mut wrong = Vec::new();
+    for (&(id, sample, requirement), fails) in all.one_in(if is_exhaustive() { 1 } else { 4 }) {
+        let mut samples = scenario::find(id).unwrap().designs.iter();
+        let design = Design::read(samples.find(|it| it.id == sample).unwrap().text).unwrap();
+        let has_failed = findings(&design, 0, |it| it == requirement).any(|it| it.status == Fell);
+        wrong.extend((has_failed != fails).then(|| format!("{id}/{sample}")));
+    }
+    assert!(wrong.is_empty(), "{wrong:?}");
+}
+
+#[test]
+fn an_evicting_cache_keeps_its_values_only_by_a_waiver_that_its_result_names() {
+    let design = one_store(
+        "cache",
+        "nodes = 45, ttl = '12h', parts = ['hash ring', 'ttls', 'LRU']",
+    );
+    let kept = findings(&design, 0, |it| it == "retention").last().unwrap();
+    assert_eq!(kept.status, Held, "{}", kept.summary);
+    assert!(
+        kept.summary.contains("doesn't cover eviction"),
+        "{}",
+        kept.summary
+    );
+}
+
+#[test]
+fn a_checkout_whose_quorums_do_not_overlap_fails_despite_its_waiver() {
+    let store =
+        "nodes = 9, conflict = 'orset', sloppy = true, read = 1, write = 1, levels.checkout = 2";
+    assert_requirement(
+        &one_store("cart", store),
+        0,
+        "consistency",
+        Fell,
+        "R = 2, W = 1",
+    );
+}
+
+#[test]
+fn availability_fails_if_the_load_run_rejects_its_requests() {
+    let design = one_store("kv", "architecture = 'raft', nodes = 3");
+    assert_requirement(
+        &design,
+        0,
+        "availability",
+        Fell,
+        "100.0% of the put requests fail",
+    );
+}
+
+#[test]
+fn a_cache_without_a_ttl_is_told_that_it_has_none() {
+    let design = one_store("cache", "nodes = 45, durability = 'memory'");
+    assert_requirement(&design, 0, "retention", Fell, "because db has no TTL");
+}
+
+#[test]
+fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
+    let cart = "nodes = 6, conflict = 'orset', sloppy = true, read = 1, write = 2";
+    for (id, store, advice) in [
+        ("cart", cart, "set levels.checkout = \"quorum\" on db."),
+        (
+            "locks",
+            "kind = 'etcd', fencing = true, election = '25s'",
+            "set election = \"500ms\" on db.",
+        ),
+    ] {
+        let found = check_requirements(&one_store(id, store));
+        let first = found.iter().find(|it| it.status == Fell).expect(id);
+        let cure = first.cure.as_ref().expect(id);
+        assert!(cure.text.ends_with(advice), "{}", cure.text);
+        assert!(first.summary.contains("because"), "{}", first.summary);
+    }
+}
+
+fn check_requirements(design: &Design) -> Vec<ClaimFinding> {
+    let mut found = Vec::from_iter(findings(design, 0, |_| true));
+    let requirements = Requirements::new(design.scenario, 0);
+    trial::cure_requirements(design, &requirements, &mut found, &mut |_| {});
+    found
+}
+
+/// Returns a design, and its mistakes.
+fn learners_design(seed: u64) -> (DesignDrawing, Vec<&'static str>) {
+    let (mut rng, all) = (Rng::from_seed(seed), scenario::all());
+    let scenario = &all[seed as usize % all.len()];
+    let mut drawing = DesignDrawing::parse(&reference_design(scenario, 0)).unwrap();
+    drawing.claims.clear();
+    let (store, count) = (drawing.box_index("store").unwrap(), 1 + rng.index(3));
+    let mut made = Vec::new();
+    while made.len() < count {
+        let (mistake, mut changed) = (MISTAKES[rng.index(MISTAKES.len())], drawing.clone());
+        let settings = &mut changed.boxes[store].settings;
+        for (name, value) in mistake.split(' ').filter_map(|it| it.split_once('=')) {
+            settings.insert(name.to_owned(), value.to_owned());
+        }
+        settings.retain(|_, value| !value.is_empty());
+        if changed != drawing && Design::read(&changed.to_toml()).is_ok() {
+            drawing = changed;
+            made.push(mistake);
+        }
+    }
+    (drawing, made)
+}
+
+fn apply(cure: &VerifiedCure, drawing: &DesignDrawing) -> Design {
+    let mut fixed = drawing.clone();
+    for change in &cure.changes {
+        let Some((id, name)) =
+            (change.key.strip_prefix("boxes.")).and_then(|it| it.split_once('.'))
+        else {
+            fixed.arrows = serde_json::from_str(change.value.as_ref().unwrap()).unwrap();
+            continue;
+        };
+        let drawn = &mut fixed.boxes[drawing.box_index(id).unwrap()];
+        match (name, change.value.clone()) {
+            ("kind", Some(kind)) => drawn.kind = kind,
+            (_, Some(value)) => drop(drawn.settings.insert(name.to_owned(), value)),
+            (_, None) => drop(drawn.settings.remove(name)),
+        }
+    }
+    Design::read(&fixed.to_toml()).unwrap()
+}
+
+fn is_load_run(finding: &ClaimFinding) -> bool {
+    let run = finding.example.as_ref();
+    run.is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
+}
+
+fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
+    let mut broken = Vec::new();
+    for failure in found.iter().filter(|it| it.status == Fell) {
+        let run = failure.example.as_ref().unwrap();
+        if let Some(line) = run.step {
+            let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
+            let first = replay.steps.iter().find(|it| !it.ok).map(|it| it.line);
+            broken
+                .extend((first != Some(line)).then(|| format!("{} doesn't replay", failure.claim)));
+        }
+        // A latency's row reports the errors of its operation.
+        let words = run
+            .why
+            .split_once("% of the ")
+            .filter(|_| ["load-peak", "load-zone"].contains(&&*run.fault));
+        let operation = words
+            .and_then(|it| it.1.split_once(" requests fail"))
+            .map(|it| it.0);
+        let rows = found.iter().filter(|it| it.status == Held);
+        let mut denying = rows.filter(|it| {
+            operation.is_some_and(|name| it.claim.starts_with(&format!("no {name} is refused")))
+        });
+        broken.extend(
+            denying
+                .next()
+                .map(|it| format!("{} holds, but: {}", it.claim, run.why)),
+        );
+    }
+    let mut cures = found.iter().filter_map(|it| it.cure.as_ref());
+    if let Some(cure) = cures.find(|it| !it.changes.is_empty()) {
+        let fixed = apply(cure, drawing);
+        for (before, after) in found.iter().zip(findings(&fixed, 0, |_| true)) {
+            if (before.status == Held || before.cure.is_some()) && after.status != Held {
+                broken.push(format!("{} doesn't hold after: {}", after.claim, cure.text));
+            }
+        }
+    }
+    broken
+}
+
+#[test]
+fn the_verdicts_on_learners_designs_obey_the_laws() {
+    let number = |name| {
+        std::env::var(name)
+            .ok()
+            .map(|it| it.parse::<u64>().unwrap())
+    };
+    let count = number("DESIGNS").unwrap_or(if is_exhaustive() {
+        DESIGNS
+    } else {
+        SAMPLE_DESIGNS
+    });
+    let seeds = (0..DESIGNS).one_in((DESIGNS / count.clamp(1, DESIGNS)) as usize);
+    let seeds = number("SEED").map_or_else(|| seeds.collect(), |it| vec![it]);
+    let (mut broken, mut explained, mut fixed) = (Vec::new(), Vec::new(), Vec::new());
+    for seed in seeds {
+        let (drawing, mistakes) = learners_design(seed);
+        let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());
+        let name = format!(
+            "SEED={seed}, {} with {mistakes:?}",
+            drawing.scenario.as_ref().unwrap()
+        );
+        broken.extend(
+            broken_laws(&drawing, &found)
+                .iter()
+                .map(|it| format!("{name}: {it}")),
+        );
+        let failed = || found.iter().filter(|it| it.status == Fell);
+        for failure in failed().filter(|it| !is_load_run(it)) {
+            explained.push(failure.summary.contains("because"));
+            if explained.ends_with(&[false]) {
+                println!("{name}: no cause for {}", failure.claim);
+            }
+        }
+        if mistakes.len() == 1 && failed().next().is_some() {
+            fixed.push(failed().all(|it| it.cure.is_some()));
+            if fixed.ends_with(&[false]) {
+                println!("{name}: no complete fix");
+            }
+        }
+    }
+    for (all, what) in [
+        (explained, "failures name a cause"),
+        (fixed, "single mistakes get a complete fix"),
+    ] {
+        println!(
+            "{} of {} {what}",
+            all.iter().filter(|it| **it).count(),
+            all.len()
+        );
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+}
