@@ -24,6 +24,7 @@ const TRAPS: &[(&str, &str, &str, &str, &str)] = &[
     ("kv", "mod N", "nodes = 57, placement = 'modulo'", "rebalancing", "move"),
     ("kv", "in the background", "nodes = 57, architecture = 'primary'", "durability", "primary"),
     ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "durability", "last write"),
+    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "deletes", "last write"),
     ("cart", "R + W > N", "nodes = 6, conflict = 'orset'", "availability", "needs 2 of the 3"),
     ("cart", "union", "nodes = 6, conflict = 'merge', sloppy = true", "deletes", "merged by a union"),
     ("cache", "mod N", "nodes = 45, placement = 'modulo'", "rebalancing", "move"),

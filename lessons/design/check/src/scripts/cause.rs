@@ -48,8 +48,10 @@ pub(super) fn explain_script_run(
     let wiped = Vec::from_iter(struck().map(|it| it.node.as_str()).filter(is_wiped));
     let merges = !store.has_leaders() && !store.uses_leaderless_consensus();
     let uses_timestamps = merges && store.conflict().starts_with("lww");
-    let takes_union = store.merge_style() == MergeStyle::Versions
-        && store.operation_of_kind(OperationEffect::Add).is_some();
+    // A removal from a collection rewrites the whole value, as an add does.
+    let is_collection = store.operation_of_kind(OperationEffect::Add).is_some();
+    let takes_union = is_collection && store.merge_style() == MergeStyle::Versions;
+    let has_fault = fault != Some(FaultClass::Quiet);
     let read_count = check.read.and_then(|it| replicas_counted(store, it));
     Some(match (check.guarantee, read_count) {
         (Available(_), _) if copies == 1 => format!("{name} keeps only one copy"),
@@ -71,7 +73,7 @@ pub(super) fn explain_script_run(
         (StaysDeleted, _) if options.purges_by_age && count > 0 => format!(
             "a replica missed the delete for longer than the grace period, and {name} purges tombstones by their age"
         ),
-        (StaysDeleted, _) if takes_union && fault == Some(FaultClass::Quiet) => format!(
+        (StaysDeleted, _) if takes_union && !has_fault => format!(
             "concurrent versions in {name} are merged by a union, which has no record of what was removed"
         ),
         _ if uses_timestamps && fault == Some(Clock) => {
@@ -107,7 +109,7 @@ pub(super) fn explain_script_run(
         (OneWinner, _) if merges => {
             format!("{name} has no consensus on the key, so two requests can both find it free")
         }
-        _ if uses_timestamps && operation.effect != OperationEffect::Delete => {
+        _ if uses_timestamps && (operation.effect != OperationEffect::Delete || is_collection && !has_fault) => {
             format!("{name} keeps only the last write, so one update replaces another that it didn't read")
         }
         _ => return None,
