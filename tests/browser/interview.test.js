@@ -861,7 +861,7 @@ onPage(
 const ONE_WRITE_CART = `scenario = "cart"
 arrows = ["users -> db"]
 boxes.users = {}
-boxes.db = { nodes = 9, write = 1, parts = ["wal", "hash ring", "replication", "zones", "sloppy quorums", "crdts", "gossip", "hinted handoff"] }
+boxes.db = { nodes = 9, write = 1, parts = ["wal", "sstables", "compaction", "hash ring", "replication", "zones", "sloppy quorums", "crdts", "gossip", "hinted handoff"] }
 `;
 
 async function runOneWriteCart(page) {
