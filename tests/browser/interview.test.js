@@ -900,9 +900,9 @@ onPage(
     await page.locator(".wb-playback", { hasText: "No acknowledged add is lost" }).waitFor();
     await press(page, "Skip to the result");
     const caption = page.locator(".wb-caption");
-    while (!/the write to/.test(await caption.innerText())) await press(page, "Previous step");
-    assert.match(await caption.innerText(), /lost/);
-    while (!/crashes/.test(await caption.innerText())) await press(page, "Next step");
+    while (!/messages from .* are lost/.test(await caption.innerText())) await press(page, "Previous step");
+    assert.ok((await page.locator(".iv-results .scene-message.is-lost").count()) > 0);
+    while (!/crashes/.test(await caption.innerText())) await press(page, "Previous step");
     const crashed = page.locator(".iv-results .scene [data-seat]", { hasText: "down" });
     assert.match(await crashed.textContent(), /pen/);
     await press(page, "Next step");

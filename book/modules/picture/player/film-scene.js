@@ -64,6 +64,19 @@ function factsAt({ moments }, { past, at }, key) {
   return moments?.[key]?.findLast((it) => it.line < line || (it.line === line && it.at <= at));
 }
 
+/** A node's values are recorded just after its outputs, so a moment includes the snapshots that follow it. @param {Film} film @param {Moment} moment */
+function settledSights({ frames }, { sights, past, at }) {
+  const settled = new Map(sights);
+  // The snapshot of a wiped node comes before its event instead.
+  for (
+    let next = past.length;
+    frames[next]?.kind === "sight" && frames[next].at <= at + 1 && frames[next + 1]?.kind !== "wipe";
+    next += 1
+  )
+    settled.set(frames[next].node, frames[next]);
+  return settled;
+}
+
 /** @param {Version[]} held @param {KeyMoment | undefined} facts @param {number} at @returns {SceneValue[]} */
 function valuesOf(held, facts, at) {
   const known = facts?.values ?? [];
@@ -249,7 +262,7 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
 
   /** @param {Moment} moment @param {number} key @returns {ShownFrame} */
   const frameAt = (moment, key) => {
-    const { faults, sights, view, past, at, place } = moment;
+    const [{ faults, view, past, at, place }, sights] = [moment, settledSights(film, moment)];
     const [facts, cutFrom] = [factsAt(film.scene, moment, key), cutsOf(moment)];
     const [sides, timers] = [sidesOf(ids, cutFrom), film.elections.timersAt(moment, place >= film.length)];
     /** @param {number} node @param {number} key */
