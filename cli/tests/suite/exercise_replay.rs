@@ -126,9 +126,12 @@ fn a_starter_among_solutions_changes_the_whole_stores_run() {
     }
 }
 
+/// A piece of a solution, and what takes its place.
+type Replacement = (&'static str, &'static str);
+
 /// A plausible bug in each part's central method, as an edit of the Python and the Java solution, and what the store then does.
 #[rustfmt::skip]
-const BUGS: [(&str, [(&str, &str); 2], &str); 6] = [
+const BUGS: [(&str, [Replacement; 2], &str); 6] = [
     ("ring", [
         (r#"bisect_left(self._tokens, (hash64(key), ""))"#, "hash64(key) % max(1, len(self._tokens))"),
         ("long position = hash64(key);", "long position = tokens.keySet().stream().skip(Math.floorMod(hash64(key), Math.max(1, tokens.size()))).findFirst().orElse(0L);"),

@@ -15,7 +15,6 @@ use crate::base::id::{Nodes, OpId, RequestId};
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Cell, Dot, Stamp};
 use crate::membership::Liveness;
-use crate::replica::Leaves;
 use crate::types::Edit;
 use kvorum_base::Code;
 
@@ -103,7 +102,7 @@ pub struct CountedReplies {
 pub struct TreeComparison {
     pub peer: NodeId,
     /// Each replica group's leaves that differ.
-    pub leaves: Leaves,
+    pub leaves: Vec<(Vec<NodeId>, BTreeSet<u16>)>,
     /// The number of keys that differ in this page of digests.
     pub differing_keys: u64,
     /// The root hash of each replica group on this node and on the peer, which the simulator adds.

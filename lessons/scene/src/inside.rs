@@ -131,6 +131,26 @@ fn records_in(changes: &[&StoreChange]) -> Vec<LogRecord> {
     }))
 }
 
+/// Returns a node's keys, with the evicted ones first.
+fn recency_of(cluster: &Cluster, node: NodeId) -> Vec<UsedKey> {
+    let mut keys = keys_by_last_use(cluster, node);
+    let is_absent = |key: &[u8]| {
+        cluster
+            .peek(node, client_key(key))
+            .is_ok_and(|it| it.is_empty())
+    };
+    // A read counts as a use even if it finds nothing. Such a key was evicted if the node's count leaves no other choice.
+    let evictions = storage_usage(cluster, node).map_or(0, |it| it.evictions);
+    let are_all_evicted = keys.iter().filter(|it| is_absent(&it.0)).count() as u64 == evictions;
+    keys.retain(|(key, is_evicted)| *is_evicted == is_absent(key) || are_all_evicted);
+    let mut keys = Vec::from_iter(keys.iter().map(|(key, _)| UsedKey {
+        key: text_of(client_key(key)),
+        is_evicted: is_absent(key),
+    }));
+    keys.sort_by_key(|it| !it.is_evicted);
+    keys
+}
+
 impl SceneInside {
     /// Looks inside a node of a recorded cluster. It has `values` for `key`, and a client has just read `sought`.
     pub(crate) fn observe(
@@ -216,12 +236,7 @@ impl SceneInside {
                     Vec::new()
                 },
             })),
-            recency: Vec::from_iter(keys_by_last_use(cluster, node).into_iter().map(
-                |(key, is_evicted)| UsedKey {
-                    key: text_of(client_key(&key)),
-                    is_evicted,
-                },
-            )),
+            recency: recency_of(cluster, node),
             age_ms: None,
             ttl_ms: cluster.config().ttl.map(|it| it.as_secs_f64() * 1e3),
         }

@@ -552,9 +552,7 @@ impl SceneRecorder {
             outage_seconds: known.outage.map(|(start, end)| {
                 (milliseconds(start, end.unwrap_or(cluster.now())) / 1e3).round() as u64
             }),
-            zone: members
-                .find(|it| it.node == node)
-                .map_or(0, |it| it.zone.0.into()),
+            zone: members.find(|it| it.node == node).map_or(0, |it| it.zone.0),
             side: side.0,
             cut_from: cut_from.iter().map(|it| it.0).collect(),
             beliefs: beliefs.collect(),

@@ -34,9 +34,9 @@ pub struct TreePath {
 
 fn path_of(found: &TreeComparison, owners: &[NodeId], branch: usize) -> Option<TreePath> {
     let is_own = |group: &[NodeId]| owners.iter().all(|it| group.contains(it));
-    let (_, differing) = found.leaves.iter().find(|it| is_own(it.0.nodes()))?;
+    let (_, differing) = found.leaves.iter().find(|it| is_own(&it.0))?;
     let leaves_in = |branch: usize| {
-        (0..FANOUT).filter(move |it| differing.contains((branch * FANOUT + it) as u16))
+        (0..FANOUT).filter(move |it| differing.contains(&((branch * FANOUT + it) as u16)))
     };
     let root_in = |roots: &Vec<(Vec<NodeId>, u64)>| {
         let root = roots.iter().find(|it| is_own(&it.0)).map_or(0, |it| it.1);

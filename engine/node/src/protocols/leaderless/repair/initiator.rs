@@ -12,7 +12,7 @@ use crate::context::{AfterPage, NextExchangeStep, NodeContext, ProtocolEvent, Re
 use crate::facts::{FactEvent, TreeComparison};
 use crate::messages::{Exchange, RepairMessage};
 use crate::replica::{
-    KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell_key, parse_register_key,
+    FANOUT, KeyDigest, Leaves, OwnerGroup, TreeOp, TreeRow, is_cell_key, parse_register_key,
 };
 
 impl Repair {
@@ -169,9 +169,16 @@ impl Repair {
         let mut diff = diff_digest_pages(mine, theirs, room);
         for key in diff.give.iter().chain(&diff.want) {
             cx.report_fact(key, None, |_| {
+                let leaves = leaves.iter().map(|(group, set)| {
+                    let all = 0..(FANOUT * FANOUT) as u16;
+                    (
+                        group.nodes().to_vec(),
+                        all.filter(|it| set.contains(*it)).collect(),
+                    )
+                });
                 FactEvent::Compared(Box::new(TreeComparison {
                     peer,
-                    leaves: leaves.clone(),
+                    leaves: leaves.collect(),
                     differing_keys: diff.differing,
                     roots: Default::default(),
                 }))
