@@ -377,7 +377,7 @@ fn pages_label_their_pictures_and_load_no_external_resources() {
             "class=\"kv-pic\"",
             "class=\"diagram-svg\"",
             "class=\"compare-lanes\"",
-            "class=\"stage\"",
+            "class=\"scene\"",
         ];
         let drawn: usize = drawn.iter().map(|class| page.matches(class).count()).sum();
         let decorative = pictures - drawn;
