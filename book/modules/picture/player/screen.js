@@ -28,9 +28,11 @@ export const screen = (film, before, change, picker, debugPanel) => {
     if (what.node) setLens(lens.value, what.node);
     seek(timeline.place());
   };
-  /** The storage lens looks inside `node`. @param {string} name @param {number} [node] */
-  const setLens = (name, node) => {
-    lens.value = name;
+  /** @type {number | undefined} */
+  let insideNode;
+  /** The storage lens looks inside `node`. @param {string} name */
+  const setLens = (name, node = insideNode) => {
+    [lens.value, insideNode] = [name, node];
     for (const view of [own, other]) view?.setLens(/** @type {SceneLens} */ (name), node);
   };
   /** @param {SceneLens} name */
@@ -164,9 +166,10 @@ export const screen = (film, before, change, picker, debugPanel) => {
     seek,
     choose,
     /** Returns the lens that the reader has picked, if any. */
-    pickedLens: () => (lens.value === usualLens(film) ? undefined : lens.value),
-    /** @param {string} name */
-    offerLens: (name) => lenses.some((it) => it.value === name) && setLens(name),
+    pickedLens: () => (lens.value === usualLens(film) ? undefined : { name: lens.value, node: insideNode }),
+    /** @param {{ name: string, node?: number }} picked */
+    offerLens: ({ name, node }) =>
+      lenses.some((it) => it.value === name) && setLens(name, film.stores.has(node ?? 0) ? node : undefined),
     place: timeline.place,
     start: () => timeline.start(),
   };

@@ -116,8 +116,7 @@ export function drawSeat(seat, frame, cast) {
     card,
     label(x + Math.min(PADDING, width / 4), y + HEADER_Y, "scene-name", name, term && drawn("tspan", {}, term)),
     " ",
-    // The dashed outline of a narrow card says that it is down, too.
-    !note ? "" : optional(noteLabel, tone === "soft" || (isNarrow && node.is_down)),
+    !note ? "" : optional(noteLabel, tone === "soft" || isNarrow),
     " ",
     ...chips.map((it, row) =>
       optional(

@@ -68,7 +68,7 @@ export function log(frame, cast) {
         isStruck: state === "discarded",
         widthMax: seat.width - 2,
       });
-      return optional(made, at < all.length - 1 || row.length > 3);
+      return optional(made, (at < all.length - 1 && !hasRivals) || row.length > 3);
     });
     return [box(shelf, 8, "scene-shelf"), ...chips];
   });
