@@ -149,3 +149,6 @@ export const solveChallenge = async (page, words) => {
   await answerChallenge(page, words);
   await reachChallenge(page, "passed");
 };
+
+/** Waits until the store's map has a part. A challenge keeps its map behind the run. */
+export const hasPart = (page, hasText) => page.locator(".os-chip", { hasText }).first().waitFor({ state: "attached" });

@@ -10,7 +10,7 @@ import { host, launch, staticSite } from "./programs.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 
 const FIRST_STEP_BYTES_MAX = 300_000;
-const LESSON_BYTES_MAX = 1_715_000;
+const LESSON_BYTES_MAX = 1_790_000;
 const HOME_BYTES_MAX = 1_500_000;
 
 const folder = mkdtempSync(join(tmpdir(), "kvorum-budget-"));

@@ -6,6 +6,7 @@ import {
   answerChallenge,
   closeSettings,
   control,
+  hasPart,
   openSettings,
   press,
   reachChallenge,
@@ -113,7 +114,7 @@ for (const isStatic of deployments("served"))
       assert.doesNotMatch(await screen(), /Hint 2/);
       await page.reload();
       await reaches("failed");
-      await maps(".os-chip", "Replication");
+      await hasPart(page, "Replication");
       assert.match(await screen(), /Your changes from last time are kept[\s\S]*Hint 1/);
     });
 
@@ -161,7 +162,7 @@ for (const isStatic of deployments("served"))
 
     test("the next challenge continues the learner's store, and checks the earlier requirement again", async () => {
       await openStep("double-charge");
-      await maps(".os-chip", "Checksums");
+      await hasPart(page, "Checksums");
       await shows(".challenge-fold summary", "1 of 2 requirements met");
       assert.ok(await page.locator('.challenge-goals [data-status="met"]').isHidden());
       await press(page, "Store");
@@ -186,7 +187,7 @@ for (const isStatic of deployments("served"))
       await main().tap();
       await reaches("passed");
       await shows(".challenge-change", "The model answer is");
-      await maps(".os-chip", "Write-ahead log");
+      await hasPart(page, "Write-ahead log");
       assert.equal((await statuses())["double-charge"], "passed");
       await main().tap();
       await page.locator(".store-challenge").waitFor({ state: "detached" });
@@ -194,7 +195,7 @@ for (const isStatic of deployments("served"))
 
     test("a passed challenge reopens with its solution and makes no copy of it, but a review starts over", async () => {
       await openStep("power-failure", "passed");
-      await maps(".os-chip", "Checksums");
+      await hasPart(page, "Checksums");
       await press(page, "Before");
       await plays("fails");
       await openStep("power-failure&review=1");
@@ -341,7 +342,7 @@ for (const isStatic of deployments("served"))
       assert.equal((await statuses())["stale-read"], "new");
       await press(page, "2 Two");
       await reaches("failed");
-      await maps(".os-chip", "W=3, R=2");
+      await hasPart(page, "W=3, R=2");
       await solveChallenge(page, "W = 2");
       await shows(".challenge-change", "W = 2 and R = 2");
       await draws(/in both.*/);

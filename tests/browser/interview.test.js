@@ -763,7 +763,7 @@ for (const { conflict, gossip, claim, said } of [
     conflict: "orset",
     gossip: false,
     claim: "no acknowledged add is lost",
-    said: /n\d sends the write to [^.]*\. The message to n\d is lost/,
+    said: /n\d sends the write to .*The message from n\d to n\d is lost, because n\d is down/,
   },
 ])
   onPage(

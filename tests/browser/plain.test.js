@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { reachChallenge, solveChallenge } from "./boards.js";
+import { hasPart, reachChallenge, solveChallenge } from "./boards.js";
 import { answerFirst } from "./downloads.js";
 import { unreadableLabels } from "./labels.js";
 import { host, KVORUM, kvorum, pagesOf, showProvisionalResults, staticSite } from "./programs.js";
@@ -378,7 +378,7 @@ test("a challenge can be played from the offline copy, and the next one continue
   await shows(page, ".challenge-notes", "and found none");
   await page.goto(`${server.home}challenges.html?challenge=double-charge`);
   await reachChallenge(page, "failed");
-  await shows(page, ".os-chip", "Write-ahead log");
+  await hasPart(page, "Write-ahead log");
 });
 
 test("a failed download says so, and can be tried again", async (context) => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { control, press, reachChallenge, solveChallenge } from "./boards.js";
+import { control, hasPart, press, reachChallenge, solveChallenge } from "./boards.js";
 import { staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 import { deployments } from "./sweeps.js";
@@ -67,7 +67,7 @@ for (const isStatic of deployments("static"))
       await press(page, "Continue");
       await shows(".unit-notice", "so far");
       await pass("double-charge", "idempotency keys");
-      await shows(".os-chip", "Write-ahead log");
+      await hasPart(page, "Write-ahead log");
       assert.deepEqual([await status("power-failure"), await isFinal("challenge/power-failure")], ["passed", false]);
 
       await page.reload();
@@ -95,7 +95,7 @@ for (const isStatic of deployments("static"))
       await control(page, "region", /which fails$/)
         .first()
         .waitFor();
-      await shows('[data-part="quorums"]', "W=2");
+      await hasPart(page, "W=2");
       assert.equal(await page.locator(".search-notice").count(), 0);
     });
 

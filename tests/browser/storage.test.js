@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { settle, source } from "./boards.js";
+import { hasPart, settle, source } from "./boards.js";
 import { host, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 import { fixture, readStorage, writeStorage } from "./stored.js";
@@ -239,7 +239,7 @@ for (const release of ["3c2402d7", "39ab512e"]) {
         await page.goto(`${site.home}challenges.html?challenge=double-charge`);
         // The challenge now builds a store from parts, so the earlier drawing becomes a saved design.
         await shows(".store-challenge .refused", "Your earlier draft started from a different design");
-        await shows(".os-chip", "Write-ahead log");
+        await hasPart(page, "Write-ahead log");
         await page.evaluate(() => window.kvorum.modules["core/ledger.js"].ledger.download());
         assert.ok((await study(page, "designs")).designs.some(({ text }) => text === released.challenge.text));
         assert.equal((await study(page, "challenge-list")).statuses["power-failure"], "passed");
@@ -299,7 +299,7 @@ onPage(
     await page.goto(`${site.home}01-single-node.html`);
     await page.locator(`.lesson-step:not([hidden]) ${released.place}`).waitFor();
     await page.goto(`${site.home}challenges.html?challenge=double-charge`);
-    await shows(".os-chip", "Replication");
+    await hasPart(page, "Replication");
     await page.goto(`${site.home}drill.html`);
     await shows(".drill-task", "So far: Write-ahead log");
     await page.goto(`${site.home}exercises.html#2.2`);

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { control, press, reachChallenge } from "./boards.js";
+import { control, hasPart, press, reachChallenge } from "./boards.js";
 import { host, KVORUM, newFolder, staticSite, terminalIn } from "./programs.js";
 import { folder, learn, open, record, violations } from "./served.js";
 import { fixture, readStorage, writeStorage } from "./stored.js";
@@ -97,7 +97,7 @@ onPage(
       assert.equal(readFileSync(join(second, file), "utf8"), readFileSync(join(first, file), "utf8"));
 
     await go(page, "challenges.html?challenge=power-failure");
-    await shows(page, ".os-chip", "Replication");
+    await hasPart(page, "Replication");
     await go(page, "drill.html");
     await shows(page, ".drill-task", "So far: Write-ahead log");
     await go(page, "exercises.html#2.1");
@@ -178,7 +178,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
     assert.deepEqual(await page.locator(".hints li").allTextContents(), hints);
   }
   await go(page, `challenges.html?challenge=${RELEASED.challenge.id}`);
-  await shows(page, ".os-chip", "Replication");
+  await hasPart(page, "Replication");
   await go(page, "interview.html?id=kv-1");
   assert.equal(await answerField(page).inputValue(), RELEASED.interview.answer);
   assert.equal(contents(backup).work["interview/draft/kv-1/board"], RELEASED.interview.board.text);
@@ -200,21 +200,21 @@ onPage("the terminal and every port share one draft of a challenge", "reference.
   assert.match(wrong.splice(0).join(), /^[^,]*status of 400[^,]*$/);
   writeFileSync(file, edited);
   await page.reload();
-  await shows(page, ".os-chip", "Checksums");
+  await hasPart(page, "Checksums");
   await reachChallenge(page, "edited");
   await press(page, "Run my store");
   await reachChallenge(page, "passed");
   assert.match(terminal("challenge start power-failure"), /This design meets the goals so far/);
   terminal("challenge answer replication");
   await page.evaluate(() => dispatchEvent(new Event("focus")));
-  await shows(page, ".os-chip", "Replication");
+  await hasPart(page, "Replication");
 
   const { child, link } = await learn();
   context.after(() => child.kill());
   const other = await page.context().newPage();
   await other.goto(link);
   await go(other, "challenges.html?challenge=power-failure");
-  await shows(other, ".os-chip", "Replication");
+  await hasPart(other, "Replication");
   await go(other, "settings.html");
   await control(other, "button", "Reset").click();
   await press(other, "Reset lesson 1");

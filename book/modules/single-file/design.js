@@ -5,8 +5,17 @@ import { button, element } from "../core/elements.js";
 const THEME_POLL_MS = 500;
 
 export async function showDesign() {
-  const { view, outcomes, runs, stores } = JSON.parse(document.getElementById("recorded-design")?.textContent ?? "");
-  answerWith(async (name, { script, store }) => (name === "run" ? runs[script] : store ? stores[store] : view));
+  const { view, outcomes, runs, scenes, stores } = JSON.parse(
+    document.getElementById("recorded-design")?.textContent ?? "",
+  );
+  /** @param {SceneRun} run */
+  const keyOf = ({ script, steps }) => JSON.stringify([script, steps.map((it) => it.caption)]);
+  answerWith(async (name, sent) => {
+    if (name === "run") return runs[sent.script];
+    if (name !== "scenes") return sent.store ? stores[sent.store] : view;
+    const found = scenes.find((/** @type {SceneRun} */ it) => keyOf(it) === keyOf(sent));
+    return found?.play ?? Promise.reject(new Error("This page has no recording of that run."));
+  });
 
   // A notebook's theme can differ from the system's. Notebooks share no event for it, but light text means a dark theme.
   const frame = window.frameElement;

@@ -9,8 +9,11 @@ use serde_json::{Map, Value, json};
 use super::{json_element, single_file_page};
 use crate::source::{embedded_file, embedded_text};
 
-const STYLES: [&str; 6] = [
+const STYLES: [&str; 8] = [
     "theme/css/variables.css",
+    "theme/player/scene.css",
+    // This has the cards of the services.
+    "theme/player/player.css",
     "modules/whiteboard/whiteboard.css",
     "modules/whiteboard/canvas.css",
     "modules/picture/open-store/open-store.css",
@@ -39,13 +42,14 @@ fn describe_stores(view: &Value) -> Map<String, Value> {
     described.collect()
 }
 
-/// Returns the script of an outcome that plays inside a store, because no message passes between two boxes.
-fn store_script(outcome: &Value) -> Option<&str> {
-    match outcome["steps"].as_array() {
-        Some(steps) if steps.iter().any(|it| it["arrow"] == true) => None,
-        Some(steps) => steps.first()?["inside"]["script"].as_str(),
-        None => outcome["script"].as_str(),
-    }
+/// Returns the request for the scenes of an outcome whose steps are all inside a store.
+fn scenes_request(outcome: &Value) -> Option<Value> {
+    let steps = outcome["steps"].as_array()?;
+    let script = steps.first()?["inside"]["script"].as_str()?;
+    let steps = steps.iter().map(|it| {
+        Some(json!({ "first_line": it["inside"]["line"].as_u64()?, "caption": it["caption"] }))
+    });
+    Some(json!({ "script": script, "steps": steps.collect::<Option<Vec<_>>>()? }))
 }
 
 /// Returns a page that shows the whiteboard's `view` of a design, with a button that plays each outcome on it.
@@ -55,16 +59,24 @@ fn store_script(outcome: &Value) -> Option<&str> {
 pub fn design_page(view: &Value, outcomes: &[Value]) -> Result<String, String> {
     let mut runs = Map::new();
     let stores = describe_stores(view);
-    let boxes = view["sketch"]["boxes"].as_array().into_iter().flatten();
-    let openings = boxes
-        .filter(|it| it["settings"]["parts"].is_string())
-        .filter_map(|it| stores.get(it["id"].as_str()?)?["script"].as_str());
-    for script in outcomes.iter().filter_map(store_script).chain(openings) {
+    // A store's map is behind each of its runs.
+    let openings = stores.values().filter_map(|it| it["script"].as_str());
+    let scripts = outcomes.iter().filter(|it| !it["steps"].is_array());
+    for script in scripts
+        .filter_map(|it| it["script"].as_str())
+        .chain(openings)
+    {
         let request = json!({ "script": script, "edited": false, "still": false, "open": true });
         let ran = handle_stateless_call("run", &request, &Stop::default());
         runs.insert(script.to_owned(), ran.map_err(|error| error.message)?);
     }
-    let data = json!({ "view": view, "outcomes": outcomes, "runs": runs, "stores": stores });
+    let mut scenes = Vec::new();
+    for mut request in outcomes.iter().filter_map(scenes_request) {
+        let play = handle_stateless_call("scenes", &request, &Stop::default());
+        request["play"] = play.map_err(|error| error.message)?;
+        scenes.push(request);
+    }
+    let data = json!({ "view": view, "outcomes": outcomes, "runs": runs, "scenes": scenes, "stores": stores });
     let styles = [400, 600].map(font_face).concat() + &STYLES.map(embedded_text).concat();
     let body = format!("<body>{}", json_element("recorded-design", &data));
     let whiteboard = embedded_text("generated/site/modules/whiteboard/main.js");

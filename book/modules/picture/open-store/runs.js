@@ -77,7 +77,10 @@ async function recordFilm(script) {
             view.show(moment, keyAt(moment));
           };
           const href = linkTo(script, { scene: `${ran.scenes.indexOf(scene)}`, place: `${to}` });
-          return { caption: steps[index].caption, time: words.time(film.momentAt(to).at), move, href };
+          const hasError = film.frames.some(
+            (it) => it.kind === "answer" && it.mark === "refused" && from < it.place && it.place <= to,
+          );
+          return { hasError, caption: steps[index].caption, time: words.time(film.momentAt(to).at), move, href };
         },
       };
     },
@@ -94,6 +97,14 @@ export async function recordRequirement(result, title) {
   };
 }
 
+/** The engine has no fact for a link's delay, so the script says which nodes have slow links. @param {ShownFrame} frame @param {string[]} lines */
+function markSlowLinks({ nodes }, lines) {
+  for (const node of nodes) {
+    const latest = lines.findLast((it) => it.startsWith(`link n${node.node} `));
+    if (latest?.includes("delay=")) node.note = ["slow links", "broken"];
+  }
+}
+
 /**
  * Records a claim's run if only one store takes part in it, and returns it with the ID of that store's box.
  * @param {{ script?: string | null, steps?: CounterexampleStep[] | null }} outcome
@@ -103,7 +114,10 @@ export async function recordCounterexample({ script: own, steps: all }) {
   const [id, script] = [all[0]?.boxes[0], all[0]?.inside?.script];
   if (!script || all.some((it) => `${it.boxes}` !== id || !it.inside)) return undefined;
   const steps = all.map(({ inside, caption, kind }) => ({ first_line: inside?.line ?? 1, caption, kind }));
-  return { run: runOfScenes(await call("scenes", { script, steps }), steps, script), id };
+  const play = await call("scenes", { script, steps });
+  for (const [at, { frame }] of play.steps.entries())
+    markSlowLinks(frame, script.split("\n").slice(0, (steps[at + 1]?.first_line ?? Infinity) - 1));
+  return { run: runOfScenes(play, steps, script), id };
 }
 
 /**
@@ -124,7 +138,9 @@ export function mountRun(run, labels, { nameOf, onNode, onClose }) {
       // The verdict gives the cause, so the last caption needn't.
       const caption =
         (labels?.why && index === run.length - 1 && frame.caption.replace(labels.why, "").trim()) || frame.caption;
-      return { ...frame, claim: named(frame.claim ?? ""), caption: named(caption) };
+      const excuse =
+        labels?.tone === "good" && frame.hasError ? " This check doesn't require every attempt to succeed." : "";
+      return { ...frame, claim: named(frame.claim ?? ""), caption: named(caption) + excuse };
     },
   );
   return { ...playback, picture: div("os-run", view.box), select: view.select };

@@ -22,7 +22,11 @@ interface StoreRun {
   mount(
     nameOf: (node: number) => string,
     onNode?: (node: number) => void,
-  ): { box: HTMLElement; select?(node: number): void; draw(index: number, isAnimated: boolean): PlaybackFrame };
+  ): {
+    box: HTMLElement;
+    select?(node: number): void;
+    draw(index: number, isAnimated: boolean): PlaybackFrame & { hasError?: boolean };
+  };
 }
 
 /** A node at rest. */
