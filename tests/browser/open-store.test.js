@@ -144,7 +144,7 @@ inStore("the user's own requests and faults run on the engine", linkTo(HINTED), 
   await attempt(page, "Wait", new RegExp(`Hinted handoff delivers eggs from n. to ${name}`));
   assert.equal(await seats(page, "eggs"), 3);
   await attempt(page, "Add a node", "the new node");
-  assert.match(await scene(page), /[1-9]\d* of 120 sample keys moved/);
+  assert.match(await scene(page), /[1-9]\d* of 120 keys get a new replica/);
   await control(page, "textbox", "Value").fill(value);
   await attempt(page, "Put", "acknowledges");
   await press(page, "Cut a link");

@@ -105,7 +105,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
     await write(page, solutionOf("02-consistent-hashing/exercises/ring"));
     await replayToEnd(page);
     await press(page, "Previous step");
-    assert.match(await scene(), /n6 is new: ◆ [1-9]\d* of 120 sample keys moved/);
+    assert.match(await scene(), /n6 is new: ◆ [1-9]\d* of 120 keys get a new replica/);
     await press(page, "Close the replay");
 
     await go(page, "7.1", "7.1");

@@ -184,13 +184,12 @@ export function ring({ ring, others }, cast) {
     ];
   });
   const moved = keys.filter(hasMoved).length;
+  // A key with several replicas stays on most of them, so "moved" would overstate it.
+  const outcome = keys.some((it) => it.owners.length > 1) ? "keys get a new replica" : "sample keys moved";
   const [summary, tone] = others?.failures
     ? [`${others.failures} of ${others.count} writes are rejected`, "broken"]
     : moved > 0
-      ? [
-          `${focus.is_new ? `${cast.nameOf(focus.node)} is new: ` : ""}◆ ${moved} of ${keys.length} sample keys moved`,
-          "work",
-        ]
+      ? [`${focus.is_new ? `${cast.nameOf(focus.node)} is new: ` : ""}◆ ${moved} of ${keys.length} ${outcome}`, "work"]
       : hasDots || average === 0
         ? [hasDots ? "each dot is a sample key" : "", "soft"]
         : [
