@@ -152,7 +152,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   // A view counter is drawn on the whiteboard. It survives an outage, counts a view twice, and is fixed.
   await destination("Whiteboard");
   await shows(".os-seat", /cart = milk/);
-  await shows('[data-requirement="power"][data-tone="good"]');
+  await shows('[data-requirement="power"][data-tone="bad"]');
   await click(".wb-designs-button");
   await click("dialog button", /New design/);
   await shows(".wb-empty");

@@ -10,6 +10,7 @@ import { open, served, violations } from "./served.js";
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
 const storeOf = (...parts) => example("hash-map").replace("parts = []", `parts = ${JSON.stringify(parts)}`);
+const FINISHED = linkTo(example("key-value-store"));
 
 const inStore = (title, address, device, body) =>
   test(title, async (context) => {
@@ -36,7 +37,12 @@ const attempt = async (page, name, caption) => {
   await shows(page, ".wb-caption", caption);
 };
 
-inStore("without Merkle trees, the first design shows its stale replica", "whiteboard.html", LAPTOP, async (page) => {
+inStore("a first visit opens on a hash map", "whiteboard.html", LAPTOP, async (page) => {
+  await shows(page, ".os-picture", "Hash map");
+  assert.equal(await seats(page, ""), 1);
+});
+
+inStore("without Merkle trees, a store shows its stale replica", FINISHED, LAPTOP, async (page) => {
   assert.deepEqual([await seats(page, ""), await seats(page, "cart = milk")], [6, 3]);
   await shows(page, ".os-inside", /[1-9] files?/);
   await shows(page, ".os-figure", "latency");
@@ -84,7 +90,7 @@ for (const { product, grace, note } of [
   );
 }
 
-inStore("a passing run shows the hint that brought a node up to date", "whiteboard.html", LAPTOP, async (page) => {
+inStore("a passing run shows the hint that brought a node up to date", FINISHED, LAPTOP, async (page) => {
   await page.locator('[data-requirement="minute"]').click();
   await playToTheEnd(page, "A passing run: A node is gone for a minute");
   assert.match(await scene(page), /eggs \(hint\)/);
@@ -297,7 +303,7 @@ for (const { parts, shape, other } of PICTURES)
     },
   );
 
-inStore("new nodes get their own shares, and a long reply opens", "whiteboard.html", LAPTOP, async (page) => {
+inStore("new nodes get their own shares, and a long reply opens", FINISHED, LAPTOP, async (page) => {
   for (const node of [7, 8, 9]) {
     await press(page, "Add a node");
     await page.locator(`[data-seat="n${node}"]`).waitFor();

@@ -10,8 +10,8 @@ import { forgetLink, linkedDesign, linkTo } from "./links.js";
 
 const NAME_CHARACTERS_MAX = 80;
 const LINKED_NAME = "Shared design";
-/** The example that a first visit shows. */
-const FIRST_EXAMPLE = "key-value-store";
+/** The store without parts, which a first visit shows. */
+const BARE_EXAMPLE = "hash-map";
 const place = /** @type {HTMLElement} */ (document.querySelector('[data-app="whiteboard"]'));
 
 /** The experiment is part of the history entry, so it survives a reload. */
@@ -64,8 +64,8 @@ async function openPage() {
   const showName = () => {
     if (document.activeElement !== name) name.value = library.current().name;
   };
-  const first = examples.find((it) => it.id === FIRST_EXAMPLE) ?? examples[0];
-  const example = { name: first.title, text: first.text };
+  const bare = examples.find((it) => it.id === BARE_EXAMPLE) ?? examples[0];
+  const example = { name: "My store", text: bare.text };
   const library = createLibrary((await linked()) ?? draft ?? example, { onUpdate: showName, onError: fail });
   name.onkeydown = ({ key }) => {
     if (key === "Enter") board?.focus();
@@ -108,8 +108,7 @@ async function openPage() {
     }
   };
 
-  const bare = examples.find((it) => it.id === "hash-map") ?? first;
-  const fresh = { label: "Start from a hash map", run: () => open({ name: "My store", text: bare.text }) };
+  const fresh = { label: "Start from a hash map", run: () => open({ ...example }) };
   const designs = textButton(
     "Designs",
     () =>
