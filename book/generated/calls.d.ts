@@ -945,6 +945,9 @@ type MarkedLessons = {
 };
 
 /** What the path shows for a unit. */
+type UnitState = "new" | "done" | "learned";
+
+/** A unit's `status` in the released JSON. Unlike [`UnitState`], it fades with time. */
 type UnitStatus = "new" | "needs_review" | "ready";
 
 type PathChallenge = {
@@ -965,8 +968,9 @@ type PathUnit = {
   is_short: boolean;
   /** The store that it shows. */
   store: "carts" | "orders" | "cache";
+  state: UnitState;
   status: UnitStatus;
-  /** Whether it is ticked off. Answers in practice can make a unit ready before that. */
+  /** Whether it is ticked off. Answers in practice can make it learned before that. */
   is_done: boolean;
   /** Whether today's plan has it. */
   is_today: boolean;
@@ -990,15 +994,6 @@ type PathSettings = {
   level: string;
   coding_round: boolean;
   project: boolean;
-};
-
-type PathReview = {
-  /** The id and the page of its first task. */
-  id: string;
-  href: string;
-  minutes: number;
-  /** The number of questions and spoken answers. */
-  count: number;
 };
 
 type PathTaskKind = "review" | "unit" | "drawing" | "mock" | "other";
@@ -1026,8 +1021,10 @@ type PathDay = {
 type StudyPath = {
   /** Whether the learner has neither studied nor made a plan. */
   is_new: boolean;
-  /** The number of units on which the learner is ready. */
-  ready: number;
+  /** The number of learned units. */
+  learned: number;
+  /** The length of Review's queue. */
+  due: number;
   units: Array<PathUnit>;
   lessons: Array<PathLesson>;
   /** The ID of the puzzle that a review ends with. */
@@ -1044,8 +1041,6 @@ type StudyPath = {
   minutes_per_day: number;
   settings: PathSettings;
   is_day_done: boolean;
-  /** What is left of today's review. */
-  review: PathReview | null;
   /** What Continue opens. */
   next: PathTask;
   today: Array<PathTask>;
@@ -1290,7 +1285,8 @@ type ProgressReply = {
   lessons: Array<ProgressLesson>;
   /** Whether the learner has built a store, in a challenge or a drill. */
   has_store: boolean;
-  /** The number of units on which the learner is ready. */
+  learned: number;
+  /** The number of learned units that haven't faded. Only released programs read it. */
   ready: number;
   unit_count: number;
   totals: StudyTotals;
@@ -1385,9 +1381,10 @@ type ReviewStep = {
   of: number;
   question: QuizQuestion | null;
   reason: string | null;
-  /** In a unit: its status, and the number of units on which the learner is ready. */
+  /** In a unit: its status, and the numbers of ready and of learned units. */
   status?: UnitStatus;
   ready?: number;
+  learned?: number;
   /** In the placement test: the lowest number of questions, and the result at the end. */
   at_least?: number;
   placed?: PlacementResult;

@@ -59,7 +59,7 @@ test("an answer on the page is judged, and stands in the record", async () => {
   await question.locator("input[type=radio]").first().check();
   await question.getByRole("button", { name: "Check" }).click();
   await question.locator(".verdict").waitFor();
-  assert.match(await question.locator(".key").innerText(), /^Answer: /);
+  assert.equal(await question.locator("label.is-right").count(), 1);
   const link = question.locator(".outcome .where a");
   const part = (await link.getAttribute("href")).split("#")[1];
   await link.click();
@@ -93,7 +93,7 @@ test("a verdict stands at the left, above its reasons, wherever it falls out", a
     await question.getByRole("button", { name: "Check" }).click();
     const [told, reason] = [
       await question.locator(".verdict").boundingBox(),
-      await question.locator(".key").boundingBox(),
+      await question.locator(".explanation").boundingBox(),
     ];
     assert.ok(told.x === reason.x && told.y + told.height <= reason.y, `${right}: ${JSON.stringify([told, reason])}`);
     await close();

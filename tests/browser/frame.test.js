@@ -97,7 +97,7 @@ onPage("marking a chapter as read ticks off its units", LESSON, PHONE, async (pa
   await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
   assert.deepEqual(await violations(page), []);
   await page.getByRole("link", { name: "Back to the path" }).click();
-  await shows(page, "h1", "Ready on");
+  await shows(page, "h1", "of 30 learned");
   const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   assert.deepEqual(
     units.filter(({ is_done }) => is_done),

@@ -33,7 +33,7 @@ const anchorOf = (page) => new URL(page.url()).hash.slice(1);
 
 /** Presses Continue, and skips any review or spoken answer, until a unit or the mock interview opens. */
 const continueToUnit = async (page) => {
-  const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue|Skip)$/ });
+  const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue(: .*)?|Skip)$/ });
   for (let detours = 0; detours < DETOURS_MAX; detours += 1) {
     const before = page.url();
     await onward.first().click();
@@ -54,7 +54,8 @@ onPage("Continue alone finishes the path, and passes its challenges", "index.htm
     await shows(page, ".unit-bar", `Unit ${unit.number} of ${units.length}`);
     const { anchors } = await playUnit(page);
     assert.deepEqual(anchors.slice(-2), [`follow-up-${unit.id}`, `end-${unit.id}`]);
-    await shows(page, ".unit-standing", `Ready on 0 of ${units.length} units`);
+    await shows(page, ".unit-standing", `0 of ${units.length} learned`);
+    if (unit.challenges.length > 0) await shows(page, ".unit-gain", "✓");
   }
   const after = (await readPath(page)).units.filter(({ is_done }) => is_done);
   assert.deepEqual(
@@ -107,6 +108,7 @@ onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#uni
   await page.keyboard.press("Enter");
   await shows(page, ".unit-notice.is-good", "requirements");
   await playUntil("end-");
+  await pressKeys();
   await shows(page, ".step-buttons", "Continue");
   assert.deepEqual(await violations(page), []);
 });
@@ -157,14 +159,63 @@ onPage("I know this goes to the follow-up, and a miss is explained", `${LESSON}#
   const first = await question.getAttribute("data-id");
   assert.equal((await readPath(page)).units.filter(({ is_done }) => is_done).length, 0);
   assert.equal(await pressMain(page), "I don't know");
-  await shows(page, ".verdict-box", "In an interview, say");
+  await shows(page, ".verdict-box", "Here is the answer");
   assert.deepEqual(await violations(page), []);
   await pressMain(page);
   await shows(page, "h2", "a second question");
   assert.notEqual(await question.getAttribute("data-id"), first);
   await playUnit(page);
   await shows(page, ".unit-standing", "Review will ask you about this unit again");
-  await shows(page, ".unit-more a", "Deep dive");
+  await page.getByRole("link", { name: "Go deeper" }).click();
+  await shows(page, ".unit-step a", "Deep dive");
+  // The unit waits until tomorrow, so there is nothing to review.
+  await page.getByRole("link", { name: "Back to the path" }).click();
+  await shows(page, ".path h1", "0 of 30 learned");
+  assert.equal(await page.locator('main a[href^="review.html"]:visible').count(), 0);
+});
+
+onPage("a unit ends on its passing run, and records nothing", `${LESSON}#end-replicas`, LAPTOP, async (page) => {
+  await shows(page, ".unit-gain", "✓");
+  const first = await page.locator(".unit-gain p").innerText();
+  await page.getByRole("region", { name: "After, which passes" }).locator("[data-seat]").first().waitFor();
+  await page.locator(".unit-tabs button").last().click();
+  await page.locator('.unit-outcome[aria-busy="false"]').waitFor();
+  assert.notEqual(await page.locator(".unit-gain p").innerText(), first);
+  const sentence = page.locator(".unit-end blockquote");
+  assert.deepEqual([await sentence.isVisible(), await page.locator(".unit-end a").count()], [false, 1]);
+  assert.deepEqual(await violations(page), []);
+  await mainButton(page).dblclick();
+  await shows(page, ".step-buttons", "Continue: The leader dies");
+  assert.deepEqual([await sentence.isVisible(), (await readPath(page)).is_new], [true, true]);
+});
+
+onPage("a checked question keeps its choices in place, and its hint after a reload", LESSON, LAPTOP, async (page) => {
+  const study = (name, sent = {}) =>
+    page.evaluate(([name, sent]) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent), [name, sent]);
+  for (const { id: unit, href } of (await readPath(page)).units) {
+    if ((await study("next", { mode: "unit", unit })).question.kind !== "multiple") continue;
+    await page.goto(server.home + href.replace("#unit-", "#follow-up-"));
+    break;
+  }
+  await page.getByRole("button", { name: "Hint" }).click();
+  await shows(page, ".unit-step .hint", /./);
+  await page.reload();
+  await shows(page, ".unit-step .hint", /./);
+
+  // Such a question has at least two right options, so one tick misses another.
+  const choices = page.locator(".unit-step .options label");
+  const places = () => choices.evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
+  await choices.first().click();
+  const before = await places();
+  await mainButton(page).getByText("Check").click();
+  await shows(page, ".verdict", "Not quite");
+  assert.deepEqual(await places(), before);
+  assert.equal(await page.locator(".unit-step label.is-right:not(:has(:checked))").count(), 0);
+  const mistakes = await page.locator(".unit-step label:is(.is-missed, .is-wrong)").count();
+  assert.equal(await page.locator(".unit-step .verdict-box p:not(.verdict):visible").count(), mistakes);
+  assert.ok(mistakes > 0);
+  assert.deepEqual(await violations(page), []);
+  assert.match((await study("export")).text, /"kind":"quiz".*"hints":1/);
 });
 
 onPage("an incomplete answer gets its advice in view", "02-consistent-hashing.html", PHONE, async (page) => {
@@ -219,10 +270,11 @@ onPage("the chapter has every step, and leads to the path and back", LESSON, LAP
 
   // An optional step opens by itself, and returns to the step that linked to it.
   await page.goto(`${server.home}${LESSON}#end-quorums`);
-  await page.locator(".unit-more a", { hasText: "a stale replica" }).click();
+  await page.getByRole("link", { name: "Go deeper" }).click();
+  await page.locator(".unit-step a", { hasText: "a stale replica" }).click();
   await shows(page, ".unit-bar", "Optional step");
   await mainButton(page).getByText("Skip and watch").click();
   await mainButton(page).getByText("Back to the unit").click();
-  await shows(page, "h2", "In the interview, say");
+  await shows(page, "h3", "How would you say that in an interview?");
   assert.equal(anchorOf(page), "end-quorums");
 });

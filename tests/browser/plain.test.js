@@ -254,7 +254,7 @@ onPage("a prediction gets its feedback, is there after a reload, and goes into t
   const question = page.locator('.question[data-kind="single"]').first();
   await question.locator("input").first().check();
   await press(question, "Check");
-  await shows(question, ".key", "Answer:");
+  await shows(question, ".verdict", /Correct|Not quite/);
 
   const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Export my answers")]);
   const record = ["--db", join(folder, "imported.sqlite")];
@@ -355,7 +355,7 @@ for (const [how, start] of Object.entries({
     await page.goto(`${server.home}progress.html`);
     await shows(page, "h2", "Weak topics");
     await page.goto(`${server.home}index.html?path`);
-    await shows(page, ".path h1", "Ready on 0 of 30 units");
+    await shows(page, ".path h1", "0 of 30 learned");
     await shows(page, ".path-picture", "Hash map");
     await page.getByRole("link", { name: "Study offline" }).click();
     await shows(page, ".offline-copy", "The course is available offline");

@@ -46,7 +46,7 @@ const assertReplicationIsDone = async (page) => {
   const dots = page.locator(".path-lessons > li").nth(2).locator(".path-dots .path-dot");
   await dots.first().waitFor({ state: "attached" });
   const states = await dots.evaluateAll((all) => all.map((it) => it.getAttribute("data-state")));
-  assert.match(states.join(" "), /^((ready|needs_review) ?){4}$/);
+  assert.match(states.join(" "), /^((learned|done) ?){4}$/);
 };
 /** Presses an export button, and returns the file's path. @param {Page} page @param {string} name */
 const exported = async (page, name) => {

@@ -95,7 +95,7 @@ for (const isStatic of deployments("static"))
     test("a first visitor sees the path without a form, and the placement test checks off units", async () => {
       await page.getByRole("link", { name: "See the path" }).click();
       await shows(".path-next", "Requirements");
-      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["Ready on 0 of 30 units"]);
+      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["0 of 30 learned"]);
       assert.equal(await onward().getAttribute("href"), "01-single-node.html#unit-requirements");
       await isOnScreen(onward());
       await isAccessible();
@@ -192,7 +192,7 @@ for (const isStatic of deployments("static"))
           .evaluateAll((all) =>
             all.map((question) => [
               question.querySelector(".verdict")?.textContent,
-              question.querySelector(".key")?.textContent,
+              question.querySelector(".verdict-box")?.textContent,
               [...question.querySelectorAll("fieldset .options input")].map((input) => input.checked),
             ]),
           );
@@ -207,15 +207,15 @@ for (const isStatic of deployments("static"))
       await page.getByRole("link", { name: "Back to the path" }).last().click();
       await press("3. Replication");
       const statuses = await page.locator(".path-lessons > li").nth(2).locator(".path-unit small").allTextContents();
-      assert.match(statuses.join(";"), /^((Ready|Done, needs review);?){4}$/);
+      assert.match(statuses.join(";"), /^((Learned|Not learned yet);?){4}$/);
     });
 
     test("a laptop shows the whole path and the store without scrolling, whichever lesson is open", async () => {
       await page.setViewportSize(LAPTOP);
       await page.reload();
       await shows(".path-picture", "Hash map");
-      const { ready, next } = await study("path");
-      await shows(".path h1", `Ready on ${ready} of 30 units`);
+      const { learned, next } = await study("path");
+      await shows(".path h1", `${learned} of 30 learned`);
       assert.doesNotMatch(await page.locator("main").innerText(), /%/, "the page has one figure, and no forecast");
       for (const toggle of await page.locator(".path-lesson > button").all()) {
         await toggle.click();
@@ -240,9 +240,11 @@ for (const isStatic of deployments("static"))
         JSON.stringify({ attempt: { ...first, item, lesson: 6, at_ms: first.at_ms - 30 * DAY_MS + at } }),
       );
       await study("import", { text: lines.join("\n") });
-      assert.equal((await study("path")).next.kind, "review");
-      await go("review.html");
-      await atQuestion(1);
+      const path = await study("path");
+      assert.equal(path.next.kind, "review");
+      await go("index.html");
+      await page.getByRole("link", { name: `${path.due} questions to review` }).click();
+      await shows(".study-steps", new RegExp(`question 1 of ${path.due}$`));
       for (let number = 2; await card().count(); number += 1) {
         await press("Skip");
         await shows('.study-app[aria-busy="false"]', new RegExp(`question ${number} of|You got`));
@@ -340,7 +342,7 @@ for (const isStatic of deployments("static"))
       await page.getByRole("link", { name: "Take an exam" }).click();
       await atQuestion(1);
       await page.getByRole("link", { name: "Leave this round" }).click();
-      await shows(".path h1", "Ready on");
+      await shows(".path h1", "of 30 learned");
     });
 
     test("a wrong address says what is wrong", async () => {

@@ -32,7 +32,7 @@ export const pressMain = async (page, { hasKeyboardOnly = false } = {}) => {
   return label;
 };
 
-/** Plays until a unit's last step shows Continue. Returns the anchor of each step that was shown, and the labels pressed. */
+/** Plays until a unit's last step has shown its sentence. Returns the anchor of each step that was shown, and the labels pressed. */
 export const playUnit = async (page, onStep = async () => {}) => {
   const [anchors, labels] = /** @type {string[][]} */ ([[], []]);
   for (;;) {
@@ -42,7 +42,11 @@ export const playUnit = async (page, onStep = async () => {}) => {
       anchors.push(anchor);
       await onStep();
     }
-    if (anchor.startsWith("end-")) return { anchors, labels };
+    if (anchor.startsWith("end-")) {
+      await page.getByRole("button", { name: "Show the sentence" }).click();
+      await mainButton(page).waitFor();
+      return { anchors, labels };
+    }
     // drill.test.js plays the drawing.
     if (anchor.startsWith("drill-")) await page.getByRole("button", { name: "Skip the drawing" }).click();
     else labels.push(await pressMain(page));

@@ -2,9 +2,10 @@
 
 import { call } from "../core/call.js";
 import { hasEngine } from "../core/capabilities.js";
-import { button, div, element, listItems, prose } from "../core/elements.js";
+import { button, div, element, fold, listItems, prose } from "../core/elements.js";
 import { progress } from "../core/progress.js";
 import { hadThat } from "./had-that.js";
+import { isHintUsed, setHintUsed } from "./used-hints.js";
 
 /** @param {string} className @param {string} text */
 const paragraph = (className, text) => element("p", { className }, ...prose(text));
@@ -108,7 +109,8 @@ const optionInputs = ({ kind, options }) => {
       for (const [at, input] of inputs.entries()) {
         const place = keyed.indexOf(texts[at].textContent);
         const isRight = kind === "ordering" ? place === selected.indexOf(input) : place >= 0;
-        labels[at].className = isRight ? "is-right" : input.checked ? "is-wrong" : "";
+        const isMissed = isRight && kind === "multiple" && !input.checked && verdict.line !== "";
+        labels[at].className = isMissed ? "is-missed" : isRight ? "is-right" : input.checked ? "is-wrong" : "";
       }
     },
   };
@@ -135,9 +137,18 @@ const keyOf = (question, key) => {
 };
 
 /**
- * `regrade` handles the button "Count as correct".
- * @type {(question: { kind: string; options: string[] }, verdict: Verdict, regrade: () => Promise<void>) =>
- * HTMLElement}
+ * Returns the notes that make the feedback's point: those on the mistakes, or else the only one. Without any, the
+ * explanation makes it. An ordering's notes only compare positions, which its key already shows.
+ * @param {string} kind @param {Verdict} verdict
+ */
+const mainNotes = (kind, { notes }) =>
+  kind === "ordering" ? [] : notes.filter((it) => !it.right || notes.length === 1);
+
+/**
+ * Gives the verdict and one reason, and folds the rest. `regrade` handles the button "Count as correct". `isKeyMarked`
+ * says that the choices are on the screen, and show the answer.
+ * @type {(question: { kind: string; options: string[]; isKeyMarked?: boolean }, verdict: Verdict, regrade: () =>
+ * Promise<void>) => HTMLElement}
  */
 export const feedback = (question, verdict, regrade) => {
   const counted = question.kind === "short" ? "key points" : question.kind === "ordering" ? "positions" : "checkboxes";
@@ -157,29 +168,30 @@ export const feedback = (question, verdict, regrade) => {
   if (!verdict.right && !isUnanswered && verdict.attempt && question.kind !== "short")
     heading.append(" ", hadThat(verdict.attempt, regrade));
   const keyed = keyItems(question, verdict.key).map(displayed);
-  const notes = verdict.notes.map((note) =>
-    element(
-      "p",
-      { className: "feedback" },
-      note.right ? "✓ " : keyed.includes(displayed(note.about)) ? "✗ Missed: " : "✗ ",
-      ...(note.about ? [element("strong", {}, ...prose(note.about.replace(/\.$/, ""))), ": "] : []),
-      ...prose(note.text),
-    ),
-  );
+  const hasParts = question.kind === "multiple" || question.kind === "short";
+  const notes = mainNotes(question.kind, verdict).map(({ about, right, text }) => {
+    const mark = right ? "✓" : question.kind === "short" || keyed.includes(displayed(about)) ? "Missed:" : "✗";
+    const subject = [`${mark} `, element("strong", {}, ...prose(about.replace(/\.$/, ""))), ": "];
+    return element("p", { className: "feedback" }, ...(hasParts ? subject : []), ...prose(text));
+  });
+  const explanation = paragraph("explanation", verdict.explanation);
   const misconceptions = (verdict.misconceptions ?? []).map(({ name, truth }) =>
     titled("misconception", "Common misconception: ", `“${name}” ${truth}`),
   );
   return div(
     "verdict-box",
     heading,
-    ...notes,
-    ...misconceptions,
-    // The notes of a short answer already list all of its points.
-    question.kind === "short" ? "" : keyOf(question, verdict.key),
+    // The learner has already seen the points of a short answer, unless they gave up.
+    question.isKeyMarked || (question.kind === "short" && !isUnanswered) ? "" : keyOf(question, verdict.key),
     verdict.way ? titled("", "Calculation: ", verdict.way) : "",
-    paragraph("", verdict.explanation),
-    titled("interview", "In an interview, say: ", verdict.interview),
-    paragraph("source", `Source: ${verdict.source}`),
+    ...(notes.length > 0 ? notes : [explanation]),
+    fold(
+      "More about this",
+      notes.length > 0 ? explanation : "",
+      ...misconceptions,
+      titled("interview", "In an interview, say: ", verdict.interview),
+      paragraph("source", `Source: ${verdict.source}`),
+    ),
   );
 };
 
@@ -188,7 +200,7 @@ export const answerForm = (question, handlers) => {
   const shownAt = performance.now();
   const inputs = question.options.length > 0 ? optionInputs(question) : typedInputs(question);
   const texts = question.options.map((option) => element("span", {}, ...option.map(copyOf)).textContent);
-  let hints = 0;
+  let hints = Number(!!handlers.hint && isHintUsed(question.id));
   const fields = element("fieldset", { ariaLabel: "Your answer" }, inputs.box);
   const hinted = element("div", { ariaLive: "polite" });
   const outcome = element("div", { className: "outcome", tabIndex: -1 });
@@ -220,14 +232,20 @@ export const answerForm = (question, handlers) => {
   const { hint } = handlers;
   if (hint) {
     const showHint = async () => {
-      if (hints > 0) return;
-      hinted.append(element("p", { className: "hint" }, ...(await hint())));
-      hints = 1;
+      hinted.replaceChildren(element("p", { className: "hint" }, ...(await hint())));
       offer.ariaDisabled = "true";
+    };
+    const takeHint = async () => {
+      if (hinted.hasChildNodes()) return;
+      await showHint();
+      hints = 1;
+      setHintUsed(question.id, true);
       hinted.scrollIntoView({ block: "nearest" });
     };
-    const offer = button("Hint", () => attempt(showHint), { name: "hint" });
+    const offer = button("Hint", () => attempt(takeHint), { name: "hint" });
     bar.append(offer);
+    // If this fails, the button is still there, and reports the problem.
+    if (hints > 0) showHint().catch(() => {});
   }
 
   /** The learner decides which points a short answer made. @param {Verdict} verdict */
@@ -271,7 +289,8 @@ export const answerForm = (question, handlers) => {
         show({ ...verdict, right: true, is_regraded: true }, true);
       };
       inputs.reveal?.(verdict);
-      outcome.replaceChildren(feedback({ kind: question.kind, options: texts }, verdict, regrade));
+      const isKeyMarked = question.kind !== "ordering" && !!fields.querySelector(".is-right, .is-missed");
+      outcome.replaceChildren(feedback({ kind: question.kind, options: texts, isKeyMarked }, verdict, regrade));
     }
     if (isNew) outcome.focus({ preventScroll: true });
     handlers.answered(verdict, isNew);
@@ -284,7 +303,9 @@ export const answerForm = (question, handlers) => {
       throw new Error(inputs.missing);
     }
     const elapsed_ms = Math.round(performance.now() - shownAt);
-    show({ ...(await handlers.answer({ answer: line, hints, elapsed_ms })), line }, true);
+    const verdict = await handlers.answer({ answer: line, hints, elapsed_ms });
+    setHintUsed(question.id, false);
+    show({ ...verdict, line }, true);
   };
   form.onsubmit = (event) => {
     event.preventDefault();
@@ -317,7 +338,7 @@ const lessonQuestion = (section) => {
   });
   const ask = () => {
     const { form, bar, outcome, restore } = answerForm(
-      { kind, accepts, options },
+      { id, kind, accepts, options },
       {
         hint: async () => prose(hint),
         answer: (sent) => call("answer", { id, ...sent }),

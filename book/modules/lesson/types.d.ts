@@ -4,6 +4,7 @@
 type Verdict = RecordedVerdict & { line: string; is_regraded?: boolean; href?: string; heading?: string | null };
 
 interface QuestionParts {
+  id: string;
   kind: string;
   accepts: string;
   options: Children[];

@@ -11,8 +11,6 @@ interface ReviewRound {
   results: { question: QuizQuestion; verdict?: Verdict }[];
   step?: ReviewStep;
   isOver?: boolean;
-  /** The id of the last question whose hint was shown. */
-  hinted?: string;
   /** The verdict for the question of `step`, once it is answered. */
   verdict?: Verdict;
 }

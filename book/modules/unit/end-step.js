@@ -1,12 +1,101 @@
-// A unit's last step: the sentence to say in the interview, the learner's readiness, optional work, and Continue.
+// A unit's last step: what the store gained, the sentence to say in the interview, and a Continue that names the next task.
 import { call } from "../core/call.js";
-import { element, prose } from "../core/elements.js";
+import { button, div, element, prose } from "../core/elements.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 const HOME = "index.html?path";
 
-/** @param {UnitOutline} unit @returns {UnitLink[]} */
-function optionalLinks({ extras, optional, deep_dives }) {
+/** Returns what Continue opens. A learner who has jumped ahead goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
+function nextTask({ next, units, is_short }, unit) {
+  const isBehind = units.some(({ id, number }) => id === next.unit && number < unit.number);
+  const later = units.find((it) => it.number > unit.number && !it.is_done && (it.is_short || !is_short));
+  return isBehind && later ? later : next;
+}
+
+/** @param {StudyPath} path @param {UnitOutline} unit */
+function describeStanding({ learned, units, is_day_done, interview }, { id }) {
+  const state = units.find((it) => it.id === id)?.state;
+  return [
+    `${learned} of ${units.length} learned.`,
+    state === "done" ? " Review will ask you about this unit again." : "",
+    state === "new" ? " Answer the follow-up to finish this unit." : "",
+    is_day_done && interview ? " That completes today's plan." : "",
+  ];
+}
+
+/** @param {UnitOutline} unit @returns {UnitStep} */
+export function createEndStep(unit) {
+  const challenges = unit.steps.flatMap((step) => (step.kind === "challenge" ? step : []));
+  const hasPicture = challenges.length > 0;
+  const [summary, picture] = [div("unit-gain"), div("step-picture unit-outcome")];
+  const sentence = element("blockquote", { tabIndex: -1, hidden: true }, element("p", {}, ...prose(unit.say)));
+  const standing = element("span", { ariaLive: "polite" });
+  const actions = div("");
+  /** What the main button does once the sentence is shown. @type {HTMLElement[]} */
+  let onward = [];
+  const render = () =>
+    actions.replaceChildren(...(sentence.hidden ? [mainAction("Show the sentence", reveal)] : onward));
+  const reveal = () => {
+    [cover.hidden, sentence.hidden] = [true, false];
+    render();
+    sentence.focus({ preventScroll: true });
+    standing.scrollIntoView({ block: "nearest" });
+  };
+  const cover = button("Say it aloud, and then tap to compare.", reveal, { className: "unit-cover" });
+  const section = createSection(
+    ...(hasPicture
+      ? [
+          element("h2", {}, "What the store gained"),
+          summary,
+          picture,
+          element("h3", {}, "How would you say that in an interview?"),
+        ]
+      : [element("h2", {}, "How would you sum up this unit in an interview?")]),
+    cover,
+    sentence,
+    element(
+      "p",
+      { className: "unit-standing" },
+      standing,
+      " ",
+      element("a", { href: `#deeper-${unit.id}` }, "Go deeper"),
+    ),
+    actions,
+  );
+  section.classList.add("unit-end");
+  section.classList.toggle("has-picture", hasPicture);
+  let visit = new AbortController();
+
+  /** @param {AbortSignal} signal */
+  const showOutcome = async (signal) => {
+    picture.replaceChildren(element("p", { role: "status" }, "Running the store…"));
+    const { playPassingRuns } = await import("./outcome.js");
+    if (!signal.aborted) playPassingRuns(challenges, summary, picture, signal);
+  };
+  /** @param {string} label @param {string} href */
+  const leaveFor = (label, href) => mainAction(label, () => location.assign(href));
+
+  const enter = async () => {
+    visit = new AbortController();
+    // The picture may need the simulator, so nothing else waits for it.
+    if (hasPicture) showOutcome(visit.signal).catch((error) => picture.replaceChildren(failureMessage(error)));
+    onward = [mainAction("Loading…", () => {})];
+    render();
+    try {
+      const path = await call("study/path", {});
+      const { title, href } = nextTask(path, unit);
+      standing.replaceChildren(...describeStanding(path, unit));
+      onward = [leaveFor(`Continue: ${title.replaceAll("`", "")}`, href)];
+    } catch (error) {
+      onward = [failureMessage(error), leaveFor("Back to the path", HOME)];
+    }
+    render();
+  };
+  return { kind: "end", anchor: `end-${unit.id}`, section, enter, leave: () => visit.abort() };
+}
+
+/** Returns the optional step that "Go deeper" opens. @param {UnitOutline} unit @returns {UnitStep} */
+export function createDeeperStep({ id, chapter, extras, optional, deep_dives }) {
   const steps = optional.map((anchor) => {
     const title = document.getElementById(anchor)?.textContent ?? "";
     return { title, note: "Optional step", href: `#${anchor}` };
@@ -16,66 +105,10 @@ function optionalLinks({ extras, optional, deep_dives }) {
     const link = document.getElementById(anchor)?.parentElement?.querySelector("a");
     return link ? { title: link.querySelector("b")?.textContent ?? "", note: "Deep dive", href: link.href } : [];
   });
-  return [...extras, ...steps, ...dives];
-}
-
-/** @param {PathUnit | undefined} unit */
-function describeStatus(unit) {
-  if (unit?.status === "ready") return "Your last two answers in this unit were right, so it is ready.";
-  return unit?.is_done ? "Review will ask you about this unit again." : "Answer the follow-up to finish this unit.";
-}
-
-/** Returns what Continue opens. A learner who has jumped ahead goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
-function nextTask({ next, units, is_short }, unit) {
-  const isBehind = units.some(({ id, number }) => id === next.unit && number < unit.number);
-  const later = units.find((it) => it.number > unit.number && !it.is_done && (it.is_short || !is_short));
-  return isBehind && later ? later : next;
-}
-
-/** @param {UnitOutline} unit @returns {UnitStep} */
-export function createEndStep(unit) {
-  const links = optionalLinks(unit).map(({ title, note, href }) =>
+  const whole = { title: chapter, note: "The whole chapter", href: location.pathname };
+  const links = [...extras, ...steps, ...dives, whole].map(({ title, note, href }) =>
     element("li", {}, element("a", { href }, element("b", {}, title), " ", element("small", {}, note))),
   );
-  const standing = element("div", { className: "unit-standing", ariaLive: "polite" });
-  const more = element(
-    "aside",
-    { className: "step-picture unit-more", ariaLabel: "Optional" },
-    element("h3", {}, "If you have more time"),
-    element("ul", { className: "link-list" }, ...links),
-  );
-  const section = createSection(
-    element("h2", {}, "In the interview, say"),
-    element("blockquote", {}, element("p", {}, ...prose(unit.say))),
-    standing,
-    links.length > 0 ? more : "",
-  );
-  section.classList.toggle("has-picture", links.length > 0);
-
-  const enter = async () => {
-    standing.replaceChildren(mainAction("Loading…", () => {}));
-    try {
-      const path = await call("study/path", {});
-      const { ready, units, is_day_done, interview } = path;
-      const next = nextTask(path, unit);
-      const dots = units.map(({ status }) => element("i", { className: `is-${status}` }));
-      const lead = is_day_done && interview ? "That completes today's plan. If you have more time: " : "Next: ";
-      const short = path.is_short ? units.filter((it) => it.is_short) : [];
-      const done = short.filter((it) => it.is_done).length;
-      const shortNote = done > 0 ? ` · Two-hour path: ${done} of ${short.length} done` : "";
-      standing.replaceChildren(
-        element("p", {}, element("b", {}, `Ready on ${ready} of ${units.length} units`), shortNote),
-        element("div", { className: "unit-dots", ariaHidden: "true" }, ...dots),
-        element("p", {}, describeStatus(units.find(({ id }) => id === unit.id))),
-        element("p", {}, lead, element("b", {}, ...prose(next.title)), ` (${next.minutes} min)`),
-        mainAction("Continue", () => location.assign(next.href)),
-      );
-    } catch (error) {
-      standing.replaceChildren(
-        failureMessage(error),
-        mainAction("Back to the path", () => location.assign(HOME)),
-      );
-    }
-  };
-  return { kind: "end", anchor: `end-${unit.id}`, section, enter };
+  const section = createSection(element("h2", {}, "Go deeper"), element("ul", { className: "link-list" }, ...links));
+  return { kind: "optional", anchor: `deeper-${id}`, section };
 }

@@ -11,8 +11,8 @@ export function createMainButton(advance) {
   const isUnanswered = () => Boolean(step?.querySelector(".is-unanswered"));
   /** @param {MouseEvent} event */
   const press = ({ detail }) => {
-    // A double click on Next must not give up the question that it opens.
-    if (detail > 1 && isUnanswered()) return;
+    // A double click on Next must not give up the question that it opens, or skip the unit's sentence.
+    if (detail > 1 && (isUnanswered() || step?.matches(".unit-end"))) return;
     if (action()) action()?.click();
     else advance();
   };

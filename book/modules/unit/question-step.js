@@ -11,7 +11,7 @@ import { createSection, failureMessage, mainAction } from "./section.js";
 function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswered) {
   const shownAt = performance.now();
   const { form, bar, outcome, attempt, restore } = answerForm(
-    { kind, accepts, options: options.map(prose) },
+    { id, kind, accepts, options: options.map(prose) },
     {
       hint: async () => prose((await call("study/hint", { id, seed })).hint),
       answer: (sent) => call("study/answer", { id, seed, ...sent }),
@@ -21,12 +21,12 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
         form.oninput = null;
         if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
         bar.replaceChildren(onAnswered(verdict.right));
-        // On a laptop, the explanation takes the place of the choices, which move below the question.
-        form.classList.remove("step-picture");
-        outcome.classList.add("step-picture");
-        outcome.tabIndex = 0;
+        // On a laptop, the choices stay in their pane, and the feedback appears below the question.
+        form.after(outcome);
         outcome.focus({ preventScroll: true });
-        outcome.scrollIntoView({ block: "nearest" });
+        // On a phone, scrolling to the end of a long feedback would take the choices off the screen.
+        const isBeside = getComputedStyle(form).position === "fixed";
+        (isBeside ? outcome : outcome.querySelector(".verdict"))?.scrollIntoView({ block: "nearest" });
       },
     },
   );
@@ -129,7 +129,7 @@ export const createFollowUpStep = (unit, controls) =>
     (asked) =>
       asked.length > 0
         ? `The interviewer asks a ${asked.length === 1 ? "second" : "last"} question`
-        : "The interviewer follows up. This unit is ready once your last two answers in it are right.",
+        : "The interviewer follows up",
     (asked) => call("study/next", { mode: "unit", unit: unit.id, asked }),
     controls,
   );

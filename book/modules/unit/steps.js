@@ -1,7 +1,7 @@
 // Makes the steps of a unit from its outline and from the chapter's sections.
 import { element } from "../core/elements.js";
 import { createChallengeStep } from "./challenge-step.js";
-import { createEndStep } from "./end-step.js";
+import { createDeeperStep, createEndStep } from "./end-step.js";
 import { createFollowUpStep, createQuestionStep } from "./question-step.js";
 import { createSection, mainAction } from "./section.js";
 
@@ -46,6 +46,9 @@ export function createSteps(unit, controls) {
   });
   return {
     steps: [...own, createFollowUpStep(unit, controls), createEndStep(unit)],
-    optional: unit.optional.flatMap((anchor) => chapterStep("optional", anchor, document.getElementById(anchor))),
+    optional: [
+      ...unit.optional.flatMap((anchor) => chapterStep("optional", anchor, document.getElementById(anchor))),
+      createDeeperStep(unit),
+    ],
   };
 }

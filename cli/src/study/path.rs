@@ -12,7 +12,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use clap::Parser as _;
-use kvorum_quiz::internal::path::{PathProgress, Unit, units};
+use kvorum_quiz::internal::path::{PathFigure, PathProgress, Unit, units};
 use kvorum_quiz::internal::path_plan::{NextTask, PathPlan, TaskKind, leave_task};
 use kvorum_quiz::{Bank, Clock as _, Record, SystemClock};
 
@@ -32,6 +32,7 @@ use crate::study::record::{self, database_error};
 /// The learner's place on the path. Loading it doesn't create the progress database.
 pub(super) struct Standing {
     pub(super) progress: PathProgress,
+    pub(super) figure: PathFigure,
     pub(super) plan: PathPlan,
     bookmarks: Bookmarks,
 }
@@ -52,6 +53,7 @@ impl Standing {
         drop(plan.save_time_zone(&record));
         Ok(Self {
             bookmarks: Bookmarks::load(&record, &progress),
+            figure: progress.figure(&record, bank).map_err(database_error)?,
             progress,
             plan,
         })
@@ -140,6 +142,13 @@ impl<'a> Sitting<'a> {
                     )?;
                     true
                 }
+                (Reply::Other(word), _)
+                    if word.eq_ignore_ascii_case("d")
+                        && let Some(unit) = self.latest =>
+                {
+                    ending::print_optional_work(unit, self.db, terminal)?;
+                    true
+                }
                 (reply, _) => {
                     let Some(unit) = find_numbered_unit(&reply) else {
                         let count = units().len();
@@ -172,6 +181,7 @@ impl<'a> Sitting<'a> {
             progress,
             plan,
             bookmarks,
+            ..
         } = &self.standing;
         let task = plan.next_task();
         let TaskKind::Unit(planned) = task.kind else {
@@ -222,6 +232,9 @@ impl<'a> Sitting<'a> {
         if self.next_unit().is_none() {
             keys.insert(1, "s skip");
         }
+        if self.latest.is_some() {
+            keys.insert(1, "d go deeper");
+        }
         read_reply(&keys, terminal)
     }
 
@@ -238,20 +251,24 @@ impl<'a> Sitting<'a> {
         );
         let end = player.play(previous, terminal)?;
         self.standing = Standing::load(self.bank, self.db, terminal)?;
-        let progress = &self.standing.progress;
         match end {
-            UnitEnd::Finished => ending::print_end(unit, progress, self.db, terminal)?,
+            UnitEnd::Finished => {
+                ending::print_store(unit, &record, terminal)?;
+                let goes_on = ending::ask_for_sentence(unit, terminal)?;
+                ending::print_sentence(unit, &self.standing, terminal)?;
+                return Ok(goes_on);
+            }
             UnitEnd::Left => {
                 writeln!(terminal)?;
                 self.print_overview(terminal)?;
             }
             // The path won't open this unit again, so the learner would never see its sentence.
-            UnitEnd::QuitInFollowUp if progress.is_done(unit) => {
-                ending::print_end(unit, progress, self.db, terminal)?;
+            UnitEnd::QuitInFollowUp if self.standing.progress.is_done(unit) => {
+                ending::print_sentence(unit, &self.standing, terminal)?;
             }
             UnitEnd::Quit | UnitEnd::QuitInFollowUp => ending::print_farewell(terminal)?,
         }
-        Ok(matches!(end, UnitEnd::Finished | UnitEnd::Left))
+        Ok(matches!(end, UnitEnd::Left))
     }
 
     /// Runs a task's command in this process. Returns false if the learner quits.

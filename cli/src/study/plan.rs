@@ -105,12 +105,10 @@ pub(crate) fn run_plan(
         print_json(&plan, &record, &bank, terminal)?;
     } else {
         let progress = PathProgress::load(&record, &bank, SystemClock.now_ms());
-        print_plan(
-            &plan,
-            &progress.map_err(record::database_error)?,
-            &offers,
-            terminal,
-        )?;
+        let progress = progress.map_err(record::database_error)?;
+        let figure = progress.figure(&record, &bank);
+        terminal.print_prose(&figure.map_err(record::database_error)?.to_string())?;
+        print_plan(&plan, &progress, &offers, terminal)?;
     }
     Ok(Exit::Done)
 }
@@ -153,7 +151,6 @@ fn print_plan(
     offers: &[Offer],
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    terminal.print_prose(&progress.figure())?;
     if let Some(interview_ms) = plan.past_interview_ms {
         return ask_about_next_interview(interview_ms, terminal);
     }

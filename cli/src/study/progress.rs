@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_quiz::internal::path::{PathProgress, units};
+use kvorum_quiz::internal::path::{PathProgress, UnitState, units};
 use kvorum_quiz::{Clock as _, Progress, SystemClock, render_progress};
 use serde_json::json;
 
@@ -47,6 +47,7 @@ fn show_progress(json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Resu
         let released = Progress::with_offers(&record, &bank, now_ms, &offers);
         let mut report = json!(released.map_err(record::quiz_error)?);
         let path = PathProgress::load(&record, &bank, now_ms).map_err(record::database_error)?;
+        report["learned"] = json!(path.learned_count());
         report["ready"] = json!(path.ready_count());
         report["unit_count"] = json!(units().len());
         let rows = units().iter().map(|unit| {
@@ -55,6 +56,7 @@ fn show_progress(json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Resu
                 "lesson": unit.lesson,
                 "title": unit.title,
                 "status": path.status(unit),
+                "is_learned": path.state(unit) == UnitState::Learned,
                 "is_done": path.is_done(unit),
             })
         });

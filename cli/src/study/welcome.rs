@@ -1,4 +1,4 @@
-//! The opening screen of `kvorum` without a subcommand: the learner's readiness, the path, and what Enter does.
+//! The opening screen of `kvorum` without a subcommand: the learner's progress, the path, and what Enter does.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -43,7 +43,7 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
         terminal.print_prose(ABOUT)?;
         writeln!(terminal)?;
     }
-    terminal.title(standing.progress.figure().trim_end_matches('.'))?;
+    terminal.title(standing.figure)?;
     match past_interview_ms {
         Some(interview_ms) => ask_about_next_interview(interview_ms, terminal)?,
         None => {

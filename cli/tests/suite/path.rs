@@ -139,9 +139,15 @@ fn continue_alone_finishes_the_path() {
             .continues_to(FOLLOW_UP)
             .continues_to("Another question")
             .continues_to(&format!("Unit {} · End", unit.number))
-            .sees("Review will ask you about this unit again. Ready on 0 of 30 units.");
+            .sees("in an interview?");
         let sentence = Vec::from_iter(unit.say.split_whitespace()).join(" ");
-        learner.sees(&sentence);
+        let survived = learner.screen.matches('✓').count();
+        assert!(survived >= unit.challenges().count(), "{}", learner.screen);
+        learner.misses(&sentence).types("").sees(&sentence);
+        learner
+            .sees("0 of 30 learned Review will ask you about this unit again.")
+            .misses("kvorum read")
+            .types("d");
         for number in &unit.exercises {
             learner.sees(&format!("kvorum exercise watch {number}"));
         }
@@ -180,7 +186,7 @@ fn continue_alone_finishes_the_path() {
     assert_eq!(passed, wanted);
     let list = place.feed(&[], "l\n").ends_with(0);
     let list = list.out.split(PROMPT).nth(1).unwrap();
-    assert_eq!(list.matches("◐ needs review").count(), played.len());
+    assert_eq!(list.matches("◐ not learned").count(), played.len());
     assert!(!place.path("kvorum-challenges").exists());
 }
 
@@ -262,7 +268,7 @@ fn i_know_this_goes_to_the_follow_up_from_a_text_or_a_challenge() {
         learner.quits();
         learner.sees("In the interview, say");
         assert!(passed_challenges(&place).is_empty());
-        let summary = place.run(&[]).ends_with(0).says("◐ needs review");
+        let summary = place.run(&[]).ends_with(0).says("◐ not learned");
         assert!(!summary.out.contains(&format!("Continue: Unit {unit},")));
     }
 }
@@ -399,7 +405,7 @@ fn a_script_that_sends_nothing_gets_the_summary_without_a_prompt() {
     let _open_pipe = child.stdin.take();
     let with_open_pipe = Ran::of(child.wait_with_output().unwrap());
     for ran in [with_open_pipe, place.feed(&[], ""), place.run(&[])] {
-        let ran = ran.ends_with(0).says("Ready on 0 of 30 units");
+        let ran = ran.ends_with(0).says("0 of 30 learned");
         assert!(
             ran.out.ends_with(" min)\n") && ran.err.is_empty(),
             "{ran:#?}"
@@ -424,7 +430,7 @@ mod on_a_terminal {
     }
 
     #[test]
-    fn a_unit_is_played_by_keyboard_until_the_learner_is_ready() {
+    fn a_unit_is_played_by_keyboard_until_it_is_learned() {
         let place = Place::new();
         let mut typist = Typist::start(place.command(&[]), 80);
         replies(&mut typist, "");
@@ -448,7 +454,8 @@ mod on_a_terminal {
             typist.sees("Press Enter to continue");
             typist.types("\r");
         }
-        typist.sees("You're ready on this unit. Ready on 1 of");
+        replies(&mut typist, "");
+        typist.sees("1 of 30 learned");
         typist.sees("Continue: Unit 2");
         replies(&mut typist, "q");
         assert_eq!(typist.is_over().0, Some(0));

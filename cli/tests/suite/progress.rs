@@ -20,7 +20,7 @@ fn no_arguments_shows_the_path_and_creates_no_database() {
         .run(&[])
         .ends_with(0)
         .says("Design a distributed key-value store")
-        .says("Ready on 0 of 30 units")
+        .says("0 of 30 learned")
         .says("kvorum quiz --place")
         .says("Continue: Unit 1, Requirements");
     assert!(!place.record().exists());
@@ -34,7 +34,7 @@ fn quiz_results_are_saved_and_shown_on_the_home_screen() {
     let ran = place
         .run(&[])
         .ends_with(0)
-        .says(" of 30 units")
+        .says(" of 30 learned")
         .says("Continue: ");
     assert!(!ran.out.contains("Design a distributed"), "{ran:#?}");
     let progress = place.run(&["progress", "--json"]).ends_with(0);
@@ -48,13 +48,13 @@ fn quiz_results_are_saved_and_shown_on_the_home_screen() {
 fn progress_is_text_or_json() {
     let place = Place::new();
     let ran = place.run(&["progress"]).ends_with(0);
-    assert!(ran.out.starts_with("Ready on 0 of 30 units.\n"), "{ran:#?}");
+    assert!(ran.out.starts_with("0 of 30 learned"), "{ran:#?}");
     assert_eq!(ran.out.matches(" to do\n").count(), 30, "{ran:#?}");
     assert!(!ran.out.contains('%'), "{ran:#?}");
     let ran = place.run(&["progress", "--json"]).ends_with(0);
     let report: Value = serde_json::from_str(&ran.out).unwrap();
     assert!(
-        report["ready"] == 0 && report["unit_count"] == 30,
+        report["learned"] == 0 && report["ready"] == 0 && report["unit_count"] == 30,
         "{report}"
     );
     assert!(report["readiness"]["share"].is_f64(), "{report}");

@@ -318,7 +318,7 @@ fn every_mode_runs_over_a_pipe() {
     };
     feed(&["--review"], "")
         .says("Nothing is due")
-        .says("Ready on ")
+        .says(" of 30 learned")
         .says("\n    kvorum\n");
     feed(&["--count", "3"], &lines)
         .says("Question 3 of 3")

@@ -9,7 +9,7 @@
 //! - Lessons are introduced in course order.
 //! - A new question about a part that the learner hasn't read waits until no other new question is left.
 //! - If the learner names a topic, its questions come first, and then those of the unit that teaches it.
-//! - A review rotates the questions of each unit that is done, and starts with the units that aren't ready.
+//! - A review rotates the questions of each unit that is done, and starts with those that aren't learned or have faded.
 //! - Questions reserved for the final exam are never asked elsewhere.
 //!
 //! `kvorum quiz simulate` compares these rules with other schedules.
@@ -293,7 +293,8 @@ impl<'a> Chooser<'a> {
     pub fn due_count(&self, now_ms: i64) -> usize {
         let due = self.due_questions(now_ms).into_values();
         let left = due.filter(|it| !self.chosen.contains(&it.question.id));
-        left.map(|it| 1 + usize::from(it.then.is_some())).sum()
+        let questions = left.flat_map(|it| [Some(it.question), it.then]).flatten();
+        BTreeSet::from_iter(questions.map(|it| it.id)).len()
     }
 
     /// Returns the candidates that a review can ask now.

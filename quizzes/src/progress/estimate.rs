@@ -219,8 +219,13 @@ pub fn render_report(progress: &Progress, now_ms: i64, width: usize, colour: boo
     text.push_heading(&format!(
         "Estimated exam score: {share}% (90% interval: {low} to {high}%)"
     ));
-    text.push_paragraphs(&describe_status(progress.plan, due, streak_days, now_ms))
-        .push_raw("\n");
+    text.push_paragraphs(&describe_status(
+        progress.plan,
+        Some(due),
+        streak_days,
+        now_ms,
+    ))
+    .push_raw("\n");
     for row in &progress.lessons {
         let (share, known, all) = (to_percent(row.readiness.share), row.known, row.questions);
         let line = format!("{}: {share}%, {known}/{all} known", row.title);

@@ -16,17 +16,16 @@ pub use render::render_progress;
 pub use weak::{WeakMisconception, WeakTopic};
 
 use crate::bank::Bank;
-use crate::internal::path::PathProgress;
-use crate::plan_options::bank_for_level;
+use crate::internal::path::{PathFigure, PathProgress};
 use crate::store::{RecordError, StudyStore};
 
 /// What `kvorum progress` and the Progress page show.
 #[derive(Clone, Debug)]
 pub struct ProgressReport {
-    /// The state of each unit, and the figure for readiness.
+    /// The state of each unit.
     pub path: PathProgress,
-    /// The number of questions that a review would ask.
-    pub due: usize,
+    /// The numbers of learned units and of due questions.
+    pub figure: PathFigure,
     /// What the learner has done on each recent day, and in all.
     pub history: StudyHistory,
     /// The topics that the latest answers got wrong.
@@ -41,9 +40,8 @@ impl ProgressReport {
     pub fn load(store: &dyn StudyStore, bank: &Bank, now_ms: i64) -> Result<Self, RecordError> {
         let attempts = store.counted_attempts()?;
         let path = PathProgress::from_attempts(&attempts, bank, now_ms);
-        let planned = bank_for_level(store, bank)?;
         Ok(Self {
-            due: path.due_questions(&planned, &store.learner()?).len(),
+            figure: path.figure(store, bank)?,
             history: StudyHistory::from_attempts(store, &attempts, now_ms)?,
             weak: weak::weak_topics(store, &attempts, bank)?,
             path,

@@ -3,7 +3,7 @@
 use super::{NextStep, ProgressReport, StudyDay, StudyHistory, WeakTopic};
 use crate::bank::Bank;
 use crate::error::QuizError;
-use crate::internal::path::{PathProgress, Unit, UnitStatus, units};
+use crate::internal::path::{PathProgress, Unit, UnitState, units};
 use crate::lesson::{STAFF_CHAPTER, lesson_title};
 use crate::plan::{day_text, days_between, format_days_from_now, is_upcoming};
 use crate::screen_text::{ScreenText, Tone, count_with_noun};
@@ -14,11 +14,8 @@ const WEAK_SHOWN_MAX: usize = 5;
 /// The columns that a unit's row needs besides the title, for its number, its status and the spaces between them.
 const ROW_COLUMNS: usize = 19;
 
-const READY_RULE: &str = "You are ready on a unit once you have answered two of its questions in a row correctly, \
-    without a hint. Reviews keep it ready.";
-
 /// Renders the learner's progress at `now_ms` for a terminal that is `width` columns wide. The report shows the number
-/// of ready units, the state of each unit, the history and the weak topics.
+/// of learned units, the state of each unit, the history and the weak topics.
 ///
 /// # Errors
 /// Returns [`QuizError::Record`] if the progress database can't be read.
@@ -32,11 +29,12 @@ pub fn render_progress(
     let report = ProgressReport::load(record, bank, now_ms)?;
     let mut text = ScreenText::new(width, colour);
     let streak_days = report.history.streak_days;
-    let status = describe_status(record.plan()?, report.due, streak_days, now_ms);
-    text.push_heading(&report.path.figure())
-        .push_paragraphs(READY_RULE)
-        .push_paragraphs(&status)
-        .push_raw("\n");
+    let status = describe_status(record.plan()?, None, streak_days, now_ms);
+    text.push_heading(&report.figure.to_string());
+    if !status.is_empty() {
+        text.push_paragraphs(&status);
+    }
+    text.push_raw("\n");
     let exercises = record.lesson_counts(AttemptKind::Exercise)?;
     for lesson in 1..=STAFF_CHAPTER {
         let own = Vec::from_iter(units().iter().filter(|unit| unit.lesson == lesson));
@@ -70,37 +68,35 @@ pub(crate) fn render_next_step(text: &mut ScreenText, next: &NextStep) {
 /// Describes the interview's date, the due reviews and the streak.
 pub(crate) fn describe_status(
     plan: Option<InterviewPlan>,
-    due: usize,
+    due: Option<usize>,
     streak_days: u32,
     now_ms: i64,
 ) -> String {
-    let due = match due {
+    let due = due.map(|due| match due {
         0 => "Nothing is due for review.".to_owned(),
         1 => "1 question is due for review.".to_owned(),
         due => format!("{due} questions are due for review."),
-    };
-    let streak = match streak_days {
-        0 | 1 => String::new(),
-        days => format!(" You have studied {days} days in a row."),
-    };
+    });
+    let streak =
+        (streak_days > 1).then(|| format!("You have studied {streak_days} days in a row."));
     let day = match plan {
         Some(plan) if is_upcoming(plan.interview_ms, now_ms) => {
             let days = format_days_from_now(days_between(now_ms, plan.interview_ms));
             let on = day_text(plan.interview_ms);
-            format!("Interview on {on}, {days}. ")
+            Some(format!("Interview on {on}, {days}."))
         }
-        _ => String::new(),
+        _ => None,
     };
-    format!("{day}{due}{streak}")
+    Vec::from_iter([day, due, streak].into_iter().flatten()).join(" ")
 }
 
 fn render_unit_row(text: &mut ScreenText, unit: &Unit, path: &PathProgress) {
     let longest = units().iter().map(|it| it.title.chars().count()).max();
     let columns = longest.unwrap_or(0).min(text.width() - ROW_COLUMNS);
-    let status = match path.status(unit) {
-        UnitStatus::New => "to do".into(),
-        UnitStatus::NeedsReview => text.colorize(Tone::Bad, "needs review"),
-        UnitStatus::Ready => text.colorize(Tone::Good, "ready"),
+    let status = match path.state(unit) {
+        UnitState::New => "to do".into(),
+        UnitState::Done => text.colorize(Tone::Bad, "not learned"),
+        UnitState::Learned => text.colorize(Tone::Good, "learned"),
     };
     let (number, title) = (unit.number, truncate(&unit.title, columns));
     text.push_raw(&format!("{number:>3}  {title:<columns$}  {status}\n"));

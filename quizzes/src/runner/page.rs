@@ -4,7 +4,7 @@ use super::session::{AnswerRequest, AnsweredQuestion};
 use crate::bank::{Body, Misconception, is_picture_row, is_step};
 use crate::drawn::DrawnQuestion;
 use crate::error::QuizError;
-use crate::grade::{AnswerVerdict, DONT_KNOW, SEVERAL, THEN};
+use crate::grade::{DONT_KNOW, Note, SEVERAL, THEN};
 use crate::lesson::{lesson_title, reading_reference};
 use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, Tone, count_with_noun};
@@ -197,7 +197,17 @@ pub(super) fn split_off_first_page(text: &str, rows: usize) -> Option<(&str, &st
     Some(text.split_at(end.unwrap_or(starts[room])))
 }
 
-/// Renders whether the answer was correct, followed by the full feedback.
+/// Returns the notes that make the feedback's point: those on the mistakes, or else the only one. Without any, the
+/// explanation makes it. An ordering's notes only compare positions, which its key already shows.
+fn main_notes<'a>(answered: &'a AnsweredQuestion<'_>) -> Vec<&'a Note> {
+    let (notes, body) = (&answered.verdict.notes, &answered.asked.question().body);
+    if answered.verdict.is_proposed || matches!(body, Body::Ordering { .. }) {
+        return Vec::new();
+    }
+    Vec::from_iter(notes.iter().filter(|it| !it.right || notes.len() == 1))
+}
+
+/// Renders whether the answer was correct, and one reason.
 pub(super) fn render_verdict(
     text: &mut ScreenText,
     answered: &AnsweredQuestion<'_>,
@@ -226,19 +236,18 @@ pub(super) fn render_verdict(
             "You grade a short answer yourself, in an interactive terminal or in the browser. This one doesn't \
              count as correct.",
         );
-    } else {
-        render_notes(text, verdict, is_marked);
+    }
+    let notes = main_notes(answered);
+    for note in &notes {
+        render_note(text, note, answered);
     }
     text.push_raw("\n");
     if !is_marked {
         render_correct_answer(text, answered)?;
     }
-    text.push_labeled("Why", &verdict.explanation);
-    render_misconceptions(text, &verdict.misconceptions);
-    if !is_marked {
-        text.push_labeled("In an interview", &format!("\"{}\"", verdict.interview));
+    if notes.is_empty() {
+        text.push_labeled("Why", &verdict.explanation);
     }
-    text.push_labeled("Source", &verdict.source);
     text.push_labeled(
         "Read more",
         &reading_reference(verdict.lesson, &verdict.anchor),
@@ -246,26 +255,42 @@ pub(super) fn render_verdict(
     Ok(())
 }
 
-/// Renders the feedback on each part of an answer. With `only_missing`, skips the parts that were correct.
-fn render_notes(text: &mut ScreenText, verdict: &AnswerVerdict, only_missing: bool) {
-    if let [note] = verdict.notes.as_slice() {
-        text.push_paragraphs(&note.text);
-        return;
+/// Renders the feedback that [`render_verdict`] leaves out.
+pub(super) fn render_more_feedback(text: &mut ScreenText, answered: &AnsweredQuestion<'_>) {
+    let verdict = &answered.verdict;
+    text.push_raw("\n");
+    if !main_notes(answered).is_empty() {
+        text.push_labeled("Why", &verdict.explanation);
     }
-    for note in &verdict.notes {
-        // A right option that wasn't chosen is a true statement, so it must not be marked as wrong.
-        let is_missed = only_missing || verdict.key.split(SEVERAL).any(|it| it == note.about);
-        let (lead, rest) = match (text.is_for_screen_reader(), note.right) {
-            (_, true) if only_missing => continue,
-            (true, true) => ("Right about ", ""),
-            (true, false) => ("Wrong about ", ""),
-            (false, true) => ("  right   ", NOTE_INDENT),
-            (false, false) if is_missed => ("  missed  ", NOTE_INDENT),
-            (false, false) => ("  wrong   ", NOTE_INDENT),
-        };
-        let about = note.about.trim_end_matches('.');
-        text.push_indented(lead, rest, &format!("{about}: {}", note.text));
-    }
+    render_misconceptions(text, &verdict.misconceptions);
+    text.push_labeled("In an interview", &format!("\"{}\"", verdict.interview));
+    text.push_labeled("Source", &verdict.source);
+}
+
+/// Renders the feedback on one part of an answer.
+fn render_note(text: &mut ScreenText, note: &Note, answered: &AnsweredQuestion<'_>) {
+    // A right option that wasn't chosen is a true statement, so it must not be marked as wrong.
+    let is_missed = match answered.asked.question().body {
+        Body::Short { .. } => true,
+        Body::Multiple(_) => answered
+            .verdict
+            .key
+            .split(SEVERAL)
+            .any(|it| it == note.about),
+        _ => {
+            text.push_paragraphs(&note.text);
+            return;
+        }
+    };
+    let (lead, rest) = match (text.is_for_screen_reader(), note.right) {
+        (true, true) => ("Right about ", ""),
+        (true, false) => ("Wrong about ", ""),
+        (false, true) => ("  right   ", NOTE_INDENT),
+        (false, false) if is_missed => ("  missed  ", NOTE_INDENT),
+        (false, false) => ("  wrong   ", NOTE_INDENT),
+    };
+    let about = note.about.trim_end_matches('.');
+    text.push_indented(lead, rest, &format!("{about}: {}", note.text));
 }
 
 /// Renders the correct answer. For a prediction that shows its script, this includes the engine's actual output.

@@ -59,7 +59,7 @@ pub(super) fn run_practice(
         _ => render_score(&mut text, &summary),
     }
     let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
-    text.push_paragraphs(&path.figure());
+    text.push_paragraphs(&path.figure(session.record, bank)?.to_string());
     page::render_next_step(&mut text, &summary.next);
     session.write(text)?;
     Ok(summary)

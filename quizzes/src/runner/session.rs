@@ -305,6 +305,11 @@ impl<'s> QuizSession<'s> {
             match line.trim() {
                 "" => return Ok(()),
                 "s" | "S" if self.predicted.is_some() => self.print_run_diagram()?,
+                "m" | "M" => {
+                    let mut more = self.new_screen_text();
+                    page::render_more_feedback(&mut more, answered);
+                    self.print_paged(more)?;
+                }
                 "i" | "I" if can_correct => {
                     regrade_as_correct(self.record, answered.attempt)?;
                     answered.verdict.right = true;
@@ -319,7 +324,7 @@ impl<'s> QuizSession<'s> {
 
     /// Prints the keys that are available after an answer.
     fn prompt_to_continue(&mut self, is_last: bool, can_correct: bool) -> Result<(), QuizError> {
-        let mut others = Vec::new();
+        let mut others = vec!["m for more"];
         if can_correct {
             others.push("i if you had that");
         }
@@ -332,15 +337,12 @@ impl<'s> QuizSession<'s> {
         if !is_last {
             others.push("q to stop");
         }
-        let mut asks = match is_last {
-            true => "\nPress Enter to finish".to_owned(),
-            false => "\nPress Enter to continue".to_owned(),
-        };
-        if !others.is_empty() {
-            asks.push_str(&format!(", or type {}", others.join(", ")));
-        }
+        let (verb, others) = (
+            if is_last { "finish" } else { "continue" },
+            others.join(", "),
+        );
         let mut text = self.new_screen_text();
-        text.push_prompt(&format!("{asks}."));
+        text.push_prompt(&format!("\nPress Enter to {verb}, or type {others}."));
         self.write(text)
     }
 

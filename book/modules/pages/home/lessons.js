@@ -3,17 +3,17 @@
 import { button, div, element, prose } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 
-/** @type {Record<PathUnit["status"], string>} */
-const STATUSES = { new: "Not started", needs_review: "Done, needs review", ready: "Ready" };
+/** @type {Record<PathUnit["state"], string>} */
+const STATES = { new: "Not started", done: "Not learned yet", learned: "Learned" };
 
 /** Returns whether the two-hour path has a unit left. After that, Continue opens the other units. @param {StudyPath} path */
 export const hasShortUnitsLeft = ({ units }) => units.some((unit) => unit.is_short && !unit.is_done);
 
 /** @param {StudyPath} path @param {PathUnit} unit */
-const isSkipped = (path, unit) => path.is_short && hasShortUnitsLeft(path) && !unit.is_short && unit.status === "new";
+const isSkipped = (path, unit) => path.is_short && hasShortUnitsLeft(path) && !unit.is_short && unit.state === "new";
 
-/** @param {PathUnit["status"] | "next" | "skipped"} state */
-export function dot(state) {
+/** @param {PathUnit["state"] | "next" | "skipped"} state */
+function dot(state) {
   const mark = element("i", { className: "path-dot", ariaHidden: "true" });
   mark.dataset.state = state;
   return mark;
@@ -21,13 +21,13 @@ export function dot(state) {
 
 /** @param {StudyPath} path @param {PathUnit} unit */
 function unitDot(path, unit) {
-  if (unit.id === path.next.unit && unit.status === "new") return dot("next");
-  return dot(isSkipped(path, unit) ? "skipped" : unit.status);
+  if (unit.id === path.next.unit && unit.state === "new") return dot("next");
+  return dot(isSkipped(path, unit) ? "skipped" : unit.state);
 }
 
 /** @param {StudyPath} path @param {PathUnit} unit */
 function describeUnit(path, unit) {
-  if (unit.status !== "new") return STATUSES[unit.status];
+  if (unit.state !== "new") return STATES[unit.state];
   if (isSkipped(path, unit)) return "Skipped";
   return `${unit.is_today ? "Today · " : ""}${unit.minutes} min`;
 }
@@ -63,8 +63,8 @@ function unitLink(path, unit) {
 
 /** @param {StudyPath} path @param {PathUnit[]} units */
 function dotRow(path, units) {
-  const counts = Object.entries(STATUSES).flatMap(([status, text]) => {
-    const count = units.filter((unit) => unit.status === status).length;
+  const counts = Object.entries(STATES).flatMap(([state, text]) => {
+    const count = units.filter((unit) => unit.state === state).length;
     return count > 0 ? `${text}: ${count}.` : [];
   });
   const dots = units.map((unit) => Object.assign(unitDot(path, unit), { title: unit.title }));

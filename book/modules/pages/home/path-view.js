@@ -6,7 +6,6 @@ import { button, div, element } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 import { hasShortUnitsLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
-import { reviewStrip } from "./review-strip.js";
 import { createStorePanel } from "./store-panel.js";
 
 const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so the two-hour path's units come first.";
@@ -51,6 +50,15 @@ function afterShortPath() {
   ];
 }
 
+/** @param {StudyPath} path */
+function placementOffer({ units }) {
+  if (units.some(({ state }) => state !== "new")) return [];
+  return [
+    element("p", {}, "Know some of this already? A short test gives you credit for it."),
+    parts.link("Take the placement test", "review.html?mode=placement", "kv-button plain"),
+  ];
+}
+
 function pageLinks() {
   const { link } = parts;
   return element(
@@ -68,9 +76,10 @@ export function createPathView(path) {
   const { action, exportReminder, guarded, row } = parts;
   const refusal = element("div");
   const title = element("h1", { tabIndex: -1 });
+  const review = parts.link("", "review.html", "path-review");
   const timeLeft = element("span");
   const note = element("p", { className: "path-note", role: "status" });
-  const [farewell, list, review, reminder] = ["path-farewell", "path-list", "path-review", "path-reminder"].map(
+  const [farewell, list, placement, reminder] = ["path-farewell", "path-list", "path-placement", "path-reminder"].map(
     (className) => div(className),
   );
   const store = createStorePanel();
@@ -112,7 +121,8 @@ export function createPathView(path) {
     list.replaceChildren(isInList ? "" : nextCard(path), lessonList(path, isInList));
   };
   const draw = () => {
-    title.textContent = `Ready on ${path.ready} of ${path.units.length} units`;
+    title.textContent = `${path.learned} of ${path.units.length} learned`;
+    [review.textContent, review.hidden] = [`${parts.counted(path.due, "question")} to review`, path.due === 0];
     dateButton.textContent = describeInterview(path.interview);
     timeLeft.textContent = describeTimeLeft(path);
     shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
@@ -121,7 +131,7 @@ export function createPathView(path) {
     const hasEndedShortPath = path.is_short_first && !hasShortUnitsLeft(path) && path.minutes_left > 0;
     if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
     else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
-    review.replaceChildren(...reviewStrip(path));
+    placement.replaceChildren(...placementOffer(path));
     drawList();
     store.update(path);
   };
@@ -131,7 +141,7 @@ export function createPathView(path) {
   const header = element(
     "header",
     {},
-    title,
+    div("path-figure", title, review),
     div("path-plan", element("span", {}, dateButton, " · ", timeLeft), shortButton),
     note,
     refusal,
@@ -146,7 +156,7 @@ export function createPathView(path) {
       return [
         farewell,
         element("section", { className: "path", ariaLabel: "The path" }, header, list, pageLinks()),
-        div("path-side", store.box, review, reminder),
+        div("path-side", store.box, placement, reminder),
       ];
     },
   };

@@ -8,8 +8,7 @@ const SHOWN_MAX = 5;
 /** @param {ProgressReply["weak"]} weak @returns {Children} */
 export function weakTopics(weak) {
   const { aside, fold, reread } = parts;
-  if (weak.length === 0)
-    return [aside("Your recent answers show no misconceptions. The path marks the units that need review.")];
+  if (weak.length === 0) return [aside("Your recent answers show no misconceptions.")];
   const items = weak.map((it) =>
     element(
       "li",

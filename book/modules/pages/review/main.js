@@ -32,7 +32,9 @@ export async function start() {
   const newRound = (mode) => {
     if (!Object.hasOwn(MODES, mode))
       throw new Error(`In this page's address, mode must be one of these: ${Object.keys(MODES).join(", ")}.`);
-    const count = mode === "placement" ? COUNT_MAX : (parts.wholeNumber("count", COUNT_MAX) ?? COUNT_DEFAULT);
+    // A review asks its whole queue, which is the number that the path shows.
+    const usual = mode === "review" ? COUNT_MAX : COUNT_DEFAULT;
+    const count = mode === "placement" ? COUNT_MAX : (parts.wholeNumber("count", COUNT_MAX) ?? usual);
     // The same seed and the same progress give the same round.
     const seed = parts.wholeNumber("seed", SEED_MAX);
     return {
@@ -91,16 +93,14 @@ export async function start() {
     };
     const hint = async () => {
       const { hint, href } = await call("study/hint", { id, seed });
-      round.hinted = id;
-      remember();
       return [...prose(hint), " ", link("Open the lesson", href)];
     };
     const hasHint = !isExam && !isPlacement;
     const { form, bar, outcome, restore, attempt } = answerForm(
-      { kind, accepts, options: question.options.map(prose) },
+      { id, kind, accepts, options: question.options.map(prose) },
       {
         hint: hasHint ? hint : undefined,
-        answer: (sent) => call("study/answer", { id, seed, ...sent, hints: Number(round.hinted === id) }),
+        answer: (sent) => call("study/answer", { id, seed, ...sent }),
         mark: (sent) => call("study/mark", sent),
         isWithheld: isExam,
         answered(verdict, isNew) {

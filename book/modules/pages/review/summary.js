@@ -76,10 +76,11 @@ export const roundSummary = async (round, changed) => {
   };
 
   const placed = round.step?.placed?.units ?? [];
+  const due = path.due > 0 ? ` · ${counted(path.due, "question")} to review` : "";
   const outcome =
     placed.length > 0
       ? `The path now skips what you know: ${placed.join("; ")}.`
-      : `You are ready on ${path.ready} of ${path.units.length} units.`;
+      : `${path.learned} of ${path.units.length} learned${due}`;
   return [
     element("div", { className: "study-result" }, title, element("p", {}, outcome)),
     ...onward,

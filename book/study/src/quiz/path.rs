@@ -6,7 +6,7 @@ mod learner;
 mod tests;
 
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStatus, units};
+use kvorum_quiz::internal::path::{PathProgress, Unit, UnitState, UnitStatus, units};
 use kvorum_quiz::lesson_title;
 use kvorum_stage::Declined;
 use serde::Serialize;
@@ -22,8 +22,10 @@ type StoreName = &'static str;
 pub(super) struct StudyPath {
     /// Whether the learner has neither studied nor made a plan.
     is_new: bool,
-    /// The number of units on which the learner is ready.
-    ready: usize,
+    /// The number of learned units.
+    learned: usize,
+    /// The length of Review's queue.
+    due: usize,
     units: Vec<PathUnit>,
     lessons: Vec<PathLesson>,
     /// The ID of the puzzle that a review ends with.
@@ -45,8 +47,9 @@ struct PathUnit {
     is_short: bool,
     /// The store that it shows.
     store: StoreName,
+    state: UnitState,
     status: UnitStatus,
-    /// Whether it is ticked off. Answers in practice can make a unit ready before that.
+    /// Whether it is ticked off. Answers in practice can make it learned before that.
     is_done: bool,
     /// Whether today's plan has it.
     is_today: bool,
@@ -86,6 +89,7 @@ impl PathUnit {
             minutes: unit.minutes,
             is_short: unit.is_short,
             store: &unit.store,
+            state: progress.state(unit),
             status: progress.status(unit),
             is_done: progress.is_done(unit),
             is_today,
@@ -110,6 +114,8 @@ pub(super) fn load_progress(context: &StudyContext<'_>) -> Result<PathProgress, 
 
 pub(super) fn describe_path(context: &StudyContext<'_>) -> Result<StudyPath, Declined> {
     let progress = load_progress(context)?;
+    let figure = progress.figure(context.store, context.bank);
+    let figure = figure.map_err(store_error)?;
     let settings = context.store.plan().map_err(store_error)?;
     let schedule = overview::plan_json(context)?;
     let units = units().iter().map(|unit| {
@@ -121,7 +127,8 @@ pub(super) fn describe_path(context: &StudyContext<'_>) -> Result<StudyPath, Dec
     });
     Ok(StudyPath {
         is_new: progress.is_new() && settings.is_none(),
-        ready: progress.ready_count(),
+        learned: figure.learned,
+        due: figure.due,
         units: units.collect(),
         lessons: path_lessons(),
         puzzle: progress.due_puzzle(),

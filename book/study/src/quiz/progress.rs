@@ -21,7 +21,8 @@ pub(super) struct ProgressReply {
     lessons: Vec<ProgressLesson>,
     /// Whether the learner has built a store, in a challenge or a drill.
     has_store: bool,
-    /// The number of units on which the learner is ready.
+    learned: usize,
+    /// The number of learned units that haven't faded. Only released programs read it.
     ready: usize,
     unit_count: usize,
     totals: StudyTotals,
@@ -109,6 +110,7 @@ pub(super) fn report_progress(context: &StudyContext<'_>) -> Result<ProgressRepl
         summary,
         lessons: lessons.collect(),
         has_store: attempts.iter().any(drills::has_store),
+        learned: report.figure.learned,
         ready: report.path.ready_count(),
         unit_count: units().len(),
         totals: report.history.totals,

@@ -87,11 +87,13 @@ pub(super) struct ReviewStep {
     of: usize,
     question: Option<QuizQuestion>,
     reason: Option<String>,
-    /// In a unit: its status, and the number of units on which the learner is ready.
+    /// In a unit: its status, and the numbers of ready and of learned units.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<UnitStatus>,
     #[serde(skip_serializing_if = "Option::is_none")]
     ready: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    learned: Option<usize>,
     /// In the placement test: the lowest number of questions, and the result at the end.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_least: Option<usize>,
@@ -210,6 +212,7 @@ pub(super) fn next_question(
         }
         step.status = Some(progress.status(unit));
         step.ready = Some(progress.ready_count());
+        step.learned = Some(progress.learned_count());
         return Ok(step);
     }
     let pool = match request.mode {

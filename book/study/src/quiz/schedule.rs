@@ -1,6 +1,6 @@
 //! The plan's part of the `path` call. It computes no forecast.
 
-use kvorum_quiz::internal::path_plan::{Activity, PathPlan, Task, TaskKind, total_minutes};
+use kvorum_quiz::internal::path_plan::{PathPlan, Task, TaskKind};
 use kvorum_quiz::plan::day_text;
 use serde::Serialize;
 
@@ -21,8 +21,6 @@ pub(super) struct PathSchedule {
     minutes_per_day: u32,
     settings: PathSettings,
     is_day_done: bool,
-    /// What is left of today's review.
-    review: Option<PathReview>,
     /// What Continue opens.
     next: PathTask,
     pub today: Vec<PathTask>,
@@ -42,16 +40,6 @@ struct PathSettings {
     level: &'static str,
     coding_round: bool,
     project: bool,
-}
-
-#[derive(Serialize)]
-struct PathReview {
-    /// The id and the page of its first task.
-    id: String,
-    href: String,
-    minutes: u32,
-    /// The number of questions and spoken answers.
-    count: u32,
 }
 
 #[derive(Serialize)]
@@ -109,14 +97,6 @@ impl PathTask {
 impl PathSchedule {
     pub(super) fn new(plan: &PathPlan) -> Self {
         let (settings, next) = (plan.settings, plan.next_task());
-        let is_review =
-            |task: &&Task| matches!(task.activity, Activity::Review | Activity::Speaking);
-        let review = Vec::from_iter(
-            plan.today
-                .iter()
-                .filter(is_review)
-                .filter(|it| it.is_open()),
-        );
         let interview = plan.interview_ms.and_then(utc_date).zip(settings.days);
         let ahead = plan.ahead().into_iter();
         Self {
@@ -132,12 +112,6 @@ impl PathSchedule {
                 project: settings.has_project,
             },
             is_day_done: plan.is_day_done(),
-            review: review.first().map(|first| PathReview {
-                id: first.id.clone(),
-                href: first.href.clone(),
-                minutes: total_minutes(review.iter().copied()),
-                count: review.iter().map(|task| task.count).sum(),
-            }),
             next: PathTask::new(&next.task, next.minutes, next.is_today),
             today: plan
                 .today

@@ -1,40 +1,73 @@
-//! The end of a unit: the commands for optional work, the sentence to say, and the learner's readiness.
+//! The end of a unit: what the store gained, the sentence to say, and the commands for optional work.
 
 use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
 use kvorum_book::exercise_outlines;
+use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus};
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStatus};
+use kvorum_quiz::internal::path::{Unit, UnitState};
+use kvorum_quiz::{Clock as _, Record, SystemClock};
 
+use super::Standing;
+use super::input::{Reply, read_reply};
 use super::picture::print_rule;
 use crate::console::name::name;
 use crate::console::terminal::{ASIDE, GOOD, Terminal};
 use crate::exit::Stop;
 use crate::study::exercise::CourseLearner;
+use crate::study::record::database_error;
 
 /// The width of the kind of optional work, with its margins, in columns.
 const KIND_COLUMNS: usize = 14;
 
-pub(super) fn print_end(
+/// Starts the ending. It runs the course's answer to each challenge, and says which of the failures it survives.
+pub(super) fn print_store(
     unit: &Unit,
-    progress: &PathProgress,
-    db: Option<&Path>,
+    record: &Record,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     print_rule(&format!("Unit {} · End", unit.number), terminal)?;
-    // A lesson's deep dives can fill the screen, so they come first, and the sentence stays in view.
-    print_optional_work(unit, &CourseLearner::load(db, terminal)?, terminal)?;
+    let progress = ChallengeProgress::load(record, SystemClock.now_ms()).map_err(database_error)?;
+    for id in unit.challenges() {
+        let challenge = progress.challenge(id, 0).map_err(Stop::Environment)?;
+        let (_, solution) = challenge.model_help();
+        terminal.print_prose(&challenge.changes(&solution).join(" "))?;
+        let goals = challenge.judge_without_search(&solution).goals;
+        let is_met = |status| status == ClaimStatus::Held;
+        for goal in goals.iter().filter(|it| it.is_new && is_met(it.status)) {
+            terminal.print_item("  ✓ ", 4, GOOD, &goal.text)?;
+        }
+        writeln!(terminal)?;
+    }
+    Ok(())
+}
+
+/// Lets the learner try their own sentence first. Returns false if they quit.
+pub(super) fn ask_for_sentence(unit: &Unit, terminal: &mut Terminal) -> Result<bool, Stop> {
+    terminal.title(match unit.challenges().next() {
+        Some(_) => "How would you say that in an interview?",
+        None => "How would you sum up this unit in an interview?",
+    })?;
+    Ok(read_reply(&["Enter show the sentence", "q quit"], terminal)? != Reply::Quit)
+}
+
+pub(super) fn print_sentence(
+    unit: &Unit,
+    standing: &Standing,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    writeln!(terminal)?;
     terminal.title("In the interview, say")?;
     terminal.print_item("  ", 2, Style::new(), &format!("\"{}\"", unit.say))?;
     writeln!(terminal)?;
-    let (style, status) = match progress.status(unit) {
-        UnitStatus::Ready => (GOOD, "You're ready on this unit."),
-        UnitStatus::NeedsReview => (Style::new(), "Review will ask you about this unit again."),
-        UnitStatus::New => (Style::new(), "Answer the follow-up to finish this unit."),
-    };
-    terminal.print_item("", 0, style, &format!("{status} {}", progress.figure()))
+    terminal.print_prose(&standing.figure.to_string())?;
+    match standing.progress.state(unit) {
+        UnitState::Learned => Ok(()),
+        UnitState::Done => terminal.print_prose("Review will ask you about this unit again."),
+        UnitState::New => terminal.print_prose("Answer the follow-up to finish this unit."),
+    }
 }
 
 pub(super) fn print_farewell(terminal: &mut Terminal) -> Result<(), Stop> {
@@ -42,11 +75,13 @@ pub(super) fn print_farewell(terminal: &mut Terminal) -> Result<(), Stop> {
     terminal.suggest_command("Your work is saved. To continue: ", name())
 }
 
-fn print_optional_work(
+pub(super) fn print_optional_work(
     unit: &Unit,
-    learner: &CourseLearner,
+    db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
+    let learner = CourseLearner::load(db, terminal)?;
+    print_rule(&format!("Unit {} · Go deeper", unit.number), terminal)?;
     let exercises = exercise_outlines().into_iter();
     let exercises =
         exercises.filter(|it| unit.exercises.contains(&it.number) && !learner.has_passed(&it.id));
@@ -60,11 +95,14 @@ fn print_optional_work(
     let read = |kind, anchor| (kind, format!("kvorum read {}/{anchor}", unit.lesson), None);
     let steps = unit.optional.iter().map(|it| read("More steps", it));
     let dives = unit.deep_dives.iter().map(|it| read("Deep dives", it));
+    let chapter = ("Chapter", format!("kvorum read {}", unit.lesson), None);
     let mut previous = None;
-    for (kind, command, title) in exercises.chain(offers).chain(steps).chain(dives) {
-        if previous.is_none() {
-            terminal.title("If you have more time")?;
-        }
+    for (kind, command, title) in exercises
+        .chain(offers)
+        .chain(steps)
+        .chain(dives)
+        .chain([chapter])
+    {
         let kind = if previous.replace(kind) == Some(kind) {
             ""
         } else {
@@ -76,9 +114,6 @@ fn print_optional_work(
             lead = " ".repeat(KIND_COLUMNS);
         }
         terminal.suggest_command(lead, &command)?;
-    }
-    if previous.is_some() {
-        writeln!(terminal)?;
     }
     Ok(())
 }

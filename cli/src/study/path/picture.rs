@@ -3,13 +3,13 @@
 use std::io::Write as _;
 
 use anstyle::{AnsiColor, Style};
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStatus, units};
+use kvorum_quiz::internal::path::{PathProgress, Unit, UnitState, units};
 use kvorum_quiz::lesson_title;
 
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};
 use crate::exit::Stop;
 
-const NEEDS_REVIEW: Style = AnsiColor::Yellow.on_default();
+const NOT_LEARNED: Style = AnsiColor::Yellow.on_default();
 /// The columns before a title, which hold the arrow and the numbers of the units.
 const NUMBER_COLUMNS: usize = 9;
 /// The columns of a title, in a terminal that has room for them.
@@ -33,7 +33,7 @@ pub(super) fn print_path(
             fit(title, width),
         );
         if !lesson.iter().any(&is_open) {
-            let marks = Vec::from_iter(lesson.iter().map(|it| mark(progress.status(it))));
+            let marks = Vec::from_iter(lesson.iter().map(|it| mark(progress.state(it))));
             writeln!(
                 terminal,
                 "  {ASIDE}{numbers:>5}{ASIDE:#}  {title:width$}{}",
@@ -47,18 +47,18 @@ pub(super) fn print_path(
                 true => ('▶', TITLE),
                 false => (' ', Style::new()),
             };
-            let status = progress.status(unit);
-            let meaning = match status {
-                UnitStatus::Ready => "ready".to_owned(),
-                UnitStatus::NeedsReview => "needs review".to_owned(),
-                UnitStatus::New => format!("{} min", unit.minutes),
+            let state = progress.state(unit);
+            let meaning = match state {
+                UnitState::Learned => "learned".to_owned(),
+                UnitState::Done => "not learned".to_owned(),
+                UnitState::New => format!("{} min", unit.minutes),
             };
             let title = fit(&format!("  {}", unit.title), width);
             writeln!(
                 terminal,
                 "{style}   {arrow} {:2}  {title:width$}{style:#}{} {ASIDE}{meaning}{ASIDE:#}",
                 unit.number,
-                mark(status),
+                mark(state),
             )?;
         }
     }
@@ -67,12 +67,11 @@ pub(super) fn print_path(
 
 /// Explains the marks, which differ in shape so that they need no color.
 pub(super) fn print_legend(terminal: &mut Terminal) -> Result<(), Stop> {
-    let [ready, review, new] =
-        [UnitStatus::Ready, UnitStatus::NeedsReview, UnitStatus::New].map(mark);
+    let [learned, done, new] = [UnitState::Learned, UnitState::Done, UnitState::New].map(mark);
     let (on, off) = (ASIDE.render(), ASIDE.render_reset());
     Ok(writeln!(
         terminal,
-        "{:NUMBER_COLUMNS$}{ready} {on}ready{off}  {review} {on}needs review{off}  {new} {on}new{off}",
+        "{:NUMBER_COLUMNS$}{learned} {on}learned{off}  {done} {on}not learned{off}  {new} {on}new{off}",
         ""
     )?)
 }
@@ -84,11 +83,11 @@ pub(super) fn print_rule(label: &str, terminal: &mut Terminal) -> Result<(), Sto
     Ok(writeln!(terminal, "\n{ASIDE}{start:─<columns$}{ASIDE:#}")?)
 }
 
-fn mark(status: UnitStatus) -> String {
-    let (style, shape) = match status {
-        UnitStatus::Ready => (GOOD, '●'),
-        UnitStatus::NeedsReview => (NEEDS_REVIEW, '◐'),
-        UnitStatus::New => (ASIDE, '○'),
+fn mark(state: UnitState) -> String {
+    let (style, shape) = match state {
+        UnitState::Learned => (GOOD, '●'),
+        UnitState::Done => (NOT_LEARNED, '◐'),
+        UnitState::New => (ASIDE, '○'),
     };
     format!("{style}{shape}{style:#}")
 }

@@ -1,8 +1,9 @@
-//! The path through the course: its units, which of them the learner has done, and on which they are ready.
+//! The path through the course: its units, which of them the learner has done, and which they have learned.
 //!
 //! Nothing here is stored. [`PathProgress`] replays the answer log, so a record of any release keeps its credit.
 
 mod done;
+mod figure;
 mod marks;
 mod progress;
 mod puzzles;
@@ -11,11 +12,12 @@ mod review;
 mod unit;
 
 pub(crate) use done::DoneUnits;
+pub use figure::PathFigure;
 pub(crate) use marks::{PATH_REVISION, ends_lesson};
 pub use marks::{
     is_unit_mark, mark_follow_up_asked, mark_placement_asked, mark_unit_read, review_assignment,
 };
-pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitStatus};
+pub use progress::{PathProgress, UNIT_QUESTIONS_MAX, UnitState, UnitStatus};
 pub use puzzles::{find_puzzle, record_puzzle};
 pub(crate) use review::{DueQuestion, ReviewCause};
 pub(crate) use unit::TopicMatch;

@@ -1,4 +1,4 @@
-//! The learner's place on the path, and the one figure for readiness.
+//! The learner's place on the path.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,10 +17,22 @@ use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 use crate::typed::local_day_number;
 
-/// The most questions at the end of a unit, including the follow-up. With more, guessing would often make it ready.
+/// The most questions at the end of a unit, including the follow-up. With more, guessing would often get two right.
 pub const UNIT_QUESTIONS_MAX: usize = 3;
 
 /// What the path shows for a unit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UnitState {
+    /// It is neither done nor learned.
+    New,
+    /// It is done, but not learned.
+    Done,
+    /// Its last two questions were answered correctly without a hint. It needn't be done.
+    Learned,
+}
+
+/// A unit's `status` in the released JSON. Unlike [`UnitState`], it fades with time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum UnitStatus {
@@ -29,7 +41,7 @@ pub enum UnitStatus {
     /// It is done, but not ready.
     #[serde(rename = "needs_review")]
     NeedsReview,
-    /// Its last two questions were answered correctly without a hint, and not long ago. It needn't be done.
+    /// It is learned, and was last asked not long ago.
     Ready,
 }
 
@@ -139,6 +151,18 @@ impl PathProgress {
 
     /// Returns what the path shows for `unit`.
     #[must_use]
+    pub fn state(&self, unit: &Unit) -> UnitState {
+        if self.answers(unit).is_learned() {
+            UnitState::Learned
+        } else if self.is_done(unit) {
+            UnitState::Done
+        } else {
+            UnitState::New
+        }
+    }
+
+    /// Returns the `status` of `unit` in the released JSON.
+    #[must_use]
     pub fn status(&self, unit: &Unit) -> UnitStatus {
         if self.answers(unit).is_ready(self.now_ms) {
             UnitStatus::Ready
@@ -167,18 +191,17 @@ impl PathProgress {
         self.passed_challenges.contains(challenge)
     }
 
-    /// Returns the number of units on which the learner is ready.
+    /// Returns the number of units whose status is [`UnitStatus::Ready`].
     #[must_use]
     pub fn ready_count(&self) -> usize {
         let all = self.answers.iter();
         all.filter(|it| it.is_ready(self.now_ms)).count()
     }
 
-    /// Returns the figure for readiness as a sentence, such as "Ready on 7 of 30 units."
+    /// Returns the number of learned units.
     #[must_use]
-    pub fn figure(&self) -> String {
-        let (ready, all) = (self.ready_count(), units().len());
-        format!("Ready on {ready} of {all} units.")
+    pub fn learned_count(&self) -> usize {
+        self.answers.iter().filter(|it| it.is_learned()).count()
     }
 
     /// Returns the question to ask at the end of `unit`, or `None` if the unit is over. `asked` has the IDs of the
@@ -190,7 +213,7 @@ impl PathProgress {
             return Some(&units()[unit.index()].follow_up);
         };
         let answers = self.answers(unit);
-        if answers.is_ready(self.now_ms) || asked.len() - start >= UNIT_QUESTIONS_MAX {
+        if answers.is_learned() || asked.len() - start >= UNIT_QUESTIONS_MAX {
             return None;
         }
         let mut rotation = answers.rotation(local_day_number(self.now_ms));

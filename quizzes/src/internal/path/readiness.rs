@@ -1,9 +1,10 @@
-//! Decides from the answers about one unit whether the learner is ready on it, and what its review asks next.
+//! Decides from the answers about one unit whether the learner has learned it, and what its review asks next.
 
 use crate::learner::ItemState;
 use crate::typed::local_day_number;
 
-/// A unit stays ready while the predicted recall of its latest question is at least this. It is uncalibrated.
+/// A learned unit is *ready* while the predicted recall of its latest question is at least this. Below it, a review
+/// takes the unit first. It is uncalibrated.
 const READY_RECALL_MIN: f64 = 0.8;
 
 /// The latest answer that counts, to one question.
@@ -58,15 +59,19 @@ impl UnitAnswers {
         self.latest.iter().find(|it| it.question == question)
     }
 
+    /// Returns whether the last two answers were right without a hint. It doesn't depend on the time.
+    pub(super) fn is_learned(&self) -> bool {
+        matches!(&self.latest[..], [.., before, last] if before.is_unaided && last.is_unaided)
+    }
+
     pub(super) fn is_ready(&self, now_ms: i64) -> bool {
-        matches!(&self.latest[..], [.., before, last] if before.is_unaided
-            && last.is_unaided
-            && last.state.memory.recall(now_ms) >= READY_RECALL_MIN)
+        let is_recalled = |it: &LatestAnswer| it.state.memory.recall(now_ms) >= READY_RECALL_MIN;
+        self.is_learned() && self.latest.last().is_some_and(is_recalled)
     }
 
     /// Returns the questions that can still count on `day`, in the order to ask them: those that were missed, then the
     /// new ones, and then those that were asked longest ago. The latest one isn't among them, because retrying it until
-    /// a guess is right would make the unit ready with an older answer.
+    /// a guess is right would count the unit as learned with an older answer.
     pub(super) fn rotation(&self, day: i64) -> impl Iterator<Item = &'static str> {
         let answered = move |is_unaided: bool| {
             let all = self.latest.iter().rev().skip(1).rev();

@@ -38,8 +38,9 @@ impl ReviewCause {
     pub(crate) fn explain(self) -> Option<String> {
         match self {
             Self::Recall => None,
-            Self::NotReady(unit) => Some(format!("you aren't ready on \"{}\"", unit.title)),
-            Self::Fading(unit) => Some(format!("this keeps you ready on \"{}\"", unit.title)),
+            Self::NotReady(unit) | Self::Fading(unit) => {
+                Some(format!("\"{}\" is due for review", unit.title))
+            }
             Self::Assigned(unit) => Some(format!(
                 "your interview's report suggested \"{}\"",
                 unit.title
@@ -118,6 +119,8 @@ impl PathProgress {
         let candidates = Vec::from_iter(bank.questions().iter().filter(|it| !it.is_exam));
         let due = self.due_among(&candidates, learner, self.now_ms);
         let questions = due.iter().flat_map(|it| [Some(it.question), it.then]);
-        questions.flatten().collect()
+        // A question can count for two units, and is asked once.
+        let (questions, mut seen) = (questions.flatten(), BTreeSet::new());
+        questions.filter(|it| seen.insert(it.id)).collect()
     }
 }

@@ -59,7 +59,7 @@ pub struct Unit {
 pub struct UnitPuzzle {
     /// Its ID in `lessons/challenges/puzzles.toml`.
     pub id: String,
-    /// Whether guessing wins it so often that it doesn't count toward readiness.
+    /// Whether guessing wins it so often that it doesn't count toward learning its unit.
     #[serde(default)]
     pub is_warm_up: bool,
 }

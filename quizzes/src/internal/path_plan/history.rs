@@ -38,6 +38,8 @@ pub(super) struct StudyHistory {
     pub mocks: Vec<(i64, i64)>,
     /// The number of questions that were due this morning.
     pub due: u32,
+    /// The length of the review's queue now.
+    due_now: u32,
     /// The number of review questions that were answered today, and whether any of this morning's are still due.
     reviewed: u32,
     has_reviews_left: bool,
@@ -66,6 +68,8 @@ impl StudyHistory {
             .filter(|at_ms| day_of(*at_ms) == 0);
         let start_ms = todays.fold(now_ms, i64::min);
         let progress = PathProgress::from_attempts(&attempts, bank, start_ms);
+        let current = PathProgress::from_attempts(&attempts, bank, now_ms);
+        let due_now = current.figure(store, bank)?.due as u32;
         let drawings = attempts.iter().filter(|attempt| is_drill(attempt));
         let drawing_days = drawings.map(|drawing| day_of(drawing.at_ms)).collect();
         let (drills, mocks): (Vec<CompletedMock>, _) = completed_mocks(&attempts)
@@ -89,6 +93,7 @@ impl StudyHistory {
                 .map(|it| (day_of(it.at_ms), it.at_ms))
                 .collect(),
             due: 0,
+            due_now,
             reviewed: 0,
             has_reviews_left: false,
             start_ms,
@@ -247,12 +252,13 @@ impl StudyHistory {
         let is_put_off = marks.any(|mark| mark.item == PUT_OFF_ITEM && mark.answer == task.id);
         let is_done = match task.activity {
             Activity::Review => {
-                let left = task.count.saturating_sub(self.reviewed);
+                let left = task.count.saturating_sub(self.reviewed).min(self.due_now);
                 let is_done =
                     left == 0 || !self.has_reviews_left || is_put_off && self.reviewed > 0;
-                if !is_done {
-                    task = Task::review(left);
-                }
+                task = match is_done {
+                    true => Task::review(task.count, self.due),
+                    false => Task::review(left, self.due_now),
+                };
                 is_done
             }
             Activity::Exercise if exercise_minutes(&self.today, &task.id) >= task.minutes => true,

@@ -308,7 +308,7 @@ impl<'s> Scheduler<'s> {
         let answers = (for_speaking / SPEAKING_MINUTES).min(self.spoken.len() as u32);
         let left = minutes - answers * SPEAKING_MINUTES;
         let count = (1..=self.due).rfind(|count| minutes_for_questions(*count) <= left);
-        tasks.extend(count.map(Task::review));
+        tasks.extend(count.map(|count| Task::review(count, count)));
         tasks.extend(self.spoken.drain(..answers as usize).map(Task::speaking));
     }
 

@@ -27,5 +27,5 @@ fn an_answer_to_a_deleted_question_stays_in_the_history_but_is_neither_due_nor_w
 
     let report = ProgressReport::load(&store, &bank, 110 * DAY_MS).unwrap();
     let answers: u32 = report.history.days.iter().map(|day| day.answers).sum();
-    assert_eq!((answers, report.due, report.weak.len()), (1, 0, 0));
+    assert_eq!((answers, report.figure.due, report.weak.len()), (1, 0, 0));
 }

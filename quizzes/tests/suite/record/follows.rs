@@ -375,7 +375,7 @@ fn extreme_timestamps_do_not_break_progress_or_planning() {
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     for now_ms in [0, DAY_MS, AT_MS_MAX] {
         let text = kvorum_quiz::render_progress(&record, &bank, now_ms, 80, false).unwrap();
-        assert!(text.contains("Ready on 0 of 30 units."), "{text}");
+        assert!(text.contains("0 of 30 learned"), "{text}");
         let interview_ms = record.plan().unwrap().map(|plan| plan.interview_ms);
         let outlook = StudyPlan::gather(&record, &bank, interview_ms, 20, now_ms, &[]).unwrap();
         let text = render_plan(&outlook, 80, false);

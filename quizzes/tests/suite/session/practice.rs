@@ -115,7 +115,12 @@ fn a_wrong_answer_is_explained_with_its_misconception_and_a_next_step() {
             "single" => wrong_line(asked),
             _ => right_line(asked),
         }]
-    });
+    })
+    .typing();
+    player.pauses = std::iter::repeat_n(["m", ""], 32)
+        .flatten()
+        .map(str::to_owned)
+        .collect();
     // The player recognizes three shuffles of a question. In a longer session, it would answer a fourth correctly by chance.
     let summary = desk.run(&mut player, &options(Some(2), 32)).unwrap();
     assert!(!summary.missed.is_empty());
@@ -190,6 +195,25 @@ fn an_interactive_session_reprompts_on_invalid_input_and_pauses_between_question
     player.pauses = ["", "q"].map(str::to_owned).into();
     let summary = desk.run(&mut player, &options(Some(2), 100)).unwrap();
     assert_eq!((summary.answered, summary.ending), (2, Ending::Stopped));
+}
+
+#[test]
+fn feedback_gives_one_reason_until_the_learner_asks_for_more() {
+    let desk = Desk::new();
+    let mut player = Player::new(&desk.bank, |asked| vec![wrong_line(asked)]);
+    desk.run(&mut player, &options(Some(2), 12)).unwrap();
+    let mut with_note = 0;
+    for feedback in player.screen.split("Not quite").skip(1) {
+        let (feedback, _) = feedback.split_once("Read more: ").unwrap();
+        let (note, rest) = feedback.split_once("\n\n").unwrap();
+        let has_note = note.contains('\n');
+        with_note += usize::from(has_note);
+        assert_ne!(has_note, rest.contains("Why: "), "{feedback}");
+        for part in ["Misconception", "In an interview", "Source: "] {
+            assert!(!rest.contains(part), "{feedback}");
+        }
+    }
+    assert!(with_note > 0, "{}", player.screen);
 }
 
 #[test]
@@ -461,7 +485,7 @@ impl Terminal for Closing<'_> {
     }
 
     fn write(&mut self, text: &str) -> io::Result<()> {
-        if text.contains("In an interview") {
+        if text.contains("Read more") {
             return Err(io::ErrorKind::BrokenPipe.into());
         }
         self.0.write(text)

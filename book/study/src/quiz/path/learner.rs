@@ -61,15 +61,15 @@ impl<'c> Learner<'c> {
         self.now_ms += days * DAY_MS - (self.now_ms - START_MS) % DAY_MS;
     }
 
-    pub(super) fn ready(&mut self) -> u64 {
-        self.call("path", json!({}))["ready"].as_u64().unwrap()
+    pub(super) fn learned(&mut self) -> u64 {
+        self.call("path", json!({}))["learned"].as_u64().unwrap()
     }
 
-    /// Returns the unit's status, and whether it is done.
+    /// Returns the unit's state, and whether it is done.
     pub(super) fn state(&mut self, unit: &Unit) -> (String, bool) {
         let row = self.call("path", json!({}))["units"][usize::from(unit.number) - 1].take();
         (
-            row["status"].as_str().unwrap().into(),
+            row["state"].as_str().unwrap().into(),
             row["is_done"] == true,
         )
     }

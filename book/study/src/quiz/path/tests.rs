@@ -1,4 +1,4 @@
-//! Tests which units are done and ready, through the calls that the pages make.
+//! Tests which units are done and learned, through the calls that the pages make.
 
 use std::collections::BTreeSet;
 
@@ -14,15 +14,15 @@ use super::learner::{Learner, coach};
 const GUESSERS: u64 = 40;
 const REVIEWERS: u64 = 4;
 const REVIEW_DAYS: u64 = 14;
-/// The most units on which a learner who guesses may be ready, on average.
+/// The most units that a learner who guesses may count as learned, on average.
 const GUESSED_UNITS_MAX: f64 = 3.0;
 
 fn unit(id: &str) -> &'static Unit {
     find_unit(id).unwrap()
 }
 
-fn state(status: &str, is_done: bool) -> (String, bool) {
-    (status.to_owned(), is_done)
+fn state(name: &str, is_done: bool) -> (String, bool) {
+    (name.to_owned(), is_done)
 }
 
 fn done_units(learner: &mut Learner<'_>) -> Vec<String> {
@@ -33,7 +33,7 @@ fn done_units(learner: &mut Learner<'_>) -> Vec<String> {
 }
 
 #[test]
-fn a_learner_who_passes_every_challenge_but_guesses_is_ready_on_few_units() {
+fn a_learner_who_passes_every_challenge_but_guesses_learns_few_units() {
     let coach = coach();
     let first_seed: u64 = std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap());
     let is_full = std::env::var_os("FULL").is_some();
@@ -45,11 +45,11 @@ fn a_learner_who_passes_every_challenge_but_guesses_is_ready_on_few_units() {
             learner.play(unit, Guess);
         }
         assert_eq!(done_units(&mut learner).len(), units().len());
-        after_path += learner.ready();
+        after_path += learner.learned();
         for sum in by_day.iter_mut().filter(|_| number < reviewers) {
             learner.wait_days(1);
             learner.review(&[Guess]);
-            *sum += learner.ready();
+            *sum += learner.learned();
         }
     }
     let daily = by_day.map(|sum| sum as f64 / reviewers as f64);
@@ -57,13 +57,13 @@ fn a_learner_who_passes_every_challenge_but_guesses_is_ready_on_few_units() {
         after_path as f64 / GUESSERS as f64,
         daily.iter().sum::<f64>() / REVIEW_DAYS as f64,
     ];
-    println!("ready after the path, and during the reviews: {means:?}; by day: {daily:?}");
+    println!("learned after the path, and during the reviews: {means:?}; by day: {daily:?}");
     let is_few = means.iter().all(|mean| *mean <= GUESSED_UNITS_MAX);
     assert!(is_few, "SEED={first_seed}: {means:?}");
 }
 
 #[test]
-fn a_learner_who_answers_correctly_is_ready_on_every_unit_after_the_due_reviews() {
+fn a_learner_who_answers_correctly_learns_every_unit() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     let mut done = 0;
@@ -73,27 +73,95 @@ fn a_learner_who_answers_correctly_is_ready_on_every_unit_after_the_due_reviews(
             learner.play(unit, Right);
             done += 1;
         }
-        assert_eq!(learner.ready(), done);
+        assert_eq!(learner.learned(), done);
         learner.wait_days(1);
     }
     learner.wait_days(60);
-    assert!(learner.ready() < 10, "readiness fades without reviews");
     let due = learner.call("next", json!({ "mode": "review" }))["of"].take();
     assert_eq!(learner.review(&[Right]).len(), due);
-    assert_eq!(learner.ready(), 30);
+    assert_eq!(learner.learned(), 30);
     let finished = learner.call("finished", json!({}))["finished"].take();
     assert_eq!(finished, json!(Vec::from_iter(1..=10)));
 }
 
 #[test]
-fn a_unit_asks_until_it_is_ready_or_has_asked_enough() {
+fn weeks_of_absence_add_questions_to_review_but_only_an_answer_lowers_the_learned_units() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in &units()[..15] {
+        learner.play(unit, Right);
+    }
+    let mut due_before = 0;
+    for day in 1..=42 {
+        learner.wait_days(1);
+        let path = learner.call("path", json!({}));
+        let due = path["due"].as_u64().unwrap();
+        assert!(path["learned"] == 15 && due >= due_before, "day {day}");
+        due_before = due;
+    }
+    assert!(due_before >= 15);
+    let report = learner.call("progress", json!({}));
+    assert!(report["learned"] == 15 && report["ready"] == 0);
+    let step = learner.call("next", json!({ "mode": "unit", "unit": units()[0].id }));
+    assert!(step["learned"] == 15 && step["ready"] == 0 && step["status"] == "needs_review");
+    learner.review(&[DontKnow, RightWithHint, Right]);
+    assert_eq!(learner.learned(), 13);
+}
+
+#[test]
+fn the_path_counts_the_questions_that_review_then_asks() {
+    let coach = coach();
+    let seed: u64 = std::env::var("SEED").map_or(1, |seed| seed.parse().unwrap());
+    let mut learner = Learner::new(&coach, seed);
+    let mut counts = BTreeSet::new();
+    for (day, own) in (0..).zip(units().chunks(5)) {
+        for (unit, reply) in own
+            .iter()
+            .zip([Guess, Right, DontKnow, RightWithHint, Right])
+        {
+            learner.play(unit, reply);
+        }
+        learner.wait_days(day);
+        let due = learner.call("path", json!({}))["due"].take();
+        assert_eq!(learner.call("next", json!({ "mode": "review" }))["of"], due);
+        counts.insert(due.as_u64().unwrap());
+        assert_eq!(learner.review(&[Right]).len(), due, "SEED={seed}");
+        assert_eq!(learner.call("path", json!({}))["due"], 0, "SEED={seed}");
+    }
+    assert!(counts.len() > 2 && counts.contains(&0), "{counts:?}");
+}
+
+#[test]
+fn todays_review_names_its_part_of_the_queue_and_ends_when_that_part_is_done() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in &units()[..15] {
+        learner.play(unit, Right);
+    }
+    learner.wait_days(10);
+    for answered in 0.. {
+        let path = learner.call("path", json!({}));
+        let (next, due) = (&path["next"], &path["due"]);
+        if next["kind"] != "review" {
+            assert!(answered > 0 && due != 0);
+            break;
+        }
+        let (_, count) = next["href"].as_str().unwrap().split_once("count=").unwrap();
+        assert_eq!(next["title"], format!("Review {count} of {due} questions"));
+        let question = learner.call("next", json!({ "mode": "review" }))["question"].take();
+        learner.answer(question["id"].as_str().unwrap(), Right);
+    }
+}
+
+#[test]
+fn a_unit_asks_until_it_is_learned_or_has_asked_enough() {
     let (coach, unit) = (coach(), unit("leader"));
     for (replies, count, status) in [
-        (&[Right][..], 2, "ready"),
-        (&[DontKnow, Right], 3, "ready"),
-        (&[RightWithHint, Right], 3, "ready"),
-        (&[Right, RightWithHint, Right], 3, "needs_review"),
-        (&[DontKnow], UNIT_QUESTIONS_MAX, "needs_review"),
+        (&[Right][..], 2, "learned"),
+        (&[DontKnow, Right], 3, "learned"),
+        (&[RightWithHint, Right], 3, "learned"),
+        (&[Right, RightWithHint, Right], 3, "done"),
+        (&[DontKnow], UNIT_QUESTIONS_MAX, "done"),
     ] {
         let mut learner = Learner::new(&coach, 1);
         let asked = learner.follow_ups(unit, replies);
@@ -128,16 +196,16 @@ fn a_repeated_question_counts_only_on_a_later_day() {
     for id in &asked {
         learner.answer(id, Right);
     }
-    assert_eq!(learner.ready(), 0);
+    assert_eq!(learner.learned(), 0);
     for _ in 0..2 {
         learner.wait_days(1);
         learner.answer(&asked[0], Right);
     }
-    assert_eq!(learner.ready(), 0, "one question isn't enough");
+    assert_eq!(learner.learned(), 0, "one question isn't enough");
     learner.answer(&asked[1], Right);
-    assert_eq!(learner.ready(), 1);
+    assert_eq!(learner.learned(), 1);
     learner.answer(&asked[2], DontKnow);
-    assert_eq!(learner.ready(), 0);
+    assert_eq!(learner.learned(), 0);
 }
 
 #[test]
@@ -153,13 +221,13 @@ fn a_passed_challenge_or_a_follow_up_met_in_practice_hides_no_unit() {
     assert_eq!(path["units"][9]["challenges"][0]["is_passed"], true);
     assert_eq!(path["units"][9]["href"], "03-replication.html#unit-quorums");
     learner.answer(&unit.questions[1], Right);
-    assert_eq!(learner.state(unit), state("ready", false));
+    assert_eq!(learner.state(unit), state("learned", false));
     assert_eq!(learner.follow_ups(unit, &[Right]).len(), 1);
-    assert_eq!(learner.state(unit), state("ready", true));
+    assert_eq!(learner.state(unit), state("learned", true));
 }
 
 #[test]
-fn earlier_passes_reading_and_testing_out_tick_off_units_but_make_none_ready() {
+fn earlier_passes_reading_and_testing_out_tick_off_units_but_none_counts_as_learned() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     let mut save = |kind, item: &str, lesson, exam, hints| {
@@ -187,9 +255,9 @@ fn earlier_passes_reading_and_testing_out_tick_off_units_but_make_none_ready() {
         done_units(&mut learner)[3..],
         ["version-vectors", "merging"]
     );
-    assert_eq!(learner.ready(), 0);
+    assert_eq!(learner.learned(), 0);
     assert_eq!(learner.review(&[Right]).len(), 2 * 5);
-    assert_eq!(learner.ready(), 5);
+    assert_eq!(learner.learned(), 5);
 }
 
 #[test]
@@ -202,7 +270,7 @@ fn a_reset_starts_only_its_lessons_units_over() {
     learner.call("reset", json!({ "lesson": 3, "work": {} }));
     learner.answer(&unit("quorums").follow_up, DontKnow);
     assert_eq!(done_units(&mut learner), ["ring"]);
-    assert_eq!(learner.ready(), 1);
+    assert_eq!(learner.learned(), 1);
 }
 
 #[test]
@@ -216,13 +284,13 @@ fn placement_asks_the_short_paths_follow_ups_and_only_a_right_answer_skips_a_uni
     assert_eq!(asked, follow_ups);
     learner.answer(&short[1].follow_up, Right);
     assert_eq!(done_units(&mut learner), [&*short[0].id, &*short[2].id]);
-    assert_eq!(learner.ready(), 0);
+    assert_eq!(learner.learned(), 0);
     let placed = learner.call("next", request)["placed"].take();
     assert_eq!(placed["start"]["href"], units()[1].href());
     assert_eq!(placed["units"], json!([short[0].title, short[2].title]));
 
     assert_eq!(learner.review(&[Right]).len(), 2);
-    assert_eq!(learner.ready(), 2);
+    assert_eq!(learner.learned(), 2);
     learner.wait_days(5);
     let reviewed = learner.review(&[Right]);
     let is_unmet = |id: &String| follow_ups[3..].contains(&id.as_str());
@@ -239,12 +307,12 @@ fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
     learner.wait_days(2);
     let missed = learner.review(&[DontKnow]);
     assert!(missed.len() == 1 && !asked.contains(&missed[0]));
-    assert_eq!(learner.state(unit), state("needs_review", true));
+    assert_eq!(learner.state(unit), state("done", true));
     assert!(learner.review(&[Right]).is_empty());
     learner.wait_days(1);
     let retried = learner.review(&[Right]);
     assert_eq!(retried[1..], missed, "another question comes first");
-    assert_eq!(learner.state(unit), state("ready", true));
+    assert_eq!(learner.state(unit), state("learned", true));
     asked.extend(retried);
     learner.wait_days(5);
     let next = learner.review(&[Right]);
@@ -253,12 +321,12 @@ fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
 }
 
 #[test]
-fn a_missed_question_returns_the_next_day_although_its_unit_is_ready() {
+fn a_missed_question_returns_the_next_day_although_its_unit_is_learned() {
     let (coach, unit) = (coach(), unit("leader"));
     let mut learner = Learner::new(&coach, 1);
     learner.follow_ups(unit, &[DontKnow, Right]);
     learner.wait_days(1);
-    assert_eq!(learner.ready(), 1);
+    assert_eq!(learner.learned(), 1);
     assert_eq!(learner.review(&[Right]), [unit.follow_up.as_str()]);
     learner.wait_days(1);
     assert!(learner.review(&[Right]).is_empty());
@@ -274,11 +342,11 @@ fn a_unit_from_a_fast_clock_comes_due_once() {
     learner.now_ms = now_ms;
     assert!((1..=2).contains(&learner.review(&[Right]).len()));
     assert!(learner.review(&[Right]).is_empty());
-    assert_eq!(learner.ready(), 1);
+    assert_eq!(learner.learned(), 1);
 }
 
 #[test]
-fn a_review_starts_with_the_units_that_are_not_ready() {
+fn a_review_starts_with_the_units_that_are_not_learned() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     for unit in &units()[..6] {

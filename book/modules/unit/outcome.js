@@ -1,0 +1,59 @@
+// The picture at a unit's end: the course's answer to a challenge, in the run that failed without it. It records nothing.
+import { call } from "../core/call.js";
+import { button, div, element } from "../core/elements.js";
+import { createRunPlayer, recordScenes } from "../picture/scene/run.js";
+import { failureMessage } from "./section.js";
+
+/** Runs a challenge's opening and its answer, and returns the answer's result for the goal that the opening misses. @param {string} id */
+async function runAnswer(id) {
+  const { round, failing, solution } = await call("study/challenge-open", { id, review: false });
+  /** @param {string} text @returns {Promise<ChallengeVerdict>} */
+  const check = (text) => call("study/challenge-check", { id, round, text, is_preview: true, defers_search: true });
+  const [before, after] = await Promise.all([check(failing), check(solution)]);
+  const failure = before.goals.find((it) => it.status !== "met");
+  const goal = after.goals.find((it) => it.id === failure?.id);
+  if (!goal?.run) throw new Error("This challenge has no run to show.");
+  return { changes: after.changes ?? [], goal, result: goal.run, play: await recordScenes(goal.run) };
+}
+
+/**
+ * Plays the first challenge's run in `picture`, and says in `summary` what changed. Any others get a button.
+ * @param {{ id: string, title: string }[]} challenges @param {HTMLElement} summary @param {HTMLElement} picture
+ * @param {AbortSignal} signal
+ */
+export function playPassingRuns(challenges, summary, picture, signal) {
+  /** @type {ReturnType<typeof createRunPlayer> | undefined} */
+  let player;
+  /** Counts the choices, so that only the last one plays. */
+  let turns = 0;
+  const told = element("p", { ariaLive: "polite" });
+
+  /** @param {number} index */
+  const choose = async (index) => {
+    const turn = ++turns;
+    const isCurrent = () => turn === turns && !signal.aborted;
+    for (const [at, tab] of tabs.entries()) tab.ariaPressed = `${at === index}`;
+    player?.pause();
+    picture.ariaBusy = "true";
+    try {
+      const { changes, goal, result, play } = await runAnswer(challenges[index].id);
+      if (!isCurrent()) return;
+      const mark = goal.status === "met" ? "✓" : "✕";
+      told.replaceChildren(element("b", {}, changes.join(" ")), " ", element("span", {}, `${mark} ${goal.text}`));
+      player?.destroy();
+      player = createRunPlayer([{ title: "After", detail: "", result, play }]);
+      picture.replaceChildren(player.box);
+      player.start();
+    } catch (error) {
+      if (!isCurrent()) return;
+      told.replaceChildren();
+      picture.replaceChildren(failureMessage(error));
+    }
+    picture.ariaBusy = "false";
+  };
+
+  const tabs = challenges.map(({ title }, at) => button(title, () => choose(at), { className: "" }));
+  summary.replaceChildren(tabs.length > 1 ? div("unit-tabs", ...tabs) : "", told);
+  signal.addEventListener("abort", () => player?.destroy());
+  choose(0);
+}
