@@ -7,6 +7,7 @@
 mod builder;
 mod compat;
 mod diagram;
+mod dial;
 mod error;
 mod load_lab;
 mod outline;
@@ -35,6 +36,7 @@ pub mod internal {
     pub const GLOSSARY: &str = include_str!("../text/glossary.md");
 
     pub use crate::builder::build_with_progress;
+    pub use crate::dial::{Dial, DialPosition, Gauge};
     pub use crate::player::design::design_page;
     pub use crate::progress::{BuildStep, Progress};
     pub use crate::serve::serve_with_progress;

@@ -24,7 +24,7 @@ mod work;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::directive::{split_arguments, split_directive};
-    pub use crate::moved::{MovedSection, current_anchor, moved_sections};
+    pub use crate::moved::{MovedSection, current_anchor, moved_sections, moved_steps};
     pub use crate::reset::reset_changes;
     pub use crate::syllabus::{course_bank, section_text, syllabus};
 

@@ -21,17 +21,20 @@ pub struct MovedSection {
 struct LessonMoves {
     sections: BTreeMap<String, String>,
     deep_dives: BTreeMap<String, String>,
+    steps: BTreeMap<String, String>,
 }
 
+static LESSONS: LazyLock<BTreeMap<String, LessonMoves>> = LazyLock::new(|| {
+    toml::from_str(include_str!("../moved.toml")).expect("a test reads moved.toml")
+});
+
 static MOVED: LazyLock<Vec<MovedSection>> = LazyLock::new(|| {
-    let lessons: BTreeMap<String, LessonMoves> =
-        toml::from_str(include_str!("../moved.toml")).expect("a test reads moved.toml");
     let mut moved = Vec::new();
-    for (folder, moves) in lessons {
-        for (table, had_page) in [(moves.sections, false), (moves.deep_dives, true)] {
-            moved.extend(table.into_iter().map(|(heading, to)| MovedSection {
+    for (folder, moves) in LESSONS.iter() {
+        for (table, had_page) in [(&moves.sections, false), (&moves.deep_dives, true)] {
+            moved.extend(table.iter().map(|(heading, to)| MovedSection {
                 from: format!("{folder}#{heading}"),
-                to,
+                to: to.clone(),
                 had_page,
             }));
         }
@@ -50,6 +53,15 @@ pub fn moved_sections() -> &'static [MovedSection] {
 pub fn current_anchor(anchor: &str) -> &str {
     let moved = moved_sections().iter().find(|moved| moved.from == anchor);
     moved.map_or(anchor, |moved| &moved.to)
+}
+
+/// Maps each step that has left a lesson's units to the step at which a place that was saved there now resumes.
+#[must_use]
+pub fn moved_steps(folder: &str) -> BTreeMap<&'static str, &'static str> {
+    let steps = LESSONS.get(folder).into_iter().flat_map(|it| &it.steps);
+    steps
+        .map(|(old, new)| (old.as_str(), new.as_str()))
+        .collect()
 }
 
 #[cfg(test)]

@@ -76,7 +76,8 @@ export function createUnitPlayer(lesson, sections, showChapter) {
   /** @param {PlayedUnit} unit @returns {UnitPlace} */
   const resume = (unit) => {
     const route = unit.route.list();
-    const saved = route.find(({ anchor }) => anchor === places.get(unit.outline.id)?.anchor);
+    const left = places.get(unit.outline.id)?.anchor ?? "";
+    const saved = route.find(({ anchor }) => anchor === left || anchor === unit.outline.moved[left]);
     return { unit, step: saved ?? route[0], isResumed: saved !== undefined && saved !== route[0] };
   };
 
@@ -88,7 +89,8 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     const target = document.getElementById(anchor);
     return (
       all.find(({ step }) => step.anchor === anchor) ??
-      all.find(({ step }) => step.kind !== "summary" && step.section.contains(target))
+      all.find(({ step }) => step.kind !== "summary" && step.section.contains(target)) ??
+      all.find(({ unit, step }) => step.anchor === unit.outline.moved[anchor])
     );
   };
 

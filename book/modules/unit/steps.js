@@ -6,14 +6,14 @@ import { createFollowUpStep, createQuestionStep } from "./question-step.js";
 import { createSection, mainAction } from "./section.js";
 
 /** What can go beside a step's text, in order of preference. */
-const PICTURES = [".lab", ".toy, .load-lab", ".lesson-diagram, .picture", ".table-wrapper"];
+const PICTURES = [".lab, .dial", ".toy, .load-lab", ".lesson-diagram, .picture", ".table-wrapper"];
 
 /** @param {UnitStep["kind"]} kind @param {string} anchor @param {Element | null} content @returns {UnitStep[]} */
 function chapterStep(kind, anchor, content) {
   const section = content?.closest(".lesson-step");
   if (!(section instanceof HTMLElement)) return [];
   const picture = PICTURES.map((it) => section.querySelector(`:scope > :is(${it})`)).find(Boolean);
-  (picture?.querySelector(".lab-player") ?? picture)?.classList.add("step-picture");
+  (picture?.querySelector(".lab-player, .dial-panel") ?? picture)?.classList.add("step-picture");
   section.classList.toggle("has-picture", Boolean(picture));
   return [{ kind, anchor, section }];
 }

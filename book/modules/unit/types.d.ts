@@ -12,6 +12,8 @@ interface UnitOutline {
   minutes: number;
   say: string;
   steps: UnitStepOutline[];
+  /** The step at which to resume, for the anchor of each step that has left the lesson's units. */
+  moved: Record<string, string>;
   /** The anchors of the optional steps and of the deep dives. */
   optional: string[];
   deep_dives: string[];

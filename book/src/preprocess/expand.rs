@@ -14,6 +14,7 @@ use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
 use super::{challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units};
+use crate::dial::Dial;
 use crate::{BookError, LoadLab, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
@@ -26,12 +27,13 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
-const DIRECTIVES: [&str; 21] = [
+const DIRECTIVES: [&str; 22] = [
     "#lesson",
     "#lab",
     "#load",
     "#challenges",
     "#diagram",
+    "#dial",
     "#level",
     "#ring",
     "#toy",
@@ -231,6 +233,7 @@ impl Expansion {
             "challenges" => challenges::render_challenges(words),
             "summary" | "optional" | "follow-up" => Ok(String::new()),
             "diagram" => WhiteboardDiagram::load(arguments, read)?.to_html(),
+            "dial" => Dial::load(arguments, read)?.to_html(),
             "level" => match words.join(" ").as_str() {
                 level @ ("senior" | "staff") => {
                     Ok(format!("<p class=\"level\">For {level} interviews</p>"))

@@ -10,6 +10,7 @@
 //! | `{{#unit ID}}`, `{{#challenge ID}}` | a link to that unit of the path, or to that challenge's step |
 //! | `{{#summary}}`, `{{#optional}}`, `{{#follow-up ID}}` | nothing, because only the path uses them |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
+//! | `{{#dial 02-x/hot-key}}` | a dial from that lesson's `dials.toml`, with every position computed |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
 //! | `{{#ring nodes=5 tokens=1}}` | the hash ring of a cluster with these settings, drawn by the engine |
 //! | `{{#toy ring}}`, `{{#toy tree}}` | an interactive hash ring or LSM tree |

@@ -2,6 +2,7 @@
 //! A unit's link also holds its outline, from which the page's script plays it.
 
 use kvorum_lessons::exercise::exercises;
+use kvorum_lessons::internal::moved_steps;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::path::{
     Unit, UnitStep, find_puzzle, find_unit, unit_of_challenge, units,
@@ -125,6 +126,7 @@ fn outline(unit: &Unit) -> Value {
         "minutes": unit.minutes,
         "say": unit.say,
         "steps": Vec::from_iter(steps),
+        "moved": moved_steps(&unit.page),
         "optional": unit.optional,
         "deep_dives": unit.deep_dives,
         "extras": Vec::from_iter(own_exercises.chain(offers)),

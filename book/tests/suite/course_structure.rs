@@ -40,8 +40,9 @@ const TABLE_STEPS_MAX: usize = 2;
 /// The heading of a step of the staff-level chapter that has a spoken answer instead of a picture.
 const SPOKEN_STEP: &str = "# What to say about ";
 /// The directives that show a picture, a lab or a poll.
-const VISUALS: [&str; 7] = [
+const VISUALS: [&str; 8] = [
     "{{#diagram ",
+    "{{#dial ",
     "{{#ring ",
     "{{#toy ",
     "{{#curve ",

@@ -1,6 +1,7 @@
 //! Plays the path in the terminal. Enter does the plan's next task, and a number opens that unit.
 
 mod bookmarks;
+mod dial;
 mod ending;
 mod input;
 mod picture;

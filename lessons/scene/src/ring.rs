@@ -83,7 +83,8 @@ fn is_full(cluster: &Cluster, node: kvorum::NodeId) -> bool {
 impl SceneRing {
     /// Describes the placement now, compared with the `first` one of the run. A learner's own placement is slow to call, so
     /// with `has_few_samples` only the drawn keys measure the shares.
-    pub(crate) fn observe(cluster: &Cluster, first: Option<&Self>, has_few_samples: bool) -> Self {
+    #[must_use]
+    pub fn observe(cluster: &Cluster, first: Option<&Self>, has_few_samples: bool) -> Self {
         let (nodes, has_leaders) = (cluster.nodes(), cluster.mode().has_leaders());
         let keys = Vec::from_iter(sample_keys(DRAWN_KEYS).enumerate().map(|(at, key)| {
             let owners = owners_of(cluster, &key);

@@ -8,6 +8,7 @@ use crate::directive::split_directive;
 const UNIT_MINUTES_MAX: usize = 15;
 const WORDS_PER_MINUTE: usize = 130;
 const PICTURE_SECONDS: usize = 15;
+const DIAL_SECONDS: usize = 45;
 const LAB_SECONDS: usize = 90;
 const CHALLENGE_SECONDS: usize = 180;
 const FOLLOW_UP_SECONDS: usize = 120;
@@ -25,9 +26,9 @@ pub(super) fn unit_minutes(unit: &Unit<'_>) -> Result<usize, PathError> {
         Step::Drill => DRILL_SECONDS,
     });
     // A puzzle that counts toward readiness takes the place of the second follow-up question.
-    let follow_up = match unit.puzzle_step() {
-        Some(puzzle) if !puzzle.is_warm_up => QUESTION_SECONDS,
-        _ => FOLLOW_UP_SECONDS,
+    let follow_up = match unit.plays_graded_puzzle() {
+        true => QUESTION_SECONDS,
+        false => FOLLOW_UP_SECONDS,
     };
     let minutes = (steps.sum::<usize>() + follow_up + 30) / 60;
     if minutes > UNIT_MINUTES_MAX {
@@ -45,6 +46,7 @@ fn reading_seconds(markdown: &str) -> usize {
     for line in markdown.lines() {
         match split_directive(line) {
             Some(("lab", _)) => seconds += LAB_SECONDS,
+            Some(("dial", _)) => seconds += DIAL_SECONDS,
             Some(("diagram" | "ring" | "toy" | "curve", _)) => seconds += PICTURE_SECONDS,
             Some(_) => {}
             None => {

@@ -10,7 +10,7 @@
 //! | `{{#puzzle ID review warm-up}}` | Plays a "Show me" puzzle. With `review`, it is no step, and Review offers it after the unit. A `warm-up` doesn't count toward readiness. |
 //! | `{{#summary}}` | Shows the chapter's summary. |
 //! | `{{#optional}}` | Follows a heading, and leaves its step off the path. |
-//! | `{{#follow-up ID say="..."}}` | Ends the unit with a question from the bank and the sentence to say. |
+//! | `{{#follow-up ID then=ID,ID say="..."}}` | Ends the unit with a question from the bank and the sentence to say. `then` names the questions to ask next, if the easiest would repeat the unit's own example. |
 
 mod checks;
 mod minutes;

@@ -28,6 +28,8 @@ pub(super) enum Step {
 pub(super) struct FollowUp {
     /// The first eight characters of the question's ID.
     pub id: String,
+    /// The questions to ask next, before the unit's others.
+    pub then: Vec<String>,
     pub say: String,
     pub line: usize,
 }
@@ -53,14 +55,13 @@ pub(super) struct Unit<'l> {
 }
 
 impl Unit<'_> {
-    /// Returns the puzzle that is one of its steps.
-    pub fn puzzle_step(&self) -> Option<&UnitPuzzle> {
-        let is_step = |id| {
-            self.steps
-                .iter()
-                .any(|it| matches!(it, Step::Puzzle(own) if own == id))
-        };
-        self.puzzles.iter().find(|it| is_step(&it.id))
+    /// Returns whether one of its steps is a puzzle that counts toward readiness.
+    pub fn plays_graded_puzzle(&self) -> bool {
+        let mut graded = self.puzzles.iter().filter(|it| !it.is_warm_up);
+        graded.any(|puzzle| {
+            let mut steps = self.steps.iter();
+            steps.any(|it| matches!(it, Step::Puzzle(id) if *id == puzzle.id))
+        })
     }
 
     /// Returns the anchors of the sections that the path shows.
@@ -183,8 +184,14 @@ impl<'l> UnitParser<'l> {
             (_, None) => return Err(outside_units(name)),
             ("follow-up", Some(mut unit)) => {
                 let (id, say) = (arguments.take_id()?, arguments.take_required("say")?);
-                arguments.finish("a question's ID and say=")?;
-                unit.follow_up = FollowUp { id, say, line };
+                let then = arguments.take_list("then");
+                arguments.finish("a question's ID, then= and say=")?;
+                unit.follow_up = FollowUp {
+                    id,
+                    then,
+                    say,
+                    line,
+                };
                 self.finished.push(unit);
             }
             ("summary", Some(mut unit)) => {
@@ -198,11 +205,6 @@ impl<'l> UnitParser<'l> {
             ("puzzle", Some(mut unit)) => {
                 let (id, is_warm_up) = (arguments.take_id()?, arguments.take_flag("warm-up"));
                 if !arguments.take_flag("review") {
-                    if unit.puzzle_step().is_some() {
-                        return Err(
-                            "a unit plays at most one puzzle; add 'review' to the others".into(),
-                        );
-                    }
                     unit.steps.push(Step::Puzzle(id.clone()));
                 }
                 arguments.finish("a puzzle's ID, review and warm-up")?;

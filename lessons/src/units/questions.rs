@@ -14,9 +14,12 @@ const QUESTIONS_MIN: usize = 4;
 const DIFFICULTY_MAX: u8 = 3;
 
 /// Inserts questions between the steps of `unit`. Returns the IDs of all questions that count for it, in the order to
-/// ask them. The follow-up is first, and a question that was inserted comes after those that the learner hasn't seen.
+/// ask them. The follow-up and those that it names come first. An inserted one comes after those that the learner
+/// hasn't seen.
 pub(super) fn assign_questions(unit: &mut Unit<'_>, bank: &Bank) -> Result<Vec<String>, PathError> {
-    check_follow_up(unit, bank)?;
+    for id in std::iter::once(&unit.follow_up.id).chain(&unit.follow_up.then) {
+        check_follow_up(unit, id, bank)?;
+    }
     let mut others = Vec::from_iter(bank.questions().iter().filter(|it| {
         is_taught(unit, it) && unfit_reason(it).is_none() && short_id(it) != unit.follow_up.id
     }));
@@ -28,10 +31,19 @@ pub(super) fn assign_questions(unit: &mut Unit<'_>, bank: &Bank) -> Result<Vec<S
         );
         return Err(unit.lesson.error(unit.line, message));
     }
-    let inserted = insert_questions(&mut unit.steps, &others);
+    let then = &unit.follow_up.then;
+    let rank = |question: &Question| then.iter().position(|id| *id == short_id(question));
+    let spare = Vec::from_iter(others.iter().copied().filter(|it| rank(it).is_none()));
+    let inserted = insert_questions(&mut unit.steps, &spare);
     others.sort_by_key(|it| {
         let is_inserted = inserted.contains(&short_id(it));
-        (it.difficulty > DIFFICULTY_MAX, is_inserted, it.difficulty)
+        let rank = rank(it).unwrap_or(usize::MAX);
+        (
+            rank,
+            it.difficulty > DIFFICULTY_MAX,
+            is_inserted,
+            it.difficulty,
+        )
     });
     let others = others.into_iter().map(short_id);
     Ok(std::iter::once(unit.follow_up.id.clone())
@@ -60,9 +72,8 @@ fn unfit_reason(question: &Question) -> Option<&'static str> {
     }
 }
 
-fn check_follow_up(unit: &Unit<'_>, bank: &Bank) -> Result<(), PathError> {
-    let id = &unit.follow_up.id;
-    let found = bank.questions().iter().find(|it| short_id(it) == *id);
+fn check_follow_up(unit: &Unit<'_>, id: &str, bank: &Bank) -> Result<(), PathError> {
+    let found = bank.questions().iter().find(|it| short_id(it) == id);
     let problem = match found {
         None => Some("isn't the first eight characters of an ID in quizzes/bank"),
         Some(question) if !is_taught(unit, question) => {
@@ -78,7 +89,9 @@ fn check_follow_up(unit: &Unit<'_>, bank: &Bank) -> Result<(), PathError> {
 
 fn is_passive(step: &Step) -> bool {
     match step {
-        Step::Section(section) => !section.text.contains("{{#lab "),
+        Step::Section(section) => {
+            !section.text.contains("{{#lab ") && !section.text.contains("{{#dial ")
+        }
         Step::Summary => true,
         Step::Challenge { .. } | Step::Question(_) | Step::Puzzle(_) | Step::Drill => false,
     }

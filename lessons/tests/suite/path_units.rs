@@ -4,8 +4,10 @@
 
 use std::path::{Path, PathBuf};
 
+use kvorum_lessons::internal::moved_steps;
 use kvorum_lessons::internal::units::{LessonSource, generate_path, step_text, summary_text};
 use kvorum_lessons::{lesson, lessons};
+use kvorum_quiz::internal::path::{Unit, UnitStep, find_unit, units};
 use kvorum_quiz::{Bank, BankFile};
 
 const ESSENTIALS: &str = "## Essentials";
@@ -161,6 +163,7 @@ fn each_addition_lengthens_a_unit_at_its_rate_up_to_the_limit() {
     let before = minutes("");
     assert_eq!(minutes(&"word ".repeat(260)), before + 2);
     assert_eq!(minutes(&"{{#diagram x}}\n".repeat(4)), before + 1);
+    assert_eq!(minutes(&"{{#dial x}}\n".repeat(4)), before + 3);
     assert_eq!(minutes(&"{{#lab x.kv}}\n".repeat(2)), before + 3);
     let words = |total: i64| "word ".repeat(130 * usize::try_from(total - before).unwrap());
     assert_eq!(minutes(&words(15)), 15);
@@ -186,11 +189,7 @@ fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_at_mos
     let taken = "{{#unit ring";
     rejects(&[("{{#unit leader", taken)], taken, "has the ID 'ring'");
     let message = "unit 'leader' has no follow-up";
-    let edits = [
-        ("{{#puzzle next-crash review}}", ""),
-        ("{{#follow-up 004417d7", ""),
-    ];
-    rejects(&edits, "{{#unit quorums", message);
+    rejects(&[("{{#follow-up 24da47d7", "")], "{{#unit quorums", message);
     let message = "unit 'regions' has no follow-up";
     rejects(&[("{{#follow-up 1384086f", "")], "{{#unit regions", message);
     let summary = "{{#summary}}";
@@ -198,10 +197,95 @@ fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_at_mos
     rejects(&[(summary, &twice)], summary, "already on the path");
 }
 
+/// Returns the anchors under which a place in the unit is saved.
+fn step_anchors(unit: &Unit) -> Vec<String> {
+    Vec::from_iter(unit.steps.iter().map(|step| match step {
+        UnitStep::Challenge { id } => format!("challenge-{id}"),
+        UnitStep::Section { id } => id.clone(),
+        UnitStep::Question { id } => format!("ask-{id}"),
+        UnitStep::Puzzle { id } => format!("puzzle-{id}"),
+        UnitStep::Summary => format!("summary-{}", unit.id),
+        UnitStep::Drill => format!("drill-{}", unit.id),
+    }))
+}
+
+/// Returns the text of a step, if it has a dial.
+fn dial_text(unit: &Unit, step: &UnitStep) -> Option<String> {
+    let UnitStep::Section { id } = step else {
+        return None;
+    };
+    step_text(lesson(unit.lesson)?, id).filter(|it| it.contains("{{#dial "))
+}
+
 #[test]
-fn a_unit_plays_only_one_puzzle() {
-    let second = [("{{#puzzle next-crash review", "{{#puzzle next-crash")];
-    rejects(&second, "{{#puzzle next-crash", "at most one puzzle");
+fn every_unit_before_the_worked_interview_has_something_to_move() {
+    const DIAL_WORDS_MAX: usize = 60;
+    assert!(dial_text(&units()[0], &units()[0].steps[0]).is_some());
+    for unit in &units()[..26] {
+        let dials = Vec::from_iter(unit.steps.iter().filter_map(|it| dial_text(unit, it)));
+        let mut steps = unit.steps.iter();
+        let plays =
+            steps.any(|it| matches!(it, UnitStep::Challenge { .. } | UnitStep::Puzzle { .. }));
+        assert!(plays || !dials.is_empty(), "{}", unit.id);
+        for text in dials {
+            let prose = text.lines().filter(|it| !it.starts_with(['#', '{']));
+            assert!(
+                prose.flat_map(str::split_whitespace).count() <= DIAL_WORDS_MAX,
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_path_has_thirty_units_and_takes_at_most_five_hours() {
+    let minutes: u32 = units().iter().map(|it| it.minutes).sum();
+    assert_eq!(units().len(), 30);
+    assert!(minutes <= 5 * 60, "{minutes}");
+}
+
+/// Each line of the file has a unit, and the steps that it had in a release.
+#[test]
+fn a_place_that_a_release_saved_resumes_in_its_unit() {
+    for line in include_str!("released-steps.txt").lines() {
+        let (id, released) = line.split_once(' ').unwrap();
+        let unit = find_unit(id).unwrap();
+        let (anchors, moved) = (step_anchors(unit), moved_steps(&unit.page));
+        for old in released.split(' ') {
+            let has = |anchor: &str| anchors.iter().any(|it| it == anchor);
+            let resumes = moved.get(old).map_or(has(old), |new| has(new) && !has(old));
+            assert!(
+                resumes,
+                "correct the steps of {} in lessons/moved.toml: {old}",
+                unit.page
+            );
+        }
+    }
+}
+
+/// The placement test asks these, and a saved answer counts for its unit only while it is the follow-up.
+#[test]
+fn a_short_unit_keeps_the_follow_up_of_its_release() {
+    let released = "eef2e1fd 66b58065 5c1d7e42 7bfafe35 4e5e0b97 b876f785 0bf85db1 fb51b247 4d050701 93a2c317 e346f8f8 c4708547";
+    let short = units()[..26].iter().filter(|it| it.is_short);
+    assert_eq!(
+        Vec::from_iter(short.map(|it| it.follow_up.as_str())).join(" "),
+        released
+    );
+}
+
+#[test]
+fn a_follow_up_names_the_questions_that_come_next() {
+    let follow_up = "{{#follow-up 1384086f";
+    let then = format!("{follow_up} then=de6c4ec9,cec7cd98");
+    let unit = generated_unit(&edited(&[(follow_up, &then)]), "regions");
+    let questions = unit["questions"].as_array().unwrap();
+    assert_eq!(
+        questions[..3],
+        ["1384086f", "de6c4ec9", "cec7cd98"].map(toml::Value::from)
+    );
+    let foreign = format!("{follow_up} then=18f4225a");
+    rejects(&[(follow_up, &foreign)], follow_up, "isn't anchored");
 }
 
 #[test]
@@ -233,8 +317,8 @@ fn unknown_and_invalid_settings_are_rejected() {
             "setting 'x=1'",
         ),
         (
-            "{{#follow-up 004417d7 say",
-            "{{#follow-up 004417d7 tell",
+            "{{#follow-up 24da47d7 then=df4f59ec say",
+            "{{#follow-up 24da47d7 then=df4f59ec tell",
             "add the setting say=",
         ),
         ("{{#optional", "{{#optional now", "takes no arguments"),
@@ -250,7 +334,7 @@ fn unknown_and_invalid_settings_are_rejected() {
 
 #[test]
 fn the_easiest_question_so_far_interrupts_a_fifth_passive_step() {
-    // With a text in place of its puzzle, the unit has passive steps from "Single-leader replication" to "Electing a leader".
+    // With a text in place of its puzzle, the unit has passive steps from "Single-leader replication" to "Committing a write".
     let sources = edited(&[("{{#puzzle async}}", "#### Failover\n\nText.")]);
     let unit = generated_unit(&sources, "leader");
     let steps = unit["steps"].as_array().unwrap();

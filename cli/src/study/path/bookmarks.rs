@@ -6,6 +6,7 @@
 use std::path::PathBuf;
 
 use kvorum::live::read_text;
+use kvorum_lessons::internal::moved_steps;
 use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStep, find_unit};
 use kvorum_quiz::internal::work::{PLACE_PREFIX, WorkItems, read_rows, update_rows};
 use kvorum_quiz::{Clock as _, Record, RecordError, SystemClock};
@@ -74,11 +75,11 @@ impl Bookmark {
             .iter()
             .filter_map(|it| it.strip_prefix(CHALLENGE_ANCHOR));
         let taught = Vec::from_iter(taught.map(str::to_owned));
+        let moved = moved_steps(&unit.page).remove(place.anchor.as_str());
+        let anchor = moved.unwrap_or(&place.anchor);
         Some(Self {
             unit: unit.id.clone(),
-            step: anchors(unit, &taught)
-                .iter()
-                .position(|it| *it == place.anchor)?,
+            step: anchors(unit, &taught).iter().position(|it| it == anchor)?,
             taught,
             answered: place.answered,
             at_ms: place.at_ms,
@@ -92,7 +93,8 @@ impl Bookmark {
             .iter()
             .map(|id| format!("{CHALLENGE_ANCHOR}{id}"));
         let place = StoredPlace {
-            anchor: anchors.get(self.step)?.clone(),
+            // An earlier release's file has the index of a step, and its unit may have fewer steps today.
+            anchor: anchors.get(self.step).or(anchors.last())?.clone(),
             taught: taught.collect(),
             answered: self.answered.clone(),
             at_ms: self.at_ms,

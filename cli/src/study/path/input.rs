@@ -57,7 +57,7 @@ pub(super) fn read_reply(keys: &[&str], terminal: &mut Terminal) -> Result<Reply
 }
 
 /// Prints the keys side by side. In a narrow terminal, each stays on the same line as its meaning.
-fn print_keys(keys: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
+pub(super) fn print_keys(keys: &[&str], terminal: &mut Terminal) -> Result<(), Stop> {
     let mut lines: Vec<String> = Vec::new();
     for key in keys {
         match lines.last_mut() {

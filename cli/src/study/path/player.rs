@@ -12,6 +12,7 @@ use kvorum_quiz::{
 };
 
 use super::bookmarks::{Bookmark, Bookmarks};
+use super::dial::play_dial;
 use super::input::{Reply, read_reply};
 use super::picture::print_rule;
 use super::refuted::offer_refuted_challenge;
@@ -293,7 +294,13 @@ impl<'a> UnitPlayer<'a> {
                 return Ok(moved);
             }
         }
-        pause(STEP_KEYS, terminal)
+        match pages.last().and_then(|it| it.dial.as_ref()) {
+            Some(dial) => {
+                let reply = play_dial(dial, STEP_KEYS, terminal)?;
+                Ok(to_move(&reply).unwrap_or(Move::Forward))
+            }
+            None => pause(STEP_KEYS, terminal),
+        }
     }
 
     /// Asks an inserted question, or without an `id`, the follow-ups. Returns false if the learner quits.

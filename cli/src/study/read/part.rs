@@ -2,6 +2,7 @@
 
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
 use kvorum::script::{Report, RunOptions, Step, run};
+use kvorum_book::internal::Dial;
 use kvorum_book::{
     Arguments, Directive, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
 };
@@ -33,13 +34,13 @@ pub enum Part {
 }
 
 impl Part {
-    /// Returns the arguments of the directive, if this part is a lab.
-    fn lab_arguments(&self) -> Option<Arguments> {
+    /// Returns the arguments of the directive, if this part is one with this name.
+    fn arguments_of(&self, name: &str) -> Option<Arguments> {
         let Self::Directive(line) = self else {
             return None;
         };
-        let lab = directive_on(line).filter(|it| it.name == "lab")?;
-        Arguments::parse(lab.rest).ok()
+        let directive = directive_on(line).filter(|it| it.name == name)?;
+        Arguments::parse(directive.rest).ok()
     }
 }
 
@@ -148,13 +149,15 @@ pub(crate) struct Page {
     pub text: String,
     /// The output that the learner was asked to predict, if this page starts with a lab's result.
     pub outcome: Option<String>,
+    /// The dial to play after the text.
+    pub dial: Option<Dial>,
 }
 
 impl From<String> for Page {
     fn from(text: String) -> Self {
         Self {
             text,
-            outcome: None,
+            ..Self::default()
         }
     }
 }
@@ -184,7 +187,12 @@ impl Reader<'_> {
     pub(super) fn render_pages(&self, markdown: &str) -> Vec<Page> {
         let (mut pages, mut page) = (Vec::new(), Page::default());
         for part in split_into_parts(markdown) {
-            let pieces = match part.lab_arguments() {
+            let dial = part.arguments_of("dial");
+            if let Some(Ok(dial)) = dial.map(|it| Dial::load(&it, read_lesson_file)) {
+                page.dial = Some(dial);
+                continue;
+            }
+            let pieces = match part.arguments_of("lab") {
                 Some(arguments) => self.render_lab(&arguments),
                 None => vec![self.render_part(&part).into()],
             };
@@ -217,6 +225,10 @@ impl Reader<'_> {
             "puzzle" => (arguments.words.first())
                 .map(|id| format!("Puzzle: `kvorum challenge puzzle {id}`")),
             "diagram" => Some(diagram(arguments)),
+            "dial" => {
+                let dial = Dial::load(arguments, read_lesson_file);
+                Some(dial.map_or_else(|error| error, |it| it.markdown()))
+            }
             "level" => Some(format!("*For {} interviews*", arguments.words.join(" "))),
             "toy" | "curve" => {
                 Some("In the browser (`kvorum learn`), this is an interactive figure.".to_owned())
@@ -335,6 +347,7 @@ impl Reader<'_> {
             Page {
                 text: result,
                 outcome,
+                dial: None,
             },
         ]
     }

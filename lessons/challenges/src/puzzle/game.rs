@@ -10,8 +10,10 @@ use kvorum_design_check::internal::{
 use super::goal::Judgment;
 use super::{FILE, MOVES_MAX, Puzzle};
 
-/// The names of the key's replicas, with any leader first, and then those of the other nodes in their zones.
+/// The names of the key's replicas, with any leader first, and then those of the other nodes in their zones. A smaller
+/// store has only some of them.
 pub(super) const NODE_NAMES: [&str; 6] = ["A", "B", "C", "X", "Y", "Z"];
+pub(super) const ZONES: usize = 3;
 
 pub(super) struct Game {
     puzzle: &'static Puzzle,
@@ -61,8 +63,12 @@ impl Game {
         let replicas = experiment.cluster().owners(FIRST_KEY.as_bytes());
         let neighbors = replicas.iter().flat_map(|it| experiment.zone_of(*it));
         let neighbors = Vec::from_iter(neighbors.filter(|it| !replicas.contains(it)));
-        let nodes = replicas.into_iter().chain(neighbors);
-        experiment.names.0 = nodes.zip(NODE_NAMES.map(str::to_owned)).collect();
+        let (own_names, other_names) = NODE_NAMES.split_at(ZONES);
+        let named = replicas.into_iter().zip(own_names);
+        let named = named.chain(neighbors.into_iter().zip(other_names));
+        experiment.names.0 = named
+            .map(|(node, name)| (node, (*name).to_owned()))
+            .collect();
         Ok(Self {
             puzzle,
             origin: Some((store.to_owned(), seed)),
@@ -78,6 +84,12 @@ impl Game {
         names
             .find(|(_, own)| own.eq_ignore_ascii_case(name))
             .map(|it| *it.0)
+    }
+
+    /// Returns the names that this store's nodes have, from A.
+    pub(super) fn names_in_order(&self) -> Vec<&'static str> {
+        let names = NODE_NAMES.into_iter();
+        names.filter(|it| self.node(it).is_some()).collect()
     }
 
     /// Reads a move, and returns it if it is possible now. Otherwise, this returns the reason.
@@ -107,10 +119,11 @@ impl Game {
                 ));
             }
             (_, true) => {
-                return Err(format!(
-                    "Name one of the nodes {}, as in “{word} A”.",
-                    join_with_and(&NODE_NAMES)
-                ));
+                let nodes = match &self.names_in_order()[..] {
+                    [_] => "the node".to_owned(),
+                    names => format!("one of the nodes {}", join_with_and(names)),
+                };
+                return Err(format!("Name {nodes}, as in “{word} A”."));
             }
             (_, false) => return Err(format!("The move “{word}” takes no node.")),
         };

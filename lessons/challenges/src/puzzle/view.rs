@@ -6,7 +6,7 @@ use kvorum_quiz::internal::path::record_puzzle;
 use kvorum_quiz::{RecordError, StudyStore};
 use serde::{Deserialize, Serialize};
 
-use super::game::{Game, NODE_NAMES, allowed_kinds};
+use super::game::{Game, NODE_NAMES, ZONES, allowed_kinds};
 use super::{FILE, MOVES_MAX, Puzzle};
 
 /// The state of one attempt at a puzzle.
@@ -138,15 +138,15 @@ fn describe_zones(game: &Game) -> Vec<String> {
             notes.unwrap_or_default()
         ))
     };
-    let (replicas, others) = NODE_NAMES.split_at(3);
+    let (replicas, others) = NODE_NAMES.split_at(ZONES);
     let zones = replicas.iter().zip(others);
     zones
         .filter_map(|(replica, other)| {
-            Some(format!(
-                "{:<40} node {}",
-                describe(replica)?,
-                describe(other)?
-            ))
+            let replica = describe(replica)?;
+            Some(match describe(other) {
+                Some(other) => format!("{replica:<40} node {other}"),
+                None => replica,
+            })
         })
         .collect()
 }

@@ -49,7 +49,7 @@ pub struct Unit {
     pub deep_dives: Vec<String>,
     /// The IDs of all questions that count for it, in the order to ask them.
     pub questions: Vec<String>,
-    /// Its "Show me" puzzles. At most one is a step, and Review offers the others.
+    /// Its "Show me" puzzles. Review offers those that are no step.
     #[serde(default)]
     pub puzzles: Vec<UnitPuzzle>,
 }
