@@ -12,7 +12,6 @@ const dialOf = (root) => JSON.parse(root.dataset.dial ?? "");
 /** Returns the picture and its caption, which can show any position. @param {Dial} dial */
 function createFigure({ positions, scene: options }) {
   const [scene, drawings] = [options && createScene(), div("scene")];
-  scene?.box.classList.toggle("is-cropped", options?.is_cropped);
   const picture = div("dial-picture", ...(scene ? [scene.box] : []), drawings);
   // All captions share one cell, so that the slider stays in place.
   const captions = positions.map(({ caption }) => element("p", {}, caption));
@@ -39,7 +38,12 @@ function createFigure({ positions, scene: options }) {
         // Positions with the same nodes share their seats.
         const alike = frames.filter((_, at) => `${positions[at].scene?.names}` === `${own.names}`);
         const cast = castOf(alike, own.names, { lens, isCropped, hasNoClient: isCropped, compared: frames });
-        scene.show(cast, frames[index]);
+        // A single row of cards has no room for messages, and a cropped scene has none for its lens.
+        scene.show(
+          cast,
+          isCropped && cast.seats.every((it) => !it.isTop) ? { ...frames[index], wires: [] } : frames[index],
+        );
+        if (isCropped) scene.box.querySelector(".scene-bands")?.replaceChildren();
       }
       drawings.replaceChildren(cards.length > 0 ? drawCards(cards) : "", gauges.length > 0 ? drawGauges(gauges) : "");
       const height = [...picture.querySelectorAll("svg")].reduce((sum, it) => sum + it.viewBox.baseVal.height, 0);

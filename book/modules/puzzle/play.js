@@ -168,10 +168,12 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
   };
 
   /** Says how to play, before there is a move to explain. @param {PuzzleView} view */
-  const instructions = ({ moves_max }) =>
-    isPointing()
-      ? `Tap every node that fits, and then check your answer.${selected.length > 0 ? ` Selected: ${selected.toSorted().join(", ")}.` : ""}`
-      : `Of six nodes, A, B and C are the cart's replicas. Tap a node, and then a move. You have ${moves_max} moves.`;
+  const instructions = ({ moves_max, played: { node_names } }) => {
+    if (isPointing())
+      return `Tap every node that fits, and then check your answer.${selected.length > 0 ? ` Selected: ${selected.toSorted().join(", ")}.` : ""}`;
+    const replicas = node_names.length > 3 ? `Of ${node_names.length} nodes, A, B and C are the cart's replicas. ` : "";
+    return `${replicas}${node_names.length > 1 ? "Tap a node, and then a move" : "Tap a move"}. You have ${moves_max} moves.`;
+  };
 
   const render = () => {
     const hadFocus = dock.contains(document.activeElement);

@@ -344,14 +344,44 @@ fn quitting_during_teach_me_still_returns_to_the_challenge() {
 #[test]
 fn a_lab_hides_its_result_until_the_prediction() {
     let place = Place::new();
-    let number = find_unit("leader").unwrap().number.to_string();
+    let number = find_unit("ring").unwrap().number.to_string();
     let mut learner = Learner::start(&place, &number);
     learner.continues_to("Type your prediction");
     learner
-        .sees("What does a read return after the election?")
-        .misses("survives");
-    learner.types("eggs").sees("Result:").sees("survives");
-    learner.sees("You predicted: eggs").quits();
+        .sees("What percentage of the keys move?")
+        .misses("one key in six");
+    learner.types("half").sees("Result:").sees("one key in six");
+    learner.sees("You predicted: half").quits();
+}
+
+#[test]
+fn a_dial_hides_its_insight_until_the_goal_is_met_or_skipped() {
+    const INSIGHT: &str = "Memory runs out first";
+    let place = Place::new();
+    let mut learner = Learner::start(&place, "1");
+    learner
+        .sees("Goal: Add customers")
+        .sees("memory: 2 GB")
+        .misses(INSIGHT);
+    learner.types("7").sees("from 1 to 6").misses("GB");
+    learner.types("5").sees("memory: 60 GB").misses(INSIGHT);
+    learner.types("6").sees("You met the goal.").sees(INSIGHT);
+    learner.types("2").sees("memory: 10 GB").misses(INSIGHT);
+    learner.types("").sees("How it works, 2 of");
+    learner.types("b").misses(INSIGHT);
+    learner.types("").sees(INSIGHT).misses("You met").quits();
+}
+
+#[test]
+fn a_place_at_a_step_that_has_left_its_unit_resumes_at_the_one_that_replaces_it() {
+    let place = Place::new();
+    place.run(&["plan", "--minutes", "30"]).ends_with(0);
+    let saved = serde_json::json!({ "anchor": "lab-two-replicas-are-down", "at_ms": 1 });
+    let write =
+        || Ok::<_, kvorum_quiz::RecordError>([("place/slow-nodes".to_owned(), saved)].into());
+    let record = Record::open(&place.record()).unwrap();
+    kvorum_quiz::internal::work::update_rows(&record, write).unwrap();
+    Learner::start(&place, "19").sees("A paused node").quits();
 }
 
 #[test]
@@ -468,6 +498,8 @@ mod on_a_terminal {
             let place = Place::new();
             let mut typist = Typist::start(place.command(&[]), 80);
             replies(&mut typist, "");
+            replies(&mut typist, "");
+            // The first step is a dial, and that Enter has shown its goal.
             replies(&mut typist, "");
             typist.sees("How it works, 2 of");
             typist.sees("q quit");

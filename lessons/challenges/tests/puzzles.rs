@@ -66,10 +66,10 @@ fn each_solution_wins_on_ten_seeds_and_loses_with_its_fix() {
                 (PuzzleStatus::Won, wanted.moves),
                 "{story}"
             );
-            // A timeout is always ambiguous, so nothing fixes those two.
+            // A timeout is always ambiguous, so nothing fixes two of these. The third comes before replication.
             assert_eq!(
                 view.fix.is_none(),
-                ["failed-write", "raft-timeout"].contains(&view.id)
+                ["failed-write", "raft-timeout", "only-disk"].contains(&view.id)
             );
             assert!(
                 view.fix
@@ -78,6 +78,26 @@ fn each_solution_wins_on_ten_seeds_and_loses_with_its_fix() {
             );
         }
     }
+}
+
+#[test]
+fn a_single_node_keeps_the_cart_through_a_crash_and_offers_no_other_node() {
+    let view = play("only-disk", "crash A, restart A, get A");
+    assert_eq!(view.status, PuzzleStatus::Open);
+    assert!(captions(&view).ends_with("The read returns milk. The cart is still there."));
+    assert_eq!(
+        (&view.played.node_names[..], &view.zones[..]),
+        (&["A".to_owned()][..], &["A has milk".to_owned()][..])
+    );
+    assert_eq!(
+        play("only-disk", "wipe B").message,
+        "Name the node, as in “wipe A”."
+    );
+    assert!(
+        play("only-disk", "crash A, get A")
+            .message
+            .ends_with("Restart it first.")
+    );
 }
 
 #[test]

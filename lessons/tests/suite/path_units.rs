@@ -357,7 +357,8 @@ fn a_unit_asks_nothing_about_its_optional_steps() {
     let heading = "### The write path\n";
     let optional = format!("{heading}\n{{{{#optional}}}}\n");
     assert!(has_question(&sources()));
-    assert!(!has_question(&edited(&[(heading, &optional)])));
+    let edits = [(heading, optional.as_str()), ("then=0c985980,", "then=")];
+    assert!(!has_question(&edited(&edits)));
 }
 
 #[test]

@@ -166,8 +166,13 @@ pub(crate) fn play_hosted_puzzle(
 
 fn print_opening(view: &PuzzleView, host: &mut dyn PuzzleHost) -> Result<(), Stop> {
     host.print("", TITLE, view.ask)?;
-    let nodes = "Each row is a zone with two nodes. A, B and C are the replicas of cart, and X, Y and Z are the other nodes.";
-    host.print("", PLAIN, &format!("{} {nodes}", view.setup))?;
+    let nodes = match view.played.node_names.len() > view.zones.len() {
+        true => {
+            " Each row is a zone with two nodes. A, B and C are the replicas of cart, and X, Y and Z are the other nodes."
+        }
+        false => "",
+    };
+    host.print("", PLAIN, &format!("{}{nodes}", view.setup))?;
     print_moves(view, 0, host)?;
     if !view.offers.is_empty() {
         let line = format!("\nYou have {} moves, such as these:", view.moves_max);

@@ -20,7 +20,7 @@ fn render_bar(gauge: &Gauge) -> String {
     let mut note = String::new();
     if let Some((limit, text)) = &gauge.limit {
         cells.insert(columns(*limit).min(BAR_COLUMNS), '|');
-        note = format!("  | is {text}");
+        note = format!("  ({text})");
     }
     String::from_iter(cells) + &note
 }

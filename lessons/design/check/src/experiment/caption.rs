@@ -31,6 +31,8 @@ impl Experiment {
         // An edit's read, or an attempt that was retried, needs no evidence of its own.
         let mut sentences = Vec::from_iter(told.requests.into_iter().map(|it| it.claim));
         match last {
+            // The evidence says which replicas took part, and a single node has none to choose from.
+            Some(request) if self.cluster().nodes().len() == 1 => sentences.push(request.claim),
             Some(request) => sentences.extend([request.claim].into_iter().chain(request.evidence)),
             None => sentences.push(self.describe_move(wanted, node, facts)),
         }

@@ -298,6 +298,9 @@ impl Experiment {
             _ if kind.has_node() && !kind.is_request() && wanted.node.is_none() => {
                 "Choose a node for that move.".to_owned()
             }
+            _ if kind.is_request() && !is_up && self.cluster().nodes().len() == 1 => {
+                format!("{name} is down, so nothing can take a request. Restart it first.")
+            }
             _ if kind.is_request() && !is_up => {
                 format!(
                     "{name} is down, so it can't take a request. Choose another node, or restart it."
