@@ -115,7 +115,12 @@ for (const isStatic of deployments("served"))
       await page.reload();
       await reaches("failed");
       await hasPart(page, "Replication");
-      assert.match(await screen(), /Your changes from last time are kept[\s\S]*Hint 1/);
+      assert.match(await screen(), /your try from last time[\s\S]*Hint 1[\s\S]*Your next answer replaces this/);
+      await field().fill("half an ans");
+      await page.reload();
+      await reaches("failed");
+      assert.equal(await field().inputValue(), "half an ans");
+      await field().fill("");
     });
 
     test("a provisional pass isn't recorded", async () => {
@@ -138,12 +143,8 @@ for (const isStatic of deployments("served"))
       assert.equal((await statuses())["power-failure"], "begun");
     });
 
-    test("an answer can be undone, and a pass shows every change, the run and the sentence to say", async () => {
+    test("an answer replaces a failed try, and a pass shows every change, the run and the sentence to say", async () => {
       await showProvisionalResults(page);
-      await press(page, "Start over");
-      await answerChallenge(page, "replication");
-      await press(page, "Undo");
-      await shows(".challenge-ask", "What would you add?");
       await solveChallenge(page, "checksums");
       assert.match(await page.locator(".challenge-change").innerText(), /^(?=.*Checksums)(?=.*Write-ahead log)/);
       assert.doesNotMatch(await screen(), /Replication/);
@@ -160,9 +161,10 @@ for (const isStatic of deployments("served"))
       assert.deepEqual(await violations(page, HEADING_RULES), []);
     });
 
-    test("the next challenge continues the learner's store, and checks the earlier requirement again", async () => {
+    test("the next challenge opens on the course's store, and checks the earlier requirement again", async () => {
       await openStep("double-charge");
-      await hasPart(page, "Checksums");
+      await hasPart(page, "Write-ahead log");
+      assert.equal(await page.locator('[data-part="checksums"]').count(), 0);
       await shows(".challenge-fold summary", "1 of 2 requirements met");
       assert.ok(await page.locator('.challenge-goals [data-status="met"]').isHidden());
       await press(page, "Store");
@@ -171,8 +173,7 @@ for (const isStatic of deployments("served"))
       await reaches("edited");
       await shows(".os-picture", "Nothing is written to disk");
       assert.equal(await main().innerText(), "Run my store");
-      await press(page, "Parts");
-      await press(page, /^Idempotency keys/);
+      await answerChallenge(page, "remove the write-ahead log, and add idempotency keys");
       await reaches("failed");
       assert.match(`${await goals("missed")}`, /^[^,]*power failure Now fails$/);
       await shows(".challenge-ask", "An earlier requirement now fails");
@@ -214,21 +215,31 @@ for (const isStatic of deployments("served"))
       await maps(".os-ring", /hash mod 6.*0 → n1.*5 → n6/);
     });
 
-    test("a challenge that an earlier answer solved shows the failure without the part, and needs no click", async () => {
+    test("an answer with more parts passes, but it solves no later challenge", async () => {
       await openStep("node-joins");
       await solveChallenge(page, "consistent hashing with virtual nodes");
-      await openStep("uneven-ring", "passed");
-      assert.match(await screen(), /because it has Virtual nodes/);
-      await plays("passes");
-      await press(page, "Before");
+      await shows(".challenge-notes", "The course continues with only Hash ring");
+      await openStep("uneven-ring");
       await draws("has this one arc");
-      await plays("fails");
-      assert.equal((await statuses())["uneven-ring"], "passed");
+      await press(page, "Parts");
+      await press(page, /^Virtual nodes/);
+      await reaches("passed");
     });
 
-    test("there is no fork to choose, and the parts of skipped challenges are announced", async () => {
+    test("two tries that belong together pass, and the learner can open that store on the whiteboard", async () => {
+      await openStep("lost-write");
+      await answerChallenge(page, "W = 2");
+      await shows(".challenge-ask", "Your next answer replaces this");
+      await solveChallenge(page, "sloppy quorums");
+      await shows(".challenge-lead", "works together with your earlier try");
+      await control(page, "link", "Open this store on the whiteboard").click();
+      await page.waitForURL(/whiteboard\.html/);
+      await page.locator('.whiteboard[aria-busy="false"]').waitFor();
+      assert.match(await source(page), /sloppy quorums/);
+    });
+
+    test("there is no fork to choose, and a branch says what it gives up", async () => {
       await openStep("accept-writes");
-      await shows(".challenge-changes", "Replication");
       await solveChallenge(page, "W = 1");
       // Until the searches end, this says "met so far".
       await page.getByText("8 of 8 requirements met, and").tap();
@@ -236,15 +247,15 @@ for (const isStatic of deployments("served"))
       assert.match(await screen(), /Given up\s+A read sees/);
     });
 
-    test("each of the three stores is the learner's own", async () => {
+    test("each of the three stores is the course's, as far as the learner has passed", async () => {
       const draw = (store) =>
         page.evaluate(async (store) => {
           const parent = document.createElement("div");
           await (await window.kvorum.import("challenge/main.js")).mountLearnerStore(parent, { store });
           return parent.textContent;
         }, store);
-      assert.match(await draw("carts"), /W=1.*Checksums/);
-      for (const store of ["orders", "cache"]) assert.match(await draw(store), /^(?!.*W=1).*Checksums/);
+      assert.match(await draw("carts"), /^(?!.*Checksums).*Hinted handoff/);
+      for (const store of ["orders", "cache"]) assert.match(await draw(store), /^(?!.*Hinted handoff).*Virtual nodes/);
       await assert.rejects(draw("cart"), /no store 'cart'/);
     });
 

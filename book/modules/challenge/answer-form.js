@@ -1,15 +1,16 @@
 // The question of a main challenge, Kvorum's reply with its choices, and the field for the learner's own words.
 import { button, element } from "../core/elements.js";
+import { readPreference, writePreference } from "../core/preferences.js";
 
 const isTouchScreen = () => matchMedia("(pointer: coarse)").matches;
 
-/** The words in each challenge's field, which wait there while the learner visits other steps. @type {Map<string, string>} */
-const keptWords = new Map();
-
 /** @param {string} id The challenge's ID. @param {(words: string) => void} onAnswer @param {() => void} onChange */
 export function createAnswerForm(id, onAnswer, onChange) {
+  // The words in the field wait there while the learner visits other steps, or reloads the page.
+  const wordsKey = `kvorum-answer-${id}`;
   const question = element("h2", { id: "challenge-question" });
   const message = element("p", { className: "challenge-reply" });
+  const remark = element("p", { className: "challenge-note" });
   const choices = element("ol", { className: "challenge-choices", ariaLabel: "Choices" });
   const field = element("textarea", {
     rows: 1,
@@ -17,12 +18,12 @@ export function createAnswerForm(id, onAnswer, onChange) {
     autocomplete: "off",
     autocapitalize: "off",
     enterKeyHint: "send",
-    value: keptWords.get(id) ?? "",
+    value: readPreference(wordsKey) ?? "",
   });
   const box = element(
     "div",
     { className: "challenge-ask" },
-    element("div", { role: "status" }, message, question),
+    element("div", { role: "status" }, message, question, remark),
     choices,
     element("div", { className: "challenge-field" }, field),
   );
@@ -33,9 +34,9 @@ export function createAnswerForm(id, onAnswer, onChange) {
 
   const update = () => {
     if (question.textContent !== (askedBack || asked)) question.textContent = askedBack || asked;
-    choices.hidden = !askedBack;
+    [choices.hidden, remark.hidden] = [!askedBack, !!askedBack || !remark.textContent];
     field.placeholder = askedBack ? "Type a number, or your own words" : "Answer in your own words";
-    keptWords.set(id, field.value);
+    writePreference(wordsKey, field.value || null);
     field.style.height = "";
     if (field.value) field.style.height = `${field.scrollHeight + field.offsetHeight - field.clientHeight}px`;
   };
@@ -72,9 +73,10 @@ export function createAnswerForm(id, onAnswer, onChange) {
     select(typed) {
       if (field.value === typed && document.activeElement === field) field.select();
     },
-    /** @param {string} text */
-    ask(text) {
+    /** @param {string} text @param {string} note A sentence below the question. */
+    ask(text, note) {
       asked = text;
+      if (remark.textContent !== note) remark.textContent = note;
       update();
     },
     /** Shows a reply. With choices, it is the new question. @param {string} text @param {{ isWarning?: boolean, options?: string[] }} [look] */

@@ -1,4 +1,4 @@
-// Draws one of the learner's three stores, as far as it is built.
+// Draws one of the course's three stores, as far as the learner has passed its challenges.
 import { call, prepare } from "../core/call.js";
 import { stillStore } from "../picture/open-store/kit.js";
 
@@ -10,11 +10,14 @@ const BRANCHES = { carts: "leaderless", orders: "leader", cache: "cache" };
 /** The latest request for each place, so that a slow picture can't replace a newer one. @type {WeakMap<HTMLElement, object>} */
 const wanted = new WeakMap();
 
+/** Returns the address that opens a design on the whiteboard. @param {string} file */
+export const whiteboardLink = (file) => `whiteboard.html#${new URLSearchParams({ file })}`;
+
 /**
- * Replaces the children of `parent` with a picture of the learner's store at rest. The last call wins. `challengeMarks`
- * colors the parts by the IDs of the challenges that add them.
+ * Replaces the children of `parent` with a picture of the store at rest. The last call wins. `challengeMarks` colors the
+ * parts by the IDs of the challenges that add them. It returns the address of the learner's own version, if there is one.
  * @type {(parent: HTMLElement, options: { store: "carts" | "orders" | "cache"; challengeMarks?: PartMarks; isNarrow?:
- * boolean }) => Promise<void>}
+ * boolean }) => Promise<string | undefined>}
  */
 export async function mountLearnerStore(parent, options) {
   wanted.set(parent, options);
@@ -26,6 +29,7 @@ export async function mountLearnerStore(parent, options) {
   const marks = Object.fromEntries(
     parts.map(([part, id]) => [part, options.challengeMarks?.[id]]).filter((it) => it[1]),
   );
-  const picture = await stillStore({ ...options, marks, text: built.text, store: STORE_ID });
+  const picture = await stillStore({ ...options, marks, text: built.course, store: STORE_ID });
   if (wanted.get(parent) === options) parent.replaceChildren(picture);
+  return built.last ? whiteboardLink(built.text) : undefined;
 }

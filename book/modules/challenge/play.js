@@ -4,12 +4,14 @@
 //                  `--> edited --^
 //
 // The store is `edited` after a change that isn't a whole answer: one on a part's card, one from another tab, or one that
-// Kvorum asks about. A pass is provisional until its search has finished, and a refutation opens the challenge again.
+// Kvorum asks about. A failed try stays in the picture until the next answer, and Rust chooses the store that the answer
+// applies to. A pass is provisional until its search has finished, and a refutation opens the challenge again.
 import { call, prepare } from "../core/call.js";
 import { button, element } from "../core/elements.js";
 import { queue } from "../core/turns.js";
 import { mountStore } from "../picture/open-store/kit.js";
 import { createAnswerForm } from "./answer-form.js";
+import { whiteboardLink } from "./learner-store.js";
 import { createWarning, headline, hintCards, note, otherAnswers, refusal, sentenceToSay, storyOf } from "./parts.js";
 import { createRequirements } from "./requirements.js";
 
@@ -18,6 +20,7 @@ const READING = "Looking at your store…";
 const SEARCHING = "This result is provisional. You can go on while Kvorum searches for other ways to break your store.";
 /** The dock can cover this much of the picture's margin without hiding anything. */
 const COVERED_PX_MIN = 8;
+const NEXT_TRY = "Your next answer replaces this, unless they work together.";
 const CONFIRMED = "Kvorum also searched for other ways to break these requirements, and found none.";
 
 /** A goal's run, and the design that it is from. @typedef {{ goal: ShownGoal, text: string }} ShownRun */
@@ -43,10 +46,11 @@ function withoutChanges(reply, changes) {
  */
 export async function playStoreChallenge({ root, lead, notes, dock, stage }, session, options, signal) {
   const { challenge, draft } = session;
-  const { design, failing } = challenge;
+  const { design, start: failing } = challenge;
+  const solved = design.origin === "solved" && design.text;
   const isSolved = design.origin === "solved" && [design.text, draft.passed].includes(draft.text);
   /** Whether the store opens without the failure, so that there is nothing to answer. */
-  let isSettled = isSolved || (challenge.is_already_met && draft.text === design.text);
+  let isSettled = isSolved;
 
   /** @type {"loading" | "failed" | "edited" | "running" | "passed"} */
   let state = "loading";
@@ -61,10 +65,10 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   let [busy, error] = ["", ""];
   /** The model answer, if it made the latest change, and the reply to that change. */
   let [modelWords, lastReply] = ["", ""];
-  let [isTaught, hasSeenParts, wantsHelp] = [!!options.isTaught, false, false];
+  let [isTaught, wantsHelp] = [!!options.isTaught, false];
   /** Whether the latest pass still awaits its search, and the sentence about that search. */
   let [isProvisional, searchNote] = [false, ""];
-  const isResumed = draft.text !== design.text;
+  const resumed = draft.text !== design.text && draft.text;
 
   const store = await mountStore({
     parent: stage,
@@ -125,7 +129,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       before?.id === goal.id && before?.run?.story === result.story && !!result.steps[0]?.move_number;
     const changes = latest?.text === text ? latest.verdict.changes?.join(" ") : "";
     const own = {
-      title: text === failing ? "Before" : "After",
+      title: text === failing ? "Before" : latest?.verdict.is_passed ? "After" : "Your try",
       detail: (hasSameMoves && changes) || goal.text,
       result,
     };
@@ -153,8 +157,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const text = await store.text();
     [draft.text, state, latest, busy] = [text, "running", undefined, RUNNING];
     render();
-    const hints = Math.max(draft.hints, Number(hasSeenParts));
-    const isRepeat = isSettled && isSolved;
+    const hints = Math.max(draft.hints, Number(!!draft.has_picked));
+    const isRepeat = isSettled;
     const verdict = await session.judge({ text, hints, is_preview: isRepeat });
     [isProvisional, searchNote] = [!!verdict.is_passed && !!verdict.provisional, ""];
     if (isProvisional) {
@@ -175,8 +179,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   };
 
   /** @param {ChallengeVerdict} verdict */
-  const describeChange = ({ changes = [] }) =>
-    changes.join(" ") || (challenge.is_already_met ? challenge.ask : "Your store meets every requirement.");
+  const describeChange = ({ changes = [] }) => changes.join(" ") || "Your store meets every requirement.";
   const goOn = () => {
     if (state === "passed" && latest) {
       const total = latest.verdict.goals.length;
@@ -234,7 +237,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       if (state === "passed") return;
       const reply = await session.call("answer", { text: await store.text(), words, pending });
       [wantsHelp, modelWords] = [!!reply.wants_help, ""];
-      hasSeenParts ||= reply.is_picked;
+      if (reply.is_picked) session.notePick();
       if (reply.is_changed || reply.wants_help || words !== typed.trim()) form.clear(typed);
       else form.select(typed);
       if (!wantsHelp) return apply(reply);
@@ -268,21 +271,18 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     showHint(challenge.hint_count - 1);
   };
   const showParts = () => {
-    hasSeenParts = true;
+    session.notePick();
     store.showTray();
   };
-  /** Goes back to an earlier store, and plays its failure. @param {() => Promise<void>} change */
-  const goBack = (change) =>
+  const restart = () =>
     task(READING, async () => {
       form.reply("");
-      modelWords = "";
-      isProvisional = false;
-      await change();
+      [modelWords, isProvisional] = ["", false];
+      await store.setText(failing);
       await preview(await store.text());
       render();
       form.focus();
     });
-  const restart = () => goBack(() => store.setText(challenge.start));
   /** @param {ShownRun} run */
   const showRun = (run) => watch(run).then(render).then(showPicture);
 
@@ -293,21 +293,20 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     if (state === "edited") return "Run your store, or change something else.";
     if (state === "loading" || draft.text === failing) return challenge.ask;
     return playing && !playing.goal.is_new
-      ? `An earlier requirement now fails: “${playing.goal.text}”. What would you change?`
-      : "It still fails. What would you change?";
+      ? `An earlier requirement now fails: “${playing.goal.text}”. ${challenge.ask}`
+      : `It still fails. ${challenge.ask}`;
   };
 
-  /** The parts from skipped challenges are listed with the notes, which a phone shows below the picture. */
-  const hasCarriedParts = design.origin === "carried" && !challenge.is_already_met && design.changes.length > 0;
   /** @returns {Children} */
   const leadParts = () => {
-    // A refutation is about the store that it opened with.
-    const isOutdated = design.origin === "refuted" && draft.text !== design.text;
-    const changes = isOutdated || hasCarriedParts ? [] : design.changes;
-    const origin = [isResumed && !isSolved ? "Your changes from last time are kept." : "", ...changes].join(" ");
+    // These sentences are about the store that the challenge opened with.
+    const changes = draft.text === design.text ? design.changes : [];
+    const origin = [draft.text === resumed && !isSolved ? "This is your try from last time." : "", ...changes].join(
+      " ",
+    );
     const opening = [story, origin.trim() && element("p", { className: "challenge-changes" }, origin.trim())];
     if (state !== "passed" || !latest?.verdict.debrief) return opening;
-    const title = !isSettled ? "That fixes it" : isSolved ? "You have passed this challenge" : "Passed already";
+    const title = isSettled ? "You have passed this challenge" : "That fixes it";
     const model = modelWords && `The model answer is “${modelWords}”. `;
     // A reply can say more than what changed, such as which part runs instead of one that the engine lacks.
     const remarks = withoutChanges(lastReply, latest.verdict.changes ?? []);
@@ -330,7 +329,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   };
   /** Returns the other buttons, by a key that stays the same when a label changes. @returns {Record<string, Command | false>} */
   const otherCommands = () => {
-    const canRestart = draft.text !== challenge.start && state !== "loading";
+    const canRestart = draft.text !== failing && state !== "loading";
     // Kvorum's choices end with a hint and Teach me.
     const offersHelp = isAsking() && !form.hasChoices();
     return {
@@ -341,10 +340,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
         (isAnswering() || state === "edited") &&
         (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
       run: isAsking() && isAnswering() && state === "edited" && ["Run", () => task(RUNNING, run)],
-      undo: isAsking() && canRestart && store.canUndo() && ["Undo", () => goBack(store.undo)],
-      restart: canRestart &&
-        !challenge.is_already_met &&
-        (isAsking() ? !store.canUndo() : state === "passed") && ["Start over", restart],
+      // A failed try needs no undoing, because the next answer replaces it.
+      restart: canRestart && (state === "edited" || state === "passed") && ["Start over", restart],
       skip: isAsking() && isTaught && ["Skip", options.onContinue],
     };
   };
@@ -382,10 +379,10 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   root.addEventListener("scroll", showBelow, { signal });
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome);
-  const carried = element("p", { className: "challenge-changes" }, design.changes.join(" "));
+  const toWhiteboard = element("a", { className: "challenge-note" }, "Open this store on the whiteboard");
   // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
   const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
-  notes.replaceChildren(toSay, searchStatus, hasCarriedParts ? carried : "", requirements.box, more);
+  notes.replaceChildren(toSay, searchStatus, requirements.box, more, toWhiteboard);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
@@ -399,6 +396,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const [hasJustPassed, focused] = [state === "passed" && root.dataset.state !== state, document.activeElement];
     const hadFocus = root.contains(focused);
     [root.dataset.state, root.ariaBusy] = [state, `${!!busy}`];
+    const hasFailedTry = state === "failed" && draft.text !== failing;
+    root.classList.toggle("has-failed-try", hasFailedTry);
     root.classList.toggle("wants-help", wantsHelp);
     dock.classList.toggle("teaches-by-hints", isTaught && !options.onTeachMe);
     store.setEditable(isAsking());
@@ -407,7 +406,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     fill(toSay, state === "passed" && verdict?.debrief ? sentenceToSay(verdict.debrief) : []);
     fill(searchStatus, state === "passed" ? [note(searchNote)] : []);
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
-    [more.hidden, carried.hidden] = [state !== "passed", state === "passed"];
+    [more.hidden, toWhiteboard.hidden] = [state !== "passed", state !== "passed" && draft.text !== solved];
+    toWhiteboard.href = whiteboardLink(draft.text);
     fill(debrief, verdict?.debrief ? otherAnswers(verdict.debrief) : []);
 
     const { reading } = options;
@@ -417,7 +417,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       ...(isAsking() ? [...hintCards(session), link ? element("p", { className: "challenge-note" }, link) : ""] : []),
     ]);
     form.box.hidden = !isAsking();
-    form.ask(question());
+    form.ask(question(), hasFailedTry ? NEXT_TRY : "");
     progress.textContent = busy;
 
     const [label, , waits] = mainCommand();

@@ -25,7 +25,7 @@ export async function openSession(id, isReview, signal) {
   /** @type {ChallengeDraft} */
   const draft = { text: design.text, hints: 0, ...(isResumed && base), opening: design.text };
   // The hints were counted with the pass.
-  if (isSolved && base?.opening !== design.text) draft.hints = 0;
+  if (isSolved && base?.opening !== design.text) [draft.hints, draft.has_picked] = [0, undefined];
   /** Says where a drawing that this one replaced is kept. */
   let replaced = "";
   /** @param {ChallengeDraft} other @param {string} cause */
@@ -88,6 +88,11 @@ export async function openSession(id, isReview, signal) {
       draft.text = text;
       if (text === arriving?.text) base = arriving;
       else saveDraft();
+    },
+    /** Remembers that Kvorum has suggested a change, which counts as a hint. */
+    notePick() {
+      draft.has_picked = true;
+      saveDraft();
     },
     /** Starts over, and keeps a copy of the draft on the Whiteboard page. */
     async discardDraft() {

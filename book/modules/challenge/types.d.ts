@@ -7,12 +7,14 @@ type ChallengeVerdict = Omit<ChallengeCheck, "goals"> & { goals: ChallengeGoal[]
 /** A goal in a list. It has a status only after a run. */
 type ShownGoal = Partial<ChallengeGoal> & { text: string; tag?: string };
 
-/** The work in progress. It belongs to one opening design, so it is set aside when the learner brings another. */
+/** The work in progress. It belongs to one opening design, so it is set aside when the challenge opens with another. */
 type ChallengeDraft = {
   /** The file of an earlier release has none. */
   opening?: string;
   text: string;
   hints: number;
+  /** Whether the learner has picked a change that Kvorum suggested, or has looked at the parts. */
+  has_picked?: boolean;
   /** The drawing that last passed, which the progress log has. */
   passed?: string;
   /** The solution, once it has been shown. */

@@ -74,7 +74,7 @@ pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
         "study/challenge-open",
         &json!({ "id": id, "review": false }),
     )?;
-    let (text, store) = (&opened["failing"], &opened["store"]);
+    let (text, store) = (&opened["start"], &opened["store"]);
     recorder.call(BOARD_CALL, &json!({ "action": "edit", "text": text }))?;
     recorder.draw_at_rest(text, store)?;
     let check =
@@ -89,7 +89,7 @@ pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
 
     // Until the first pass, all three stores are the same.
     let list = recorder.call("study/challenge-list", &json!({}))?;
-    recorder.draw_at_rest(&list["stores"][0]["text"], store)?;
+    recorder.draw_at_rest(&list["stores"][0]["course"], store)?;
     recorder.save_as("first-store", files);
     Ok(())
 }

@@ -46,14 +46,9 @@ pub(crate) fn run_challenge(
             let exit = list(&load_progress(db, terminal)?, terminal)?;
             searches::print_news(db, terminal).map(|_| exit)
         }
-        ChallengeOperation::Start { challenge, review } => start(
-            challenge.as_deref(),
-            *review,
-            InputMode::ByCommand,
-            db,
-            terminal,
-        )
-        .map(|_| Exit::Done),
+        ChallengeOperation::Start { challenge, review } => {
+            start(challenge.as_deref(), *review, db, terminal).map(|_| Exit::Done)
+        }
         ChallengeOperation::Answer { words } => open(&None)?.answer(&words.join(" "), terminal),
         ChallengeOperation::Check { which, .. } => {
             let exit = open(&which.challenge)?.check(InputMode::ByCommand, true, terminal)?;
@@ -133,7 +128,6 @@ fn list(progress: &ChallengeProgress, terminal: &mut Terminal) -> Result<Exit, S
 fn start<'a>(
     id: Option<&str>,
     wants_review: bool,
-    mode: InputMode,
     db: Option<&'a Path>,
     terminal: &mut Terminal,
 ) -> Result<OpenChallenge<'a>, Stop> {
@@ -173,7 +167,9 @@ fn start<'a>(
     open.started.save()?;
     // The browser's draft continues here, unless this folder has other edits.
     let is_untouched = |text: String| text == open.challenge.opening().text;
-    if let Some(draft) = draft.filter(|it| continues(it, &opening))
+    // A store that a release began from another design is a try like any other.
+    let takes_any_try = open.challenge.branch().is_some() && opening.origin == DesignOrigin::Start;
+    if let Some(draft) = draft.filter(|it| takes_any_try || continues(it, &opening))
         && (!path.exists() || open.started.read_design().is_ok_and(is_untouched))
     {
         write_file(&path, &draft.text)?;
@@ -189,9 +185,6 @@ fn start<'a>(
             write_file(&path, &opening.text)?;
             let origin = match opening.origin {
                 DesignOrigin::Start => "This is the starting design.",
-                DesignOrigin::Carried => {
-                    "This is your design from the previous challenge on this branch."
-                }
                 DesignOrigin::Solved => "This is the design that you passed with.",
                 DesignOrigin::Refuted => "This is the design that passed provisionally.",
             };
@@ -206,14 +199,9 @@ fn start<'a>(
     ))?;
     terminal.print_prose(&open.challenge.story)?;
     writeln!(terminal)?;
-    let is_unchanged = open.started.read_design()? == open.challenge.opening().text;
-    if open.challenge.is_already_met() && is_unchanged && opening.origin != DesignOrigin::Solved {
-        report::print_prevented_failure(&open.challenge, terminal)?;
-        open.check(mode, false, terminal)?;
-        return Ok(open);
-    }
     terminal.title(printable_path(&path))?;
-    terminal.print_prose(origin.trim())?;
+    let outdated = open.challenge.explain_outdated_pass(&opening);
+    terminal.print_prose(format!("{} {}", origin.trim(), outdated.unwrap_or_default()).trim())?;
     writeln!(terminal)?;
     print_task(&open, terminal)?;
     Ok(open)

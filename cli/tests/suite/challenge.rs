@@ -19,7 +19,7 @@ fn first_status(place: &Place) -> Value {
 }
 
 #[test]
-fn a_passing_design_is_recorded_and_carried_to_the_next_challenge() {
+fn a_passing_design_is_recorded_and_the_next_challenge_opens_on_the_courses_store() {
     let place = Place::new();
     let (start, check) = (["challenge", "start"], ["challenge", "check"]);
     fits(&place.run(&["challenge", "list"]).says("The power fails"));
@@ -35,8 +35,8 @@ fn a_passing_design_is_recorded_and_carried_to_the_next_challenge() {
     fits(&passed.says("Say this in the interview"));
     assert_eq!(first_status(&place), "passed");
 
-    place.run(&start).ends_with(0).says("previous challenge");
-    assert!(place.read(SECOND).contains("users -> shop"));
+    place.run(&start).ends_with(0).says("the starting design");
+    assert!(place.read(SECOND).contains("users -> db"));
     let verdict = place.run(&["challenge", "check", "--json"]).ends_with(1);
     let verdict: Value = serde_json::from_str(&verdict.out).unwrap();
     assert_eq!(verdict["goals"][0]["status"], "missed");
@@ -193,7 +193,7 @@ fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
     let start = place.read(FIRST);
     answer("xyzzy")
         .ends_with(2)
-        .complains("3. Add a write-ahead log");
+        .complains("3. Append each write to a file");
     place.run(&["challenge", "reset"]).ends_with(0);
     answer("3").ends_with(2).complains("no change to make");
     answer("what is a write-ahead log?")
@@ -208,28 +208,48 @@ fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
 }
 
 #[test]
-fn an_early_answer_passes_the_later_challenge_provisionally_until_a_check_finishes_the_search() {
+fn a_failed_try_is_replaced_and_a_file_that_the_learner_edited_is_kept() {
+    let place = Place::new();
+    let (answer, check) = (
+        |words| place.run(&["challenge", "answer", words]),
+        ["challenge", "check"],
+    );
+    place.run(&["challenge", "start"]).ends_with(0);
+    answer("replication").ends_with(0);
+    fits(
+        &place
+            .run(&check)
+            .ends_with(1)
+            .says("starts from the course's cart store"),
+    );
+    fits(&answer("SSTables").says("replaces your last try"));
+    assert!(!place.path(&format!("{FIRST}.1")).exists());
+    let own = format!("# Mine\n{}", place.read(FIRST));
+    place.write(FIRST, &own);
+    place.run(&check).ends_with(1);
+    fits(&answer("a write-ahead log").says("previous version is saved"));
+    assert_eq!(place.read(&format!("{FIRST}.1")), own);
+    assert!(!place.read(FIRST).contains("sstables"));
+    place.run(&check).ends_with(0);
+}
+
+#[test]
+fn another_right_answer_passes_no_later_challenge() {
     let place = Place::new();
     place.run(&["challenge", "start", "full-disk"]).ends_with(0);
     place
         .run(&["challenge", "answer", "hash slots"])
-        .says("simpler rule");
-    place.run(&["challenge", "check"]).ends_with(0);
-    let started = place
-        .run(&["challenge", "start", "node-joins"])
         .ends_with(0);
     fits(
-        &started
-            .says("missed")
-            .says("already prevents this")
-            .says("Passed so far."),
+        &place
+            .run(&["challenge", "check"])
+            .ends_with(0)
+            .says("continues with Hash mod N"),
     );
-    assert_eq!(last_attempt(&place)["right"], false);
-    place.run(&["challenge", "list"]).says("so far  node-joins");
-    let checked = place.run(&["challenge", "check", "full-disk"]);
-    fits(&checked.says("Passed.").says("found no counterexample"));
-    let attempt = last_attempt(&place);
-    assert!(attempt["item"] == "challenge/node-joins" && attempt["right"] == true);
+    place
+        .run(&["challenge", "start", "node-joins"])
+        .ends_with(0);
+    place.run(&["challenge", "check"]).ends_with(1);
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::store::design::StoreDesign;
 use crate::store::exchange::{ChallengeReply, PendingQuestion};
 use crate::system::SystemChallenge;
 use crate::system::offer::ChallengeOffer;
-use crate::verdict::{ChallengeVerdict, GoalResult};
+use crate::verdict::ChallengeVerdict;
 
 /// The files in `data`.
 pub const CHALLENGE_DATA: DataFiles =
@@ -53,8 +53,6 @@ pub(crate) enum Subject {
 pub enum DesignOrigin {
     /// The challenge's starting design.
     Start,
-    /// The learner's design from an earlier challenge.
-    Carried,
     /// The learner's design that has already passed this challenge.
     Solved,
     /// The learner's design whose provisional pass the search has refuted.
@@ -66,7 +64,7 @@ pub enum DesignOrigin {
 pub struct OpeningDesign {
     pub text: String,
     pub origin: DesignOrigin,
-    /// Sentences that say how it differs from what the learner built.
+    /// What the learner has to know about it, such as why its pass was withdrawn.
     pub changes: Vec<String>,
 }
 
@@ -167,24 +165,31 @@ impl DesignChallenge {
         )
     }
 
-    /// Returns the question, or else says why the learner's store needs no answer.
     #[must_use]
     pub fn ask(&self) -> String {
-        match self.store() {
-            Some(it) if it.is_already_met => it.explain_early_answer(),
-            Some(it) => it
-                .stage
-                .ask
-                .as_deref()
-                .unwrap_or("What would you add?")
-                .to_owned(),
-            None => "What would you change?".to_owned(),
-        }
+        let own = self.store().map(|it| it.stage.ask.as_deref());
+        own.map_or("What would you change?", |it| {
+            it.unwrap_or("What would you add?")
+        })
+        .to_owned()
     }
 
+    /// Returns the sentences about a main challenge's failed try, which say where the next answer starts.
     #[must_use]
-    pub fn is_already_met(&self) -> bool {
-        self.store().is_some_and(|it| it.is_already_met)
+    pub fn next_try_note(&self) -> Option<String> {
+        let name = self.store()?.stage.store_name();
+        Some(format!(
+            "Your next answer starts from {name}. It replaces this try, unless they work together."
+        ))
+    }
+
+    /// Says why the design that passed this challenge in a release fails now, if it does.
+    #[must_use]
+    pub fn explain_outdated_pass(&self, opening: &OpeningDesign) -> Option<String> {
+        let store = self
+            .store()
+            .filter(|_| opening.origin == DesignOrigin::Solved)?;
+        store.explain_outdated_pass(&opening.text)
     }
 
     /// Returns the requirements that this branch has given up.
@@ -228,13 +233,13 @@ impl DesignChallenge {
     /// Returns the design before the learner's answer.
     #[must_use]
     pub fn opening(&self) -> OpeningDesign {
-        match &self.subject {
-            Subject::Store(it) => it.opening.clone(),
-            Subject::System(it) => OpeningDesign {
-                text: it.with_workload(&it.start).to_toml(),
-                origin: DesignOrigin::Start,
-                changes: Vec::new(),
+        OpeningDesign {
+            text: match &self.subject {
+                Subject::Store(it) => it.opening_text(),
+                Subject::System(it) => it.with_workload(&it.start).to_toml(),
             },
+            origin: DesignOrigin::Start,
+            changes: Vec::new(),
         }
     }
 
@@ -242,13 +247,6 @@ impl DesignChallenge {
     #[must_use]
     pub fn refuted_opening(&self) -> Option<OpeningDesign> {
         self.store()?.refuted_opening()
-    }
-
-    /// Returns a design in which the story's failure happens.
-    #[must_use]
-    pub fn failing_design(&self) -> String {
-        self.store()
-            .map_or_else(|| self.opening().text, StoreChallenge::failing_design)
     }
 
     /// Replies to the learner's words about the design in `text`. `pending` is that of the previous reply.
@@ -260,16 +258,16 @@ impl DesignChallenge {
         pending: Option<&PendingQuestion>,
     ) -> ChallengeReply {
         match self.store() {
-            Some(it) => it.stage.reply(text, words, pending),
+            Some(it) => it.reply(text, words, pending),
             None => AnswerEdit::declined(text, EDIT_INSTEAD).into(),
         }
     }
 
-    /// Returns the course's own answer, and a passing design that keeps the one in `text` if it can.
+    /// Returns the course's own answer, and the design that it makes. A system challenge keeps the one in `text`.
     #[must_use]
     pub fn model_answer(&self, text: &str) -> (String, AnswerEdit) {
         match self.store() {
-            Some(it) => it.model_answer(text),
+            Some(it) => it.model_answer(),
             None => (String::new(), AnswerEdit::declined(text, EDIT_INSTEAD)),
         }
     }
@@ -278,14 +276,6 @@ impl DesignChallenge {
     #[must_use]
     pub fn changes(&self, text: &str) -> Vec<String> {
         self.store().map(|it| it.changes(text)).unwrap_or_default()
-    }
-
-    /// Runs only the new goals of a main challenge, on a design in which the story's failure happens.
-    #[must_use]
-    pub fn judge_failure(&self) -> Vec<GoalResult> {
-        self.store()
-            .map(StoreChallenge::judge_failure)
-            .unwrap_or_default()
     }
 
     /// Returns the hints for the design in `text`. Each reveals more than the one before.
@@ -298,22 +288,19 @@ impl DesignChallenge {
     }
 
     #[must_use]
-    pub fn solution(&self, text: &str) -> String {
+    pub fn solution(&self) -> String {
         match &self.subject {
-            Subject::Store(it) => it.solution(text),
+            Subject::Store(it) => it.solution(),
             Subject::System(it) => it.with_workload(&it.solutions[0].drawing).to_toml(),
         }
     }
 
-    /// Returns the hints and the solution for the course's own design. They need no runs, unlike those for the learner's.
+    /// Returns the hints for the design that the challenge opens with. A main challenge needs no run for them.
     #[must_use]
-    pub fn model_help(&self) -> ([String; HINT_COUNT], String) {
+    pub fn opening_hints(&self) -> [String; HINT_COUNT] {
         match &self.subject {
-            Subject::Store(it) => it.model_help(),
-            Subject::System(it) => {
-                let start = self.opening().text;
-                (it.hints(&start, HintStyle::Page), self.solution(&start))
-            }
+            Subject::Store(it) => it.written_hints(HintStyle::Page),
+            Subject::System(it) => it.hints(&self.opening().text, HintStyle::Page),
         }
     }
 

@@ -15,8 +15,7 @@ use serde::Serialize;
 
 use crate::challenge::{DesignChallenge, DesignOrigin, OpeningDesign, Subject, find_outline};
 use crate::search::{read_unmet, save_unmet};
-use crate::store::course::{COURSE, CourseStage, course_stages, model_design};
-use crate::store::design::StoreDesign;
+use crate::store::course::{COURSE, course_stages, model_design};
 use crate::store::{RefutedDesign, StoreChallenge};
 use crate::system::SystemChallenge;
 use crate::verdict::ChallengeVerdict;
@@ -34,13 +33,15 @@ pub enum ChallengeStatus {
     Due,
 }
 
-/// One of the three stores, as far as the learner has built it.
+/// One of the three stores, as far as the learner has passed its challenges.
 #[derive(Clone, Debug, Serialize)]
 pub struct BuiltStore {
     pub branch: StoreBranch,
     pub title: &'static str,
-    /// The learner's latest design, and the course's finished one.
+    /// The learner's own design for the furthest challenge that they have passed.
     pub text: String,
+    /// The course's store after that challenge, and after the last one.
+    pub course: String,
     pub model: String,
     /// The numbers of passed challenges and of all challenges, including the trunk's.
     pub done: usize,
@@ -54,12 +55,26 @@ pub struct BuiltStore {
 pub struct ChallengeProgress {
     states: BTreeMap<String, ChallengeState>,
     unconfirmed: Vec<UnconfirmedAttempt>,
+    /// The designs that have run in each round of a main challenge, oldest first.
+    tries: BTreeMap<(String, u64), Vec<String>>,
 }
 
 impl ChallengeProgress {
     pub fn load(store: &dyn StudyStore, now_ms: i64) -> Result<Self, RecordError> {
         let attempts = store.counted_attempts()?;
+        let mut tries = BTreeMap::<_, Vec<_>>::new();
+        for attempt in attempts
+            .iter()
+            .filter(|it| !["", SOLUTION_SHOWN].contains(&&*it.answer))
+        {
+            if let Some(id) = challenge_id(attempt).filter(|it| branch_of(it).is_some()) {
+                let own = tries.entry((id.to_owned(), attempt.seed)).or_default();
+                own.retain(|it| *it != attempt.answer);
+                own.push(attempt.answer.clone());
+            }
+        }
         Ok(Self {
+            tries,
             states: states_in(&attempts, now_ms),
             unconfirmed: UnconfirmedAttempt::find_all(&attempts),
         })
@@ -76,19 +91,14 @@ impl ChallengeProgress {
         self.unconfirmed(id).any(|it| it.counterexample.is_none())
     }
 
-    /// Returns the latest design for a challenge, if the search has refuted it. `previous` are the stages before it.
-    fn refuted_design(&self, id: &str, previous: &[&CourseStage]) -> Option<RefutedDesign> {
-        let (saved, goal) = self
-            .unconfirmed(id)
-            .find_map(|it| Some((it, read_unmet(it)?)))?;
-        // A learner who has since repaired the store in an earlier challenge continues that one.
-        let mut built = previous
-            .iter()
-            .filter_map(|it| self.states.get(&it.id)?.built);
-        Some(RefutedDesign {
-            text: saved.attempt.answer.clone(),
-            goal,
-            is_opening: saved.goal_ids().is_some() && built.all(|it| it.1 < saved.position),
+    /// Returns the latest design for a challenge, if the search has refuted it.
+    fn refuted_design(&self, id: &str) -> Option<RefutedDesign> {
+        self.unconfirmed(id).find_map(|saved| {
+            Some(RefutedDesign {
+                goal: read_unmet(saved)?,
+                text: saved.attempt.answer.clone(),
+                is_opening: saved.goal_ids().is_some(),
+            })
         })
     }
 
@@ -134,116 +144,68 @@ impl ChallengeProgress {
         }
     }
 
-    /// Loads a challenge. One of the trunk applies to the cart store, unless the learner passed it with another.
+    /// Loads a challenge. One of the trunk applies to the cart store.
     pub fn challenge(&self, id: &str, round: u32) -> Result<DesignChallenge, String> {
         let outline = find_outline(id)?;
-        let subject = match branch_of(&outline.id) {
-            Some(own) => {
-                let branch = match own {
-                    StoreBranch::Trunk => self
-                        .solved_on(&outline.id)
-                        .unwrap_or(StoreBranch::Leaderless),
-                    _ => own,
-                };
-                let path = course_stages(branch, &outline.id);
-                let (stage, previous) = path.split_last().ok_or("the course has no challenges")?;
-                // A store that went on without this challenge, in a release's order, is the one to continue.
-                let overtaken = stage.formerly_after.iter().filter(|id| {
-                    self.states
-                        .get(*id)
-                        .is_some_and(|it| stage.is_missing_from(&it.summary))
-                });
-                let mut sources = previous.to_vec();
-                sources.extend(overtaken.map(|id| &COURSE.challenges[id]));
-                let earlier = self.latest_design(branch, &sources);
-                let refuted = self.refuted_design(&outline.id, previous);
-                Subject::Store(Box::new(StoreChallenge::new(path, earlier, refuted)))
-            }
-            None => Subject::System(Box::new(SystemChallenge::load(&outline.id, round)?)),
+        let Some(own) = branch_of(&outline.id) else {
+            let system = SystemChallenge::load(&outline.id, round)?;
+            return Ok(DesignChallenge::new(
+                outline,
+                round,
+                Subject::System(Box::new(system)),
+            ));
         };
-        Ok(DesignChallenge::new(outline, round, subject))
+        let branch = match own {
+            StoreBranch::Trunk => StoreBranch::Leaderless,
+            _ => own,
+        };
+        let tries = self.tries.get(&(outline.id.clone(), round.into()));
+        let store = StoreChallenge::new(
+            course_stages(branch, &outline.id),
+            tries.map_or(&[], Vec::as_slice),
+            self.refuted_design(&outline.id),
+        );
+        Ok(DesignChallenge::new(
+            outline,
+            round,
+            Subject::Store(Box::new(store)),
+        ))
     }
 
-    /// Returns the store with which a challenge of the trunk was passed. Releases let the learner choose it.
-    fn solved_on(&self, id: &str) -> Option<StoreBranch> {
-        let state = self.states.get(id)?;
-        let (last, design) = (state.built?.1, StoreDesign::parse(&state.summary, id).ok()?);
-        let had_begun = |branch| self.first_built(branch).is_some_and(|it| it < last);
-        Some(
-            if design.orders_writes() && had_begun(StoreBranch::Leader) {
-                StoreBranch::Leader
-            } else if design.stays_writable() || had_begun(StoreBranch::Leaderless) {
-                StoreBranch::Leaderless
-            } else {
-                StoreBranch::Trunk
-            },
-        )
-    }
-
-    /// Returns the last of these stages that has a design for this branch, and that design.
-    fn latest_design(
-        &self,
-        branch: StoreBranch,
-        path: &[&'static CourseStage],
-    ) -> Option<(&'static str, &str)> {
-        let (mut is_forked, mut forked_at) = (false, None);
-        let mut latest: Option<(&'static CourseStage, &str, usize)> = None;
-        for &stage in path {
-            let is_shared = branch_of(&stage.id) == Some(StoreBranch::Trunk);
-            is_forked |= !is_shared;
-            let Some(ChallengeState {
-                built: Some((first, last)),
-                summary,
-                ..
-            }) = self.states.get(&stage.id)
-            else {
-                continue;
-            };
-            if !is_shared {
-                forked_at = Some(first);
-            }
-            // A shared challenge may have been solved on another store, or before this one got its latest part.
-            let is_own = || {
-                self.solved_on(&stage.id) == Some(branch) && forked_at.is_none_or(|it| it < last)
-            };
-            // In a release's order, an earlier stage's design continued this one.
-            let is_continued = |(earlier, text, built): (&CourseStage, &str, usize)| {
-                earlier.came_after(&stage.id) && built > *last && !stage.is_missing_from(text)
-            };
-            if !summary.is_empty()
-                && (!is_shared || !is_forked || is_own())
-                && !latest.is_some_and(is_continued)
-            {
-                latest = Some((stage, summary, *last));
-            }
-        }
-        latest.map(|(stage, text, _)| (stage.id.as_str(), text))
+    /// Returns the ID of the furthest challenge with a passing design on a branch's store, and that design.
+    fn furthest_pass(&self, branch: StoreBranch) -> Option<(&'static str, &str)> {
+        let path = branch_path(branch);
+        let is_shared = |id: &str| branch_of(id) == Some(StoreBranch::Trunk);
+        let fork = path.iter().take_while(|it| is_shared(&it.id)).count();
+        // The shared challenges after the fork are played on the cart store.
+        let is_own =
+            |at: usize, id: &str| at < fork || !is_shared(id) || branch == StoreBranch::Leaderless;
+        let mut own = path
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(|(at, it)| is_own(*at, &it.id));
+        own.find_map(|(_, outline)| {
+            let design = self.states.get(&outline.id)?.summary.as_str();
+            (!design.is_empty()).then_some((outline.id.as_str(), design))
+        })
     }
 
     /// Returns the leaderless store, the one with leaders, and the cache.
     #[must_use]
     pub fn stores(&self) -> Vec<BuiltStore> {
         Vec::from_iter(COURSE.stores.iter().map(|(&branch, title)| {
-            let (path, latest) = (
-                branch_path(branch),
-                self.latest_design(branch, &course_stages(branch, "")),
-            );
+            let (path, furthest) = (branch_path(branch), self.furthest_pass(branch));
+            let course = furthest.map(|it| model_design(branch, it.0).to_toml());
             BuiltStore {
                 branch,
                 title,
-                text: match latest {
-                    Some((id, text))
-                        if StoreDesign::parse(text, id).is_ok_and(|it| !it.is_from_settings()) =>
-                    {
-                        text.to_owned()
-                    }
-                    Some((id, _)) => model_design(branch, id).to_toml(),
-                    None => COURSE.start.clone(),
-                },
+                text: furthest.map_or(&*COURSE.start, |it| it.1).to_owned(),
+                course: course.unwrap_or_else(|| COURSE.start.clone()),
                 model: model_design(branch, "").to_toml(),
                 done: path.iter().filter(|it| self.is_passed(&it.id)).count(),
                 total: path.len(),
-                last: latest.map(|it| it.0),
+                last: furthest.map(|it| it.0),
             }
         }))
     }
@@ -261,18 +223,14 @@ impl ChallengeProgress {
             return challenge.opening();
         };
         // A file that can't be read stays as it is, so that the learner sees its error.
-        let updated = match (&challenge.subject, DesignDrawing::parse(&state.summary)) {
-            (Subject::System(system), Ok(design)) => {
-                Some((system.with_workload(&design).to_toml(), Vec::new()))
-            }
-            (Subject::Store(store), Ok(_)) => store.update_solved(&state.summary),
-            _ => None,
+        let text = match (&challenge.subject, DesignDrawing::parse(&state.summary)) {
+            (Subject::System(system), Ok(design)) => system.with_workload(&design).to_toml(),
+            _ => state.summary.clone(),
         };
-        let (text, changes) = updated.unwrap_or_else(|| (state.summary.clone(), Vec::new()));
         OpeningDesign {
             text,
             origin: DesignOrigin::Solved,
-            changes,
+            changes: Vec::new(),
         }
     }
 }

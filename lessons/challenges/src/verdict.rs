@@ -17,7 +17,7 @@ pub struct ChallengeVerdict {
     pub load: Option<LoadResult>,
     /// What the learner gets to see after a pass.
     pub debrief: Option<ChallengeDebrief>,
-    /// The boxes and arrows as a file, for the next challenge to continue.
+    /// The boxes and arrows as a file, which the progress log keeps.
     #[serde(skip)]
     pub design: String,
     /// Whether only a store's stories have run, so that the search can still refute a goal that is met.

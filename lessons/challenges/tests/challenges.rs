@@ -300,7 +300,7 @@ fn a_new_box_is_sized_for_its_load_but_the_story_keeps_its_sizes() {
 fn a_debrief_reports_the_costs_of_the_load_runs_with_or_without_a_budget() {
     for id in ["power-failure", "load-balancer", "cold-cache"] {
         let challenge = DesignChallenge::load(id, 0).unwrap();
-        let verdict = challenge.judge(&challenge.model_help().1);
+        let verdict = challenge.judge(&challenge.solution());
         let (debrief, own) = (
             serde_json::json!(verdict.debrief),
             verdict.load.unwrap().cost.total_usd,

@@ -13,7 +13,7 @@ use kvorum_challenges::internal::{
     DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, apply_answer,
     chosen_branch, course_stages, empty_store, find_outline, fork_json, judge_store, model_design,
 };
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::internal::{DesignDrawing, PartSpec, mentioned_parts, part_table};
 use kvorum_design_check::internal::CheckEffort;
 use kvorum_quiz::internal::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
 use kvorum_quiz::internal::challenges::{ChallengeAttempt, branch_of, course_order, record};
@@ -137,6 +137,34 @@ impl Learner {
         );
     }
 
+    /// Gives an answer while the design in `text` is shown, confirms it if asked, and runs the result.
+    fn attempt(&mut self, id: &str, text: &str, words: &str) -> (ChallengeReply, bool) {
+        let (challenge, mut reply) = (self.open(id), ChallengeReply::default());
+        text.clone_into(&mut reply.edit.text);
+        for words in words.split(" > ") {
+            reply = challenge.reply(&reply.edit.text, words, reply.pending.as_ref());
+            if reply.edit.message.ends_with("Is that your answer?") {
+                reply = challenge.reply(&reply.edit.text, "yes", reply.pending.as_ref());
+            }
+        }
+        let verdict = challenge.judge_without_search(&reply.edit.text);
+        self.now_ms += 1;
+        challenge
+            .record(&self.store, &verdict, 0, 0, self.now_ms)
+            .unwrap();
+        (reply, verdict.is_passed)
+    }
+
+    /// Makes the tries in turn, and returns the last reply and whether its store passed.
+    fn attempt_all(&mut self, id: &str, tries: &[&str]) -> (ChallengeReply, bool) {
+        let mut last = (ChallengeReply::default(), false);
+        last.0.edit.text = self.open(id).opening().text;
+        for words in tries {
+            last = self.attempt(id, &last.0.edit.text, words);
+        }
+        last
+    }
+
     fn pass_provisionally(&mut self, id: &str, text: &str) {
         self.pass(&self.open(id), text, &BRIEFLY);
     }
@@ -177,20 +205,12 @@ fn play(mut attempt: impl FnMut(&CourseStage) -> String, effort: &CheckEffort) -
             challenge.opening(),
             Vec::from_iter(stage(id).goals.iter().map(String::as_str)),
         );
-        let fails = |text: &str| {
-            judge_store(text, &goals, effort)
-                .unwrap()
-                .iter()
-                .any(|it| it.status == ClaimStatus::Fell && it.run.is_some())
-        };
+        let results = judge_store(&opening.text, &goals, effort).unwrap();
         assert!(
-            fails(&challenge.failing_design()),
+            results
+                .iter()
+                .any(|it| it.status == ClaimStatus::Fell && it.run.is_some()),
             "{id} has no failure to play"
-        );
-        assert_eq!(
-            challenge.ask().contains("already prevents"),
-            !fails(&opening.text),
-            "{id}"
         );
         let edit = challenge
             .reply(&opening.text, &attempt(stage(id)), None)
@@ -273,8 +293,8 @@ fn the_hints_build_all_three_stores() {
     let progress = play(|_| String::new(), &thoroughly()).progress();
     for (store, drawn) in progress.stores().iter().zip(drawn) {
         assert_eq!(
-            [&store.text, &store.model].map(|it| parts(it).join(", ")),
-            [drawn; 2]
+            [&store.text, &store.course, &store.model].map(|it| parts(it).join(", ")),
+            [drawn; 3]
         );
     }
 }
@@ -305,7 +325,7 @@ fn learner_with_provisional_pass(id: &str, words: &str) -> Learner {
 }
 
 #[test]
-fn a_provisional_pass_carries_the_store_on_but_is_right_only_after_its_search() {
+fn a_provisional_pass_counts_but_is_right_only_after_its_search() {
     let learner = learner_with_provisional_pass("stale-read", "N = 5, W = 3 and R = 3");
     let rights = || {
         Vec::from_iter(
@@ -321,13 +341,6 @@ fn a_provisional_pass_carries_the_store_on_but_is_right_only_after_its_search() 
     assert_eq!(
         learner.progress().status("stale-read"),
         ChallengeStatus::Passed
-    );
-    assert!(
-        learner
-            .open("last-item")
-            .opening()
-            .text
-            .contains("replication = 5")
     );
     assert_eq!((learner.finish_searches(), rights()), (0, vec![true]));
     assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
@@ -348,10 +361,6 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
         assert_eq!(learner.finish_searches(), usize::from(!is_searched));
     }
     assert_eq!(learner.progress().status(id), ChallengeStatus::Begun);
-    assert_eq!(
-        learner.open("last-item").opening().origin,
-        DesignOrigin::Start
-    );
     let search = OpenSearch::load_all(&learner.store).unwrap().remove(0);
     search.dismiss(&learner.store).unwrap();
     assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
@@ -371,7 +380,7 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
     let model = challenge.model_answer(&opening.text).1.text;
     for text in [
         model,
-        challenge.solution(&opening.text),
+        challenge.solution(),
         follow_hint(&challenge, &opening.text),
     ] {
         learner.pass(&challenge, &text, &fully());
@@ -400,22 +409,6 @@ fn the_hints_know_a_failure_that_only_a_full_check_found() {
         [""; 0]
     );
     assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
-}
-
-#[test]
-fn a_later_challenge_continues_the_repaired_store_and_not_its_own_refuted_one() {
-    let mut learner = learner_with_provisional_pass("stale-read", LUCKY_ANSWER);
-    learner.pass_provisionally(
-        "stale-read",
-        &learner.progress().stores()[0].text.replace("db", "shop"),
-    );
-    learner.import_pass(
-        "zone-outage",
-        &model_design(Leaderless, "zone-outage").to_toml(),
-    );
-    assert_eq!(learner.finish_searches(), 2);
-    assert_eq!(OpenSearch::load_all(&learner.store).unwrap().len(), 1);
-    assert!(learner.open("stale-read").refuted_opening().is_none());
 }
 
 #[test]
@@ -488,28 +481,6 @@ fn size_tiered_compaction_passes_on_either_branch() {
             assert_eq!(goal.status, ClaimStatus::Held, "{:?}", goal.run);
         }
     }
-}
-
-#[test]
-fn an_earlier_requirement_still_counts_and_the_hints_name_it() {
-    let challenge = Learner::default().open("deleted-key");
-    let text = apply_answer(
-        &model_design(Leaderless, "").to_toml(),
-        "conflict = lww-wall",
-    )
-    .text;
-    assert!(missed(&challenge, &text, &BRIEFLY).contains(&"edits".to_owned()));
-    let hints = challenge.hints(&text, HintStyle::Terminal);
-    assert!(hints[0].contains("concurrent edits"), "{hints:?}");
-    assert!(hints[1].starts_with("Last write wins caused"), "{hints:?}");
-    assert_eq!(
-        hints[2],
-        "Run `kvorum challenge answer \"add version vectors\"`."
-    );
-    assert_eq!(
-        missed(&challenge, &follow_hint(&challenge, &text), &BRIEFLY),
-        [""; 0]
-    );
 }
 
 #[test]
@@ -599,22 +570,207 @@ fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
 }
 
 #[test]
-fn a_store_keeps_what_the_learner_built_and_announces_what_it_gains() {
-    let mut learner = Learner::default();
-    learner.answer("uneven-ring", "100 virtual nodes, gossip", &BRIEFLY);
-    let [next, later] = ["dead-disk", "stale-read"].map(|it| learner.open(it).opening());
-    for opening in [&next, &later] {
-        assert!(opening.text.contains("vnodes = 100") && parts(&opening.text).contains(&"gossip"));
+fn the_model_answer_passes_after_each_listed_mistake_and_leaves_nothing_of_it() {
+    for outline in sample(course_order(), 0) {
+        let (id, model) = (&outline.id, &stage(&outline.id).answers[0].0);
+        for (mistake, _) in &stage(id).mistakes {
+            let mut learner = Learner::default();
+            let (failed, is_passed) = learner.attempt_all(id, &[mistake]);
+            assert!(failed.edit.is_changed && !is_passed, "{id}: {mistake}");
+            let (reply, is_passed) = learner.attempt(id, &failed.edit.text, model);
+            assert!(is_passed, "{id}: {mistake}: {reply:?}");
+            assert_eq!(
+                reply.edit.text,
+                learner.open(id).solution(),
+                "{id}: {mistake}"
+            );
+            // In the terminal, a second answer can come before any check.
+            let challenge = Learner::default().open(id);
+            let unchecked = challenge.reply(&failed.edit.text, model, None).edit.text;
+            assert_eq!(
+                missed(&challenge, &unchecked, &BRIEFLY),
+                [""; 0],
+                "{id}: {mistake}"
+            );
+        }
     }
-    assert_eq!(
-        (next.origin, next.changes.len()),
-        (DesignOrigin::Carried, 0)
-    );
-    assert_eq!(later.changes[1], "Added: Replication and Zones.");
 }
 
 #[test]
-fn the_storage_challenges_continue_the_cart_store_whichever_store_came_first() {
+fn the_model_answer_passes_after_any_three_wrong_tries_and_no_later_challenge_changes() {
+    let seeds = match std::env::var("SEED") {
+        Ok(seed) => vec![seed.parse().unwrap()],
+        Err(_) => Vec::from_iter(0..if is_exhaustive() { 5 } else { 1 }),
+    };
+    let stages = Vec::from_iter(course_order().map(|it| stage(&it.id)));
+    let known = stages
+        .iter()
+        .flat_map(|it| it.answers.iter().chain(&it.mistakes));
+    let guesses = Vec::from_iter(known.map(|it| it.0.as_str()));
+    for seed in seeds {
+        println!("SEED={seed}");
+        let (mut rng, mut learner) = (Rng::from_seed(seed), Learner::default());
+        for CourseStage { id, answers, .. } in sample(stages.iter().copied(), 1) {
+            let (mut text, mut tried) = (learner.open(id).opening().text, Vec::new());
+            // A guess that happens to pass is a different right answer, which must not spoil anything either.
+            for _ in 0..3 {
+                tried.push(guesses[rng.index(guesses.len())]);
+                text = learner
+                    .attempt(id, &text, tried[tried.len() - 1])
+                    .0
+                    .edit
+                    .text;
+            }
+            let (reply, is_passed) = learner.attempt(id, &text, &answers[0].0);
+            assert!(is_passed, "{id}: {tried:?}: {reply:?}");
+        }
+        for outline in course_order() {
+            let [own, usual] =
+                [&learner, &Learner::default()].map(|it| it.open(&outline.id).opening().text);
+            assert_eq!(own, usual, "{}", outline.id);
+        }
+    }
+}
+
+#[test]
+fn tries_that_belong_together_pass_and_the_reply_says_which_happened() {
+    let (together, replaced) = ("works together", "replaces your last try");
+    for (id, tries, said, should_pass) in [
+        (
+            "lost-write",
+            &["Set W = 2", "Add sloppy quorums"][..],
+            together,
+            true,
+        ),
+        (
+            "lost-write",
+            &["Add sloppy quorums", "Set W = 2"],
+            together,
+            true,
+        ),
+        (
+            "lost-write",
+            &["Set W = 2", "Add TTLs", "Set R = 1", "sloppy quorums"],
+            together,
+            true,
+        ),
+        (
+            "lost-write",
+            &[
+                "Set W = 2",
+                "Add TTLs",
+                "Set R = 1",
+                "Set R = 3",
+                "sloppy quorums",
+            ],
+            replaced,
+            false,
+        ),
+        (
+            "stale-read",
+            &["Set W = 3 and R = 2", "W = 2"],
+            together,
+            true,
+        ),
+        (
+            "stale-read",
+            &["Set W = 1 and R = 2", "a write goes to two replicas"],
+            together,
+            true,
+        ),
+        (
+            "stale-read",
+            &["Set W = 2 and R = 1", "xyzzy > 2 > 2"],
+            "R = 2",
+            true,
+        ),
+        (
+            "fast-reads",
+            &["read from the followers", "use a lease"],
+            replaced,
+            true,
+        ),
+        (
+            "cold-reads",
+            &["Remove SSTables", "Add SSTables"],
+            "as it was",
+            false,
+        ),
+        // The earlier try has passed, so it must not lend its pass to these words.
+        ("power-failure", &["wal", "replication"], replaced, false),
+    ] {
+        let (reply, is_passed) = Learner::default().attempt_all(id, tries);
+        assert!(
+            is_passed == should_pass && reply.edit.message.contains(said),
+            "{tries:?}: {reply:?}"
+        );
+    }
+}
+
+#[test]
+fn words_that_change_nothing_leave_the_failed_try_in_view() {
+    let mut learner = Learner::default();
+    let failed = learner
+        .attempt_all("power-failure", &["replication"])
+        .0
+        .edit
+        .text;
+    let challenge = learner.open("power-failure");
+    let asked = challenge.reply(&failed, "xyzzy", None);
+    assert!(!asked.edit.is_changed && asked.edit.text == failed);
+    let picked = challenge.reply(&failed, "3", asked.pending.as_ref());
+    assert!(picked.is_picked && picked.edit.text == challenge.solution());
+}
+
+#[test]
+fn a_refuted_try_passes_again_only_with_words_that_remove_its_failure() {
+    let (id, mut learner) = (
+        "stale-read",
+        learner_with_provisional_pass("stale-read", LUCKY_ANSWER),
+    );
+    assert_eq!(learner.finish_searches(), 1);
+    let refuted = learner.open(id).refuted_opening().unwrap().text;
+    assert!(!learner.attempt(id, &refuted, "checksums").1);
+}
+
+#[test]
+fn another_right_answer_passes_and_the_course_says_how_it_continues() {
+    for (id, words, said) in [
+        ("zone-outage", "zones", ""),
+        (
+            "full-memory",
+            "an LSM tree",
+            "Your answer works. The course continues with only SSTables.",
+        ),
+        (
+            "full-disk",
+            "by first letter",
+            "Your answer works. The course continues with Hash mod N.",
+        ),
+        (
+            "stale-read",
+            "Raft",
+            "Your answer works. The course continues with Quorums.",
+        ),
+        ("accept-writes", "sloppy quorums", "W = 1 and R = 2."),
+        (
+            "zone-outage",
+            "zones, N = 5",
+            "with N = 3. Your store has N = 5.",
+        ),
+    ] {
+        let challenge = Learner::default().open(id);
+        let verdict = challenge.judge_without_search(&insist(&challenge, words).0.edit.text);
+        let note = verdict.debrief.unwrap().note.unwrap_or_default();
+        assert!(
+            note.ends_with(said) && note.is_empty() == said.is_empty(),
+            "{words}: {note}"
+        );
+    }
+}
+
+#[test]
+fn home_gets_the_courses_store_and_the_learners_own_design_as_far_as_they_have_passed() {
     let mut learner = Learner::default();
     assert_eq!(
         fork_json(&learner.progress(), "last-item")[1]["branch"],
@@ -625,153 +781,115 @@ fn the_storage_challenges_continue_the_cart_store_whichever_store_came_first() {
     learner.answer("full-memory", "sstables, size-tiered compaction", &BRIEFLY);
     assert_eq!(fork_json(&learner.progress(), "accept-writes"), json!([]));
     assert_eq!(chosen_branch(&learner.progress()), Some(Leader));
-    for id in ["accept-writes", "cold-reads", "dead-node"] {
-        let text = learner.open(id).opening().text;
+    let stores = learner.progress().stores();
+    for (store, last) in stores
+        .iter()
+        .zip(["full-memory", "last-item", "stale-read"])
+    {
+        assert_eq!(
+            (store.last, &store.course),
+            (Some(last), &model_design(store.branch, last).to_toml())
+        );
+    }
+    assert!(stores[0].text.contains("tiered") && stores[2].text.contains("gossip"));
+}
+
+/// Release 0db0bad0 made these passes, in its own order. It could also add storage to the order store.
+#[test]
+fn a_pass_from_a_release_shows_its_design_and_accepts_the_next_right_answer() {
+    let lines = include_str!("earlier-order.jsonl").lines();
+    let mut passes =
+        Vec::from_iter(lines.map(|it| serde_json::from_str::<(String, String)>(it).unwrap()));
+    passes.push((
+        "full-memory".to_owned(),
+        model_design(Leader, "full-memory").to_toml(),
+    ));
+    passes.push(("power-failure".to_owned(), "version = 3".to_owned()));
+    let mut outdated = Vec::new();
+    for (id, design) in &passes {
+        let mut learner = Learner::default();
+        learner.import_pass(id, design);
+        let challenge = learner.open(id);
+        let opening = learner.progress().opening_design(&challenge);
+        assert_eq!(
+            (opening.origin, &opening.text),
+            (DesignOrigin::Solved, design)
+        );
+        let note = challenge.explain_outdated_pass(&opening);
+        outdated.extend(
+            note.filter(|it| it.contains("now uses the course's"))
+                .map(|_| id.as_str()),
+        );
         assert!(
-            parts(&text).contains(&"gossip") && !parts(&text).contains(&"raft"),
+            learner.attempt(id, design, &stage(id).answers[0].0).1,
             "{id}"
         );
-        assert_eq!(text.contains("tiered"), id != "accept-writes", "{id}");
     }
-    let orders = parts(&learner.open("extra-hop").opening().text);
-    assert!(orders.contains(&"raft") && orders.contains(&"sstables"));
-}
-
-#[test]
-fn storage_that_a_release_added_to_the_order_store_stays_there() {
-    let learner = Learner::default();
-    let design = |id| model_design(Leader, id).to_toml().replace("db", "shop");
-    for id in ["last-item", "fast-reads", "full-memory"] {
-        learner.import_pass(id, &design(id));
-    }
-    let progress = learner.progress();
-    assert_eq!(progress.stores()[1].text, design("full-memory"));
-    let challenge = learner.open("full-memory");
-    assert_eq!(
-        missed(
-            &challenge,
-            &progress.opening_design(&challenge).text,
-            &BRIEFLY
-        ),
-        [""; 0]
+    assert!(
+        outdated.contains(&"compaction") && outdated.ends_with(&["full-memory"]),
+        "{outdated:?}"
     );
-    assert!(!learner.open("cold-reads").opening().text.contains("raft"));
 }
 
-/// Returns a learner with the passes in `earlier-order.jsonl` up to `last_id`. Release 0db0bad0 made them, in its own order.
-fn learner_of_earlier_order(last_id: &str) -> Learner {
-    let learner = Learner::default();
-    for line in include_str!("earlier-order.jsonl").lines() {
-        let (id, design): (String, String) = serde_json::from_str(line).unwrap();
-        learner.import_pass(&id, &design.replace("shop", "db"));
-        if id == last_id {
-            break;
+/// Every name of a part or an idea is an answer that some learner will give.
+#[test]
+fn no_reply_quotes_a_setting_or_names_a_part_from_a_later_lesson() {
+    let table: toml::Table = toml::from_str(include_str!("../../design/graph/parts.toml")).unwrap();
+    let ideas = table["ideas"].as_array().unwrap().iter();
+    let mut answers = Vec::from_iter(ideas.filter_map(|it| it.get("names")?[0].as_str()));
+    answers.extend(part_table().parts.iter().map(|it| it.name.as_str()));
+    answers.extend([
+        "xyzzy",
+        "100 virtual nodes",
+        "expire after 30 minutes",
+        "size-tiered",
+    ]);
+    let mut flaws = Vec::new();
+    for (at, outline) in course_order().enumerate() {
+        let challenge = Learner::default().open(&outline.id);
+        let listed = |text: &str| {
+            let parts = DesignDrawing::parse(text)
+                .unwrap()
+                .list_parts("db")
+                .unwrap();
+            Vec::from_iter(parts.iter().map(|it| it.part))
+        };
+        for words in sample(&answers, at) {
+            let reply = converse(&challenge, [*words]);
+            let shown = format!("{} {}.", reply.edit.message, reply.choices.join(". "));
+            let mut known = [listed(&challenge.opening().text), listed(&reply.edit.text)].concat();
+            known.extend(mentioned_parts(words).iter().map(|it| it.part));
+            let is_later =
+                |part: &PartSpec| part.lesson[..2].parse::<u8>().unwrap() > outline.lesson;
+            let names = part_table()
+                .parts
+                .iter()
+                .filter(|it| is_later(it) && !known.contains(it));
+            let lowercase = shown.to_lowercase();
+            let named = Vec::from_iter(
+                names
+                    .map(|it| &it.name)
+                    .filter(|it| lowercase.contains(*it) && !words.contains(*it)),
+            );
+            let mut signs = shown.match_indices(" = ");
+            let quotes = signs.any(|(at, _)| !shown[..at].ends_with(['N', 'W', 'R']));
+            if quotes || !named.is_empty() {
+                flaws.push(format!("{}: {words}: {named:?}: {shown}", outline.id));
+            }
         }
     }
-    learner
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 }
 
 #[test]
-fn a_finished_store_from_the_earlier_order_keeps_every_part() {
-    let learner = learner_of_earlier_order("lost-write");
-    let (progress, stores) = (learner.progress(), learner.progress().stores());
-    let released = [
-        "write-ahead log, sstables, compaction, bloom filters, tombstones, hash ring, virtual nodes, replication, zones, quorums, sloppy quorums, version vectors, idempotency keys, gossip, hinted handoff, read repair, merkle trees",
-        "ttls, eviction, hash ring, replication, zones, primary, idempotency keys",
-    ];
-    for (store, released) in [&stores[0], &stores[2]].into_iter().zip(released) {
-        let (own, model) = (parts(&store.text), parts(&store.model));
-        assert!(released.split(", ").all(|it| own.contains(&it)), "{own:?}");
-        assert!(own.iter().all(|it| model.contains(it)), "{own:?}");
-    }
-    assert!(stores[0].text.contains("tiered"));
-    for id in ["compaction", "stale-replica", "deleted-key", "full-cache"] {
-        let challenge = learner.open(id);
-        let opening = progress.opening_design(&challenge);
-        assert_eq!(opening.origin, DesignOrigin::Solved);
-        assert!(opening.changes[0].contains("haven't played"), "{id}");
-        assert_eq!(missed(&challenge, &opening.text, &BRIEFLY), [""; 0], "{id}");
-    }
-}
-
-#[test]
-fn a_record_that_stopped_between_swapped_challenges_continues_its_store() {
-    for (last, moved, next, kept) in [
-        ("compaction", "cold-reads", Some("dead-node"), "compaction"),
-        (
-            "stale-replica",
-            "lost-write",
-            Some("long-outage"),
-            "read repair",
-        ),
-        ("deleted-key", "lost-write", None, "tombstones"),
-        ("full-cache", "old-sessions", None, "eviction"),
-    ] {
-        let mut learner = learner_of_earlier_order(last);
-        let fails_only_its_own = |learner: &Learner, id: &str| {
-            let challenge = learner.open(id);
-            let opening = challenge.opening();
-            assert_eq!(
-                missed(&challenge, &opening.text, &BRIEFLY),
-                stage(id).goals,
-                "{id}"
-            );
-            assert!(parts(&opening.text).contains(&kept), "{id}");
-            opening.changes
-        };
-        assert_eq!(fails_only_its_own(&learner, moved), [""; 0]);
-        // If a learner skips the moved challenge, the next one says that the store has gained its part.
-        assert!(next.is_none_or(|it| !fails_only_its_own(&learner, it).is_empty()));
-        learner.answer(moved, &stage(moved).answers[0].0, &BRIEFLY);
-        assert!(next.is_none_or(|it| fails_only_its_own(&learner, it).is_empty()));
-        let stores = learner.progress().stores();
-        let store = stores.iter().find(|it| it.last == Some(moved)).unwrap();
-        assert!(parts(&store.text).contains(&kept));
-    }
-}
-
-#[test]
-fn the_model_answer_is_the_courses_own_and_another_pass_says_that_it_differs() {
-    // One run doesn't find the stale read with N = 5, so these are full checks.
-    let mut learner = Learner::default();
-    let note = |id, words| {
-        let challenge = learner.open(id);
-        let verdict = challenge.judge(&converse(&challenge, [words]).edit.text);
-        verdict.debrief.unwrap().note
-    };
-    assert_eq!(note("zone-outage", "zones"), None);
-    assert!(note("stale-read", "Raft").unwrap().ends_with("Quorums."));
-    let numbers = note("zone-outage", "zones, N = 5").unwrap();
-    assert!(numbers.ends_with("with N = 3. Your store has N = 5.") && !numbers.contains("ring"));
-    // Five replicas are spread as 2, 2 and 1, so these stores need no warning about a zone.
-    for (id, words) in [
-        ("stale-read", "N = 5, W = 3 and R = 3"),
-        ("accept-writes", "N = 5, R = 3, W = 1"),
-        ("accept-writes", "N = 5, R = 3, W = 3, sloppy quorums"),
-    ] {
-        let note = note(id, words).unwrap();
-        assert!(
-            note.contains("Your store") && !note.contains("zone"),
-            "{note}"
-        );
-    }
-    learner.answer("zone-outage", "zones, N = 5", &fully());
-    for (learner, words, said) in [
-        (&learner, "", "the course's own store"),
-        (&Learner::default(), "N = 5", "taken back"),
-        (&Learner::default(), "gossip", "R = 2."),
-    ] {
-        let challenge = learner.open("stale-read");
-        let (model, edit) = challenge.model_answer(&converse(&challenge, [words]).edit.text);
-        assert!(
-            model == "Set W = 2 and R = 2" && edit.message.contains(said),
-            "{edit:?}"
-        );
-        assert_eq!(missed(&challenge, &edit.text, &fully()), [""; 0]);
-    }
-    let challenge = learner.open("stale-read");
-    let hinted = follow_hint(&challenge, &challenge.opening().text);
-    assert!(!hinted.contains("raft") && missed(&challenge, &hinted, &fully()).is_empty());
+fn an_earlier_requirement_still_counts() {
+    let challenge = Learner::default().open("deleted-key");
+    let text = apply_answer(&challenge.solution(), "conflict = lww-wall").text;
+    assert!(missed(&challenge, &text, &BRIEFLY).contains(&"edits".to_owned()));
+    assert_eq!(
+        missed(&challenge, &follow_hint(&challenge, &text), &BRIEFLY),
+        [""; 0]
+    );
 }
 
 #[test]
@@ -780,37 +898,6 @@ fn more_replicas_do_not_replace_zones() {
     for words in ["N = 4", "N = 5", "N = 7"] {
         let text = converse(&challenge, [words]).edit.text;
         assert_eq!(missed(&challenge, &text, &fully()), ["zone"], "{words}");
-    }
-}
-
-#[test]
-fn an_early_answer_is_named_and_the_failure_plays_without_it() {
-    for (earlier, words, id, reason) in [
-        (
-            "full-disk",
-            "consistent hashing",
-            "node-joins",
-            "it has Hash ring.",
-        ),
-        (
-            "full-disk",
-            "hash slots",
-            "uneven-ring",
-            "Fixed partitions are a sound choice. The steps explain the more common one",
-        ),
-        (
-            "full-memory",
-            "an LSM tree",
-            "cold-reads",
-            "it has Bloom filters.",
-        ),
-    ] {
-        let mut learner = Learner::default();
-        learner.answer(earlier, words, &BRIEFLY);
-        let challenge = learner.open(id);
-        assert!(challenge.ask().contains(reason), "{}", challenge.ask());
-        assert_eq!(challenge.judge_failure()[0].status, ClaimStatus::Fell);
-        learner.pass(&challenge, &challenge.opening().text, &BRIEFLY);
     }
 }
 
@@ -1081,11 +1168,7 @@ fn a_shown_solution_counts_as_seen_and_the_challenge_returns() {
     let (mut learner, id) = (Learner::default(), "power-failure");
     let challenge = learner.open(id);
     challenge.record_solution(&learner.store, 0).unwrap();
-    learner.pass(
-        &challenge,
-        &challenge.solution(&challenge.opening().text),
-        &fully(),
-    );
+    learner.pass(&challenge, &challenge.solution(), &fully());
     assert_eq!(learner.progress().status(id), ChallengeStatus::Seen);
     assert_eq!(learner.progress().recommend().unwrap().id, "double-charge");
     learner.now_ms += DAY_MS;
@@ -1116,32 +1199,6 @@ fn every_released_name_opens_a_challenge_and_keeps_its_credit() {
         assert_eq!(
             learner.progress().status(&find_outline(id).unwrap().id),
             ChallengeStatus::Passed
-        );
-    }
-}
-
-#[test]
-fn a_design_that_cannot_be_continued_is_replaced_with_a_note() {
-    let closed = "arrows = ['users -> shop']\nboxes = { users = 'client', shop = 'store' }";
-    for (earlier, note) in [
-        (closed, "settings instead of parts"),
-        ("not a design", "wasn't carried over"),
-        ("version = 3", "Use the newer Kvorum"),
-    ] {
-        let learner = Learner::default();
-        learner.import_pass("power-failure", earlier);
-        let challenge = learner.open("double-charge");
-        assert!(challenge.opening().changes[0].contains(note));
-        assert_eq!(
-            missed(&challenge, &challenge.opening().text, &fully()),
-            ["retry"]
-        );
-        assert_eq!(
-            learner
-                .progress()
-                .opening_design(&learner.open("power-failure"))
-                .text,
-            earlier
         );
     }
 }
@@ -1184,7 +1241,6 @@ fn a_store_of_39ab512e_accepts_the_taught_answer_and_so_does_the_next_challenge(
             &BRIEFLY,
         );
         let opening = learner.open(next).opening();
-        assert!(opening.changes[0].contains("settings instead of parts"));
         assert_eq!(opening.text, Learner::default().open(next).opening().text);
         learner.answer(next, &stage(next).answers[0].0, &BRIEFLY);
     }
@@ -1233,11 +1289,7 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
         ("last-item", "lightweight transactions", "runs Paxos"),
         ("compaction", "switch to a B+ tree", "is an LSM tree"),
         ("full-memory", "a B-tree", "is an LSM tree"),
-        (
-            "node-joins",
-            "hash slots",
-            "steps explain the more common one",
-        ),
+        ("node-joins", "hash slots", "Fixed partitions"),
         ("cold-reads", "a hash index", "in its place"),
         (
             "full-cache",

@@ -559,7 +559,7 @@ fn the_challenges_of_a_lesson_open_its_drill_and_give_one_sheet() {
         ("full-disk", 1, 3),
     ] {
         let challenge = DesignChallenge::load(id, 0).unwrap();
-        let verdict = challenge.judge(&challenge.solution(&challenge.opening().text));
+        let verdict = challenge.judge(&challenge.solution());
         challenge.record(&store, &verdict, 0, 0, 0).unwrap();
         let history = DrillHistory::load(&store).unwrap();
         let sheets = store_sheets(&ChallengeProgress::load(&store, 0).unwrap(), &history, 0);

@@ -31,6 +31,9 @@ pub struct ChallengeDraft {
     pub text: String,
     /// The number of hints that the learner has seen.
     pub hints: u32,
+    /// Whether the learner has picked a change that Kvorum suggested, which counts as a hint.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub has_picked: bool,
     /// The design that last passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passed: Option<String>,

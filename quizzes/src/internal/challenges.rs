@@ -58,7 +58,7 @@ pub struct ChallengeState {
     pub attempts: u32,
     /// The time of the latest pass, in milliseconds since the Unix epoch.
     pub passed_ms: Option<i64>,
-    /// The summary of the latest pass of round 0. A review has other numbers, so its design isn't carried forward.
+    /// The summary of the latest pass of round 0. A review has other numbers, so its design isn't kept.
     pub summary: String,
     /// The positions among all attempts of the first and the latest design that met the goals of round 0.
     #[serde(skip)]
@@ -172,7 +172,6 @@ pub fn states_in<'a>(
         if !has_passed(attempt, &refuted) {
             continue;
         }
-        // The next challenge continues this design, even if it is the shown solution.
         if attempt.seed == 0 {
             state.summary.clone_from(&attempt.answer);
             state.built = Some((state.built.map_or(position, |it| it.0), position));

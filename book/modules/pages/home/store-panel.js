@@ -45,6 +45,8 @@ export function createStorePanel() {
   const markOwnParts = keepOwnPartsMarked(picture, () => (chosen === "carts" ? ownParts : []));
   const runLink = element("a", { className: "path-own-parts", href: "exercises.html#store", hidden: true });
 
+  const toWhiteboard = element("a", { hidden: true }, "Open your latest design on the whiteboard");
+
   const showOwnParts = async () => {
     // The picture reports a module or a server that fails.
     const parts = await loadParts().catch(() => []);
@@ -63,7 +65,8 @@ export function createStorePanel() {
     picture.replaceChildren(box, status);
     try {
       const { mountLearnerStore } = await import("../../challenge/main.js");
-      await mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
+      const own = await mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
+      if (box.isConnected) [toWhiteboard.href, toWhiteboard.hidden] = [own ?? "", !own];
       status.remove();
     } catch (error) {
       status.replaceChildren(
@@ -96,7 +99,12 @@ export function createStorePanel() {
     tabs[index].focus();
   };
   const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList);
-  const legend = element("small", { className: "path-legend" }, "Green parts are ready, and amber ones need review.");
+  const legend = element(
+    "small",
+    { className: "path-legend" },
+    "Green parts are ready, and amber ones need review. ",
+    toWhiteboard,
+  );
   const box = element("section", { className: "path-store" }, header, picture, legend, runLink);
 
   return {

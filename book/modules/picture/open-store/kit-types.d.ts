@@ -28,8 +28,6 @@ interface MountedStore {
   /** Waits for the edits so far, and returns the design. */
   text(): Promise<string>;
   setText(text: string): Promise<void>;
-  canUndo(): boolean;
-  undo(): Promise<void>;
   parts(): PartCard[];
   setEditable(isEditable: boolean): void;
   /** Lists all parts, or only the store's own. */

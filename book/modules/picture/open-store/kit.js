@@ -142,11 +142,6 @@ export async function mountStore(options) {
       await design.setText(text);
       await loaded;
     },
-    canUndo: () => design.can("undo"),
-    async undo() {
-      await design.undo();
-      await loaded;
-    },
     setEditable(isEditable) {
       offer.isEditable = isEditable;
       render();

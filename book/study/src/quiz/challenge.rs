@@ -90,19 +90,17 @@ pub(super) struct OpenedChallenge {
     branch: Option<StoreBranch>,
     /// The ID of the store's box. A system challenge has none.
     store: Option<String>,
-    /// The question, or what prevents the failure if it `is_already_met`.
     ask: String,
     requirements: Vec<ListedGoal>,
     given_up: Vec<String>,
     tray: Vec<TrayPart>,
-    is_already_met: bool,
-    /// The design whose failure to play.
-    failing: String,
     hint_count: usize,
     design: OpeningDesign,
     start: String,
     /// Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new.
     new_settings: Vec<String>,
+    is_already_met: bool,
+    failing: String,
     fork: Value,
     hints: Vec<String>,
     solution: String,
@@ -204,8 +202,10 @@ pub(super) fn open_challenge(
         progress.round(&request.id, request.review),
     )?;
     let outline = challenge.outline;
-    let design = progress.opening_design(&challenge);
-    let (hints, solution) = challenge.model_help();
+    let mut design = progress.opening_design(&challenge);
+    design
+        .changes
+        .extend(challenge.explain_outdated_pass(&design));
     let tray = challenge.tray().into_iter().map(|it| TrayPart {
         name: &it.name,
         title: &it.title,
@@ -230,15 +230,15 @@ pub(super) fn open_challenge(
         requirements: challenge.goals(),
         given_up: challenge.given_up(),
         tray: Vec::from_iter(tray),
-        is_already_met: challenge.is_already_met(),
-        failing: challenge.failing_design(),
+        is_already_met: false,
+        failing: challenge.opening().text,
         hint_count: HINT_COUNT,
         design,
         start: challenge.opening().text,
         new_settings: challenge.offer.setting_paths(),
         fork: fork_json(&progress, &outline.id),
-        hints: hints.into(),
-        solution,
+        hints: challenge.opening_hints().into(),
+        solution: challenge.solution(),
     })
 }
 
@@ -295,7 +295,7 @@ pub(super) fn show_solution(
     challenge
         .record_solution(context.store, context.now_ms)
         .map_err(store_error)?;
-    let text = challenge.solution(&request.text);
+    let text = challenge.solution();
     Ok(ChallengeSolution { text })
 }
 

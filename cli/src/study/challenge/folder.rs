@@ -32,6 +32,9 @@ pub(super) struct StartedChallenge {
     /// The question that the next answer replies to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) pending: Option<PendingQuestion>,
+    /// The design that the latest answer wrote, unless it includes edits by hand.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) written: Option<String>,
     #[serde(skip)]
     folder: PathBuf,
 }
@@ -85,6 +88,7 @@ impl StartedChallenge {
             has_seen_solution: false,
             has_picked: false,
             pending: None,
+            written: None,
             since_ms: SystemClock.now_ms(),
             folder: folder.to_owned(),
         })

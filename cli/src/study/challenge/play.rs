@@ -55,7 +55,7 @@ pub(crate) fn print_hints(
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    let (hints, _) = load_challenge(id, db, terminal)?.model_help();
+    let hints = load_challenge(id, db, terminal)?.opening_hints();
     report::print_hints(&hints, HINT_COUNT - 1, terminal)
 }
 
@@ -79,11 +79,9 @@ pub(crate) fn play_on_path(
         has_picked: false,
         since_ms: SystemClock.now_ms(),
     };
-    if attempt.introduce(&opening, terminal)? {
-        return Ok(ChallengeEnd::Passed);
-    }
+    attempt.introduce(&opening, terminal)?;
     let keys = format!(
-        "Type your answer, or press Enter {}.\nh hint   k I know this   r restart   s skip   b back   q quit",
+        "Type your answer, or press Enter {}.\nh hint   k I know this   s skip   b back   q quit",
         if is_taught {
             "for the model answer"
         } else {
@@ -130,12 +128,8 @@ pub(crate) fn play_on_path(
 }
 
 impl Attempt<'_> {
-    /// Shows the story and its failure. Returns whether an earlier answer has passed the challenge.
-    fn introduce(
-        &mut self,
-        opening: &OpeningDesign,
-        terminal: &mut Terminal,
-    ) -> Result<bool, Stop> {
+    /// Shows the story and its failure.
+    fn introduce(&self, opening: &OpeningDesign, terminal: &mut Terminal) -> Result<(), Stop> {
         let challenge = &self.challenge;
         terminal.title(&challenge.outline.title)?;
         terminal.print_prose(&challenge.story)?;
@@ -144,16 +138,11 @@ impl Attempt<'_> {
             terminal.print_prose(&opening.changes.join(" "))?;
             writeln!(terminal)?;
         }
-        if challenge.is_already_met() {
-            report::print_prevented_failure(challenge, terminal)?;
-            return self.run(terminal);
-        }
         report::print_store("Your store", &self.text, terminal)?;
         report::print_new_goals(&judge(challenge, &self.text, false, terminal), terminal)?;
         report::print_given_up(challenge, terminal)?;
         writeln!(terminal)?;
-        terminal.print_item("", 0, TITLE, &challenge.ask())?;
-        Ok(false)
+        terminal.print_item("", 0, TITLE, &challenge.ask())
     }
 
     /// Shows a reply, and runs the store if it has changed and no question is open. Returns whether that passed.
@@ -193,9 +182,13 @@ impl Attempt<'_> {
                 report::offer_exercise(&self.challenge.outline.id, terminal)?;
                 searches::resume(self.db)?;
             }
-            None => terminal.print_prose(
-                "Not yet. Type another change, r to take back your changes, or h for a hint.",
-            )?,
+            None => {
+                // The challenge reads the tries from the progress log.
+                self.challenge = load_challenge(&self.challenge.outline.id, self.db, terminal)?;
+                terminal.print_prose(
+                    "Not yet. Your next answer replaces this one, unless they work together. Type h for a hint.",
+                )?;
+            }
         }
         Ok(verdict.is_passed)
     }
@@ -212,9 +205,8 @@ impl Attempt<'_> {
         terminal.print_item("", 0, TITLE, &self.challenge.ask())
     }
 
-    /// The model answer applies to the opening design, so the learner's wrong turns don't stay in their store.
     fn give_model_answer(&mut self, terminal: &mut Terminal) -> Result<bool, Stop> {
-        let (words, edit) = self.challenge.model_answer(&self.challenge.opening().text);
+        let (words, edit) = self.challenge.model_answer(&self.text);
         terminal.print_prose(&format!(
             "The model answer is \"{words}\". {}",
             edit.message

@@ -154,18 +154,6 @@ pub(super) fn print_new_goals(
     }
 }
 
-/// Shows the failure that an earlier answer has prevented, on a store without that part.
-pub(super) fn print_prevented_failure(
-    challenge: &DesignChallenge,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    terminal.title("In a store without your earlier answer")?;
-    print_goals(&challenge.judge_failure(), true, terminal)?;
-    writeln!(terminal)?;
-    terminal.print_prose(&challenge.ask())?;
-    Ok(writeln!(terminal)?)
-}
-
 /// Prints the first `count` hints.
 pub(super) fn print_hints(
     hints: &[String],

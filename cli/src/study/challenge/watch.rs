@@ -22,7 +22,7 @@ pub(super) fn watch_challenge(
         let mode = screen.input_mode();
         // Starting a challenge runs its design, so only an edit needs another run.
         let begin = |id: Option<&str>, terminal: &mut Terminal| {
-            let started = start(id, false, mode, db, terminal)?.started;
+            let started = start(id, false, db, terminal)?.started;
             Ok::<_, Stop>((started.read_design().ok(), started.path()))
         };
         let (mut checked, mut path) = match StartedChallenge::find(name) {

@@ -91,6 +91,7 @@ impl<'a> OpenChallenge<'a> {
         let draft = stored.and_then(|it| serde_json::from_value::<ChallengeDraft>(it).ok());
         if let Some(draft) = &draft {
             self.started.hints = self.started.hints.max(draft.hints);
+            self.started.has_picked |= draft.has_picked;
             self.started.has_seen_solution |= draft.solution.is_some();
         }
         Ok(draft)
@@ -107,6 +108,7 @@ impl<'a> OpenChallenge<'a> {
         let (key, path) = (challenge_key(&started.id, started.round), started.path());
         let update = |draft: &mut ChallengeDraft| {
             (draft.opening, draft.hints) = (Some(self.opening.clone()), started.hints);
+            draft.has_picked = started.has_picked;
             draft.solution.take_if(|_| !started.has_seen_solution);
             change(draft);
         };
@@ -132,7 +134,15 @@ impl<'a> OpenChallenge<'a> {
         self.started.pending.clone_from(&reply.pending);
         self.started.has_picked |= reply.is_picked;
         if reply.edit.is_changed {
-            write_file(&self.started.path(), &reply.edit.text)?;
+            // A try that only answers have made can be had again, unlike a file that the learner has edited.
+            let has_own_edits = text != self.challenge.opening().text
+                && self.started.written.as_ref() != Some(&text);
+            match has_own_edits && reply.is_replacing {
+                true => self.replace_file(&reply.edit.text, "", terminal)?,
+                false => write_file(&self.started.path(), &reply.edit.text)?,
+            }
+            self.started.written =
+                (!has_own_edits || reply.is_replacing).then(|| reply.edit.text.clone());
         }
         self.save(terminal, |_| {})?;
         if let Some(help) = reply.wants_help {
@@ -146,8 +156,7 @@ impl<'a> OpenChallenge<'a> {
             terminal.note(&format!("{} {advice}", reply.edit.message));
             return Ok(Exit::Usage);
         }
-        let is_done = reply.edit.is_changed || self.challenge.is_already_met();
-        if !is_done {
+        if !reply.edit.is_changed {
             report::note_reply(&reply, terminal);
             return Ok(Exit::Usage);
         }
@@ -199,6 +208,10 @@ impl<'a> OpenChallenge<'a> {
             terminal.title(&self.challenge.outline.title)?;
             report::print_goals(&verdict.goals, verdict.awaits_search, terminal)?;
             writeln!(terminal)?;
+            let is_failed_try = !verdict.is_passed && text != self.challenge.opening().text;
+            if let Some(note) = self.challenge.next_try_note().filter(|_| is_failed_try) {
+                terminal.print_prose(&note)?;
+            }
             self.print_outcome(&verdict, mode, terminal)?;
         }
         Ok(Exit::from_check(verdict.is_passed))
@@ -292,7 +305,7 @@ impl<'a> OpenChallenge<'a> {
                 "you haven't passed {id} yet; run `kvorum challenge hint` for a hint, or add --show-me to see the solution anyway"
             )));
         }
-        let solution = self.challenge.solution(&self.challenge.opening().text);
+        let solution = self.challenge.solution();
         self.challenge
             .record_solution(&record, now_ms)
             .map_err(database_error)?;
@@ -303,27 +316,28 @@ impl<'a> OpenChallenge<'a> {
     }
 
     pub(super) fn reset(&mut self, terminal: &mut Terminal) -> Result<Exit, Stop> {
-        let (path, opening) = (self.started.path(), self.challenge.opening());
-        let mut backup = None;
+        let done = format!("Reset {}.", printable_path(&self.started.path()));
+        self.replace_file(&self.challenge.opening().text, &done, terminal)?;
+        self.started.pending = None;
+        self.save(terminal, |_| {})?;
+        Ok(Exit::Done)
+    }
+
+    /// Replaces the design's file, and keeps the old one. It prints `done`, and then where the old one is.
+    fn replace_file(&self, text: &str, done: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+        let (path, mut backup) = (self.started.path(), None);
         // The new file is written before the old one is renamed, so a full disk leaves the old one in place.
         let written = write_atomically(&path, Existing::Replaced, |out| {
-            let written = out.write_all(opening.text.as_bytes());
+            let written = out.write_all(text.as_bytes());
             written.map_err(|error| unwritable_file_error(&path, &error))?;
             let renamed = path.exists().then(|| rename_to_backup(&path)).transpose();
             backup = renamed.map_err(|it| Stop::Environment(it.to_string()))?;
             Ok(())
         });
-        let mut sentences = Vec::from_iter(
-            backup.map(|it| format!("Your previous version is saved as {}.", printable_path(&it))),
-        );
-        if written.is_ok() {
-            sentences.insert(0, format!("Reset {}.", printable_path(&path)));
-            sentences.extend(opening.changes);
-        }
-        terminal.print_prose(&sentences.join(" "))?;
-        written?;
-        self.started.pending = None;
-        self.save(terminal, |_| {})?;
-        Ok(Exit::Done)
+        let done = if written.is_ok() { done } else { "" };
+        let kept =
+            backup.map(|it| format!("Your previous version is saved as {}.", printable_path(&it)));
+        terminal.print_prose(format!("{done} {}", kept.unwrap_or_default()).trim())?;
+        written
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn print_store(
     let progress = ChallengeProgress::load(record, SystemClock.now_ms()).map_err(database_error)?;
     for id in unit.challenges() {
         let challenge = progress.challenge(id, 0).map_err(Stop::Environment)?;
-        let (_, solution) = challenge.model_help();
+        let solution = challenge.solution();
         terminal.print_prose(&challenge.changes(&solution).join(" "))?;
         let goals = challenge.judge_without_search(&solution).goals;
         let is_met = |status| status == ClaimStatus::Held;

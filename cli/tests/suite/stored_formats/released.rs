@@ -239,10 +239,10 @@ fn the_database_and_its_export_keep_saved_designs_and_challenges() {
                 "{statuses:?}"
             );
         }
-        run(&fresh, "challenge start double-charge").says("previous challenge");
+        run(&fresh, "challenge start power-failure");
         assert!(
             fresh
-                .read("kvorum-challenges/double-charge.toml")
+                .read("kvorum-challenges/power-failure.toml")
                 .contains("users -> shop")
         );
     }
@@ -325,7 +325,13 @@ fn the_database_and_its_export_keep_built_stores_and_drills() {
 fn an_unfinished_store_keeps_its_parts_and_hints_and_can_be_passed() {
     let place = unpack(PARTS_LEARNER);
     run(&place, "challenge hint").says("Hint 2 of 3");
-    run(&place, "challenge answer idempotency keys").says("SSTables");
+    run(&place, "challenge start double-charge").says("SSTables");
+    run(&place, "challenge answer idempotency keys").says("double-charge.toml.1");
+    assert!(
+        place
+            .read("kvorum-challenges/double-charge.toml.1")
+            .contains("sstables")
+    );
     run(&place, "challenge check").ends_with(0);
 }
 

@@ -7,7 +7,7 @@ use kvorum_design::internal::{
 use kvorum_design_check::internal::join_with_and;
 use serde::Serialize;
 
-use super::course::course_words;
+use super::course::{COURSE, course_words};
 use super::design::StoreDesign;
 
 /// A longer answer gets no suggestions, because a sentence shares words with unrelated parts.
@@ -87,19 +87,31 @@ impl StoreDesign {
             },
             _ => None,
         });
+        let stage = COURSE.challenges.get(challenge);
+        let keep_taught = |note: &str, known: &[&PartSpec]| {
+            stage.map_or_else(|| note.to_owned(), |it| it.keep_taught(note, known))
+        };
+        let named = Vec::from_iter(readings.iter().flatten().flat_map(StoreEdit::added_parts));
         let count = readings.len() - usize::from(idea.is_some());
         for edits in &readings[..count] {
             let mut edited = self.clone();
-            let (mut edits, mut notes) = with_substitutes(edits, challenge);
+            let (edits, substitutions) = with_substitutes(edits, challenge);
+            let mut notes = Vec::new();
             if challenge.is_empty() {
                 notes.extend(edited.apply(&edits, false));
             } else {
-                edits.extend(self.resizing_edits(&edits));
                 notes.extend(edited.apply_in_challenge(&edits, challenge));
             }
             let added = edited.parts_beyond(self);
             notes.extend(companion_notes(&added, words));
             notes.extend(unused_number_note(&added, &edits, words));
+            let known = [&named[..], &self.parts(), &added].concat();
+            let notes = notes.iter().map(|it| keep_taught(it, &known));
+            let notes = Vec::from_iter(
+                substitutions
+                    .into_iter()
+                    .chain(notes.filter(|it| !it.is_empty())),
+            );
             let changes = edited.changes_since(self);
             let asks = edits.iter().find_map(|edit| match edit {
                 StoreEdit::Ask(id) => Some(id.clone()),
@@ -126,8 +138,10 @@ impl StoreDesign {
             "The store already has what Kvorum found in that answer: {}.",
             join_with_and(&known)
         );
+        let familiar = [&named[..], &self.parts()].concat();
+        let idea = idea.map(|(note, nearest)| (keep_taught(&note, &familiar), nearest));
         let (message, nearest): (&str, &[&PartSpec]) = match (&idea, &look_up_part(words)) {
-            (Some((_, nearest)), _) if nearest.is_empty() => {
+            (Some((note, nearest)), _) if nearest.is_empty() || note.is_empty() => {
                 ("That isn't one of the store's parts.", &[])
             }
             (Some((note, nearest)), _) => (note, nearest),
@@ -148,7 +162,13 @@ impl StoreDesign {
                 },
             ),
         };
-        let missing = nearest.iter().filter(|it| !self.parts().contains(it));
+        let is_familiar = |part: &PartSpec| {
+            stage.is_none_or(|it| it.has_taught(part))
+                || kvorum::script::nearest(words, [part.name.as_str()].into_iter()).is_some()
+        };
+        let missing = nearest
+            .iter()
+            .filter(|it| !self.parts().contains(it) && is_familiar(it));
         AnswerEdit {
             suggestions: missing.map(|it| it.name.clone()).collect(),
             is_unread: true,

@@ -26,6 +26,8 @@ enum WrittenChoice {
 #[serde(default, deny_unknown_fields)]
 pub(super) struct Choice {
     pub(super) text: String,
+    /// Another way to say it, which may be among other words.
+    also: Option<String>,
     pub(super) means: Option<String>,
     pub(super) reply: Option<String>,
     pub(super) given: Option<String>,
@@ -102,6 +104,20 @@ pub(super) fn match_choice<'a>(
     }
     if has_negation(reply) {
         return None;
+    }
+    let contains = |phrase: &str| {
+        let own = split_answer(phrase).concat();
+        said == key_words(phrase)
+            || split_answer(reply)
+                .concat()
+                .windows(own.len())
+                .any(|it| it == own)
+    };
+    if let Some(choice) = choices
+        .iter()
+        .find(|it| it.also.as_deref().is_some_and(contains))
+    {
+        return Some(choice);
     }
     let is_offered = |word: &String| all.iter().any(|it| it.contains(word));
     let said = Vec::from_iter(

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use kvorum_design::internal::{ChallengeStory, CourseWords, DesignDrawing, split_words};
-use kvorum_quiz::internal::challenges::{StoreBranch, branch_path};
+use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, branch_path};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -48,15 +48,22 @@ pub struct CourseStage {
     pub gives_up: Vec<String>,
     /// Whether the question is what to remove, so that a part's name means its removal.
     pub(super) asks_for_removal: bool,
-    /// A part that passes but that the steps don't explain, and the sentence that says so.
-    pub(super) alternative: Option<(String, String)>,
-    /// The challenges that came before this one in a release. Their saved designs may lack this one's part.
-    pub(crate) formerly_after: Vec<String>,
     pub hints: [String; 2],
     pub say: String,
     /// The words of each answer that passes, with the reason. The first one builds the model.
     pub answers: Vec<(String, String)>,
     pub mistakes: Vec<(String, String)>,
+}
+
+impl CourseStage {
+    /// Returns what a sentence calls the store that this challenge opens with.
+    pub(crate) fn store_name(&self) -> &'static str {
+        match branch_of(&self.id) {
+            Some(StoreBranch::Leader) => "the course's order store",
+            Some(StoreBranch::Cache) => "the course's cache",
+            _ => "the course's cart store",
+        }
+    }
 }
 
 /// Returns the words with which the reader finds the topic of an answer.

@@ -125,17 +125,6 @@ impl StoreDesign {
         }
     }
 
-    /// Returns whether a leader or Paxos puts each key's writes in one order.
-    pub(crate) fn orders_writes(&self) -> bool {
-        let conflict = self.settings().get("conflict");
-        self.has("raft") || self.has("primary") || conflict.is_some_and(|it| it == "cas")
-    }
-
-    /// Returns whether a write needs only one of its replicas.
-    pub(crate) fn stays_writable(&self) -> bool {
-        self.has("sloppy quorums") || matches!(self.quorum_sizes(), Some([_, 1, _]))
-    }
-
     /// Returns this store with enough nodes for one zone to hold all of a key's replicas, unless it has that many or states
     /// its size. Otherwise, a store that ignores zones could pass only because the default cluster is small.
     pub(super) fn with_large_zones(&self) -> Option<Self> {

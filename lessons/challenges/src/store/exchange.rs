@@ -34,6 +34,11 @@ pub struct PendingQuestion {
     earlier: Option<Box<PendingQuestion>>,
     /// Whether the learner needed the challenge's own choices to get here.
     is_prompted: bool,
+    /// The messages of the try so far, if there are other stores to repeat them about.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) said: Vec<String>,
+    /// Whether the try has already changed the store.
+    pub(super) has_edits: bool,
 }
 
 /// What a challenge says to the learner's words.
@@ -48,6 +53,9 @@ pub struct ChallengeReply {
     pub wants_help: Option<HelpRequest>,
     /// Whether the words picked a change that Kvorum had suggested, which counts as a hint.
     pub is_picked: bool,
+    /// Whether the new design was made from another one than the learner was looking at.
+    #[serde(skip)]
+    pub is_replacing: bool,
 }
 
 impl From<AnswerEdit> for ChallengeReply {
@@ -61,6 +69,17 @@ impl From<AnswerEdit> for ChallengeReply {
 }
 
 impl PendingQuestion {
+    /// A question from another challenge or another release is no longer open.
+    pub(super) fn is_about(&self, stage: &CourseStage) -> bool {
+        self.challenge == stage.id && !self.ask().is_empty()
+    }
+
+    /// Returns the text of the choice that the words pick by its number.
+    pub(super) fn text_of_number(&self, words: &str) -> Option<String> {
+        let index = read_number(words)?.checked_sub(1)?;
+        Some(self.numbered_choices().into_iter().nth(index)?.text)
+    }
+
     fn ask(&self) -> &'static str {
         find_question(&self.question).map_or("", |it| &it.ask)
     }
@@ -92,19 +111,17 @@ impl PendingQuestion {
 }
 
 impl CourseStage {
-    /// Replies to the learner's words about the design in `text`. `pending` is from the previous reply.
-    pub(crate) fn reply(
+    /// Replies to the learner's words about the design in `text`. `open` is the question of the previous reply.
+    pub(super) fn reply(
         &self,
         text: &str,
         words: &str,
-        pending: Option<&PendingQuestion>,
+        open: Option<&PendingQuestion>,
     ) -> ChallengeReply {
         let design = match StoreDesign::parse(text, &self.id) {
             Ok(design) if words.chars().count() <= ANSWER_CHARS_MAX => design,
             _ => return self.apply(text, words).into(),
         };
-        // A question from another challenge or another release is no longer open.
-        let open = pending.filter(|it| it.challenge == self.id && !it.ask().is_empty());
         if let Some(choice) = match_standing_choice(words) {
             return request_help(text, choice, open);
         }
@@ -138,7 +155,7 @@ impl CourseStage {
             && open.is_none_or(|it| self.choose(text, words, it).is_none())
         {
             format!("Kvorum would {change}, which may not be what your numbers mean.")
-        } else if unknown.is_empty() {
+        } else if unknown.is_empty() || self.gives_detail(words) {
             return reply;
         } else if let Some(next) = reply
             .pending
@@ -159,6 +176,12 @@ impl CourseStage {
             ..self.question(INTENT_QUESTION)
         };
         intent.after(AnswerEdit::declined(text, &remark))
+    }
+
+    /// Returns whether the words settle the detail that the model answer has, so that nothing is left to confirm.
+    fn gives_detail(&self, words: &str) -> bool {
+        let detail = self.then.as_deref().map(|it| self.question(it));
+        detail.is_some_and(|it| match_choice(words, it.ask(), &it.choices()).is_some())
     }
 
     /// Replies to words as if they were a definite answer.
@@ -189,19 +212,13 @@ impl CourseStage {
         self.follow_up(edit, false)
     }
 
-    /// Applies an answer, and says if the steps explain another part than the one that it adds.
-    pub(super) fn apply(&self, text: &str, words: &str) -> AnswerEdit {
-        let mut edit = answer_in(text, words, &self.id);
-        let note = |text: &str| self.alternative_note(&StoreDesign::parse(text, &self.id).ok()?);
-        if let Some(new) = note(&edit.text).filter(|_| note(text).is_none()) {
-            edit.add_sentence(new);
-        }
-        edit
+    fn apply(&self, text: &str, words: &str) -> AnswerEdit {
+        answer_in(text, words, &self.id)
     }
 
-    pub(super) fn alternative_note(&self, design: &StoreDesign) -> Option<&str> {
-        let (part, note) = self.alternative.as_ref()?;
-        design.has(part).then_some(note)
+    /// Returns whether a design lacks what the model answer adds.
+    fn is_missing_from(&self, text: &str) -> bool {
+        self.apply(text, &self.answers[0].0).is_changed
     }
 
     fn question(&self, id: &str) -> PendingQuestion {
@@ -216,10 +233,9 @@ impl CourseStage {
     /// Returns the reply if the words are a number, or match a choice.
     fn choose(&self, text: &str, words: &str, open: &PendingQuestion) -> Option<ChallengeReply> {
         let (choices, own) = (open.numbered_choices(), open.choices());
-        let number = words.trim().trim_end_matches(['.', ')']).parse::<usize>();
-        let choice = match number {
-            Ok(number) => number.checked_sub(1).and_then(|it| choices.get(it)),
-            Err(_) => Some(match_choice(words, open.ask(), &own)?),
+        let choice = match read_number(words) {
+            Some(number) => number.checked_sub(1).and_then(|it| choices.get(it)),
+            None => Some(match_choice(words, open.ask(), &own)?),
         };
         Some(match choice {
             Some(choice) => self.pick(text, choice, open),
@@ -393,6 +409,10 @@ impl CourseStage {
             false => confirm(&answer, "The store already has that."),
         })
     }
+}
+
+fn read_number(words: &str) -> Option<usize> {
+    words.trim().trim_end_matches(['.', ')']).parse().ok()
 }
 
 /// Returns what an edit does to a store, as in "add Raft and remove Quorums".

@@ -5,15 +5,15 @@
 //! | `course` | Reads the stories and the model answers. |
 //! | `design` | Reads the learner's design. |
 //! | `answer` | Changes it as the design crate's reader understands the learner's words. |
+//! | `taught` | Keeps a reply to what the course has taught so far. |
 //! | `idle` | Removes the parts that an answer leaves with nothing to do. |
 //! | `doubt` | Finds the answers that have to be confirmed. |
 //! | `exchange`, `choice` | Ask something back, and read the learner's choice. |
 //! | `goal` | Checks one requirement. |
-//! | `hint` | Finds what this design still needs. |
-//! | `carry` | Brings an earlier design up to this challenge. |
+//! | `tries` | Chooses the store that an answer applies to, so that no guess spoils a later one. |
+//! | `hint` | Gives the hints and the model answer. |
 
 pub(crate) mod answer;
-mod carry;
 pub(crate) mod choice;
 pub(crate) mod course;
 pub(crate) mod design;
@@ -22,6 +22,8 @@ pub(crate) mod exchange;
 mod goal;
 mod hint;
 mod idle;
+mod taught;
+mod tries;
 
 use kvorum_design::internal::{DesignGraph, PartSpec, part_table};
 use kvorum_design_check::internal::{CheckEffort, join_with_and};
@@ -34,6 +36,7 @@ use crate::verdict::{ChallengeDebrief, ChallengeVerdict, GoalResult, ReportedCos
 use course::{COURSE, CourseStage, build_model};
 use design::StoreDesign;
 use goal::{StoreGoal, first_unmet};
+use tries::RECENT_TRIES_MAX;
 
 /// The workload behind a verdict's load run and costs. Even the first store, one server's memory, can carry it.
 const REPORTED_WORKLOAD: [(&str, &str); 4] = [
@@ -43,16 +46,16 @@ const REPORTED_WORKLOAD: [(&str, &str); 4] = [
     ("duration", "10s"),
 ];
 
-/// A challenge on one branch, with the store that the learner brings to it.
+/// A challenge on one branch, with the learner's latest tries.
 #[derive(Clone, Debug)]
 pub(crate) struct StoreChallenge {
     pub(crate) stage: &'static CourseStage,
     /// The stages so far, which end with this one.
     path: Vec<&'static CourseStage>,
+    /// The course's store before this challenge, on which every learner starts.
     before: StoreDesign,
-    pub(crate) opening: OpeningDesign,
-    /// Whether an earlier answer has solved this challenge too.
-    pub(crate) is_already_met: bool,
+    /// The designs that the learner has run here, with the latest first.
+    tries: Vec<String>,
     refuted: Option<RefutedDesign>,
 }
 
@@ -65,16 +68,11 @@ pub(crate) struct RefutedDesign {
     pub(crate) is_opening: bool,
 }
 
-impl CourseStage {
-    fn new_goals(&self) -> Vec<&'static StoreGoal> {
-        self.goals.iter().map(|it| &COURSE.goals[it]).collect()
-    }
-}
-
 /// Returns the requirements that apply after some stages, with the newest first.
 fn goals_after(path: &[&CourseStage]) -> Vec<&'static StoreGoal> {
-    let all = path.iter().rev().flat_map(|it| it.new_goals());
-    all.filter(|goal| path.iter().all(|it| !it.gives_up.contains(&goal.id)))
+    let ids = path.iter().rev().flat_map(|it| &it.goals);
+    ids.map(|it| &COURSE.goals[it])
+        .filter(|goal| path.iter().all(|it| !it.gives_up.contains(&goal.id)))
         .collect()
 }
 
@@ -106,25 +104,27 @@ pub fn judge_store(
 }
 
 impl StoreChallenge {
-    /// `earlier` has the ID of the learner's latest challenge on this path, and the design that passed it.
+    /// `designs` are those that the learner has run in this challenge, oldest first.
     pub(crate) fn new(
         path: Vec<&'static CourseStage>,
-        earlier: Option<(&str, &str)>,
+        designs: &[String],
         refuted: Option<RefutedDesign>,
     ) -> Self {
         let (&stage, previous) = path.split_last().expect("a path ends with its challenge");
-        let (before, opening) = carry::carry_over(previous, earlier);
-        let is_already_met = earlier.is_some()
-            && refuted.is_none()
-            && first_unmet(&stage.new_goals(), &before).is_none();
+        let before = build_model(previous);
+        let opening = before.drawing.to_toml();
+        let tries = designs.iter().rev().filter(|it| **it != opening);
         Self {
             stage,
             path,
             before,
-            opening,
-            is_already_met,
+            tries: tries.take(RECENT_TRIES_MAX).cloned().collect(),
             refuted,
         }
+    }
+
+    pub(crate) fn opening_text(&self) -> String {
+        self.before.drawing.to_toml()
     }
 
     pub(crate) fn refuted_opening(&self) -> Option<OpeningDesign> {
@@ -162,52 +162,14 @@ impl StoreChallenge {
         ids.map(|it| COURSE.goals[it].text.clone()).collect()
     }
 
-    /// Returns a design in which the story's failure happens.
-    fn failing_store(&self) -> StoreDesign {
-        match self.is_already_met {
-            true => self.model_before(),
-            false => self.before.clone(),
-        }
-    }
-
-    pub(crate) fn failing_design(&self) -> String {
-        self.failing_store().drawing.to_toml()
-    }
-
-    pub(crate) fn judge_failure(&self) -> Vec<GoalResult> {
-        let (design, goals) = (self.failing_store(), self.stage.new_goals());
-        let judge =
-            |it: &StoreGoal| it.judge_for_replay(&design, &CheckEffort::WithoutRandomRuns, true);
-        goals.into_iter().map(judge).collect()
-    }
-
-    /// Says which of the learner's parts already meet the new goals. A part counts if a goal fails without it.
-    pub(crate) fn explain_early_answer(&self) -> String {
-        let model = self.model_before();
-        let taught = Vec::from_iter(
-            self.known_solutions()
-                .flat_map(|it| it.parts_beyond(&model)),
-        );
-        let is_needed = |part: &&PartSpec| {
-            let mut without = self.before.clone();
-            taught.contains(part)
-                && without
-                    .answer(&format!("remove {}", part.name), "")
-                    .is_changed
-                && first_unmet(&self.stage.new_goals(), &without).is_some()
-        };
-        let needed = self.before.parts().into_iter().filter(is_needed);
-        let reason = match &Vec::from_iter(needed.map(|it| it.title.clone()))[..] {
-            [] => String::new(),
-            titles => format!(", because it has {}", join_with_and(titles)),
-        };
-        let note = self
-            .stage
-            .alternative_note(&self.before)
-            .unwrap_or_default();
-        format!("Your store already prevents this{reason}. {note}")
-            .trim()
-            .to_owned()
+    /// Says why the design that passed this challenge in a release fails now, if it does.
+    pub(crate) fn explain_outdated_pass(&self, text: &str) -> Option<String> {
+        let unmet = self.first_unmet(&self.read(text).ok()?)?;
+        Some(format!(
+            "You passed with this store, and that still counts. The challenge now uses {}, which also has the requirement \"{}\". Your next answer starts from that store.",
+            self.stage.store_name(),
+            unmet.text
+        ))
     }
 
     /// Returns the sentences that say how the design in `text` differs from the opening one.
@@ -282,26 +244,33 @@ impl StoreChallenge {
         Ok(verdict)
     }
 
-    /// Says so if a passing design lacks the part that the course adds here.
+    /// Says how the course continues, if a passing design isn't its own.
     fn note_other_choice(&self, design: &StoreDesign) -> Option<String> {
-        let mut lacking = self
-            .known_solutions()
-            .next()?
-            .parts_beyond(&self.model_before());
-        lacking.retain(|it| !it.is_built_in && !design.has(&it.name));
-        let titles = Vec::from_iter(lacking.iter().map(|it| it.title.clone()));
-        (!titles.is_empty()).then(|| {
-            format!(
-                "Your answer works too, so your store keeps it and doesn't get the course's answer: {}.",
-                join_with_and(&titles)
-            )
-        })
+        let model = build_model(&self.path);
+        let mut added = model.parts_beyond(&self.before);
+        added.retain(|it| !it.is_built_in);
+        let continuation = match model.quorum_sizes() {
+            Some([_, write, read])
+                if added.is_empty() && self.before.quorum_sizes() != model.quorum_sizes() =>
+            {
+                format!("W = {write} and R = {read}")
+            }
+            _ if added.is_empty() => format!("its own answer, \"{}\"", self.stage.answers[0].0),
+            _ => join_with_and(&Vec::from_iter(added.iter().map(|it| it.title.clone()))),
+        };
+        let has_more =
+            model.parts_beyond(design).is_empty() && !design.parts_beyond(&model).is_empty();
+        let only = if has_more { "only " } else { "" };
+        let is_same =
+            model.parts() == design.parts() && model.quorum_sizes() == design.quorum_sizes();
+        (!is_same)
+            .then(|| format!("Your answer works. The course continues with {only}{continuation}."))
     }
 
     /// Says so if the numbers in the debrief are for another replication factor than this design's.
     fn note_other_replication(&self, design: &StoreDesign) -> Option<String> {
         let [own, ..] = design.quorum_sizes()?;
-        let [usual, ..] = self.known_solutions().next()?.quorum_sizes()?;
+        let [usual, ..] = build_model(&self.path).quorum_sizes()?;
         (own != usual).then(|| {
             format!("The answers below are for the course's store, with N = {usual}. Your store has N = {own}.")
         })
@@ -316,19 +285,10 @@ impl StoreChallenge {
         Some(Vec::from_iter(notes.into_iter().flatten()).join(" ")).filter(|it| !it.is_empty())
     }
 
-    /// Returns the course's own store before this challenge.
-    fn model_before(&self) -> StoreDesign {
-        match self.opening.origin {
-            DesignOrigin::Start => self.before.clone(),
-            _ => build_model(&self.path[..self.path.len() - 1]),
-        }
-    }
-
     /// Returns the course's own store after each known answer.
     fn known_solutions(&self) -> impl Iterator<Item = StoreDesign> {
-        let model = self.model_before();
-        self.stage.answers.iter().map(move |(words, _)| {
-            let mut design = model.clone();
+        self.stage.answers.iter().map(|(words, _)| {
+            let mut design = self.before.clone();
             design.answer(words, &self.stage.id);
             design
         })

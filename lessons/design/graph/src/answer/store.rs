@@ -7,11 +7,22 @@ use super::{ANSWER_CHARS_MAX, CourseWords};
 use crate::drawing::{DesignDrawing, DrawingError, WrittenSettings};
 use crate::format::join_with_and;
 use crate::graph::{BoxIndex, DesignGraph};
+use crate::options::BehaviorKind;
 use crate::part::{PARTS_SETTING, PartChange, PartLookup, PartSpec, find_parts, look_up_part};
 use crate::text::{Stance, mentioned_parts};
 
 /// An entry of a list may only comment on the others, so one word such as "node" doesn't give it a challenge's topic.
 const ENTRY_SHARED_WORDS_MIN: usize = 2;
+
+/// Says that a store's setting has changed, in the words of its help.
+fn describe_setting(name: &str, value: &str) -> String {
+    let mut specs = BehaviorKind::Store.tables().into_iter().flatten();
+    let help = specs.find(|it| it.name == name).map_or(name, |it| it.help);
+    let topic = help.split(['.', ':', ',']).next().unwrap_or(help);
+    let (first, rest) = topic.split_once(' ').unwrap_or((topic, ""));
+    let topic = format!("{} {rest}", first.to_lowercase());
+    format!("Changed: {}, to {value}.", topic.trim())
+}
 
 /// A drawing that can be read, and one of its stores.
 #[derive(Clone, Debug)]
@@ -98,9 +109,10 @@ impl EditedStore {
                 None | Some([_, 1, 1]) if [w, r] == [1, 1] => {
                     sentences.push(format!("Each key now has {n} copies."))
                 }
-                _ if [w, r] == [1, 1] => sentences.push(format!(
-                    "Now N = {n}, W = 1 and R = 1. No request waits for a quorum."
-                )),
+                _ if [w, r] == [1, 1] => sentences.extend([
+                    format!("Now N = {n}, W = 1 and R = 1."),
+                    "No request waits for a quorum.".to_owned(),
+                ]),
                 _ => sentences.push(format!("Now N = {n}, W = {w} and R = {r}.")),
             }
         }
@@ -115,8 +127,8 @@ impl EditedStore {
                     ("zones", Some(count)) if count != "1" => {
                         format!("The store now has {count} zones.")
                     }
-                    (_, Some(value)) => format!("The store now has {name} = {value}."),
-                    (_, None) => format!("The store now has the default for {name}."),
+                    (_, Some(value)) => describe_setting(name, value),
+                    (_, None) => describe_setting(name, "the default"),
                 });
             }
         }
