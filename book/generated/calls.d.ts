@@ -1601,7 +1601,7 @@ type ChallengeState = {
   attempts: number;
   /** The time of the latest pass, in milliseconds since the Unix epoch. */
   passed_ms: number | null;
-  /** The summary of the latest pass of round 0. A review has other numbers, so its design isn't carried forward. */
+  /** The summary of the latest pass of round 0. A review has other numbers, so its design isn't kept. */
   summary: string;
 };
 
@@ -1649,12 +1649,14 @@ type ChallengeOutline = {
 /** The store that a challenge adds to. */
 type StoreBranch = "trunk" | "leaderless" | "leader" | "cache";
 
-/** One of the three stores, as far as the learner has built it. */
+/** One of the three stores, as far as the learner has passed its challenges. */
 type BuiltStore = {
   branch: StoreBranch;
   title: string;
-  /** The learner's latest design, and the course's finished one. */
+  /** The learner's own design for the furthest challenge that they have passed. */
   text: string;
+  /** The course's store after that challenge, and after the last one. */
+  course: string;
   model: string;
   /** The numbers of passed challenges and of all challenges, including the trunk's. */
   done: number;
@@ -1702,13 +1704,13 @@ type TrayPart = {
   title: string;
 };
 
-type DesignOrigin = "start" | "carried" | "solved" | "refuted";
+type DesignOrigin = "start" | "solved" | "refuted";
 
 /** The design that a challenge opens with. */
 type OpeningDesign = {
   text: string;
   origin: DesignOrigin;
-  /** Sentences that say how it differs from what the learner built. */
+  /** What the learner has to know about it, such as why its pass was withdrawn. */
   changes: Array<string>;
 };
 
@@ -1727,19 +1729,17 @@ type OpenedChallenge = {
   branch: StoreBranch | null;
   /** The ID of the store's box. A system challenge has none. */
   store: string | null;
-  /** The question, or what prevents the failure if it `is_already_met`. */
   ask: string;
   requirements: Array<ListedGoal>;
   given_up: Array<string>;
   tray: Array<TrayPart>;
-  is_already_met: boolean;
-  /** The design whose failure to play. */
-  failing: string;
   hint_count: number;
   design: OpeningDesign;
   start: string;
   /** Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new. */
   new_settings: Array<string>;
+  is_already_met: boolean;
+  failing: string;
   fork: unknown;
   hints: Array<string>;
   solution: string;
@@ -1757,6 +1757,10 @@ type PendingQuestion = {
   earlier?: PendingQuestion | null;
   /** Whether the learner needed the challenge's own choices to get here. */
   is_prompted?: boolean;
+  /** The messages of the try so far, if there are other stores to repeat them about. */
+  said?: Array<string>;
+  /** Whether the try has already changed the store. */
+  has_edits?: boolean;
 };
 
 /** A call about the design that the learner is working on. */

@@ -323,7 +323,7 @@ for (const isStatic of deployments("served"))
       await start("09-expiry.html#challenge-diskless-cache", LAPTOP);
       await reaches("failed");
       const [story, picture] = await Promise.all(
-        [".challenge-story", ".scene"].map((it) => page.locator(it).boundingBox()),
+        [".challenge-story", ".store-challenge .scene"].map((it) => page.locator(it).boundingBox()),
       );
       assert.ok(story.x + story.width <= picture.x, "the story is beside the picture");
       assert.ok(await hasFocus(field()));

@@ -26,9 +26,9 @@ export const titledList = (title, texts) =>
 
 /** @param {ChallengeDebrief} debrief */
 export const sentenceToSay = ({ say, note }) => [
-  ...(note ? [element("p", {}, note)] : []),
   sectionTitle("Say this in the interview"),
   element("blockquote", {}, say),
+  ...(note ? [element("p", {}, note)] : []),
 ];
 /** @param {ChallengeDebrief} debrief */
 export const otherAnswers = ({ solutions, mistakes }) => [

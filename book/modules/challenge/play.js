@@ -130,7 +130,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     const changes = latest?.text === text ? latest.verdict.changes?.join(" ") : "";
     const own = {
       title: text === failing ? "Before" : latest?.verdict.is_passed ? "After" : "Your try",
-      detail: (hasSameMoves && changes) || goal.text,
+      detail: ((hasSameMoves || !latest?.verdict.is_passed) && changes) || goal.text,
       result,
     };
     await store.play(

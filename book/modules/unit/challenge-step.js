@@ -3,7 +3,7 @@ import { button, element } from "../core/elements.js";
 import { createSection, failureMessage } from "./section.js";
 
 /** @param {Extract<UnitStepOutline, { kind: "challenge" | "puzzle" }>} outline @param {UnitControls} controls @returns {UnitStep} */
-export function createChallengeStep({ kind, id, title, reading }, controls) {
+export function createChallengeStep({ kind, id, title, reading, until }, controls) {
   const anchor = `${kind}-${id}`;
   const section = createSection();
   /** @type {{ destroy(): void } | undefined} */
@@ -53,5 +53,5 @@ export function createChallengeStep({ kind, id, title, reading }, controls) {
     mounted?.destroy();
     [mounted, stage] = [undefined, undefined];
   };
-  return { kind, isStage: true, anchor, section, enter, leave };
+  return { kind, isStage: true, anchor, until, section, enter, leave };
 }

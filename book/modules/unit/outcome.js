@@ -6,10 +6,10 @@ import { failureMessage } from "./section.js";
 
 /** Runs a challenge's opening and its answer, and returns the answer's result for the goal that the opening misses. @param {string} id */
 async function runAnswer(id) {
-  const { round, failing, solution } = await call("study/challenge-open", { id, review: false });
+  const { round, start, solution } = await call("study/challenge-open", { id, review: false });
   /** @param {string} text @returns {Promise<ChallengeVerdict>} */
   const check = (text) => call("study/challenge-check", { id, round, text, is_preview: true, defers_search: true });
-  const [before, after] = await Promise.all([check(failing), check(solution)]);
+  const [before, after] = await Promise.all([check(start), check(solution)]);
   const failure = before.goals.find((it) => it.status !== "met");
   const goal = after.goals.find((it) => it.id === failure?.id);
   if (!goal?.run) throw new Error("This challenge has no run to show.");

@@ -1,12 +1,14 @@
 // The order of a unit's steps. Teach me moves a challenge behind the steps that explain it.
 
-/** Returns the steps between a challenge and the next challenge or the follow-up. @param {UnitStep[]} steps @param {number} index */
+/**
+ * Returns the steps that explain a challenge. They end with its `until`, or else before the next challenge or the follow-up.
+ * @param {UnitStep[]} steps @param {number} index
+ */
 function stepsAfter(steps, index) {
   const later = steps.slice(index + 1);
-  return later.slice(
-    0,
-    later.findIndex(({ kind }) => kind === "challenge" || kind === "drill" || kind === "follow-up"),
-  );
+  const last = later.findIndex(({ anchor }) => anchor === steps[index]?.until);
+  const next = later.findIndex(({ kind }) => kind === "challenge" || kind === "drill" || kind === "follow-up");
+  return later.slice(0, last < 0 ? next : last + 1);
 }
 
 /** @param {UnitStep[]} steps The steps as the author ordered them. @param {Set<string>} taught The anchors of the moved challenges. */

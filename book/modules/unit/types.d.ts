@@ -24,7 +24,13 @@ interface UnitOutline {
 type UnitStepOutline =
   | { kind: "summary" | "drill" }
   | { kind: "section" | "question"; id: string }
-  | { kind: "challenge" | "puzzle"; id: string; title: string; reading?: { text: string; href: string } | null };
+  | {
+      kind: "challenge" | "puzzle";
+      id: string;
+      title: string;
+      reading?: { text: string; href: string } | null;
+      until?: string | null;
+    };
 
 interface UnitLink {
   title: string;
@@ -38,6 +44,8 @@ interface UnitStep {
   /** Whether it takes the whole window, and has its own buttons. */
   isStage?: boolean;
   anchor: string;
+  /** For a challenge, the anchor of the last step that explains it. */
+  until?: string | null;
   section: HTMLElement;
   /** Starts the step after it has appeared. */
   enter?(): void;

@@ -96,8 +96,8 @@ fn outline(unit: &Unit) -> Value {
         |it| json!({ "text": format!("Unit {}: {}", it.number, it.title), "href": it.href() }),
     );
     let steps = unit.steps.iter().map(|step| match step {
-        UnitStep::Challenge { id } => {
-            json!({ "kind": "challenge", "id": id, "title": challenge_title(id), "reading": reading })
+        UnitStep::Challenge { id, until } => {
+            json!({ "kind": "challenge", "id": id, "title": challenge_title(id), "reading": reading, "until": until })
         }
         UnitStep::Section { id } => json!({ "kind": "section", "id": id }),
         UnitStep::Question { id } => json!({ "kind": "question", "id": id }),

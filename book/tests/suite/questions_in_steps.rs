@@ -27,7 +27,7 @@ fn a_chapter_links_to_its_units_and_has_all_their_steps() {
     for unit in units() {
         let page = BOOK.page(&format!("{}.html", unit.page));
         let anchors = unit.steps.iter().filter_map(|step| match step {
-            UnitStep::Challenge { id } => Some(format!("challenge-{id}")),
+            UnitStep::Challenge { id, .. } => Some(format!("challenge-{id}")),
             UnitStep::Puzzle { id } => Some(format!("puzzle-{id}")),
             UnitStep::Section { id } => Some(id.clone()),
             UnitStep::Question { id } => Some(format!("question-{id}")),

@@ -48,7 +48,7 @@ fn list_challenges<'u>(units: &'u [Unit<'_>]) -> Result<Vec<PlacedChallenge<'u>>
     let mut placed: Vec<PlacedChallenge<'u>> = Vec::new();
     for unit in units {
         for step in &unit.steps {
-            let Step::Challenge { id, line } = step else {
+            let Step::Challenge { id, line, .. } = step else {
                 continue;
             };
             let (lesson, line) = (unit.lesson, *line);

@@ -16,7 +16,11 @@ const DRILL: &str = "drill";
 /// Something that the path plays.
 #[derive(Debug)]
 pub(super) enum Step {
-    Challenge { id: String, line: usize },
+    Challenge {
+        id: String,
+        line: usize,
+        until: Option<String>,
+    },
     Section(Section),
     Question(String),
     Puzzle(String),
@@ -213,10 +217,11 @@ impl<'l> UnitParser<'l> {
             }
             (_, Some(mut unit)) => {
                 let id = arguments.take_id()?;
-                arguments.finish("only a challenge's ID")?;
+                let until = arguments.take_setting("until");
+                arguments.finish("a challenge's ID, and optionally until=SECTION")?;
                 unit.steps.push(match id.as_str() {
                     DRILL => Step::Drill,
-                    _ => Step::Challenge { id, line },
+                    _ => Step::Challenge { id, line, until },
                 });
                 self.open = Some(unit);
             }

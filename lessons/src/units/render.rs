@@ -30,7 +30,13 @@ fn render_step(step: &Step) -> String {
         Step::Drill => ("drill", None),
     };
     let id = id.map_or_else(String::new, |id| format!(", id = {}", quote(id)));
-    format!("  {{ kind = \"{kind}\"{id} }},\n")
+    let until = match step {
+        Step::Challenge {
+            until: Some(it), ..
+        } => format!(", until = {}", quote(it)),
+        _ => String::new(),
+    };
+    format!("  {{ kind = \"{kind}\"{id}{until} }},\n")
 }
 
 pub(super) fn render_unit(unit: &Unit<'_>, minutes: usize, questions: &[String]) -> String {

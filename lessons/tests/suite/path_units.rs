@@ -200,7 +200,7 @@ fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_at_mos
 /// Returns the anchors under which a place in the unit is saved.
 fn step_anchors(unit: &Unit) -> Vec<String> {
     Vec::from_iter(unit.steps.iter().map(|step| match step {
-        UnitStep::Challenge { id } => format!("challenge-{id}"),
+        UnitStep::Challenge { id, .. } => format!("challenge-{id}"),
         UnitStep::Section { id } => id.clone(),
         UnitStep::Question { id } => format!("ask-{id}"),
         UnitStep::Puzzle { id } => format!("puzzle-{id}"),
@@ -373,4 +373,27 @@ fn a_step_has_neither_its_subsections_nor_the_directives_of_the_path() {
     assert_eq!(step_text(replication, "request-routing"), None);
     let summary = summary_text(replication).unwrap();
     assert!(summary.contains("**replication factor**") && !summary.contains("##"));
+}
+
+#[test]
+fn a_challenge_names_only_a_section_that_follows_it() {
+    let mut count = 0;
+    for unit in units() {
+        for (at, step) in unit.steps.iter().enumerate() {
+            if let UnitStep::Challenge {
+                id,
+                until: Some(last),
+            } = step
+            {
+                let later = unit.steps[at + 1..].iter();
+                let mut own = later.take_while(|it| !matches!(it, UnitStep::Challenge { .. }));
+                assert!(
+                    own.any(|it| matches!(it, UnitStep::Section { id } if id == last)),
+                    "{id}"
+                );
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 0);
 }

@@ -34,7 +34,7 @@ export function createStorePanel() {
   /** @type {PathUnit["store"] | undefined} */
   let chosen;
   let isStarted = false;
-  /** The color of each passed challenge's part, which shows whether its unit is ready. @type {PartMarks} */
+  /** The color of each passed challenge's part, which shows whether its unit is learned. @type {PartMarks} */
   let challengeMarks = {};
   /** @type {PathUnit[]} */
   let pathUnits = [];
@@ -102,7 +102,7 @@ export function createStorePanel() {
   const legend = element(
     "small",
     { className: "path-legend" },
-    "Green parts are ready, and amber ones need review. ",
+    "A part turns from amber to green once you have learned its unit. ",
     toWhiteboard,
   );
   const box = element("section", { className: "path-store" }, header, picture, legend, runLink);
@@ -120,8 +120,8 @@ export function createStorePanel() {
       if (isStarted) showOwnParts();
       const before = JSON.stringify(challengeMarks);
       [pathUnits, challengeMarks] = [units, {}];
-      for (const { challenges, status } of units)
-        for (const it of challenges) if (it.is_passed) challengeMarks[it.id] = status === "ready" ? "good" : "warning";
+      for (const { challenges, state } of units)
+        for (const it of challenges) if (it.is_passed) challengeMarks[it.id] = state === "learned" ? "good" : "warning";
       legend.hidden = Object.keys(challengeMarks).length === 0;
       if (chosen && JSON.stringify(challengeMarks) === before) return;
       const upcoming = units.find(({ id }) => id === next.unit)?.store;

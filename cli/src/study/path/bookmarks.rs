@@ -49,7 +49,7 @@ fn anchors(unit: &Unit, taught: &[String]) -> Vec<String> {
     let steps = order_steps(unit, taught)
         .into_iter()
         .map(|step| match step {
-            UnitStep::Challenge { id } => format!("{CHALLENGE_ANCHOR}{id}"),
+            UnitStep::Challenge { id, .. } => format!("{CHALLENGE_ANCHOR}{id}"),
             UnitStep::Section { id } => id.clone(),
             UnitStep::Question { id } => format!("ask-{id}"),
             UnitStep::Puzzle { id } => format!("puzzle-{id}"),

@@ -157,7 +157,7 @@ impl<'a> UnitPlayer<'a> {
     /// Returns whether the step is a passed challenge, a solved puzzle or an answered question, which isn't asked again.
     fn is_settled(&self, step: &UnitStep, progress: &PathProgress) -> bool {
         match step {
-            UnitStep::Challenge { id } => progress.has_passed(id),
+            UnitStep::Challenge { id, .. } => progress.has_passed(id),
             UnitStep::Question { id } => self.place.answered.contains(id),
             UnitStep::Puzzle { id } => progress.has_solved(id),
             _ => false,
@@ -171,7 +171,7 @@ impl<'a> UnitPlayer<'a> {
     fn play_step(&mut self, step: &UnitStep, terminal: &mut Terminal) -> Result<Move, Stop> {
         let is_settled = self.is_settled(step, &self.load_progress()?);
         match step {
-            UnitStep::Challenge { id } if is_settled => {
+            UnitStep::Challenge { id, .. } if is_settled => {
                 let outline = challenge_outlines().iter().find(|it| it.id == *id);
                 let title = outline.map_or(id, |it| &it.title);
                 writeln!(terminal)?;
@@ -183,7 +183,7 @@ impl<'a> UnitPlayer<'a> {
                 )?;
                 Ok(Move::Forward)
             }
-            UnitStep::Challenge { id } => self.play_challenge(id, terminal),
+            UnitStep::Challenge { id, .. } => self.play_challenge(id, terminal),
             UnitStep::Question { .. } if is_settled => Ok(Move::Forward),
             UnitStep::Question { id } => {
                 print_rule(&self.label("How it works"), terminal)?;

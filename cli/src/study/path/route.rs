@@ -8,16 +8,28 @@ pub(super) fn is_reading(step: &UnitStep) -> bool {
 }
 
 fn is_challenge(step: &UnitStep, wanted: &str) -> bool {
-    matches!(step, UnitStep::Challenge { id } if id == wanted)
+    matches!(step, UnitStep::Challenge { id, .. } if id == wanted)
 }
 
-/// Returns the number of steps between a challenge and the next challenge, the drawing or the follow-up.
+/// Returns the number of steps that explain a challenge. They end with its `until`, or else before the next challenge,
+/// the drawing or the follow-up.
 pub(super) fn count_explaining_steps(unit: &Unit, challenge: &str) -> usize {
-    let steps = unit.steps.iter();
-    let later = steps.skip_while(|it| !is_challenge(it, challenge)).skip(1);
+    let mut steps = unit
+        .steps
+        .iter()
+        .skip_while(|it| !is_challenge(it, challenge));
+    let Some(UnitStep::Challenge { until, .. }) = steps.next() else {
+        return 0;
+    };
+    let later = Vec::from_iter(
+        steps.take_while(|it| !matches!(it, UnitStep::Challenge { .. } | UnitStep::Drill)),
+    );
+    let is_last =
+        |it: &&UnitStep| matches!(it, UnitStep::Section { id } if Some(id) == until.as_ref());
     later
-        .take_while(|it| !matches!(it, UnitStep::Challenge { .. } | UnitStep::Drill))
-        .count()
+        .iter()
+        .position(is_last)
+        .map_or(later.len(), |it| it + 1)
 }
 
 /// Returns the steps in the order to play them. `taught` has the challenges for which the learner chose Teach me.

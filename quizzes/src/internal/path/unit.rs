@@ -72,6 +72,9 @@ pub enum UnitStep {
     Challenge {
         /// The challenge's ID.
         id: String,
+        /// The last section that explains it, if the steps after that one are about something else.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<String>,
     },
     /// A part of the lesson's text.
     Section {
@@ -104,7 +107,7 @@ impl Unit {
     /// Returns the IDs of its challenges, in order.
     pub fn challenges(&self) -> impl Iterator<Item = &str> {
         self.steps.iter().filter_map(|step| match step {
-            UnitStep::Challenge { id } => Some(id.as_str()),
+            UnitStep::Challenge { id, .. } => Some(id.as_str()),
             _ => None,
         })
     }
