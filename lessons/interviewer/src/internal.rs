@@ -26,11 +26,11 @@ pub use crate::report::outline::{
     ReportItem, ReportOutline, ReportSection, ScoreSheet, SheetScore, describe_outcome,
     report_json, report_outline, report_sections,
 };
+pub use crate::run_review::describe_limits;
 pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
 pub use crate::submission::read_submission;
 use crate::transcript::rules::{CURRENT_VERSION, journal_version};
 use crate::transcript::{Entry, Event};
-pub use crate::waiver::describe_waiver;
 
 /// Checks that this release can open the interview `id`.
 ///

@@ -91,6 +91,5 @@ pub mod talk;
 pub mod transcript;
 pub mod trial;
 mod twist;
-mod waiver;
 
 pub use crate::compat::{predict, run, verdict};

@@ -220,8 +220,15 @@ fn read_runs(session: &Session) -> (Vec<RecordedRun<'_>>, Vec<CheckedPrediction<
             _ => {}
         }
     }
-    if let Some(latest) = runs.last_mut() {
-        latest.hides_cures = session.should_hide_fixes();
+    // An earlier run's fix would often give away the latest one's.
+    let hidden = match session.rules().shows_fixes_on_request {
+        true => runs.len(),
+        false => 1,
+    };
+    if !runs.is_empty() && session.should_hide_fixes() {
+        for run in runs.iter_mut().rev().take(hidden) {
+            run.hides_cures = true;
+        }
     }
     (runs, predictions)
 }
@@ -322,7 +329,7 @@ pub(crate) fn test_latest_design(
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<Vec<Event>> {
     let design = session.design()?;
-    let findings = trial::test_claims_and_requirements(
+    let results = trial::test_claims_and_requirements(
         &design,
         &session.requirements(),
         session.rules().checks_requirements,
@@ -330,11 +337,11 @@ pub(crate) fn test_latest_design(
         effort,
         progress,
     );
-    let findings = findings.claims;
     let review = session
         .rules()
         .reviews_runs
-        .then(|| review_run(session, &design, &findings, effort).encode());
+        .then(|| review_run(session, &design, &results, effort).encode());
+    let findings = Vec::from_iter(results.into_iter().map(ClaimFinding::from));
     let claims: Vec<Claimed> = findings.iter().map(to_claim_record).collect();
     let details = RunDetails {
         searches: findings.into_iter().map(to_search_record).collect(),

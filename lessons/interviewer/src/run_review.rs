@@ -8,6 +8,7 @@ mod why;
 
 use std::collections::BTreeMap;
 
+use kvorum_design_check::internal::ResultAccount;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use diagnosis::review_run;
@@ -16,8 +17,8 @@ pub(crate) use help::FixHelp;
 use crate::cause::NamedCause;
 use crate::measure;
 use crate::session::Session;
-use crate::transcript::Event;
 use crate::transcript::record::{JournalRecord, StoredJson};
+use crate::transcript::{Claimed, Event};
 use crate::trial::ClaimStatus;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -38,6 +39,9 @@ pub(crate) struct ReviewedCheck {
     pub(crate) requirement: String,
     pub(crate) status: ClaimStatus,
     pub(crate) cause: Option<NamedCause>,
+    /// The judge's record. The journal of an earlier release has only its words.
+    #[serde(default)]
+    pub(crate) account: ResultAccount,
 }
 
 /// A review in the transcript.
@@ -87,6 +91,7 @@ pub(crate) fn reviewed_runs(session: &Session) -> Vec<ReviewedRun> {
                                 _ => ClaimStatus::Untested,
                             },
                             cause: None,
+                            account: ResultAccount::default(),
                         });
                     Some(RunReview {
                         checks: checks.collect(),
@@ -104,4 +109,20 @@ pub(crate) fn reviewed_runs(session: &Session) -> Vec<ReviewedRun> {
         }));
     }
     reviewed
+}
+
+/// Says what limits each of a run's passes, for a table that lists them without their explanations.
+#[must_use]
+pub fn describe_limits(session: &Session, claims: &[Claimed]) -> BTreeMap<String, String> {
+    let is_this_run = |it: &Event| matches!(it, Event::Tried { claims: own, .. } if core::ptr::eq(own.as_slice(), claims));
+    let entry = session.transcript.events().position(is_this_run);
+    // A run's review comes right before its results.
+    let record = entry.and_then(|it| session.transcript.records().nth(it.checked_sub(1)?));
+    let review: Option<RunReview> = match record {
+        Some(JournalRecord::RunReview(review)) => review.parse(),
+        _ => None,
+    };
+    let checks = review.into_iter().flat_map(|it| it.checks);
+    let passed = checks.filter(|it| it.status == ClaimStatus::Held);
+    BTreeMap::from_iter(passed.filter_map(|it| Some((it.name, it.account.limits()?))))
 }

@@ -5,17 +5,17 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use kvorum_design_check::internal::is_canceled;
+use kvorum_design_check::internal::{CheckResult, is_canceled};
+use kvorum_design_scenarios::internal::methods::*;
 
 use crate::design::Design;
 use crate::session::Session;
-use crate::trial::ClaimFinding;
 
 /// A finding, with everything that it depends on.
 struct EarlyFinding {
     design: Design,
     twists: usize,
-    finding: ClaimFinding,
+    finding: CheckResult,
 }
 
 /// Holds at most one finding for each check of one design.
@@ -30,7 +30,7 @@ impl Session {
         let Some((design, check)) = design.zip(requirements.checks().get(index)) else {
             return;
         };
-        let finding = check.run(&design, &mut |_| {});
+        let finding = check.explain(&design, &mut |_| {});
         // A search that was cut short has no verdict.
         if !is_canceled() {
             let mut all = EARLY_FINDINGS
@@ -49,7 +49,7 @@ impl Session {
 }
 
 /// Returns the findings that are ready for this design, after this many twists.
-pub(crate) fn early_findings(design: &Design, twists: usize) -> Vec<ClaimFinding> {
+pub(crate) fn early_findings(design: &Design, twists: usize) -> Vec<CheckResult> {
     let all = EARLY_FINDINGS
         .lock()
         .unwrap_or_else(PoisonError::into_inner);
@@ -68,6 +68,7 @@ mod tests {
     use crate::requirements::reference_design;
     use crate::transcript::{Entry, Event};
     use kvorum_design_check::internal::run_cancelable;
+    use kvorum_design_scenarios::internal::methods::*;
 
     #[test]
     fn only_a_finished_check_of_the_same_design_and_requirements_is_reused() {
@@ -86,7 +87,7 @@ mod tests {
         }
         assert_eq!(
             early_findings(&design, 0),
-            [requirements.checks()[last].run(&design, &mut |_| {})]
+            [requirements.checks()[last].explain(&design, &mut |_| {})]
         );
         let other = Design::read(&reference_design(session.scenario, 1)).unwrap();
         assert!(early_findings(&design, 1).is_empty() && early_findings(&other, 0).is_empty());

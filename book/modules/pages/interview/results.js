@@ -83,8 +83,8 @@ export const createResults = (parent, signal) => {
 
   /** @param {ShownClaim} claim */
   const requirementRow = (claim) => [
-    claim.waiver
-      ? element("span", {}, sentence(claim.claim), element("br"), aside(claim.waiver))
+    claim.limits
+      ? element("span", {}, sentence(claim.claim), element("br"), aside(claim.limits))
       : sentence(claim.claim),
     claimOutcome(claim),
     player(claim, claim.load ? "Open" : "Play", "iv-link"),

@@ -1,6 +1,7 @@
 //! The design part of a mock interview. The candidate edits a design file, which is validated on every save and then
 //! simulated under faults.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::estimate::Catalog;
 use kvorum_lessons::interview::design::{Design, Problem};
 use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::internal::{NO_FIX, describe_waiver, read_submission};
+use kvorum_lessons::interview::internal::{NO_FIX, describe_limits, read_submission};
 use kvorum_lessons::interview::journal::DESIGN;
 use kvorum_lessons::interview::measure::{self, RecordedRun};
 use kvorum_lessons::interview::scenario::Scenario;
@@ -345,12 +346,18 @@ impl InterviewDialog<'_> {
             return Ok(None);
         };
         let claims = earlier.iter().flat_map(|it| it.claims);
-        self.print_run_results(last, claims.filter(|it| it.is_refuted()).count())
+        let fell = claims.filter(|it| it.is_refuted()).count();
+        self.print_run_results(last, &describe_limits(&session, last.claims), fell)
             .map(|()| None)
     }
 
     /// Numbers the files of the run's failures after the `fell` failures of earlier runs, whose files stay.
-    fn print_run_results(&mut self, run: &RecordedRun<'_>, mut fell: usize) -> Result<(), Stop> {
+    fn print_run_results(
+        &mut self,
+        run: &RecordedRun<'_>,
+        limits: &BTreeMap<String, String>,
+        mut fell: usize,
+    ) -> Result<(), Stop> {
         // A requirement that held gets one line unless the design claims it, so that the failures stand out.
         let claimed = measure::design_claim_sentences(run);
         let is_brief = |it: &&Claimed| it.held && !claimed.contains(&it.claim);
@@ -360,8 +367,8 @@ impl InterviewDialog<'_> {
         }
         for claim in brief {
             self.print_labeled(GOOD, claim.outcome(), &claim.claim)?;
-            if let Some(waiver) = describe_waiver(&self.session, claim) {
-                self.print_with_hanging_indent(INDENT, ASIDE, &waiver)?;
+            if let Some(limits) = limits.get(&claim.claim) {
+                self.print_with_hanging_indent(INDENT, ASIDE, limits)?;
             }
         }
         for claim in explained {
@@ -475,8 +482,8 @@ impl InterviewDialog<'_> {
         self.write(&format!("{INDENT}{command}\n"))
     }
 
-    /// Prints a possible fix for each claim that failed in the last run, once the candidate has explained the failure
-    /// or skipped the question.
+    /// Prints a possible fix for each claim that failed in the last run, once the candidate has asked for a hint
+    /// or can no longer revise the design.
     pub(super) fn show_fixes(&mut self) -> Result<(), Stop> {
         let trials = self.session.transcript.claim_outcomes_by_run();
         let fell = trials.last().into_iter().flat_map(|claims| claims.iter());

@@ -10,12 +10,6 @@ use kvorum_design_search::internal::{FaultClass, SystemFinding};
 use crate::check::CheckContext;
 use crate::verdict::CheckResult;
 
-/// Joins the sentences that apply, with a space before each.
-fn join_sentences(assumptions: &[(bool, &str)]) -> String {
-    let made = assumptions.iter().filter(|(applies, _)| *applies);
-    made.flat_map(|(_, sentence)| [" ", sentence]).collect()
-}
-
 /// Adds what a counterexample whose worst fault is `fault` assumes about the stores. If the design suggests a store that
 /// behaves otherwise, the counterexample may not apply to it, so the claim is not tested.
 pub(crate) fn qualify_failure(
@@ -57,8 +51,9 @@ pub(crate) fn qualify_failure(
         };
     }
     if !waiting.is_empty() {
-        result.summary += " This assumes that a failover may promote a replica that is behind, as in Redis Cluster. If only an \
+        let caveat = "This assumes that a failover may promote a replica that is behind, as in Redis Cluster. If only an \
              up-to-date replica can win the election, as in MongoDB, describe the store with Raft.";
+        result.account.caveats.push(caveat.to_owned());
     }
     result
 }
@@ -69,7 +64,7 @@ pub(crate) fn assumptions_of_pass(
     claim: &SystemClaim,
     context: &CheckContext<'_>,
     found: &SystemFinding,
-) -> String {
+) -> Vec<String> {
     let stores = || graph.boxes.iter().filter_map(GraphBox::as_store);
     let has_ttl = stores().any(|it| it.ttl.is_finite());
     let is_batched =
@@ -99,7 +94,7 @@ pub(crate) fn assumptions_of_pass(
         "This assumes that clocks drift by at most {CLOCK_DRIFT_PERCENT_MAX}%. A leader with a slower clock can serve a \
          stale read after its lease has expired."
     );
-    join_sentences(&[
+    let assumptions: &[(bool, &str)] = &[
         (can_be_stale && reads_by_lease, &drift),
         (
             can_be_stale && has_primary,
@@ -145,5 +140,7 @@ pub(crate) fn assumptions_of_pass(
             claim.guarantee == Durable && has_ttl,
             "A value still expires when its TTL ends.",
         ),
-    ])
+    ];
+    let made = assumptions.iter().filter(|it| it.0);
+    made.map(|it| it.1.to_owned()).collect()
 }

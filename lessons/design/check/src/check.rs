@@ -13,11 +13,13 @@ use kvorum_design_search::internal::{
 };
 use kvorum_estimator::Catalog;
 
+use crate::account::{ResultAccount, WaivedFault};
 use crate::assumptions::{assumptions_of_pass, qualify_failure};
+use crate::difference::compare_with_cluster;
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::scripts::{
-    Data, InterviewFault, ScriptedStore, StoreRequirement, run_fault_scripts, run_service_scripts,
+    Data, InterviewFault, StoreRequirement, run_fault_scripts, run_service_scripts,
     test_at_full_size,
 };
 use crate::verdict::{CheckResult, RefutingRun};
@@ -47,9 +49,14 @@ pub struct CheckContext<'a> {
 
 impl CheckContext<'_> {
     /// Returns the faults that a claim would have to survive if they weren't waived.
-    pub fn waivers(&self, claim: &SystemClaim) -> impl Iterator<Item = FaultClass> {
-        let waived = self.rules.waived.iter().copied();
-        waived.filter(|it| it.threatens(claim.guarantee) && it.row().scope <= claim.scope)
+    fn waivers(&self, claim: &SystemClaim) -> Vec<WaivedFault> {
+        let waived = self.rules.waived.iter();
+        let waived =
+            waived.filter(|it| it.threatens(claim.guarantee) && it.row().scope <= claim.scope);
+        Vec::from_iter(waived.map(|it| WaivedFault {
+            id: it.row().id.to_owned(),
+            description: it.row().description.to_owned(),
+        }))
     }
 }
 
@@ -86,29 +93,18 @@ pub fn check(
     let reason = "The operations in this claim don't reach a store. Draw an arrow for them.";
     let result = parts.result.unwrap_or(CheckResult::untested(reason));
     let mut result = result.unless_doubtful(find_doubt(graph, claim, context));
-    let waived = context.waivers(claim);
     // A waiver doesn't matter to a claim that has failed anyway.
-    match Vec::from_iter(waived.filter(|_| result.status != Fell).map(|it| it.row()))[..] {
-        [] => {}
-        [row] => {
-            result.summary += &format!(
-                " This result doesn't cover the fault '{}', which is waived here: {}",
-                row.id, row.description
-            )
-        }
-        ref rows => {
-            let ids = Vec::from_iter(rows.iter().map(|it| it.id)).join(", ");
-            result.summary +=
-                &format!(" This result doesn't cover these faults, which are waived here: {ids}.");
-        }
+    if result.status != Fell {
+        result.account.waivers = context.waivers(claim);
     }
     if claim.guarantee == Linearizable
         && result.status == Fell
         && !matches!(context.effort, CheckEffort::Replay(_))
         && check(graph, &claim.with_guarantee(Fresh(0.0)), context, progress).status == Held
     {
-        result.summary += " The weaker claim \"no stale reads\" holds. Many textbooks call that strong consistency, as with R + W > N. \
+        let caveat = "The weaker claim \"no stale reads\" holds. Many textbooks call that strong consistency, as with R + W > N. \
             Linearizability also requires that once anyone can read a value, nobody reads an older one.";
+        result.account.caveats.push(caveat.to_owned());
     }
     result.claim.clone_from(&claim.text);
     crate::unrun::qualify_claim(graph, claim, result)
@@ -352,8 +348,7 @@ impl CheckParts<'_, '_> {
                 _ => continue,
             };
             self.add(|progress| {
-                let store = ScriptedStore::new(graph, index, context.data);
-                let result = run_service_scripts(&store, service, claim, context, progress)?;
+                let result = run_service_scripts(graph, index, service, claim, context, progress)?;
                 Some(result.with_reason(reason))
             });
         }
@@ -364,10 +359,7 @@ impl CheckParts<'_, '_> {
 
     fn test_service(&mut self, index: BoxIndex, claim: &SystemClaim, service: ServiceClaim) {
         let (graph, context) = (self.graph, self.context);
-        self.add(|progress| {
-            let store = ScriptedStore::new(graph, index, context.data);
-            run_service_scripts(&store, service, claim, context, progress)
-        });
+        self.add(|progress| run_service_scripts(graph, index, service, claim, context, progress));
         // A service talks to its store directly, and relies on it to keep its writes.
         let durable = SystemClaim {
             operations: Vec::new(),
@@ -462,6 +454,9 @@ pub(crate) fn search(
             if is_random && next.runs > 0 {
                 notes = format!(" {} of them were random.", next.runs);
             }
+            if next.counterexample.is_some() {
+                found.clusters = next.clusters;
+            }
             found.counterexample = next.counterexample;
             found.doubt = found.doubt.or(next.doubt);
             found.runs += next.runs;
@@ -476,11 +471,16 @@ pub(crate) fn search(
     } else {
         format!("with {}", join_with_and(&groups))
     };
-    let passed = format!(
-        "No counterexample in {} runs of the whole design, {tried}.{notes}{}",
-        found.runs,
-        assumptions_of_pass(graph, claim, context, &found)
-    );
+    let mut passed = ResultAccount {
+        caveats: assumptions_of_pass(graph, claim, context, &found),
+        ..ResultAccount::from_evidence(&format!(
+            "No counterexample in {} runs of the whole design, {tried}.{notes}",
+            found.runs
+        ))
+    };
+    for (index, cluster) in &found.clusters {
+        passed.add_differences(compare_with_cluster(graph, *index, cluster));
+    }
     let fault = found.counterexample.as_ref().map(|it| it.fault);
     let result = CheckResult::from_search(found, passed);
     Some(match fault {

@@ -60,17 +60,7 @@ impl ClaimFinding {
     #[must_use]
     pub fn explanation(&self) -> String {
         match (&self.example, self.status) {
-            (Some(run), ClaimStatus::Fell) => {
-                // The last step of a store's requirement already ends with the sentence that ends its summary.
-                let mut starts = [0]
-                    .into_iter()
-                    .chain(self.summary.match_indices(". ").map(|it| it.0 + 2));
-                let repeated = starts.find(|&it| run.why.ends_with(&self.summary[it..]));
-                let summary = &self.summary[..repeated.unwrap_or(self.summary.len())];
-                format!("{} {} {summary}", run.title, run.why)
-                    .trim_end()
-                    .to_owned()
-            }
+            (Some(run), ClaimStatus::Fell) => format!("{} {} {}", run.title, run.why, self.summary),
             (Some(run), _) => format!(
                 "{} In one of the runs: {} {}",
                 self.summary, run.title, run.why

@@ -11,18 +11,21 @@
 //!       '-- full size  how long requests fail when a store loses a zone
 //! ```
 //!
-//! A claim fails as soon as any of these refutes it. It holds only if every one that applies has tested it.
+//! A claim fails as soon as any of these refutes it. It holds only if every one that applies has tested it. The result is
+//! one record, and only `account` words it.
 
 #![allow(
     missing_docs,
     reason = "every item is internal, and many names need no comment"
 )]
 
+mod account;
 mod assumptions;
 mod capacity;
 mod check;
 mod choice;
 mod compat;
+mod difference;
 mod effort;
 mod experiment;
 mod finding;
@@ -38,12 +41,14 @@ mod verdict;
 pub mod internal {
     pub use kvorum_design_search::internal::{FAULT_TABLE, FaultClass, FaultRules, join_with_and};
 
+    pub use crate::account::{ResultAccount, WaivedFault};
     pub use crate::capacity::{LoadDemand, LoadMeasure, LoadVerdict, fill_ratio_max, judge_budget};
     pub use crate::check::{CheckContext, check, stores_with_service};
     pub use crate::choice::{
-        DesignChoice, DesignHarm, FoundCause, design_choices, find_cause, find_cause_of_run,
-        running_value,
+        DesignChoice, DesignHarm, FoundCause, NamedCause, design_choices, find_cause,
+        find_cause_of_run, name_cause_of_run, running_value,
     };
+    pub use crate::difference::RunDifference;
     pub use crate::effort::*;
     pub use crate::experiment::*;
     pub use crate::finding::*;

@@ -7,6 +7,7 @@ use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::{is_spike, run_or_reuse};
 use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
 
+use crate::account::ResultAccount;
 use crate::capacity::{FAILED_RATIO_MAX, LoadVerdict, P99_ERROR_RATIO_MAX};
 use crate::check::sent_operations;
 use crate::finding::{ClaimStatus, ExampleRun, FaultFootprint};
@@ -41,7 +42,7 @@ pub fn judge_load_run(
         hit: FaultFootprint::default(),
     };
     let result = CheckResult {
-        summary: "This result comes from the load model.".to_owned(),
+        account: ResultAccount::from_evidence("This result comes from the load model."),
         ..CheckResult::from_run(run, (!passes).then_some(RefutingRun::Load))
     };
     crate::unrun::qualify_load(graph, result)
@@ -105,7 +106,7 @@ pub(crate) fn test_under_load(
                 judge_each(it, &|name, metrics| judge_latency(name, metrics, "", limit))
             });
             if let (ClaimStatus::Held, Some(run)) = (result.status, &result.example) {
-                result.summary = format!("{} {}", run.why, result.summary);
+                result.account.evidence.insert(0, run.why.clone());
             }
             return Some(result);
         }

@@ -16,10 +16,11 @@ impl From<CheckResult> for ClaimFinding {
             claim,
             status,
             runs,
-            summary,
+            account,
             faults,
             mut example,
             steps,
+            fix,
             ..
         } = result;
         if let Some(run) = example.as_mut().filter(|_| !steps.is_empty()) {
@@ -29,10 +30,10 @@ impl From<CheckResult> for ClaimFinding {
             claim,
             status,
             runs,
-            summary,
+            summary: account.summary(),
             faults,
             example,
-            cure: None,
+            cure: fix,
         }
     }
 }

@@ -12,6 +12,7 @@ use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox, SystemClaim};
 use kvorum_design_search::internal::join_with_and;
 
 use crate::check::sent_operations;
+use crate::difference::RunDifference;
 use crate::finding::ClaimStatus::{Fell, Held, Untested};
 use crate::verdict::CheckResult;
 
@@ -143,9 +144,10 @@ fn qualify(
         for part in &store.unrun {
             let (entry, is_affected) = (&part.entry, overlaps(part.affects));
             if let Some(name) = part.runs_as {
-                let clause = format!("'{entry:.60}' ran as {name}");
-                let is_new = !result.summary.contains(&clause) && !equivalents.contains(&clause);
-                equivalents.extend((is_affected && is_new).then_some(clause));
+                equivalents.extend(is_affected.then(|| RunDifference::RanAs {
+                    entry: entry.clone(),
+                    part: name.to_owned(),
+                }));
             } else if is_affected || result.status == Fell && overlaps(part.could_help) {
                 blocking.push(part);
             }
@@ -169,8 +171,6 @@ fn qualify(
             };
         }
     }
-    if !equivalents.is_empty() {
-        result.summary += &format!(" Here, {}.", join_with_and(&equivalents));
-    }
+    result.account.add_differences(equivalents);
     result
 }

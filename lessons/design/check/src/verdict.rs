@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use kvorum_design_search::internal::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
 use serde::{Deserialize, Serialize};
 
+use crate::account::{ResultAccount, ViolationRecord};
 use crate::effort::CheckEffort;
 use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
-use crate::finding::{ExampleRun, FaultFootprint, FaultTally};
+use crate::finding::{ExampleRun, FaultFootprint, FaultTally, VerifiedCure};
 
 /// How the fault id of a run of the whole design starts.
 pub const SYSTEM_FAULT_PREFIX: &str = "system-";
@@ -52,24 +53,32 @@ pub enum RefutingRun {
     Load,
 }
 
+/// Everything that is known about one claim. Every screen prints from it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CheckResult {
     pub claim: String,
     pub status: ClaimStatus,
     pub runs: u32,
-    /// What was tried, why the claim isn't tested, or the anomaly and its cause.
-    pub summary: String,
+    pub account: ResultAccount,
     pub faults: Vec<FaultTally>,
     /// The counterexample, or a passing run of a script or of the load model.
     pub example: Option<ExampleRun>,
     /// The story of a counterexample from the search of the whole design.
     pub steps: Vec<CounterexampleStep>,
+    /// The edits with which the claim held, once a search has found them.
+    pub fix: Option<VerifiedCure>,
     pub(crate) refuting_run: Option<RefutingRun>,
     /// The ID of the box that has the wrong value or gave the wrong answer, in a counterexample from the search.
     pub(crate) culprit: Option<String>,
 }
 
 impl CheckResult {
+    /// Says what was tried, why the claim isn't tested, or the anomaly and its cause.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        self.account.summary()
+    }
+
     /// Returns the effort that repeats only this result's counterexample, if it has one.
     #[must_use]
     pub fn replay(&self) -> Option<CheckEffort> {
@@ -94,21 +103,23 @@ impl CheckResult {
     }
 
     /// Starts the summary with the reason why these runs matter to the claim.
-    pub(crate) fn with_reason(mut self, reason: &str) -> Self {
-        self.summary = format!("{reason} {}", self.summary);
+    #[must_use]
+    pub fn with_reason(mut self, reason: &str) -> Self {
+        self.account.evidence.insert(0, reason.to_owned());
         self
     }
 
     #[must_use]
-    pub fn untested(summary: &str) -> Self {
+    pub fn untested(reason: &str) -> Self {
         Self {
             claim: String::new(),
             status: Untested,
             runs: 0,
-            summary: summary.to_owned(),
+            account: ResultAccount::from_evidence(reason),
             faults: Vec::new(),
             example: None,
             steps: Vec::new(),
+            fix: None,
             refuting_run: None,
             culprit: None,
         }
@@ -129,8 +140,8 @@ impl CheckResult {
         }
     }
 
-    /// Converts the result of a search. `passed` is the summary if the claim holds.
-    pub(crate) fn from_search(found: SystemFinding, passed: String) -> Self {
+    /// Converts the result of a search. `passed` is the account if the claim holds.
+    pub(crate) fn from_search(found: SystemFinding, passed: ResultAccount) -> Self {
         let id = |fault: FaultClass| format!("{SYSTEM_FAULT_PREFIX}{}", fault.row().id);
         let tally = |(fault, runs): (FaultClass, u32)| FaultTally {
             id: id(fault),
@@ -141,7 +152,8 @@ impl CheckResult {
             status: Held,
             runs: found.runs,
             faults: found.faults.into_iter().map(tally).collect(),
-            ..Self::untested(&passed)
+            account: passed,
+            ..Self::untested("")
         };
         if let Some(run) = found.counterexample {
             result.steps = Vec::from_iter(run.steps.into_iter().map(|it| {
@@ -165,10 +177,16 @@ impl CheckResult {
                 }
             }));
 
-            result.summary = format!(
-                "{} Run {} found this counterexample.",
-                run.diagnosis, found.runs
-            );
+            result.account = ResultAccount {
+                violation: Some(ViolationRecord {
+                    anomaly: run.diagnosis.anomaly.to_owned(),
+                    facts: run.diagnosis.facts,
+                    needs: Some((run.diagnosis.failures, run.diagnosis.delays)),
+                    run: Some(found.runs),
+                }),
+                differences: result.account.differences,
+                ..ResultAccount::default()
+            };
             result.example = Some(ExampleRun {
                 fault: id(run.fault),
                 title: run.title,
@@ -187,9 +205,9 @@ impl CheckResult {
     #[must_use]
     pub fn unless_doubtful(self, reason: Option<String>) -> Self {
         match reason.filter(|_| self.status != Fell) {
-            Some(summary) => Self {
+            Some(reason) => Self {
                 status: Untested,
-                summary,
+                account: ResultAccount::from_evidence(&reason),
                 example: None,
                 ..self
             },
@@ -208,11 +226,11 @@ impl CheckResult {
             }
         }
         let decisive = match (self.status, next.status) {
-            (Held, Held) => Self {
-                summary: format!("{} {}", self.summary, next.summary),
-                example: self.example.or(next.example),
-                ..self
-            },
+            (Held, Held) => {
+                self.account.join(next.account);
+                self.example = self.example.or(next.example);
+                self
+            }
             (Held, _) | (Untested, Fell) => next,
             _ => self,
         };

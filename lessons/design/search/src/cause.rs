@@ -1,6 +1,6 @@
-//! Names a counterexample's anomaly and its cause. The run has been shrunk, so each unusual event in it is needed for the
-//! violation, and points to the part of the design that allowed it. This file follows the request from box to box, and
-//! `store` looks at the replicas of one store.
+//! Names a counterexample's anomaly, and states the facts that led to it. The run has been shrunk, so each unusual event in it
+//! is needed for the violation. This file follows the request from box to box, and `store` looks at the replicas of one store.
+//! The judge finds the choice to blame, by experiment.
 
 mod store;
 
@@ -18,13 +18,22 @@ use crate::story::RunEvent;
 use crate::subject::SearchSubject;
 use store::StoreInquiry;
 
+#[derive(Clone, Debug, PartialEq)]
+pub struct RunDiagnosis {
+    pub anomaly: &'static str,
+    /// What the boxes and the replicas did, as a clause.
+    pub facts: Option<String>,
+    pub failures: usize,
+    pub delays: usize,
+}
+
 /// Returns the diagnosis, and the box that has the wrong value or gave the wrong answer.
 pub(crate) fn explain_violation(
     subject: &SearchSubject,
     plan: &RunPlan,
     history: &SystemHistory,
     violation: &ClaimViolation,
-) -> (String, Option<BoxIndex>) {
+) -> (RunDiagnosis, Option<BoxIndex>) {
     let anomaly = match (*violation, subject.claim.guarantee) {
         (Lost(write, Some((index, _))), _) if history.replicas.is_stranded(index, write) => {
             "a write that can no longer be read"
@@ -38,29 +47,19 @@ pub(crate) fn explain_violation(
     let faults = plan.faults();
     let is_delay = |it: &&FaultClass| it.row().scope == ClaimScope::Healthy;
     let delays = faults.iter().filter(is_delay).count();
-    let count = |count, noun| match count {
-        1 => format!("one {noun}"),
-        _ => format!("{count} {noun}s"),
-    };
-    let needs = match (faults.len() - delays, count(delays, "delay")) {
-        (0, _) if delays == 0 => "Nothing has to go wrong".to_owned(),
-        (0, delays) => format!("This run has {delays}, and no failure"),
-        (failures, _) if delays == 0 => format!("This run has {}", count(failures, "failure")),
-        (failures, delays) => format!("This run has {} and {delays}", count(failures, "failure")),
-    };
     let inquiry = RunInquiry {
         subject,
         plan,
         history,
         violation: *violation,
     };
-    let cause = inquiry
-        .find_cause()
-        .map_or(String::new(), |it| format!(" It is possible because {it}."));
-    (
-        format!("This is {anomaly}.{cause} {needs}."),
-        inquiry.holder(),
-    )
+    let diagnosis = RunDiagnosis {
+        anomaly,
+        facts: inquiry.find_facts(),
+        failures: faults.len() - delays,
+        delays,
+    };
+    (diagnosis, inquiry.holder())
 }
 
 /// Each method that returns a cause words it as a clause that can follow "because".
@@ -72,10 +71,20 @@ struct RunInquiry<'a> {
 }
 
 impl RunInquiry<'_> {
-    fn find_cause(&self) -> Option<String> {
+    fn find_facts(&self) -> Option<String> {
+        // No single box's events lead to these, so the steps tell all that the run shows.
+        let has_no_holder = matches!(self.violation, Lost(_, None) | Stalled(_) | OverLimit(_));
+        let loses_everything = self.subject.graph.regions.count == 1
+            && self.plan.worst_fault() == FaultClass::RegionLoss;
+        if has_no_holder || loses_everything || matches!(self.violation, Outlived(..)) {
+            return None;
+        }
+        if let Repeated(_, index, _) = self.violation {
+            return self.describe_repeat(index);
+        }
         let holder = self.holder();
-        self.cause_in_violation()
-            .or_else(|| self.events().find_map(|it| self.cause_in_event(it)))
+        self.events()
+            .find_map(|it| self.cause_in_event(it))
             .or_else(|| self.cause_beside_holder(holder))
             .or_else(|| self.cause_at_holder(holder?))
     }
@@ -118,28 +127,6 @@ impl RunInquiry<'_> {
             }
         }
         store.or(cache)
-    }
-
-    /// Some violations have only one possible cause.
-    fn cause_in_violation(&self) -> Option<String> {
-        let graph = &self.subject.graph;
-        Some(match self.violation {
-            _ if graph.regions.count == 1 && self.plan.worst_fault() == FaultClass::RegionLoss => {
-                "no other region can take over".to_owned()
-            }
-            Lost(_, None) => "no write reaches a box that keeps it".to_owned(),
-            Repeated(_, index, _) => self.repeats_writes(index),
-            Stalled(arrow) => {
-                let arrow = graph.arrow_name(arrow);
-                format!("nothing takes over the work behind {arrow}")
-            }
-            OverLimit(_) => "not every request is counted in one place".to_owned(),
-            Outlived(..) => {
-                "the TTLs on the read's path are missing, or add up to more than the limit"
-                    .to_owned()
-            }
-            _ => return None,
-        })
     }
 
     fn cause_in_event(&self, (is_witness, event): (bool, &RunEvent)) -> Option<String> {
@@ -202,7 +189,7 @@ impl RunInquiry<'_> {
         ) = accesses.get(..=last)
             && inner != cache
             && hit == filled
-            && matches!(self.violation, Stale(..) | Outlived(..))
+            && matches!(self.violation, Stale(..))
         {
             let (cache, inner) = (self.name(cache), self.name(inner));
             return format!(
@@ -247,8 +234,7 @@ impl RunInquiry<'_> {
         let applied = self.history.applied.iter().filter(|it| it.0 == holder);
         let calls = Vec::from_iter(applied.map(|it| it.1));
         let is_background = calls.iter().any(|it| it.is_async);
-        let plain = || calls.iter().filter(|it| !it.is_idempotent);
-        let is_repeated = plain().any(|one| plain().filter(|it| it.write == one.write).count() > 1);
+        let repeat = self.describe_repeat(holder);
         let mut senders = subject.arrows.iter().map(|&it| subject.graph.source(it));
         let unordered = senders
             .find(|it| matches!(&it.behavior, BoxBehavior::Queue(queue) if queue.is_unordered));
@@ -269,7 +255,7 @@ impl RunInquiry<'_> {
                 "{} and {name} are written separately, with no transaction or log between them",
                 self.name(first.0)
             ),
-            _ if is_repeated && in_replicas.is_none() => self.repeats_writes(holder),
+            _ if repeat.is_some() && in_replicas.is_none() => return repeat,
             _ if is_background
                 && (!self.has_store_fault() || matches!(self.violation, Stale(..))) =>
             {
@@ -287,9 +273,14 @@ impl RunInquiry<'_> {
         })
     }
 
-    fn repeats_writes(&self, index: BoxIndex) -> String {
+    /// Returns `None` unless a box was given one write twice, without an idempotency key.
+    fn describe_repeat(&self, index: BoxIndex) -> Option<String> {
+        let applied = self.history.applied.iter();
+        let plain = applied.filter(|it| it.0 == index && !it.1.is_idempotent);
+        let writes = Vec::from_iter(plain.map(|it| it.1.write));
+        let is_repeated = (1..writes.len()).any(|it| writes[..it].contains(&writes[it]));
         let name = self.name(index);
-        format!("{name} can't tell a repeated write from a new one")
+        is_repeated.then(|| format!("{name} can't tell a repeated write from a new one"))
     }
 
     fn has_no_spare(&self, arrow: ArrowIndex) -> String {

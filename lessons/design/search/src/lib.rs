@@ -48,6 +48,7 @@ mod subject;
 pub mod internal {
     pub use kvorum_design::internal::join_with_and;
 
+    pub use crate::cause::RunDiagnosis;
     pub use crate::engine_settings::mechanism_settings;
     pub use crate::fault_table::{FAULT_TABLE, FaultClass};
     pub use crate::scale::StoreSize;

@@ -4,10 +4,11 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use kvorum::blocking::ClusterConfig;
 use kvorum_base::hash::hash64_with;
-use kvorum_design::internal::{ArrowIndex, DesignGraph, SystemClaim, SystemGuarantee};
+use kvorum_design::internal::{ArrowIndex, BoxIndex, DesignGraph, SystemClaim, SystemGuarantee};
 
-use crate::cause::explain_violation;
+use crate::cause::{RunDiagnosis, explain_violation};
 use crate::fault_table::FaultClass;
 use crate::faults::LastingFault;
 use crate::judge::judge;
@@ -16,6 +17,7 @@ use crate::plans::{PlanAction, RunPlan, RunPlanner};
 use crate::run::run_plan;
 use crate::shared_runs::run_or_reuse;
 use crate::store_scripts::ReplayScript;
+use crate::stores::cluster_config;
 use crate::story::{StoryKind, StoryStep, Storyteller, tell_story};
 use crate::subject::{RequestSource, SearchSubject, covering_routes};
 
@@ -65,8 +67,7 @@ pub struct SystemCounterexample {
     pub title: String,
     /// A sentence about the violation, which is also the last step.
     pub why: String,
-    /// Names the anomaly, its cause in the design, and how many things had to go wrong.
-    pub diagnosis: String,
+    pub diagnosis: RunDiagnosis,
     /// The ID of the box that has the wrong value, or that gave the wrong answer.
     pub culprit: Option<String>,
     pub steps: Vec<StoryStep>,
@@ -82,6 +83,8 @@ pub struct SystemFinding {
     pub runs: u32,
     /// The number of runs that tested the claim, by their worst fault.
     pub faults: BTreeMap<FaultClass, u32>,
+    /// The engine's settings for each store: in the counterexample, or else in runs without faults.
+    pub clusters: Vec<(BoxIndex, ClusterConfig)>,
     /// A hash of everything that the clients saw. It shows whether a setting has any effect on the runs.
     pub digest: u64,
 }
@@ -153,6 +156,8 @@ impl ClaimSearch<'_> {
             self.doubt("A request has too many routes to try. Draw each tier as one box.");
             return None;
         };
+        let usual = cluster_configs(subject, &RunPlan::default());
+        self.finding.clusters.extend(usual);
         let planner = |route| RunPlanner {
             subject,
             route,
@@ -259,12 +264,21 @@ impl ClaimSearch<'_> {
                     SearchStage::Replay(_) => plan.clone(),
                     _ => shrink(subject, plan.clone()),
                 };
+                self.finding.clusters = cluster_configs(subject, &plan);
                 self.finding.counterexample = Some(describe(subject, plan));
                 return None;
             }
         }
         Some(history.sites.clone())
     }
+}
+
+fn cluster_configs(subject: &SearchSubject, plan: &RunPlan) -> Vec<(BoxIndex, ClusterConfig)> {
+    let firsts = subject.machines().filter(|it| it.slot == 0);
+    Vec::from_iter(firsts.filter_map(|first| {
+        let config = cluster_config(subject, first, subject.store(first.index)?, plan);
+        Some((first.index, config.ok()?))
+    }))
 }
 
 fn is_covered(subject: &SearchSubject, plan: &RunPlan) -> bool {

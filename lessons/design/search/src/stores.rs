@@ -164,6 +164,82 @@ fn slow_timers(config: &mut ClusterConfig, wait: Millis) {
     }
 }
 
+/// Returns the engine's settings for the cluster whose first node is `first`.
+pub(crate) fn cluster_config(
+    subject: &SearchSubject,
+    first: BoxServer,
+    store: &StoreOptions,
+    plan: &RunPlan,
+) -> kvorum::Result<ClusterConfig> {
+    let (graph, servers) = (&subject.graph, Vec::from_iter(subject.peers(first)));
+    let arrows = || subject.arrows.iter().copied();
+    let inputs = || arrows().filter(|&it| graph.arrows[it].to == first.index);
+    let uses = |level| {
+        inputs().any(|arrow| {
+            (0..graph.operations.len()).any(|it| graph.level(arrow, it) == Some(level))
+        })
+    };
+    let has_ttl =
+        store.ttl.is_finite() && matches!(subject.claim.guarantee, SystemGuarantee::Expires(_));
+    let mut config = ClusterConfig {
+        nodes: servers.len() as u32,
+        zones: graph.boxes[first.index].zones().len().min(servers.len()) as u32,
+        replication: store.replication,
+        ttl: has_ttl.then(|| Duration::from_millis(millis(store.ttl))),
+        timeout: Duration::from_millis(REQUEST_TIMEOUT),
+        delay_max: Duration::from_millis(1),
+        seed: plan.seed,
+        ..ClusterConfig::default()
+    };
+    let (is_leaderless, election) = (
+        store.architecture == StoreArchitecture::Leaderless,
+        millis(store.election),
+    );
+    if is_leaderless {
+        config.conflict = conflict_policy(subject, first, store, uses(ReplicaLevel::Serial));
+        if store.sloppy {
+            config.quorum = Quorum::Sloppy;
+            config.timeout = Duration::from_millis(SLOPPY_REQUEST_TIMEOUT);
+        }
+        // The next read can't rely on a repair in the background. A blocking one comes with the store's mechanisms.
+        config.readrepair = ReadRepair::Off;
+        if plan.outlasts_hints() && store.has_hints {
+            config.hint_window = Duration::from_millis(SHORT_HINT_WINDOW);
+            config.grace = config.hint_window;
+        }
+        (config.read, config.write) = (Level::Quorum, Level::Quorum);
+    } else {
+        let leaders = &mut config.leaders;
+        leaders.mode = if store.architecture == StoreArchitecture::Raft {
+            ReplicationMode::Raft
+        } else {
+            ReplicationMode::Primary
+        };
+        (
+            leaders.partitions,
+            leaders.min_replicas,
+            leaders.lease_reads,
+        ) = (1, store.min_replicas, uses(ReplicaLevel::Lease));
+        leaders.election = Duration::from_millis(election);
+        leaders.heartbeat = leaders.heartbeat.min(leaders.election / 5);
+    }
+    if let (SystemGuarantee::Expires(seconds), true) = (subject.claim.guarantee, has_ttl) {
+        slow_timers(&mut config, millis(seconds));
+    }
+    let running = StoreOptions {
+        has_hints: store.has_hints && config.hints != Hints::Off,
+        ..store.clone()
+    };
+    let (zones, uses_paxos) = (config.zones as usize, config.conflict == Conflict::Cas);
+    for (name, value) in mechanism_settings(&running, zones, uses_paxos) {
+        kvorum::script::set_cluster(&mut config, name, value)?;
+    }
+    if is_leaderless && !subject.spans_regions(first.index) {
+        config.seed = placement::seed_with_full_size_spread(subject, &servers, &config)?;
+    }
+    Ok(config)
+}
+
 impl StoreCluster {
     /// Starts the cluster whose first node is `first`, and waits for its first election.
     pub(crate) fn start(
@@ -176,69 +252,9 @@ impl StoreCluster {
         let (graph, servers) = (&subject.graph, Vec::from_iter(subject.peers(first)));
         let arrows = || subject.arrows.iter().copied();
         let inputs = || arrows().filter(|&it| graph.arrows[it].to == first.index);
-        let uses = |level| {
-            inputs().any(|arrow| {
-                (0..graph.operations.len()).any(|it| graph.level(arrow, it) == Some(level))
-            })
-        };
-        let has_ttl =
-            store.ttl.is_finite() && matches!(subject.claim.guarantee, SystemGuarantee::Expires(_));
-        let mut config = ClusterConfig {
-            nodes: servers.len() as u32,
-            zones: graph.boxes[first.index].zones().len().min(servers.len()) as u32,
-            replication: store.replication,
-            ttl: has_ttl.then(|| Duration::from_millis(millis(store.ttl))),
-            timeout: Duration::from_millis(REQUEST_TIMEOUT),
-            delay_max: Duration::from_millis(1),
-            seed: plan.seed,
-            ..ClusterConfig::default()
-        };
-        let (is_leaderless, election) = (
-            store.architecture == StoreArchitecture::Leaderless,
-            millis(store.election),
-        );
-        if is_leaderless {
-            config.conflict = conflict_policy(subject, first, store, uses(ReplicaLevel::Serial));
-            if store.sloppy {
-                config.quorum = Quorum::Sloppy;
-                config.timeout = Duration::from_millis(SLOPPY_REQUEST_TIMEOUT);
-            }
-            // The next read can't rely on a repair in the background. A blocking one comes with the store's mechanisms.
-            config.readrepair = ReadRepair::Off;
-            if plan.outlasts_hints() && store.has_hints {
-                config.hint_window = Duration::from_millis(SHORT_HINT_WINDOW);
-                config.grace = config.hint_window;
-            }
-            (config.read, config.write) = (Level::Quorum, Level::Quorum);
-        } else {
-            let leaders = &mut config.leaders;
-            leaders.mode = if store.architecture == StoreArchitecture::Raft {
-                ReplicationMode::Raft
-            } else {
-                ReplicationMode::Primary
-            };
-            (
-                leaders.partitions,
-                leaders.min_replicas,
-                leaders.lease_reads,
-            ) = (1, store.min_replicas, uses(ReplicaLevel::Lease));
-            leaders.election = Duration::from_millis(election);
-            leaders.heartbeat = leaders.heartbeat.min(leaders.election / 5);
-        }
-        if let (SystemGuarantee::Expires(seconds), true) = (subject.claim.guarantee, has_ttl) {
-            slow_timers(&mut config, millis(seconds));
-        }
-        let running = StoreOptions {
-            has_hints: store.has_hints && config.hints != Hints::Off,
-            ..store.clone()
-        };
-        let (zones, uses_paxos) = (config.zones as usize, config.conflict == Conflict::Cas);
-        for (name, value) in mechanism_settings(&running, zones, uses_paxos) {
-            kvorum::script::set_cluster(&mut config, name, value)?;
-        }
-        if is_leaderless && !subject.spans_regions(first.index) {
-            config.seed = placement::seed_with_full_size_spread(subject, &servers, &config)?;
-        }
+        let config = cluster_config(subject, first, store, plan)?;
+        let (has_ttl, election) = (config.ttl.is_some(), millis(store.election));
+        let is_leaderless = store.architecture == StoreArchitecture::Leaderless;
         let mut engine = Cluster::simulated(config)?;
         if is_recorded {
             engine.keep_journal();

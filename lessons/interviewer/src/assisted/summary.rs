@@ -7,6 +7,7 @@ use kvorum_estimator::Catalog;
 use crate::actions::InterviewRefusal;
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
+use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::Claimed;
 
@@ -91,6 +92,7 @@ fn claim_pieces(
     run: &RecordedRun<'_>,
     claim: &Claimed,
     remark: &str,
+    limits: Option<&String>,
 ) -> impl Iterator<Item = (Importance, String)> + use<> {
     let reason = match claim.held {
         true => Importance::EvidenceOfPass,
@@ -103,6 +105,10 @@ fn claim_pieces(
     let verdict = format!("\n{}: {}{remark}\n", status_word(claim), claim.claim);
     [
         (Importance::Essential, verdict),
+        (
+            Importance::Essential,
+            limits.map_or(String::new(), |it| format!("  {it}\n")),
+        ),
         (reason, format!("  {}\n", claim.why)),
         (Importance::Steps, captions.collect()),
     ]
@@ -147,7 +153,10 @@ pub fn summarize_latest_run(session: &Session) -> Option<String> {
     let notes = session.design().map(|it| it.unrun_notes());
     opening.extend(notes.iter().flatten().map(|it| format!("Note: {it}\n")));
     let mut pieces = vec![(Importance::Essential, opening)];
-    let mut claims = Vec::from_iter(run.claims);
+    let (mut claims, limits) = (
+        Vec::from_iter(run.claims),
+        describe_limits(session, run.claims),
+    );
     claims.sort_by_key(|it| (it.held, !it.is_refuted()));
     for claim in claims {
         let mut remark = String::new();
@@ -162,7 +171,7 @@ pub fn summarize_latest_run(session: &Session) -> Option<String> {
         {
             remark += &format!(" ({} in run {})", word.to_lowercase(), earlier.len());
         }
-        pieces.extend(claim_pieces(run, claim, &remark));
+        pieces.extend(claim_pieces(run, claim, &remark, limits.get(&claim.claim)));
     }
     pieces.push((Importance::Essential, format!("\n{LIMITS}")));
     Some(fit_pieces(pieces))

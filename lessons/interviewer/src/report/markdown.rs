@@ -7,9 +7,9 @@ use super::fixes::NextFix;
 use super::outline::{ReportSection, ScoreSheet, SheetScore, report_outline};
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
+use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::waiver::describe_waiver;
 
 /// Returns the report, followed by the model answers and the full transcript.
 #[must_use]
@@ -153,6 +153,7 @@ fn render_requirements(session: &Session) -> String {
     };
     let mut table =
         "\n## Requirements in the last run\n\n| Requirement | Result |\n|---|---|\n".to_owned();
+    let limits = describe_limits(session, run.claims);
     for claim in measure::requirement_outcomes(session, run) {
         let result = match run
             .claims
@@ -167,9 +168,9 @@ fn render_requirements(session: &Session) -> String {
             ),
             None => claim.outcome().to_owned(),
         };
-        let waiver = describe_waiver(session, claim);
-        let waiver = waiver.map_or(String::new(), |it| format!(". {}", escape_inline(&it)));
-        table += &format!("| {} | {result}{waiver} |\n", escape_inline(&claim.claim));
+        let limit = limits.get(&claim.claim);
+        let limit = limit.map_or(String::new(), |it| format!(". {}", escape_inline(it)));
+        table += &format!("| {} | {result}{limit} |\n", escape_inline(&claim.claim));
     }
     let design = run.design.and_then(|it| Design::read(it).ok());
     for note in design.iter().flat_map(Design::unrun_notes) {

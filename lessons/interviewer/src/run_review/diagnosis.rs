@@ -1,7 +1,6 @@
 //! Builds a run's review, by running variants of the design.
 
-use kvorum_design::internal::SystemGuarantee;
-use kvorum_design_check::internal::{CheckEffort, DesignHarm, LoadDemand};
+use kvorum_design_check::internal::{CheckEffort, CheckResult, DesignHarm, LoadDemand};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::run_or_reuse;
@@ -15,7 +14,7 @@ use crate::design::board::RunnableDesign;
 use crate::measure;
 use crate::requirements::{LOAD_FAULT_PREFIX, RequirementCheck, RequirementTest, scenario_twists};
 use crate::session::Session;
-use crate::trial::{ClaimFinding, ClaimStatus, ExampleRun};
+use crate::trial::{ClaimStatus, ExampleRun};
 
 /// A design is wasteful if it costs more than this multiple of the budget.
 const WASTEFUL_FACTOR: f64 = 2.0;
@@ -26,7 +25,7 @@ const DISK_CLAIM: &str = "the store holds more data than fits in memory";
 pub(crate) fn review_run(
     session: &Session,
     design: &Design,
-    findings: &[ClaimFinding],
+    findings: &[CheckResult],
     effort: &CheckEffort,
 ) -> RunReview {
     let mut review = RunReview {
@@ -51,6 +50,7 @@ pub(crate) fn review_run(
             cause: (has_failed && is_final)
                 .then(|| find_failure_cause(design, check, finding, lacks_disk))
                 .flatten(),
+            account: finding.account.clone(),
         });
     }
     for wrong in measure::pending_predictions(session)
@@ -77,10 +77,11 @@ fn is_irrelevant_cost(session: &Session, design: &Design, check: &RequirementChe
         && generous.run(design, &mut |_| {}).status != ClaimStatus::Fell
 }
 
+/// The judge has named the cause of any counterexample that isn't a load run.
 fn find_failure_cause(
     design: &Design,
     check: &RequirementCheck,
-    finding: &ClaimFinding,
+    finding: &CheckResult,
     lacks_disk: bool,
 ) -> Option<NamedCause> {
     let harm = match check.test() {
@@ -99,13 +100,7 @@ fn find_failure_cause(
     match example.fault.strip_prefix(LOAD_FAULT_PREFIX) {
         Some(case) => find_shortage(case, example, lacks_disk)
             .or_else(|| (case == "zone").then(by_experiment)?),
-        None if check
-            .claim()
-            .is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Latency(_))) =>
-        {
-            None
-        }
-        None => by_experiment(),
+        None => finding.account.cause.clone(),
     }
 }
 
@@ -168,7 +163,7 @@ impl Session {
                 requirements
                     .checks()
                     .iter()
-                    .map(|it| it.run(&design, &mut |_| {})),
+                    .map(|it| it.explain(&design, &mut |_| {})),
             );
             let review = review_run(self, &design, &findings, &CheckEffort::default());
             self.record_event(now_ms, review.encode());

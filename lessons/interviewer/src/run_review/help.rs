@@ -1,4 +1,4 @@
-//! Decides when a run's fixes are shown. A candidate who explains a round's first failure gets one try without them.
+//! Decides when a run's fixes are shown. The candidate sees them after a hint, or after keeping the design.
 
 use crate::session::Session;
 use crate::transcript::line_role::LineRole;
@@ -24,14 +24,16 @@ impl Session {
         let mut after = lines[entry..]
             .iter()
             .take_while(|it| !matches!(it.0, Event::Designed { .. }));
+        let waits_for_request = self.rules().shows_fixes_on_request;
         let gives_up = |event: &Event| match event {
+            Event::Said { .. } if waits_for_request => false,
             Event::Said { text } => text.is_empty() || self.is_conversational_remark(text),
             _ => matches!(event, Event::Kept | Event::Passed) || event.ends_questions(),
         };
-        // A round's later runs show their fixes, unless an assistant holds the interview.
+        // Under earlier rules, a round's later runs show their fixes.
         let has_shown_fixes = |it: &(&Event, Option<LineRole>)| match self.is_held_by_assistant() {
             true => it.1 == Some(LineRole::Hint),
-            false => matches!(it.0, Event::Tried { .. }),
+            false => !waits_for_request && matches!(it.0, Event::Tried { .. }),
         };
         if after.clone().any(|it| it.1 == Some(LineRole::Hint)) {
             FixHelp::Hint

@@ -6,7 +6,7 @@ use crate::session::Session;
 
 /// The version for new interviews. Raise it for a new kind of event too, because a release skips the lines that it
 /// can't parse.
-pub(crate) const CURRENT_VERSION: u8 = 8;
+pub(crate) const CURRENT_VERSION: u8 = 9;
 
 /// Returns a journal's version, which is 1 if it records none.
 pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
@@ -20,6 +20,8 @@ pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
 /// What an interview can do. All of these are true for a new one.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct InterviewRules {
+    /// While the candidate can still revise the design, only a hint shows a run's fixes.
+    pub(crate) shows_fixes_on_request: bool,
     /// A store's deep dive has "Show me" puzzles, and one question that applies to any store.
     pub(crate) poses_puzzles: bool,
     /// The interviewer asks only one of the questions that have the same answer.
@@ -59,6 +61,7 @@ impl InterviewRules {
     pub(crate) fn from_entries(entries: &[Entry]) -> Self {
         let version = journal_version(entries);
         Self {
+            shows_fixes_on_request: version >= 9,
             poses_puzzles: version >= 8,
             skips_similar_questions: version >= 8,
             confirms_unrun_parts: version >= 8,

@@ -76,18 +76,15 @@ impl<'a> GoalOutcome<'a> {
             cause: None,
         };
         if outcome.result.status == Fell {
-            outcome.cause = (outcome.find_shape(false))
-                .or_else(|| outcome.find_choice(progress))
-                .or_else(|| outcome.find_shape(true));
+            outcome.cause = (outcome.find_shape()).or_else(|| outcome.find_choice(progress));
         }
         outcome
     }
 
-    fn find_shape(&self, is_last_resort: bool) -> Option<FailureCause<'a>> {
+    fn find_shape(&self) -> Option<FailureCause<'a>> {
         let subject = &self.subject;
         let mut suspects = rules().shape.iter().filter(|it| {
-            it.is_last_resort == is_last_resort
-                && it.harms.contains(&self.goal.harm())
+            it.harms.contains(&self.goal.harm())
                 && it
                     .problem
                     .as_ref()
@@ -511,7 +508,8 @@ impl<'a> GoalOutcome<'a> {
             self.goal.loaded_graph(subject).drawing,
         );
         (loaded.workload, loaded.events) = (merged.workload, merged.events);
-        let why = run.filter(|_| self.result.steps.is_empty() || self.cause.is_some());
+        let is_story = matches!(self.goal.claim(), Some(it) if matches!(it.guarantee, SystemGuarantee::Store(_)));
+        let why = run.filter(|_| self.result.steps.is_empty() || self.cause.is_some() || is_story);
         let setting = match self.goal.claim().map(|it| it.guarantee) {
             _ if is_load_run => format!("A load run sends {} requests per second. ", format_count(subject.graph.workload.rate)),
             Some(SystemGuarantee::Store(_)) => {
@@ -523,7 +521,7 @@ impl<'a> GoalOutcome<'a> {
             text: self.describe(),
             assumption: self.assumption(),
             claim: self.goal.name(subject),
-            why: setting + why.map_or(&self.result.summary, |it| &it.why),
+            why: setting + &why.map_or_else(|| self.result.summary(), |it| it.why.clone()),
             steps: self.result.steps.clone(),
             script: run
                 .map(|it| it.script.clone())

@@ -191,10 +191,9 @@ impl ReviewGoal {
                 ["peak", "The peak load runs."],
                 &judge,
             );
-            result.summary = result
-                .example
-                .as_ref()
-                .map_or(result.summary, |it| it.why.clone());
+            if let Some(run) = &result.example {
+                result.account.evidence = vec![run.why.clone()];
+            }
             return result.unless_doubtful(
                 (!has_data).then(|| {
                     "No request reaches a store or a cache. Correct the paths.".to_owned()

@@ -55,12 +55,6 @@ impl ReviewSubject<'_> {
         let graph = &self.graph;
         match shape {
             PathShape::Unawaited | PathShape::Queued | PathShape::QueuedClaim => Vec::new(),
-            PathShape::NoFallback => Vec::from_iter(self.callers(index).filter_map(|from| {
-                let (mut drawing, store) =
-                    (self.drawing.clone(), self.drawn_id(graph.main_store()?));
-                drawing.add_arrow(self.drawn_id(from), store, &[("operations", "reads")]);
-                Some(drawing)
-            })),
             PathShape::OnlyCache => Vec::from_iter(find_preset("redis-cluster").map(|cluster| {
                 let settings = cluster.settings.iter().filter(|it| it.0 != "nodes");
                 let settings = Vec::from_iter(settings.map(|it| (it.0.as_str(), it.1.as_str())));

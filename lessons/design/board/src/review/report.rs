@@ -199,7 +199,7 @@ impl GoalOutcome<'_> {
             claim: self.goal.name(&self.subject),
             verdict: self.result.status.into(),
             assumption: self.assumption(),
-            summary: self.result.summary.clone(),
+            summary: self.result.summary(),
         };
         if self.result.status == Held {
             let open = self.list_open_premises();

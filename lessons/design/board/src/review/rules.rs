@@ -66,8 +66,6 @@ pub(super) struct HarmRule {
 pub(super) struct ShapeRule {
     pub(super) shape: PathShape,
     pub(super) problem: Option<String>,
-    #[serde(default)]
-    pub(super) is_last_resort: bool,
     pub(super) harms: Vec<DesignHarm>,
     pub(super) condition: String,
     pub(super) effect: Option<String>,

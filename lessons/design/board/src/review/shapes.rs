@@ -1,6 +1,6 @@
 //! Recognizes the arrangements of arrows that explain a failure which no single setting does.
 
-use kvorum_design::internal::BehaviorKind::{Cache, Queue, Store};
+use kvorum_design::internal::BehaviorKind::{Cache, Queue};
 use kvorum_design::internal::{BoxIndex, DataRole, DesignGraph, FlowStep, OperationEffect};
 use kvorum_design_check::internal::waits_for;
 use serde::Deserialize;
@@ -17,8 +17,6 @@ pub(super) enum PathShape {
     QueuedClaim,
     /// A shared cache is in a design without a store.
     OnlyCache,
-    /// A read ends at a cache, although a store has the data.
-    NoFallback,
 }
 
 impl PathShape {
@@ -31,20 +29,9 @@ impl PathShape {
                 .filter(|it| graph.reaches(it.0, index))
         };
         let is_cache = graph.boxes[index].as_cache().is_some_and(|it| !it.is_local);
-        let has_store = |operation| {
-            graph
-                .reached_boxes(operation)
-                .iter()
-                .any(|&it| graph.boxes[it].kind() == Store)
-        };
         match self {
             Self::OnlyCache => {
                 is_cache && graph.main_store().is_none() && operations().next().is_some()
-            }
-            Self::NoFallback => {
-                is_cache
-                    && graph.main_store().is_some()
-                    && operations().any(|(position, it)| it.is_read() && !has_store(position))
             }
             _ if graph.main_store() != Some(index) => false,
             Self::Unawaited => {

@@ -2,8 +2,9 @@
 //! this one isn't among them.
 
 use kvorum_design::internal::BoxIndex;
+use serde::{Deserialize, Serialize};
 
-use super::{DesignChoice, design_choices};
+use super::{DesignChoice, DesignHarm, design_choices};
 use crate::effort::CheckEffort;
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::fix::EditableDesign;
@@ -20,6 +21,74 @@ pub struct FoundCause<D> {
     pub others: Vec<&'static DesignChoice>,
     /// The design without the failure, in which all of those are undone.
     pub undone: D,
+}
+
+/// The words for a cause. An interview's journal stores them.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct NamedCause {
+    /// The subject of a sentence, such as "The sloppy quorum".
+    pub name: String,
+    pub why: String,
+    /// The ID of the topic to study.
+    pub topic: String,
+    /// The names of the other choices that have to change too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub others: Vec<String>,
+}
+
+impl NamedCause {
+    /// Says that this is the cause of `effect`.
+    pub(crate) fn blame(&self, effect: &str) -> String {
+        self.blame_with("caused", effect)
+    }
+
+    /// Says that this is the cause of `effect`, and how.
+    #[must_use]
+    pub fn explain(&self, effect: &str) -> String {
+        format!("{} {}", self.blame(effect), self.why)
+    }
+
+    /// Does the same for a failed requirement. This cause explains one run, and the requirement may fail in others too.
+    #[must_use]
+    pub fn explain_requirement(&self, effect: &str) -> String {
+        format!("{} {}", self.blame_with("was a cause of", effect), self.why)
+    }
+
+    fn blame_with(&self, verb: &str, effect: &str) -> String {
+        let verb = match self.others.is_empty() {
+            true => verb,
+            false => "was one cause of",
+        };
+        format!("{} {verb} {effect}.", self.name)
+    }
+
+    /// Returns a sentence for each further cause, with a space before it.
+    #[must_use]
+    pub fn describe_others(&self) -> String {
+        let others = self.others.iter();
+        String::from_iter(others.map(|it| format!(" {it} was a cause too.")))
+    }
+}
+
+/// Names the cause of the counterexample in `shown`, among the choices that can do this harm.
+pub fn name_cause_of_run<D: EditableDesign>(
+    design: &D,
+    shown: &CheckResult,
+    harm: DesignHarm,
+    check: &mut dyn FnMut(&D, CheckEffort) -> Option<CheckResult>,
+) -> Option<NamedCause> {
+    let found = find_cause_of_run(design, shown, &|it, _| it.is_named_cause_of(harm), check)?;
+    let choice = found.choice;
+    let [name, why, topic] = [&choice.name, &choice.why, &choice.topic].map(String::clone);
+    let mut others = Vec::from_iter(found.others.iter().map(|it| it.name.clone()));
+    others.retain(|it| *it != name);
+    others.dedup();
+    Some(NamedCause {
+        name,
+        why,
+        topic,
+        others,
+    })
 }
 
 /// Returns the first suspect that has to be undone before the design `is_cured`.

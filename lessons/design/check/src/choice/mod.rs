@@ -11,7 +11,7 @@ use kvorum_design::internal::{
 };
 use serde::Deserialize;
 
-pub use cause::{FoundCause, find_cause, find_cause_of_run};
+pub use cause::{FoundCause, NamedCause, find_cause, find_cause_of_run, name_cause_of_run};
 
 use crate::fix::{EditableDesign, apply_edit};
 
@@ -34,6 +34,8 @@ pub enum DesignHarm {
     Rewind,
     Hot,
     Expiry,
+    Lingering,
+    Siblings,
     Other,
 }
 

@@ -23,6 +23,8 @@ const PROTOCOL_SETTINGS: &str =
     "conflict sloppy minreplicas read write vnodes placement purge grace writers leasereads";
 /// The `route` with which a choice takes its own box off the paths.
 const AROUND_CACHE: &str = "around-cache";
+/// The `route` with which a choice sends its own box's misses to the main store.
+const BEHIND_CACHE: &str = "behind-cache";
 /// The counts that an edit never lowers.
 const COUNTS: [&str; 3] = ["nodes", "zones", "replication"];
 
@@ -237,6 +239,7 @@ pub(crate) fn apply_edit(
 ) -> Option<DesignDrawing> {
     match edit.get("route") {
         Some(name) if name == AROUND_CACHE => route_around_cache(written, graph, each),
+        Some(name) if name == BEHIND_CACHE => route_misses_to_store(written, graph, each),
         Some(name) => reroute_by_name(written, graph, name),
         None => apply_to_box(written, graph, each, edit),
     }
@@ -260,6 +263,28 @@ fn route_around_cache(
         let from = &graph.source(arrow).id;
         drawing.add_arrow(from, behind, &[("operations", &names.join(", "))]);
     }
+    Some(drawing)
+}
+
+/// Lets the callers of a cache read from the main store too, if some read ends at that cache.
+fn route_misses_to_store(
+    written: &DesignDrawing,
+    graph: &DesignGraph,
+    cache: &GraphBox,
+) -> Option<DesignDrawing> {
+    let (index, store) = (graph.find_box(&cache.id)?, graph.main_store()?);
+    let mut reads = graph.reads();
+    reads.find(|&it| graph.reaches(it, index) && !graph.reaches(it, store))?;
+    let is_drawn_as = |id: &str, index| graph.find_box(id) == Some(index);
+    let from = (0..graph.arrows.len()).find(|it| {
+        let mut reads = graph.reads();
+        graph.arrows[*it].to == index
+            && reads.any(|read| graph.arrows_of_operation(read).contains(it))
+    })?;
+    let [from, to] = [graph.arrows[from].from, store]
+        .map(|index| written.boxes.iter().find(|it| is_drawn_as(&it.id, index)));
+    let mut drawing = written.clone();
+    drawing.add_arrow(&from?.id, &to?.id, &[("operations", "reads")]);
     Some(drawing)
 }
 

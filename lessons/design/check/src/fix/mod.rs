@@ -16,6 +16,7 @@ pub(crate) use edits::apply_edit;
 pub use edits::reroute_by_name;
 pub use instructions::describe_edits;
 
+use crate::choice::{DesignHarm, name_cause_of_run};
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::verdict::{CheckResult, RefutingRun};
@@ -79,6 +80,25 @@ pub trait FixableDesign: EditableDesign {
         effort: CheckEffort,
         progress: &mut dyn FnMut(),
     ) -> CheckResult;
+
+    /// Checks a goal for a reader. A full check also looks for the cause of a counterexample, unless that is a load run.
+    fn check_and_explain(
+        &self,
+        goal: usize,
+        effort: &CheckEffort,
+        progress: &mut dyn FnMut(),
+    ) -> CheckResult {
+        let mut result = self.check_goal(goal, effort.clone(), progress);
+        let harm = self.claim(goal).map(|it| DesignHarm::of(it.guarantee));
+        if let (Some(harm), CheckEffort::Full { .. }) = (harm, effort)
+            && result.account.violation.is_some()
+        {
+            result.account.cause = name_cause_of_run(self, &result, harm, &mut |it, effort| {
+                Some(it.check_goal(goal, effort, &mut || {}))
+            });
+        }
+        result
+    }
 
     fn priority(&self, _goal: usize) -> GoalPriority {
         GoalPriority::Essential

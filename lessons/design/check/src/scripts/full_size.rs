@@ -19,6 +19,7 @@ use super::{
     InterviewFault, RunSpec, ScriptCheck, ScriptedStore, built_in_fault, decides, is_in_scope,
     is_wanted,
 };
+use crate::account::{MeasuredOutages, ResultAccount};
 use crate::check::CheckContext;
 use crate::finding::ClaimStatus::Held;
 use crate::finding::{ExampleRun, FaultFootprint};
@@ -36,7 +37,7 @@ pub(crate) fn test_at_full_size(
     context: &CheckContext<'_>,
     progress: &mut dyn FnMut(),
 ) -> Option<CheckResult> {
-    let (mut sentences, mut runs) = (Vec::new(), 0);
+    let (mut account, mut runs) = (ResultAccount::default(), 0);
     for index in graph.boxes_of_kind(BehaviorKind::Store) {
         let store = ScriptedStore::new(graph, index, context.data);
         let mut checks = ScriptCheck::for_claim(&store, claim);
@@ -64,7 +65,7 @@ pub(crate) fn test_at_full_size(
             let mut play = ScriptRecorder::new(TraceKeep::Nothing);
             play.add_comment(&format!("Claim: {}. {}", claim.text, fault.title));
             match run.measure_outage(&mut play, fault) {
-                Ok(Ok(time)) => outages.push((time.as_secs_f64().ceil() as u64, name)),
+                Ok(Ok(time)) => outages.push((time.as_secs_f64().ceil() as u64, name.to_owned())),
                 Ok(Err(why)) => {
                     let example = ExampleRun {
                         fault: fault.id.clone(),
@@ -75,7 +76,10 @@ pub(crate) fn test_at_full_size(
                         hit: FaultFootprint::default(),
                     };
                     return Some(CheckResult {
-                        summary: format!("This is an outage. The run has {size}."),
+                        account: ResultAccount {
+                            caveats: vec![format!("The run has {size}.")],
+                            ..ResultAccount::from_violation("an outage", None)
+                        },
                         ..CheckResult::from_run(example, Some(refuting))
                     });
                 }
@@ -88,26 +92,16 @@ pub(crate) fn test_at_full_size(
             }
         }
         if !outages.is_empty() {
-            sentences.push(format!("With {size}, {}.", describe_outages(&outages)));
+            let faults = outages;
+            account.outages.push(MeasuredOutages { size, faults });
         }
     }
     (runs > 0).then(|| CheckResult {
         status: Held,
         runs,
-        ..CheckResult::untested(&sentences.join(" "))
+        account,
+        ..CheckResult::untested("")
     })
-}
-
-/// Words the seconds for which requests failed under each fault.
-fn describe_outages(outages: &[(u64, &str)]) -> String {
-    let clauses = outages.chunk_by(|a, b| a.0 == b.0).map(|same| {
-        let faults = Vec::from_iter(same.iter().map(|it| it.1)).join(" or ");
-        match same[0].0 {
-            0 => format!("no request failed in {faults}"),
-            seconds => format!("requests failed for about {seconds} s in {faults}"),
-        }
-    });
-    Vec::from_iter(clauses).join(", and ")
 }
 
 struct FullSizeRun<'a> {
@@ -117,7 +111,7 @@ struct FullSizeRun<'a> {
 }
 
 /// How long requests failed, or a sentence about one that failed for too long.
-type MeasuredOutage = Result<Duration, String>;
+type OutageLength = Result<Duration, String>;
 
 impl FullSizeRun<'_> {
     fn describe_size(&self, name: &str) -> String {
@@ -133,7 +127,7 @@ impl FullSizeRun<'_> {
         &self,
         play: &mut ScriptRecorder,
         fault: &InterviewFault,
-    ) -> Result<MeasuredOutage, ScriptError> {
+    ) -> Result<OutageLength, ScriptError> {
         let (store, count) = (self.store, self.store.nodes.min(NODES_MAX as usize));
         let mut line = ClusterLine::new(store, count, Some(count as u32));
         if store.has_leaders() {
@@ -165,7 +159,7 @@ impl FullSizeRun<'_> {
         &self,
         play: &mut ScriptRecorder,
         contacts: &[String],
-    ) -> Result<MeasuredOutage, ScriptError> {
+    ) -> Result<OutageLength, ScriptError> {
         let (store, start, mut open) = (self.store, play.cluster().now(), Vec::new());
         for (number, via) in contacts.iter().cycle().take(KEYS).enumerate() {
             for (position, operation) in self.operations.iter().enumerate() {

@@ -12,7 +12,6 @@
 //! Each run writes its script as it goes, and `kvorum run` reproduces the engine's responses from it.
 
 mod answer;
-mod cause;
 mod checks;
 mod client;
 mod data_checks;
@@ -57,8 +56,11 @@ pub use run_spec::{ContactNodeChoice, FaultTiming, RunSpec, victim_count};
 pub use setup::RunNeeds;
 pub use store::{Data, ScriptedStore};
 
+use crate::account::{ResultAccount, ViolationRecord};
 use crate::check::CheckContext;
+use crate::difference::{RunDifference, compare_with_script};
 use crate::effort::{CheckEffort, is_canceled};
+use crate::finding::ExampleRun;
 use crate::verdict::{CheckResult, RefutingRun};
 
 /// Tests a claim under the context's faults. Unless the result `is_needed`, runs that tested nothing give `None`.
@@ -72,33 +74,17 @@ pub(crate) fn run_fault_scripts(
     let mut tally = ScriptTally::default();
     let mut visit = |index: BoxIndex, check: ScriptCheck, refuting, result| {
         progress();
-        let (result, name) = (tally.add(result, refuting)?, graph.boxes[index].name());
-        let store = ScriptedStore::new(graph, index, context.data);
-        let in_replicas = result
-            .example
-            .as_ref()
-            .and_then(|run| cause::explain_script_run(&store, name, check, run));
-        let is_unfenced =
-            context.data.is_some_and(|it| it.lease.is_some()) && !store.options.fencing;
-        let cause = match check.guarantee {
-            Expires(_) if check.guarantee != claim.guarantee => Some(format!(
-                "a cache can keep what {name} returns here until after the deadline"
-            )),
-            Expires(_) if store.options.ttl.is_infinite() => Some(format!("{name} has no TTL")),
-            Expires(_) | Retained(_) => store
-                .options
-                .ttl
-                .is_finite()
-                .then(|| format!("the TTL of {name} decides how long a value lasts")),
-            EvenLoad(_) => Some(format!("{name} keeps a hot item on too few nodes")),
-            FewVersions(_) => Some(format!("{name} keeps a sibling for each concurrent write")),
-            OneWinner if is_unfenced => {
-                in_replicas.or_else(|| Some("nothing fences a lease's earlier holder".to_owned()))
-            }
-            _ => in_replicas,
-        };
-        let cause = cause.map(|it| format!(" It is possible because {it}."));
-        Some(diagnose(result, claim, &cause.unwrap_or_default()))
+        let compare = |script: &str| compare_with_script(graph, index, script);
+        let mut result = tally.add(result, refuting, &compare)?;
+        result.account.violation = violation_of(claim, result.runs);
+        if matches!(check.guarantee, Expires(_)) && check.guarantee != claim.guarantee {
+            let caveat = format!(
+                "A cache can keep what {} returns here until after the deadline.",
+                graph.boxes[index].name()
+            );
+            result.account.caveats.push(caveat);
+        }
+        Some(result)
     };
     for_each_run(graph, claim, context, &mut visit).or_else(|| tally.finish(is_needed, false))
 }
@@ -282,12 +268,15 @@ pub fn waits_for(
 
 /// Combines each of a service's own faults with each fault of the store. The service passes only if every run tested it.
 pub(crate) fn run_service_scripts(
-    store: &ScriptedStore<'_>,
+    graph: &DesignGraph,
+    index: BoxIndex,
     service: ServiceClaim,
     claim: &SystemClaim,
     context: &CheckContext<'_>,
     progress: &mut dyn FnMut(),
 ) -> Option<CheckResult> {
+    let store = &ScriptedStore::new(graph, index, context.data);
+    let compare = |script: &str| compare_with_script(graph, index, script);
     let mut tally = ScriptTally::default();
     for (seed, plan) in (RunSpec::PLAIN.seed..).zip(service_runs::plan_runs(store, service)) {
         let refuting = RefutingRun::Script {
@@ -299,24 +288,22 @@ pub(crate) fn run_service_scripts(
             && is_wanted(context, &refuting)
         {
             progress();
-            if let Some(result) = tally.add(plan.run(store, service, seed, &claim.text), refuting) {
+            let run = plan.run(store, service, seed, &claim.text);
+            if let Some(mut result) = tally.add(run, refuting, &compare) {
                 let claim = claim.with_guarantee(Service(service));
-                return Some(diagnose(result, &claim, ""));
+                result.account.violation = violation_of(&claim, result.runs);
+                return Some(result);
             }
         }
     }
     let mut result = tally.finish(true, true)?;
-    result.summary += " The service ran alone, and read from the leaders without a cache.";
+    let caveat = "The service ran alone, and read from the leaders without a cache.";
+    result.account.caveats.push(caveat.to_owned());
     Some(result)
 }
 
-fn diagnose(result: CheckResult, claim: &SystemClaim, cause: &str) -> CheckResult {
-    let summary = format!(
-        "This is {}.{cause} Run {} found this counterexample.",
-        claim.guarantee.wording().anomaly,
-        result.runs
-    );
-    CheckResult { summary, ..result }
+fn violation_of(claim: &SystemClaim, run: u32) -> Option<ViolationRecord> {
+    ResultAccount::from_violation(claim.guarantee.wording().anomaly, Some(run)).violation
 }
 
 #[derive(Default)]
@@ -331,12 +318,24 @@ struct ScriptTally {
 }
 
 impl ScriptTally {
-    /// Counts a run, and returns the final result if it has failed.
-    fn add(&mut self, result: RunResult, refuting: RefutingRun) -> Option<CheckResult> {
+    /// Counts a run, and returns the final result if it has failed. `compare` says how a script's store differs from the design's.
+    fn add(
+        &mut self,
+        result: RunResult,
+        refuting: RefutingRun,
+        compare: &dyn Fn(&str) -> Vec<RunDifference>,
+    ) -> Option<CheckResult> {
+        let convert = |run: ExampleRun, refuting| CheckResult {
+            account: ResultAccount {
+                differences: compare(&run.script),
+                ..ResultAccount::default()
+            },
+            ..CheckResult::from_run(run, refuting)
+        };
         self.runs += 1;
         match result {
             RunResult::Failed(run) => {
-                let mut all = CheckResult::from_run(run, Some(refuting)).after(self.passed.take());
+                let mut all = convert(run, Some(refuting)).after(self.passed.take());
                 all.runs = self.runs;
                 return Some(all);
             }
@@ -346,7 +345,7 @@ impl ScriptTally {
                 if let Some(passed) = self.passed.as_mut().filter(|_| interest > self.interest) {
                     (passed.example, self.interest) = (None, interest);
                 }
-                self.passed = Some(CheckResult::from_run(run, None).after(self.passed.take()));
+                self.passed = Some(convert(run, None).after(self.passed.take()));
             }
             RunResult::Inconclusive(why) => self.inconclusive = Some(why),
             RunResult::Broken(_) => self.broken += 1,
@@ -362,13 +361,13 @@ impl ScriptTally {
                  That is a bug in Kvorum, and says nothing about your design."
             )),
             (Some(_), Some(why)) if needs_every_run => CheckResult::untested(&why),
-            (Some(passed), _) => CheckResult {
-                summary: match passed.runs {
+            (Some(mut passed), _) => {
+                passed.account.evidence.push(match passed.runs {
                     1 => "The store passed one run of its own.".to_owned(),
                     count => format!("The store passed {count} runs of its own."),
-                },
-                ..passed
-            },
+                });
+                passed
+            }
             (None, why) => CheckResult::untested(&format!(
                 "None of {runs} runs tested this claim. {}",
                 why.filter(|_| is_needed)?

@@ -2,6 +2,7 @@
 
 use kvorum_design_check::internal::ClaimStatus;
 
+use crate::fixes::diagnose;
 use crate::{design, explain, search};
 
 /// Each case is a claim, the settings of a store that fails it, words of its cause, and words that the result must not have.
@@ -13,17 +14,17 @@ fn assert_causes(cases: &[(&str, &str, &str, &str)]) {
             "users -> db",
             &format!("db = {{ kind = 'store', {settings} }}"),
         );
-        let result = search(&graph, claim);
-        let text = explain(&result);
+        let result = diagnose(&graph, claim);
+        let (text, summary) = (explain(&result), result.summary());
         // A step's later sentences are the engine's account of its quorum, which isn't a cause.
         let moves = result
             .steps
             .iter()
             .filter_map(|it| it.caption.split(". ").next());
         if result.status != ClaimStatus::Fell
-            || !result.summary.contains(cause)
+            || !summary.contains(cause)
             || moves
-                .chain([&*result.summary])
+                .chain([summary.as_str()])
                 .any(|it| it.contains(unrelated))
         {
             wrong.push(format!("{claim} / {settings}: {text}"));
@@ -183,19 +184,19 @@ fn a_replica_that_stays_behind_names_the_missing_repair() {
         (
             delete,
             short_grace,
-            "The grace period ended",
-            "Without a record",
+            "The lack of lasting tombstones caused it",
+            "anti-entropy",
         ),
         (
             delete,
             "tombstones = false",
-            "Without a record of the delete",
+            "The lack of lasting tombstones caused it",
             "grace",
         ),
         (
             "a deleted item stays deleted",
             short_grace,
-            "longer than the grace period",
+            "The lack of lasting tombstones caused it",
             "waits for",
         ),
     ]);

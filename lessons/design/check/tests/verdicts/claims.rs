@@ -70,7 +70,7 @@ fn an_unknown_box_matters_only_on_the_path() {
         "highly available",
     );
     assert_eq!(finding.status, ClaimStatus::Untested);
-    assert!(finding.summary.contains("magic"));
+    assert!(finding.summary().contains("magic"));
     assert_eq!(
         search(
             &design("users -> raft", "magic = 'box'"),

@@ -55,6 +55,13 @@ impl FixableDesign for ClaimedGraph {
     }
 }
 
+/// Checks a claim, and looks for the cause of its failure.
+pub(crate) fn diagnose(graph: &DesignGraph, claim: &str) -> CheckResult {
+    let claim = SystemClaim::parse(claim, graph).expect("the claim must be valid");
+    let design = ClaimedGraph(graph.clone(), vec![claim], graph.drawing.clone());
+    design.check_and_explain(0, &CheckEffort::default(), &mut || {})
+}
+
 /// Returns the advice for the first claim, and the edited drawing.
 pub(crate) fn fix_for(written: &DesignDrawing, claims: &[&str]) -> Option<(String, DesignDrawing)> {
     let graph = written.read().expect("the drawing must be valid");

@@ -16,8 +16,8 @@ fn a_pass_names_the_size_that_ran_and_the_length_of_the_outage() {
     for (settings, claim, words) in cases {
         let result = search(&store(settings), claim);
         assert_eq!(result.status, Held, "{}", explain(&result));
-        assert!(result.summary.contains(words), "{}", result.summary);
-        assert!(result.summary.contains("for up to a minute"));
+        assert!(result.summary().contains(words), "{}", result.summary());
+        assert!(result.summary().contains("for up to a minute"));
     }
 }
 
@@ -25,7 +25,8 @@ fn a_pass_names_the_size_that_ran_and_the_length_of_the_outage() {
 fn the_outage_grows_with_the_election_timeout() {
     let seconds = |election: u32| -> u32 {
         let settings = format!("nodes = 30, architecture = 'raft', election = '{election}s'");
-        let summary = search(&store(&settings), "highly available, even with a zone down").summary;
+        let summary =
+            search(&store(&settings), "highly available, even with a zone down").summary();
         let (_, rest) = summary.split_once("failed for about ").expect(&summary);
         rest.split(' ').next().unwrap().parse().unwrap()
     };

@@ -140,7 +140,7 @@ fn another_operation_takes_no_random_runs_from_the_first() {
 #[test]
 fn a_cause_names_only_the_rules_that_the_counterexample_needs() {
     let replicas = crate::design("users -> db", "db = { kind = 'sql', read = 'replica' }");
-    let summary = search(&replicas, "no stale reads, without failures").summary;
+    let summary = search(&replicas, "no stale reads, without failures").summary();
     assert!(
         summary.contains("a read may go to any replica") && !summary.contains("the primary"),
         "{summary}"
@@ -150,7 +150,7 @@ fn a_cause_names_only_the_rules_that_the_counterexample_needs() {
         "db = { kind = 'raft' }, copy = { kind = 'raft' }",
         "operations = { get = { kind = 'read' }, put = { kind = 'put' }, remove = { kind = 'delete' } }",
     );
-    let summary = search(&forgotten, "a deleted item stays deleted").summary;
+    let summary = search(&forgotten, "a deleted item stays deleted").summary();
     assert!(
         summary.contains("because no remove reaches copy."),
         "{summary}"

@@ -36,7 +36,7 @@ fn lag_still_waives_both_faults() {
     let (settings, claim) = ("write = 1, read = 2", "no stale reads, without failures");
     let result = sweep(settings, claim, "lag");
     assert_eq!(result.status, Held, "{}", explain(&result));
-    assert!(result.summary.ends_with("slow-replication, slow-links."));
+    assert!(result.summary().ends_with("slow-replication, slow-links."));
     for waived in ["slow-links", "slow-replication"] {
         assert_eq!(sweep(settings, claim, waived).status, Fell, "{waived}");
     }

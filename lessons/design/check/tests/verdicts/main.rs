@@ -1,5 +1,6 @@
 //! Tests of the judge, on whole designs.
 
+mod account;
 mod box_rules;
 mod captions;
 mod causes;
@@ -71,7 +72,7 @@ fn explain(result: &CheckResult) -> String {
     format!(
         "{:?}: {} {}",
         result.status,
-        result.summary,
+        result.summary(),
         steps.join(" ")
     )
 }

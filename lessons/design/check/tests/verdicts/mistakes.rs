@@ -3,7 +3,7 @@
 use kvorum_design::internal::{DesignDrawing, DesignGraph};
 use kvorum_design_check::internal::{CheckContext, ClaimStatus, FaultClass};
 
-use crate::fixes::fix_for;
+use crate::fixes::{diagnose, fix_for};
 use crate::{design, explain, search, search_in};
 
 fn assert_found_and_cured(graph: &DesignGraph, claim: &str, story: &[&str], cure: &str) {
@@ -12,13 +12,13 @@ fn assert_found_and_cured(graph: &DesignGraph, claim: &str, story: &[&str], cure
 
 fn assert_drawing_is_cured(written: &DesignDrawing, claim: &str, story: &[&str], cure: &str) {
     let graph = &written.read().expect("the drawing must be valid");
-    let run = search(graph, claim);
+    let run = diagnose(graph, claim);
     assert_eq!(run.status, ClaimStatus::Fell, "{claim}");
     println!("{}", explain(&run));
     assert!(
-        run.summary.contains("It is possible because"),
+        run.account.cause.is_some() || run.summary().contains("It is possible because"),
         "{}",
-        run.summary
+        run.summary()
     );
     let captions: Vec<&str> = run.steps.iter().map(|it| it.caption.as_str()).collect();
     let mut rest = captions.iter();
@@ -223,7 +223,7 @@ fn one_acknowledgment_does_not_survive_a_lost_disk() {
     let result = search_in(&graph, "durable", &context);
     let held = search_in(&design("users -> raft", ""), "durable", &context);
     assert!(
-        held.summary
+        held.summary()
             .ends_with("waived here: zone-destroyed, isolated-zone-destroyed.")
     );
     assert_eq!(result.example.unwrap().fault, "system-disk-loss");
@@ -234,7 +234,7 @@ fn a_store_that_uses_paxos_accepts_plain_writes() {
     let graph = design("users -> db", "db = { kind = 'store', conflict = 'cas' }");
     for claim in ["highly available", "a deleted item stays deleted"] {
         let finding = search(&graph, claim);
-        assert_eq!(finding.status, ClaimStatus::Held, "{}", finding.summary);
+        assert_eq!(finding.status, ClaimStatus::Held, "{}", finding.summary());
     }
 }
 

@@ -117,14 +117,14 @@ fn a_random_set_of_parts_runs_or_is_explained() {
         assert!(
             is_safe || durable.status == ClaimStatus::Fell,
             "{}",
-            durable.summary
+            durable.summary()
         );
         let results = store_requirements().iter().map(|it| {
             let result = check_requirement(&graph, STORE, it, &context.effort);
             (it.claim.as_str(), result.status, result.summary)
         });
         for (claim, status, summary) in
-            results.chain([("durable", durable.status, durable.summary)])
+            results.chain([("durable", durable.status, durable.summary())])
         {
             untested.extend(
                 (status == ClaimStatus::Untested)

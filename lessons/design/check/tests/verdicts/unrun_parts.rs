@@ -57,7 +57,7 @@ fn an_equivalent_runs_and_the_verdict_says_so() {
         "a write outlives the node that acknowledged it",
         &provisional(),
     );
-    assert_eq!(claimed.summary.matches("ran as Raft").count(), 1);
+    assert_eq!(claimed.summary().matches("ran as Raft").count(), 1);
     for engine in ["Bitcask", "InnoDB"] {
         let graph = store(&format!("parts = ['{engine}']"));
         assert_eq!(

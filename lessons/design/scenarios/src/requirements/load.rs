@@ -6,7 +6,7 @@ use kvorum_design::internal::{
     BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox,
 };
 use kvorum_design_check::internal::{
-    CheckResult, ClaimStatus, FaultClass, LoadDemand, LoadVerdict, fill_ratio_max,
+    CheckResult, ClaimStatus, FaultClass, LoadDemand, LoadVerdict, RunDifference, fill_ratio_max,
     judge_availability, judge_background_work, judge_budget, judge_latency, judge_load_run,
 };
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
@@ -245,9 +245,8 @@ fn run_load_case(
         judge(&graph, it)
     });
     if result.status == ClaimStatus::Fell && graph.find_box(HEALTH_CHECKS_ID).is_some() {
-        result.summary += &format!(
-            " This run adds the load balancer '{HEALTH_CHECKS_ID}' to your design, to steer clients away from dead nodes."
-        );
+        let added = RunDifference::AddedBalancer(HEALTH_CHECKS_ID.to_owned());
+        result.account.differences.push(added);
     }
     let has_services = graph.boxes.iter().any(|each| {
         SERVICE_SECTIONS
@@ -258,7 +257,7 @@ fn run_load_case(
         && (case == LoadCase::Peak || result.status == ClaimStatus::Fell)
         && let Ok(run) = run_or_reuse(&graph, Catalog::built_in())
     {
-        result.summary = [vec![result.summary], run.notes].concat().join(" ");
+        result.account.caveats.extend(run.notes);
     }
     result
 }

@@ -15,7 +15,8 @@ use kvorum_design::internal::SystemGuarantee::*;
 use kvorum_design::internal::{AvailableTo, ClaimScope, DesignGraph, SystemClaim};
 pub use kvorum_design_check::internal::LOAD_FAULT_PREFIX;
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, FaultClass, check, format_seconds, stores_with_service,
+    CheckContext, CheckEffort, CheckResult, FaultClass, WaivedFault, check, format_seconds,
+    stores_with_service,
 };
 use kvorum_estimator::Catalog;
 
@@ -28,7 +29,10 @@ pub use twists::{RequirementTwist, TwistMethods, reference_design, scenario_twis
 use crate::design::graph::DesignMethods as _;
 use crate::design::{DECIDING_SETTINGS, Design, service_claim};
 use crate::scenario::Scenario;
-use crate::trial::{ClaimFinding, ClaimStatus, SearchProgress, count_runs, scenario_context};
+use crate::trial::{
+    ClaimFinding, ClaimStatus, DesignGoal, DesignUnderTest, SearchProgress, count_runs,
+    scenario_context,
+};
 
 /// What a scenario with `may_evict` excuses.
 const EVICTION: &str = "A full node evicts the value earlier.";
@@ -189,12 +193,7 @@ impl RequirementCheck {
 
     /// Tests a design. The finding has no cure, and `progress` is called after each run of the simulator.
     pub fn run(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> ClaimFinding {
-        self.check(
-            design,
-            CheckEffort::default(),
-            &mut count_runs(&self.name, false, progress),
-        )
-        .into()
+        self.explain(design, progress).into()
     }
 }
 
@@ -202,8 +201,8 @@ impl RequirementCheck {
 pub trait CheckMethods: Sized {
     /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
     fn title(&self) -> String;
-    /// Says what a pass doesn't cover because the scenario waives it, if anything.
-    fn waiver(&self, scenario: &Scenario) -> Option<String>;
+    /// Makes the full check, and finds the cause of a failure.
+    fn explain(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult;
     fn claim(&self) -> Option<&SystemClaim>;
     fn test(&self) -> &RequirementTest;
     /// Returns the same check, with another test.
@@ -240,11 +239,16 @@ impl CheckMethods for RequirementCheck {
         }
     }
 
-    fn waiver(&self, scenario: &Scenario) -> Option<String> {
-        let (claim, context) = (self.claim()?, self.context(scenario));
-        let mut cases = Vec::from_iter(context.waivers(claim).map(|it| it.row().description));
-        cases.extend(allows_eviction(scenario, claim).then_some(EVICTION));
-        (!cases.is_empty()).then(|| format!("Not covered: {}", cases.join(" ")))
+    fn explain(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult {
+        let goals = [DesignGoal::Required(self)];
+        match DesignUnderTest::new(design, &goals) {
+            Ok(subject) => subject.test(0, progress),
+            // Each kind of check has its own words for a design that can't run.
+            Err(_) => {
+                let count = &mut count_runs(&self.name, false, progress);
+                self.check(design, CheckEffort::default(), count)
+            }
+        }
     }
 
     fn claim(&self) -> Option<&SystemClaim> {
@@ -290,8 +294,9 @@ impl CheckMethods for RequirementCheck {
                 .into_iter()
                 .map(|(name, alone)| (name, self.check_claim(&alone, claim, &effort, progress)));
             if let Some((name, held)) = each.find(|it| it.1.status == ClaimStatus::Held) {
-                result = held;
-                result.summary.insert_str(0, &format!("This holds for the reads of {name}, so a caller that needs it has to read as they do. "));
+                result = held.with_reason(&format!(
+                    "This holds for the reads of {name}, so a caller that needs it has to read as they do."
+                ));
             }
         }
         result.claim.clone_from(&self.name);
@@ -358,7 +363,7 @@ impl RequirementCheck {
                     .map(|it| load::test_latency(design, target, &cases, it, limit))
                     .reduce(CheckResult::and);
                 let doubt = (result.status == ClaimStatus::Untested && result.runs > 0)
-                    .then(|| result.summary.clone());
+                    .then(|| result.summary());
                 loaded.unwrap_or(result).unless_doubtful(doubt)
             }
             Available(_) if effort.includes_load() => {
@@ -374,9 +379,10 @@ impl RequirementCheck {
             }
             _ if is_eviction_waived && result.status == ClaimStatus::Held => {
                 let mut result = result;
-                result.summary += &format!(
-                    " This result doesn't cover eviction, which is waived here: {EVICTION}"
-                );
+                result.account.waivers.push(WaivedFault {
+                    id: "eviction".to_owned(),
+                    description: EVICTION.to_owned(),
+                });
                 result
             }
             _ => result,

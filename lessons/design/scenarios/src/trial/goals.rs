@@ -87,7 +87,7 @@ pub struct DesignUnderTest<'a> {
 }
 
 impl<'a> DesignUnderTest<'a> {
-    pub(super) fn new(design: &Design, goals: &'a [DesignGoal<'a>]) -> Result<Self, String> {
+    pub(crate) fn new(design: &Design, goals: &'a [DesignGoal<'a>]) -> Result<Self, String> {
         let graph = design
             .to_graph(Catalog::built_in())
             .map_err(|error| format!("The whole design can't run: {error}."))?;
@@ -102,13 +102,13 @@ impl<'a> DesignUnderTest<'a> {
         })
     }
 
-    pub(super) fn test(
+    pub(crate) fn test(
         &self,
         goal: usize,
         progress: &mut dyn FnMut(SearchProgress),
-    ) -> ClaimFinding {
+    ) -> CheckResult {
         let count = &mut count_runs(self.goals[goal].name(), false, progress);
-        self.check_goal(goal, self.effort.clone(), count).into()
+        self.check_and_explain(goal, &self.effort, count)
     }
 
     pub fn test_and_fix(
@@ -116,25 +116,11 @@ impl<'a> DesignUnderTest<'a> {
         goal: usize,
         progress: &mut dyn FnMut(SearchProgress),
     ) -> ClaimFinding {
-        let mut finding = self.test(goal, progress);
-        if finding.status == ClaimStatus::Fell {
-            finding.cure = self.find_cures(&[goal], progress).remove(&goal);
+        let mut result = self.test(goal, progress);
+        if result.status == ClaimStatus::Fell {
+            result.fix = self.find_cures(&[goal], progress).remove(&goal);
         }
-        finding
-    }
-
-    /// Adds the fixes for the failed goals, whose findings are in the order of the goals.
-    pub(super) fn add_cures(
-        &self,
-        findings: &mut [ClaimFinding],
-        progress: &mut dyn FnMut(SearchProgress),
-    ) {
-        let failed = Vec::from_iter(
-            (0..findings.len()).filter(|&it| findings[it].status == ClaimStatus::Fell),
-        );
-        for (goal, cure) in self.find_cures(&failed, progress) {
-            findings[goal].cure = Some(cure);
-        }
+        result.into()
     }
 
     /// Returns the fix of each failed goal that has one, in the keys of the design's file.

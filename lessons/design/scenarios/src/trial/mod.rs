@@ -28,14 +28,7 @@ use crate::scenario::{OperationKind, Scenario};
 /// after every simulator run.
 pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
     let requirements = Requirements::new(design.scenario, 0);
-    test_claims_and_requirements(
-        design,
-        &requirements,
-        false,
-        &[],
-        &CheckEffort::default(),
-        progress,
-    )
+    find_with_default_effort(design, &requirements, false, progress)
 }
 
 /// Like [`search`], but the design's claims are followed by every check of `requirements` that it doesn't claim.
@@ -44,14 +37,32 @@ pub fn search_with_requirements(
     requirements: &Requirements,
     progress: &mut dyn FnMut(SearchProgress),
 ) -> DesignFindings {
-    test_claims_and_requirements(
+    find_with_default_effort(design, requirements, true, progress)
+}
+
+fn find_with_default_effort(
+    design: &Design,
+    requirements: &Requirements,
+    reports_requirements: bool,
+    progress: &mut dyn FnMut(SearchProgress),
+) -> DesignFindings {
+    let mut runs = 0;
+    let results = test_claims_and_requirements(
         design,
         requirements,
-        true,
+        reports_requirements,
         &[],
         &CheckEffort::default(),
-        progress,
-    )
+        &mut |step| {
+            runs = step.runs;
+            progress(step);
+        },
+    );
+    DesignFindings {
+        claims: results.into_iter().map(ClaimFinding::from).collect(),
+        unclaimed: unclaimed(design).iter().map(Claim::to_string).collect(),
+        runs,
+    }
 }
 
 /// Searches for a counterexample to one claim. It calls `progress` after each run, and doesn't look for a cure.
@@ -63,6 +74,7 @@ pub fn search_claim(
     let goals = [DesignGoal::Claimed(claim.to_system_claim(design.scenario))];
     DesignUnderTest::new(design, &goals)
         .map_or_else(|it| untested(&goals[0], &it), |it| it.test(0, progress))
+        .into()
 }
 
 /// Tests the claim with this index in [`Design::claim_sentences`], or returns `None` if there is no such claim.
@@ -73,16 +85,15 @@ pub fn test_claim_at_index(design: &Design, index: usize) -> Option<ClaimFinding
     let goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
     let goal = goals.get(index)?;
     Some(DesignUnderTest::new(design, &goals).map_or_else(
-        |it| untested(goal, &it),
+        |it| untested(goal, &it).into(),
         |it| it.test_and_fix(index, &mut |_| {}),
     ))
 }
 
-fn untested(goal: &DesignGoal<'_>, reason: &str) -> ClaimFinding {
-    ClaimFinding {
-        claim: goal.name().to_owned(),
-        ..CheckResult::untested(reason).into()
-    }
+fn untested(goal: &DesignGoal<'_>, reason: &str) -> CheckResult {
+    let mut result = CheckResult::untested(reason);
+    goal.name().clone_into(&mut result.claim);
+    result
 }
 
 /// Finds a small change to the design with which `claim` holds. Returns `None` if there is none.
@@ -120,18 +131,26 @@ pub fn cure_requirements(
     let Ok(subject) = DesignUnderTest::new(design, &goals) else {
         return;
     };
-    subject.add_cures(findings, progress);
+    let failed = failed_goals(findings.iter().map(|it| it.status));
+    for (goal, cure) in subject.find_cures(&failed, progress) {
+        findings[goal].cure = Some(cure);
+    }
 }
 
-/// `known` has the findings of the checks that have already run on this design.
+fn failed_goals(statuses: impl Iterator<Item = ClaimStatus>) -> Vec<usize> {
+    let failed = statuses.enumerate().filter(|it| it.1 == ClaimStatus::Fell);
+    failed.map(|it| it.0).collect()
+}
+
+/// `known` has the results of the checks that have already run on this design.
 pub fn test_claims_and_requirements(
     design: &Design,
     requirements: &Requirements,
     reports_requirements: bool,
-    known: &[ClaimFinding],
+    known: &[CheckResult],
     effort: &CheckEffort,
     progress: &mut dyn FnMut(SearchProgress),
-) -> DesignFindings {
+) -> Vec<CheckResult> {
     let mut runs = 0;
     let count = &mut |step: SearchProgress| {
         runs += 1;
@@ -149,7 +168,7 @@ pub fn test_claims_and_requirements(
         effort: effort.clone(),
         ..it
     });
-    let mut claims = Vec::new();
+    let mut claims = Vec::<CheckResult>::new();
     for index in (0..goals.len()).filter(|&it| reports_requirements || it < claimed) {
         let known = known.iter().find(|it| it.claim == goals[index].name());
         claims.push(match (&subject, known) {
@@ -159,13 +178,12 @@ pub fn test_claims_and_requirements(
         });
     }
     if let Ok(subject) = &subject {
-        subject.add_cures(&mut claims, count);
+        let failed = failed_goals(claims.iter().map(|it| it.status));
+        for (goal, cure) in subject.find_cures(&failed, count) {
+            claims[goal].fix = Some(cure);
+        }
     }
-    DesignFindings {
-        claims,
-        unclaimed: unclaimed(design).iter().map(Claim::to_string).collect(),
-        runs,
-    }
+    claims
 }
 
 /// Returns the first error in the scripts that test a claim. Such an error is a bug in Kvorum or in a fault file, so only

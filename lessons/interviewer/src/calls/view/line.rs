@@ -15,9 +15,9 @@ use crate::estimates::CheckedEstimate;
 use crate::measure::{self, CheckedPrediction, CostRow, RecordedRun};
 use crate::practice;
 use crate::requirements::Requirements;
+use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::{Change, Event};
-use crate::waiver::describe_waiver;
 
 /// `held`, `fell` or `untested`.
 type OutcomeWord = &'static str;
@@ -91,9 +91,9 @@ struct InterviewClaim<'a> {
     claimed: bool,
     /// Whether the result comes from the load model, in which case `script` is a design file.
     load: bool,
-    /// What a pass doesn't cover, because the scenario waives it.
+    /// What limits a pass, such as a fault that the scenario waives.
     #[serde(skip_serializing_if = "Option::is_none")]
-    waiver: Option<String>,
+    limits: Option<String>,
     why: &'a str,
     script: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -197,7 +197,7 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
         measure::requirement_outcomes(session, &run),
         measure::design_claim_sentences(&run),
     );
-    let graph = OnceCell::new();
+    let (graph, limits) = (OnceCell::new(), describe_limits(session, run.claims));
     let read_graph = || {
         let design = session.read_design(run.design?)?;
         design.to_graph(Catalog::built_in()).ok()
@@ -212,7 +212,7 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
             required: required.contains(&claim),
             claimed: claimed.contains(&claim.claim),
             load: run.is_load_model_outcome(claim),
-            waiver: describe_waiver(session, claim),
+            limits: limits.get(&claim.claim).cloned(),
             why: &claim.why,
             script: match steps {
                 Some(_) => runnable_script(&claim.script),

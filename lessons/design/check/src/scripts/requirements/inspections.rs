@@ -261,7 +261,6 @@ impl StoreRun<'_> {
             new != old && new != shards
         });
         let reshuffled = moved.count() as f64 / SHARD_SAMPLE_KEYS as f64;
-        "When a key's place depends on the number of shards, one more shard reshuffles much of the data.".clone_into(&mut self.lesson);
         self.observe_gauge(
             reshuffle_gauge(reshuffled),
             &format!(
@@ -318,7 +317,6 @@ impl StoreRun<'_> {
                 / before.concat().len() as f64
         };
         let (taken, reshuffled) = (fraction(true), fraction(false));
-        "When a key's place depends on the number of nodes, one more node reshuffles much of the data.".clone_into(&mut self.lesson);
         self.observe_gauge(
             reshuffle_gauge(reshuffled),
             &format!(
@@ -328,8 +326,10 @@ impl StoreRun<'_> {
             ),
         )?;
         if taken == 0.0 && self.store.has_leaders() {
-            "There are too few partitions to give the new node one.".clone_into(&mut self.lesson);
-            return self.report(false, "");
+            return self.report(
+                false,
+                "There are too few partitions to give the new node one.",
+            );
         }
         Ok(())
     }

@@ -36,7 +36,9 @@ pub use figures::{StoreFigure, measure_figure, store_figures, store_figures_with
 
 use super::run_spec::RunSpec;
 use super::store::ScriptedStore;
+use crate::account::ResultAccount;
 use crate::check::CheckContext;
+use crate::difference::compare_with_script;
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
 use crate::finding::{ExampleRun, FaultFootprint};
@@ -180,10 +182,16 @@ pub fn search_requirement(
     };
     let (verdict, told) = requirement.judge(graph, store, &context, &mut || {});
     let told = told.filter(|it| verdict.status != Fell || it.status == Fell);
+    let mut account = verdict.account.clone();
+    // A story's last step says what went wrong.
+    if let Some(story) = told.as_ref().filter(|it| it.status == Fell) {
+        (account.violation, account.evidence) = (None, vec![story.summary.clone()]);
+    }
+    let summary = account.summary_beside_cluster();
     let told = told.unwrap_or_else(|| RequirementResult::from_search(&verdict));
     let result = RequirementResult {
         status: verdict.status,
-        summary: name_nodes_as_in_script(&verdict.summary, graph.boxes[store].name()),
+        summary: name_nodes_as_in_script(&summary, graph.boxes[store].name()),
         runs: verdict.runs,
         lens: requirement.run.lens,
         ..told
@@ -301,18 +309,19 @@ impl StoreRequirement {
             verdict = verdict.and(found);
         }
         if let Some(assumption) = self.assumes.as_ref().filter(|_| verdict.status == Held) {
-            verdict.summary += &format!(" {assumption}");
+            verdict.account.caveats.push(assumption.clone());
         }
         crate::unrun::qualify_requirement(graph, store, guarantee, (verdict, Some(shown)))
     }
 
     fn to_verdict(
-        &self,
+        &'static self,
         result: &RequirementResult,
         graph: &DesignGraph,
         store: BoxIndex,
         seed: u64,
     ) -> CheckResult {
+        let differences = compare_with_script(graph, store, &result.script);
         let (store, has_failed) = (&graph.boxes[store], result.status == Fell);
         let Some(last) = result.steps.last().filter(|_| result.status != Untested) else {
             return CheckResult::untested(&result.summary);
@@ -345,8 +354,16 @@ impl StoreRequirement {
                 drawn_nodes: BTreeMap::new(),
             }),
         };
+        let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
+        let account = match has_failed {
+            true => ResultAccount::from_violation(guarantee.wording().anomaly, None),
+            false => ResultAccount::from_evidence(&result.summary),
+        };
         CheckResult {
-            summary: result.summary.clone(),
+            account: ResultAccount {
+                differences,
+                ..account
+            },
             steps: result
                 .steps
                 .iter()
@@ -401,10 +418,11 @@ impl RequirementResult {
                 ..RequirementStep::default()
             });
         }
+        let summary = verdict.account.summary_beside_cluster();
         Self {
             status: verdict.status,
-            summary: moments().next().map_or(verdict.summary.clone(), |it| {
-                name_nodes_as_in_script(&verdict.summary, &it.1.store)
+            summary: moments().next().map_or(summary.clone(), |it| {
+                name_nodes_as_in_script(&summary, &it.1.store)
             }),
             runs: verdict.runs,
             script,

@@ -17,12 +17,11 @@ impl RequirementResult {
         let lines = Vec::from_iter(self.steps.iter().map(|it| it.first_line));
         let told = narrate_steps(&self.script, &self.key, &lines, &NodeNames::default());
         for (step, told) in self.steps.iter_mut().zip(told) {
-            // The cause stays at the end of a violation's caption, and a caption that is the verdict stays as it is.
-            let (moves, cause) = match step.caption.strip_suffix(&self.summary) {
-                Some("") => continue,
-                Some(moves) => (moves.trim_end(), &step.caption[moves.trim_end().len()..]),
-                None => (&step.caption[..], ""),
-            };
+            // A measurement's caption is its whole verdict.
+            if step.caption == self.summary && self.failing_line.is_none() {
+                continue;
+            }
+            let moves = step.caption.as_str();
             let length =
                 moves.len() + told.evidence.len() + told.decisions.len() + told.changes.len();
             let decisions = if length > CAPTION_CHARS_MAX {
@@ -30,7 +29,7 @@ impl RequirementResult {
             } else {
                 &told.decisions
             };
-            step.caption = [moves, &told.evidence, decisions, &told.changes, cause].concat();
+            step.caption = [moves, &told.evidence, decisions, &told.changes].concat();
         }
     }
 }

@@ -52,8 +52,6 @@ pub(super) struct StoreRun<'a> {
     pub(super) recorder: ScriptRecorder,
     pub(super) steps: Vec<RequirementStep>,
     pub(super) outcome_badges: Vec<OutcomeBadge>,
-    /// The explanation for a failure of the current line.
-    pub(super) lesson: String,
     pub(super) key: String,
     /// The key's replicas, with the leader first. They don't follow a failover until `@find-leader`.
     pub(super) replicas: Vec<NodeId>,
@@ -86,7 +84,6 @@ impl<'a> StoreRun<'a> {
             recorder: ScriptRecorder::new(TraceKeep::Nothing),
             steps: Vec::new(),
             outcome_badges: Vec::new(),
-            lesson: String::new(),
             key: STORY_KEY.to_owned(),
             replicas: Vec::new(),
             value: None,
@@ -118,16 +115,7 @@ impl<'a> StoreRun<'a> {
             match line.split_once(' ').unwrap_or((&line, "")) {
                 ("#", caption) => self.begin_step("step", caption),
                 ("#!", caption) => self.begin_step("fault", caption),
-                ("?leaders", _) if !self.store.has_leaders() => {}
-                ("?sloppy", _) if !self.store.options.sloppy => {}
-                ("?grace", _) if !self.store.options.purges_by_age => {}
-                ("?" | "?leaders" | "?sloppy" | "?grace", lesson) => {
-                    lesson.clone_into(&mut self.lesson)
-                }
-                (verb, rest) if verb.starts_with('@') => {
-                    self.run_verb(verb, rest)?;
-                    self.lesson.clear();
-                }
+                (verb, rest) if verb.starts_with('@') => self.run_verb(verb, rest)?,
                 _ if is_skipping => {}
                 (sign @ ("=" | "=!" | "=+" | "=-"), rest) => self.add_written_badge(sign, rest)?,
                 _ => self.act(&line)?,
@@ -311,12 +299,8 @@ impl<'a> StoreRun<'a> {
         for step in self.steps.iter_mut().rev() {
             (step.last_line, end) = (end, step.first_line - 1);
         }
-        let (status, summary) = match (outcome, self.steps.last_mut()) {
+        let (status, summary) = match (outcome, self.steps.last()) {
             (Ok(()), _) => (Held, goal.to_owned()),
-            (Err(Halt::Violation), Some(last)) if !self.lesson.is_empty() => {
-                last.caption += &format!(" {}", self.lesson);
-                (Fell, self.lesson)
-            }
             (Err(Halt::Violation), last) => {
                 (Fell, last.map(|it| it.caption.clone()).unwrap_or_default())
             }
