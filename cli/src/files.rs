@@ -55,13 +55,15 @@ pub fn write_file(path: &Path, text: &str) -> Result<(), Stop> {
 /// Builds the error for a file that can't be written.
 #[must_use]
 pub fn unwritable_file_error(path: &Path, error: &io::Error) -> Stop {
+    let problem = describe_write_error(path, error);
+    Stop::Environment(format!("{problem}; choose another file or folder"))
+}
+
+pub(crate) fn describe_write_error(path: &Path, error: &io::Error) -> String {
     // Remove the temporary file's path from the message, because the user only knows the final path.
     let cause = error.to_string();
     let cause = cause.split(" at path ").next().unwrap_or(&cause);
-    Stop::Environment(format!(
-        "{}: cannot be written: {cause}; choose another file or folder",
-        path.display()
-    ))
+    format!("{}: cannot be written: {cause}", path.display())
 }
 
 /// Writes a temporary file next to `path`, and renames it once all the data is on disk. A failure before the rename

@@ -558,8 +558,8 @@ export async function mountBoard(options) {
     play,
     stop: board.stop,
     replayRun: board.replayRun,
-    closeSheets() {
-      setStore(undefined);
+    closeSheets(keepsStore) {
+      if (!keepsStore) setStore(undefined);
       board.stop();
       board.closeSheets();
       board.actions.closeSettings();

@@ -208,7 +208,7 @@ interface Whiteboard {
   /** Shows the inside of a store, or the whole system again. */
   openStore(id: string | undefined): void;
   /** Closes everything that covers the drawing. */
-  closeSheets(): void;
+  closeSheets(keepsStore?: boolean): void;
   /** Plays the load run on the drawing, second by second. */
   replayRun(): void;
   /** Focuses the canvas, so that typing adds a box. */

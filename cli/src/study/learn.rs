@@ -14,6 +14,27 @@ use crate::console::name::with_program_name;
 use crate::console::terminal::{ASIDE, COMMAND, Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 
+/// The file beside the progress database that has the port of a running `kvorum learn`, unless that is the usual one.
+const PORT_FILE: &str = "course-port";
+const USUAL_PORT: u16 = 4004;
+
+/// Returns the address at which the course runs for the progress database in `folder`, or would run.
+pub(crate) fn course_address(folder: &Path) -> String {
+    let text = std::fs::read_to_string(folder.join(PORT_FILE)).unwrap_or_default();
+    format!("http://127.0.0.1:{}", text.parse().unwrap_or(USUAL_PORT))
+}
+
+/// Records the server's port. Without the file, other commands only print the usual port, so an error is ignored.
+fn record_port(file: &Path, address: &str) {
+    let port = address
+        .split([':', '/'])
+        .find_map(|it| it.parse::<u16>().ok());
+    _ = match port.filter(|it| *it != USUAL_PORT) {
+        Some(port) => std::fs::write(file, port.to_string()),
+        None => std::fs::remove_file(file),
+    };
+}
+
 /// Builds the book, prints its URL and serves it on loopback until Ctrl-C. With `--out`, writes a static site instead.
 ///
 /// # Errors
@@ -31,6 +52,7 @@ pub fn learn(
     if let Some(folder) = &args.out {
         return write_pages(&source, folder, None, terminal);
     }
+    let port_file = super::record::path(record.as_deref()).map(|it| it.with_file_name(PORT_FILE));
     let options = ServeOptions {
         port: Some(args.port),
         source,
@@ -43,9 +65,15 @@ pub fn learn(
     let progress = CourseProgress::new(terminal);
     serve_with_progress(&options, &progress.listener(), |address| {
         progress.finish(terminal);
+        if let Ok(file) = &port_file {
+            record_port(file, address);
+        }
         announced = print_and_open_link(address, args, terminal);
     })
     .map_err(book_error)?;
+    if let Ok(file) = &port_file {
+        _ = std::fs::remove_file(file);
+    }
     announced?;
     if terminal.is_stdout_terminal() {
         // The terminal echoes Ctrl-C without ending its line.
@@ -180,6 +208,17 @@ fn book_error(error: BookError) -> Stop {
 
 #[cfg(all(test, unix))]
 mod tests {
+    #[test]
+    fn other_commands_find_the_port_of_the_running_course() {
+        let folder = tempfile::tempdir().unwrap();
+        for port in [5123, 4004] {
+            let address = format!("http://127.0.0.1:{port}");
+            let file = folder.path().join(super::PORT_FILE);
+            super::record_port(&file, &format!("{address}/?token=12"));
+            assert_eq!(super::course_address(folder.path()), address);
+        }
+    }
+
     use std::os::unix::fs::PermissionsExt as _;
 
     #[test]

@@ -17,8 +17,6 @@ use crate::{facts, model_answer, probe, requirements};
 
 const NO_MORE: &str =
     "That's all the hints I have for this question. Give it your best try, or skip it.";
-/// The number of words that the first hint picks from a strong answer.
-const KEY_WORDS: usize = 3;
 /// The last hint has at least this many words, so that it's more than "No."
 const OPENING_WORDS_MIN: usize = 6;
 
@@ -155,8 +153,7 @@ fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<St
         .agenda(phase)
         .first()
         .is_some_and(|ask| ask.say == question);
-    let asked = facts::word_stems(question);
-    let mut terms = facts::significant_terms(session.scenario, strong.unwrap_or(&model.answer));
+    let terms = facts::significant_terms(session.scenario, strong.unwrap_or(&model.answer));
 
     let shared = |text: &str| {
         let stems = facts::word_stems(text);
@@ -170,27 +167,10 @@ fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<St
         .filter(|point| opens_phase || strong.is_none() || shared(&point.text) > 1)
         .map(|point| format!("Afterward, you should be able to say: \"{}\"", point.text));
 
-    terms.retain(|term| !asked.contains(&term.stem));
-    terms.sort_by_key(|term| {
-        (
-            !term.is_on_sheet,
-            Reverse(term.word.len()),
-            term.stem.clone(),
-        )
-    });
-    terms.dedup_by(|one, other| one.stem == other.stem);
-    let words = terms.iter().take(KEY_WORDS);
-    let words: Vec<String> = words.map(|term| format!("\"{}\"", term.word)).collect();
-    let nudge = match opens_phase || strong.is_none() || words.is_empty() {
-        true => generic_phase_hint(phase).to_owned(),
-        false => format!("A good answer might use the words {}.", words.join(", ")),
-    };
+    let nudge = (opens_phase || strong.is_none()).then(|| generic_phase_hint(phase).to_owned());
     let opening =
         strong.map(|text| format!("You could start like this: \"{}\"", opening_sentences(text)));
-    [Some(nudge), point, opening]
-        .into_iter()
-        .flatten()
-        .collect()
+    [nudge, point, opening].into_iter().flatten().collect()
 }
 
 /// Returns a first step that works for any question in a phase.

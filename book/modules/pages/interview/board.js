@@ -87,8 +87,10 @@ export const createBoard = (parent, room, onEdit) => {
       made.select(unsized.id, "nodes");
       return room.notice("How many nodes does your store have? Change the default or keep it, and submit again.");
     }
+    // The questions after the first design are about the inside of its store.
+    const keepsStore = room.interview.design === null;
     await room.call("design", { text: state.text });
-    made.closeSheets();
+    made.closeSheets(keepsStore);
   };
 
   const discard = async () =>

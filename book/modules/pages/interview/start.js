@@ -114,10 +114,14 @@ export const showStart = (lobby) => {
 
   /** @param {InterviewSummary[]} some */
   const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));
-  const older = lobby.past.slice(PAST_SHOWN_MAX);
+  // The newest interview comes before the form if it is unfinished, so that its link is on the first screen.
+  const open = lobby.past.slice(0, 1).filter((it) => !it.finished);
+  const past = lobby.past.slice(open.length);
+  const older = past.slice(PAST_SHOWN_MAX);
   root.replaceChildren(
+    open.length > 0 ? list(open) : "",
     form,
-    ...(lobby.past.length > 0 ? [heading("Your interviews"), list(lobby.past.slice(0, PAST_SHOWN_MAX))] : []),
+    ...(past.length > 0 ? [heading("Your interviews"), list(past.slice(0, PAST_SHOWN_MAX))] : []),
     older.length > 0 ? parts.fold(parts.counted(older.length, "older interview"), list(older)) : "",
   );
 };

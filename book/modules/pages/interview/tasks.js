@@ -200,7 +200,7 @@ export const taskOf = (room, signal) => {
       const skip =
         room.interview.phase?.id === "failures" ? [] : [action(room, "Draw it later", () => room.call("next"))];
       const how = room.interview.builds_store
-        ? "Add a client and a store. Then open the store, and build it from its parts."
+        ? "Your design needs a client, and a store that you open and build from its parts."
         : "Once you have a store, choose Tables in the whiteboard's menu to give it a partition key.";
       return {
         title: "Draw your design",

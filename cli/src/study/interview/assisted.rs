@@ -26,12 +26,11 @@ use crate::args::{AssistantStep, InterviewArgs};
 use crate::console::terminal::{Terminal, printable, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::experiment::design::test_in_parallel;
-use crate::files::{unwritable_file_error, write_file};
+use crate::files::{describe_write_error, unwritable_file_error, write_file};
+use crate::study::learn::course_address;
 
 /// The copy of the design that the agent last read or ran, which shows what has changed since.
 const SEEN_DESIGN: &str = "last-read.toml";
-/// The address of `kvorum learn` on its default port.
-const COURSE_ADDRESS: &str = "http://127.0.0.1:4004";
 
 pub(super) fn take_step(
     step: AssistantStep,
@@ -69,6 +68,14 @@ pub(super) fn take_step(
         writeln!(terminal)?;
         print_places(&journal, terminal)?;
     }
+    print_time(&session, terminal)
+}
+
+/// An assistant has no clock, but has to say when the time for a phase is up.
+fn print_time(session: &Session, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let minutes = now_ms().saturating_sub(session.begun_ms()).max(0) / 60_000;
+    let total = session.length.total_minutes();
+    writeln!(terminal, "Time: {minutes} of {total} minutes")?;
     Ok(Exit::Done)
 }
 
@@ -110,7 +117,12 @@ fn start(
         length: args.minutes.unwrap_or(Length::Minutes45),
     };
     let (journal, mut session) = Journal::begin_attempt(root, &request, now_ms())
-        .map_err(|error| unwritable_file_error(root, &error))?;
+        .map_err(|error| {
+            let problem = describe_write_error(root, &error);
+            Stop::Environment(format!(
+                "{problem}; add --db with a file in a folder that you can write to, to every command"
+            ))
+        })?;
     let stored = session.transcript.entries.len();
     hand_to_assistant(&mut session, now_ms());
     append_entries(&journal, &session, stored)?;
@@ -123,7 +135,9 @@ fn print_places(journal: &Journal, terminal: &mut Terminal) -> Result<(), Stop> 
     let design = std::path::absolute(&design).unwrap_or(design);
     writeln!(terminal, "Interview ID: {id}")?;
     writeln!(terminal, "Design file: {}", printable_path(&design))?;
-    writeln!(terminal, "Page: {COURSE_ADDRESS}/interview.html?id={id}")?;
+    // The interview's folder is in that of all interviews, which is beside the progress database.
+    let address = course_address(design.ancestors().nth(3).unwrap_or(&design));
+    writeln!(terminal, "Page: {address}/interview.html?id={id}")?;
     Ok(())
 }
 
@@ -133,6 +147,7 @@ fn print_guide(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     print_places(journal, terminal)?;
+    print_time(session, terminal)?;
     writeln!(terminal)?;
     let (scenario, reader) = (session.scenario, GuideReader::Assistant);
     print_interviewer_guide(scenario, session.length, session.level, reader, terminal)
@@ -172,7 +187,7 @@ fn print_questions(
         }
         writeln!(terminal)?;
     }
-    Ok(Exit::Done)
+    print_time(session, terminal)
 }
 
 fn run(journal: &Journal, session: &mut Session, terminal: &mut Terminal) -> Result<String, Stop> {

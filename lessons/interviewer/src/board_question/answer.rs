@@ -1,8 +1,11 @@
 //! Reads a typed answer, and grades it.
 
+use kvorum_design::internal::split_words;
+
 use super::BoardQuestion;
 use crate::estimates::parse_estimate;
 use crate::facts::figures::round_to_two_significant_digits;
+use crate::facts::word_stems;
 use crate::requirements::format_request_rate;
 
 /// A rate is right within this factor in each direction, like the capacity estimates.
@@ -11,6 +14,8 @@ const RATE_FACTOR_MAX: f64 = 2.0;
 const RATE_ENDINGS: [&str; 7] = [". ", ", ", ": ", "; ", "\n", " because", " since"];
 /// The shortest text after an answer that counts as its explanation, in words.
 const REASON_WORDS_MIN: usize = 3;
+/// The longest message in which one word can stand for an option.
+const BRIEF_WORDS_MAX: usize = 4;
 /// What can come before an answer.
 const LEAD_INS: [&str; 8] = [
     "i think", "i'd say", "i guess", "probably", "it's", "option", "answer", "the",
@@ -82,6 +87,28 @@ impl BoardQuestion {
                 .filter(|it| ends_choice(it.1))
                 .min_by_key(|it| it.1.len())
         })
+    }
+
+    /// Returns the one option that a message mentions, by its letter or by a word that no other option has. The message may
+    /// reject that option, so the candidate has to confirm it.
+    pub(super) fn guess_choice(&self, text: &str) -> Option<usize> {
+        let (typed, stems) = (split_words(text), word_stems(text));
+        let all = Vec::from_iter(self.options.iter().map(|it| word_stems(&it.text)));
+        let is_own = |stem: &String| all.iter().filter(|it| it.contains(stem)).count() == 1;
+        let mut named = (0..all.len()).zip('a'..).filter(|&(at, letter)| {
+            // "A" and "I" are words too, so they count only at the end.
+            let mut places = typed.iter().skip(match letter {
+                'a' | 'i' => typed.len().saturating_sub(1),
+                _ => 0,
+            });
+            let has_word = |it: &String| is_own(it) && stems.contains(it);
+            places.any(|it| it.chars().eq([letter]))
+                || typed.len() <= BRIEF_WORDS_MAX && all[at].iter().any(has_word)
+        });
+        named
+            .next()
+            .map(|it| it.0)
+            .filter(|_| named.next().is_none())
     }
 
     /// Reads a complete answer, and returns whether it comes with an explanation.

@@ -177,16 +177,21 @@ impl Session {
         }
         let text = text.to_owned();
         if let (BoardTurn::Choice(question), None) = (&turn, answer) {
-            let say = format!(
-                "Go on, and choose one of the options when you're ready. {}",
-                question.how_to_answer()
-            );
+            let opening = match question.guess_choice(&text) {
+                Some(at) => format!(
+                    "Do you mean {}, \"{}\"?",
+                    char::from(b'A' + at as u8),
+                    question.options[at].text
+                ),
+                None => "Go on, and choose one of the options when you're ready.".to_owned(),
+            };
+            let say = format!("{opening} {}", question.how_to_answer());
             let has_given_up = text.is_empty()
                 || self.is_conversational_remark(&text)
                 || self.repeats_last_message(&text)
                 || self
                     .replies_since_question()
-                    .filter(|it| *it == say)
+                    .filter(|it| it.ends_with(question.how_to_answer()))
                     .count()
                     >= REMINDERS_MAX;
             if !has_given_up {

@@ -647,3 +647,23 @@ fn every_twist_takes_a_change_or_a_graded_trade_off() {
         }
     }
 }
+
+#[test]
+fn a_choice_in_loose_words_is_offered_for_confirmation() {
+    let options = ["The disk", "The CPU", "The network", "It crashed"];
+    let question = BoardQuestion {
+        options: options
+            .map(|it| super::experiment::option(it, false))
+            .into(),
+        ..BoardQuestion::default()
+    };
+    for (text, choice) in [
+        ("D it crashed", Some(3)),
+        ("cpu i guess", Some(1)),
+        ("Of these, D.", Some(3)),
+        ("B or C", None),
+        ("A node can only do so much.", None),
+    ] {
+        assert_eq!(question.guess_choice(text), choice, "{text}");
+    }
+}

@@ -272,7 +272,13 @@ impl FactSheet {
                     clarified.push_answer(before.text, topic, asked_in);
                 }
             }
-            let mut topics = self.topics_for_clause(&clause, uses_context.then_some(statement));
+            // After a summary, "Sound right?" is about all of it, and not about its last sentence.
+            let ends_summary = sentences[..at].iter().filter(|it| !it.asks).count() > 1
+                && !grammar::is_assumption(statement)
+                && (self.find_remark_topic(clause.whole))
+                    .is_some_and(|it| it.role == TopicRole::CheckIn);
+            let context = (uses_context && !ends_summary).then_some(statement);
+            let mut topics = self.topics_for_clause(&clause, context);
             if answered
                 .last()
                 .is_some_and(|it| self.elaborates_on(clause.whole, it))

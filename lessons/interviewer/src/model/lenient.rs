@@ -50,6 +50,29 @@ pub(super) fn without_reasoning(text: &str) -> String {
     kept
 }
 
+/// Removes an assistant's citation marks, such as `[cite_start]`, `[cite: 12]` and `【4†source】`.
+pub(super) fn without_citations(text: &str) -> String {
+    let (mut kept, mut rest) = (String::new(), text);
+    while let Some(start) = rest.find(['[', '【']) {
+        let (before, from) = rest.split_at(start);
+        let end = from.find([']', '】', '"', '\n']).unwrap_or(from.len());
+        let (inside, after) = from.split_at(end);
+        let is_mark = ["[cite_", "[cite:", "【"]
+            .iter()
+            .any(|it| inside.starts_with(it));
+        kept += before;
+        rest = match after.strip_prefix([']', '】']).filter(|_| is_mark) {
+            Some(after) => after,
+            None => {
+                let mut chars = from.chars();
+                kept.extend(chars.next());
+                chars.as_str()
+            }
+        };
+    }
+    kept + rest
+}
+
 /// Reads the object at the start of `text`, and ignores what follows it.
 pub(super) fn read_object(text: &str) -> Result<Value, JsonProblem> {
     if let Some(Ok(object)) = serde_json::Deserializer::from_str(text).into_iter().next() {

@@ -205,6 +205,7 @@ fn is_example(object: &Value) -> bool {
 /// Finds the one JSON object with scores, among any prose.
 fn find_reply(pasted: &str) -> Result<Value, String> {
     let text = lenient::without_reasoning(&pasted.replace(INVISIBLE, ""));
+    let text = lenient::without_citations(&text);
     let keys = scores_key_positions(&text);
     let starts = text[..keys.last().copied().unwrap_or(0)].match_indices('{');
     let (mut found, mut problem, mut has_prompt) = (Vec::new(), None, false);

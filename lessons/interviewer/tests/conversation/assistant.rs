@@ -150,6 +150,9 @@ fn a_pasted_reply_is_read_as_people_copy_it() {
         format!("{draft}\n</think>\n{reply}"),
         format!("I'll fill in {{\"scores\": []}}.\n{reply}"),
         format!("{{\"feedback\": {reply}}}"),
+        reply
+            .replace("\"quote\"", "[cite_start]\"quote\"")
+            .replace("its version", "its version[cite: 12, 14]【4†source】"),
     ] {
         let mut page = answered_drill("api");
         page.end();

@@ -764,3 +764,11 @@ fn only_a_check_with_a_network_partition_is_named_after_one() {
         assert_eq!(titles.contains("both sides"), has_partition, "{titles}");
     }
 }
+
+#[test]
+fn a_summary_that_ends_with_a_check_in_gets_no_fact_about_its_last_sentence() {
+    let mut session = at("kv", Phase::Requirements);
+    let summary = "So we need get and put on small values. It must be durable and highly available. No scans or transactions. Sound right?";
+    let reply = say(&mut session, summary);
+    assert!(reply.starts_with("I'm with you so far."), "{reply}");
+}

@@ -244,3 +244,30 @@ fn a_question_about_the_failures_to_survive_covers_durability() {
         "{asked:?}"
     );
 }
+
+#[test]
+fn a_second_failed_run_shows_its_fixes_only_on_request() {
+    let mut session = drill("kv", Level::Senior, Phase::Failures, "").session;
+    let run = |session: &mut Session, held: bool| {
+        let claims = vec![Claimed {
+            claim: "no acknowledged put is lost".to_owned(),
+            held,
+            why: String::new(),
+            script: "cluster".to_owned(),
+            instead: (!held).then(|| "Set W = 2.".to_owned()),
+        }];
+        let text = reference_design(session.scenario, 0);
+        session.record_event(0, Event::Designed { text });
+        let changes = Vec::new();
+        session.record_event(0, Event::Tried { claims, changes });
+    };
+    for text in ["", "W = 1 loses the write."] {
+        run(&mut session, false);
+        let text = text.to_owned();
+        session.record_event(0, Event::Said { text });
+        assert!(measure::runs(&session).iter().all(|it| it.hides_cures));
+    }
+    run(&mut session, true);
+    let runs = section(&session, "The runs of your design");
+    assert!(runs.items[0].text.contains("without asking"), "{runs:#?}");
+}

@@ -279,3 +279,17 @@ fn only_a_session_guarantee_of_zookeeper_is_excused() {
         Fell
     );
 }
+
+#[test]
+fn a_ttl_with_its_time_sets_the_ttl() {
+    for (entry, seconds) in [
+        ("TTL 90d", 90.0 * 86_400.0),
+        ("a TTL of 12 hours", 12.0 * 3_600.0),
+        ("30s TTL", 30.0),
+    ] {
+        let graph = store(&format!("parts = ['{entry}']"));
+        let each = &graph.boxes[graph.main_store().unwrap()];
+        assert!(each.unrun.is_empty(), "{entry}");
+        assert_eq!(each.as_store().map(|it| it.ttl), Some(seconds));
+    }
+}

@@ -18,6 +18,8 @@ const NAME_WORDS_MAX: usize = 7;
 const NEAREST_PARTS_MAX: usize = 3;
 /// What stands for the number in a wording such as "5 replicas".
 pub(super) const NUMBER_MARK: &str = "#";
+/// The units that can follow such a number without a space, as in "TTL 90d".
+const TIME_UNITS: [char; 4] = ['s', 'm', 'h', 'd'];
 const EACH: [&str; 3] = ["per", "each", "every"];
 
 #[derive(Clone, Debug, PartialEq)]
@@ -89,13 +91,19 @@ fn starts_with_ratio(words: &[impl AsRef<str>]) -> bool {
 /// Joins words without their plural endings, so that "SS tables" matches "SSTable".
 fn to_key(words: &[String]) -> String {
     let stems = words.iter().map(|word| {
-        if word.parse::<u32>().is_ok() {
-            return NUMBER_MARK;
+        if let Some((_, unit)) = split_number(word) {
+            return [NUMBER_MARK, unit];
         }
         let singular = word.strip_suffix('s');
-        singular.filter(|it| !it.ends_with('s')).unwrap_or(word)
+        [singular.filter(|it| !it.ends_with('s')).unwrap_or(word), ""]
     });
-    stems.collect()
+    stems.flatten().collect()
+}
+
+/// Returns the number that a word is, with any unit of time.
+fn split_number(word: &str) -> Option<(u32, &str)> {
+    let digits = word.strip_suffix(TIME_UNITS).unwrap_or(word);
+    Some((digits.parse().ok()?, &word[digits.len()..]))
 }
 
 fn all_wordings() -> Vec<(&'static String, Meaning)> {
@@ -159,7 +167,9 @@ pub(super) fn find_meanings(text: &str) -> Option<Vec<Meaning>> {
             let rest: &Vec<Meaning> = readings[end].as_ref()?;
             let mut first = *MEANINGS.get(&to_key(&words[start..end]))?;
             if let Meaning::Bundle(_, number) = &mut first {
-                *number = words[start..end].iter().find_map(|it| it.parse().ok());
+                *number = words[start..end]
+                    .iter()
+                    .find_map(|it| Some(split_number(it)?.0));
             }
             Some([&[first], &rest[..]].concat())
         });
