@@ -185,3 +185,15 @@ fn a_saved_store_with_idle_parts_loses_them_with_its_next_answer() {
     let text = answer(&challenge, &saved, &["leases"]);
     assert_eq!(text, model_design(Leader, "fast-reads").to_toml());
 }
+
+#[test]
+fn a_failed_story_ends_with_the_effect_of_its_cause() {
+    for (id, words) in [
+        ("power-failure", "reaches a disk before it is acknowledged."),
+        ("hinted-handoff", "as soon as a replica returns."),
+        ("deleted-key", "brings the value back."),
+    ] {
+        let last = replay(id, &[]).steps.pop().unwrap();
+        assert!(last.caption.ends_with(words), "{id}: {}", last.caption);
+    }
+}

@@ -114,7 +114,7 @@ fn a_single_node_loses_its_data_with_its_disk() {
     assert!(
         found
             .explanation()
-            .contains("a lost write. It is possible because store keeps only one copy"),
+            .contains("a lost write. Keeping only one copy caused it."),
         "{found:?}"
     );
 }

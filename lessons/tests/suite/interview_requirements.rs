@@ -498,7 +498,7 @@ fn a_load_run_names_the_box_that_it_adds_and_the_box_that_it_does_not_bill() {
 }
 
 #[test]
-fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
+fn a_slow_sloppy_write_is_blamed_on_the_lack_of_failure_detection() {
     let put = |gossip: bool| {
         let design = read(&format!(
             "scenario = 'kv'\narrows = ['users -> db']\nboxes.users = 'client'\n\
@@ -508,19 +508,22 @@ fn a_slow_sloppy_write_names_the_replicas_that_it_waited_for() {
         found.unwrap()
     };
     let why = put(false).explanation();
-    assert!(why.contains("strikes every replica of the key"), "{why}");
+    assert!(
+        why.contains("The lack of failure detection caused it."),
+        "{why}"
+    );
     // A write skips the replicas that gossip has marked as dead.
     assert_eq!(put(true).status, ClaimStatus::Held);
 }
 
 #[test]
-fn only_a_replica_that_was_up_is_said_to_have_had_the_write() {
+fn two_flaws_of_one_store_are_each_blamed_for_their_own_failure() {
     let design = read(
         "scenario = 'kv.1'\narrows = ['users -> db']\nboxes.users = 'client'\n\
          boxes.db = { nodes = 100, parts = ['consistent hashing', 'virtual nodes', 'N=3', 'W=2', 'R=2', \
          'sloppy quorum', 'vector clocks', 'gossip', 'Merkle trees', 'hinted handoff'] }",
     );
-    let cause = "had the write only in memory";
+    let cause = "Acknowledging writes from memory";
     let [lost, stale] =
         ["durability", "consistency"].map(|it| deciding_finding(&design, 0, it).explanation());
     assert!(
@@ -528,20 +531,23 @@ fn only_a_replica_that_was_up_is_said_to_have_had_the_write() {
         "{lost}"
     );
     assert!(
-        stale.contains("fallback nodes stood in") && !stale.contains(cause),
+        stale.contains("The sloppy quorum") && !stale.contains(cause),
         "{stale}"
     );
 }
 
 #[test]
-fn a_replica_that_acknowledged_a_delete_is_not_said_to_have_missed_it() {
+fn a_resurrected_item_is_blamed_on_the_lack_of_tombstones_before_a_small_quorum() {
     let design = read(
         "scenario = 'kv.1'\narrows = ['users -> db']\nboxes.users = 'client'\n\
          boxes.db = { nodes = 12, parts = ['wal', 'sstables', 'hash ring', 'replication', 'hinted handoff', 'read repair'] }",
     );
     let why = deciding_finding(&design, 0, "deletes").explanation();
     assert!(why.contains("All nodes lose power"), "{why}");
-    assert!(why.contains("because a replica missed the delete"), "{why}");
+    assert!(
+        why.contains("The lack of lasting tombstones caused it."),
+        "{why}"
+    );
 }
 
 #[test]
@@ -552,11 +558,8 @@ fn a_write_that_fails_in_its_read_is_explained_by_the_read_quorum() {
          'sloppy quorums', 'gossip', 'hinted handoff'] }",
     );
     let why = deciding_finding(&design, 0, "availability").explanation();
-    assert!(
-        why.contains("each add starts with a read, which needs 2 of the 3 replicas"),
-        "{why}"
-    );
-    assert!(why.contains("Too few fallback nodes"), "{why}");
+    assert!(why.contains("R is 2"), "{why}");
+    assert!(why.contains("Waiting for several replicas"), "{why}");
 }
 
 #[test]
@@ -569,7 +572,7 @@ fn a_write_that_one_replica_acknowledged_is_not_said_to_have_used_a_fallback_nod
     let why = deciding_finding(&design, 0, "durability").explanation();
     assert!(why.contains("A partition isolates one zone"), "{why}");
     assert!(
-        why.contains("each add waits for 1 of the 3 replicas, and the fault destroys n6."),
+        why.contains("The small write quorum caused it.") && !why.contains("allback"),
         "{why}"
     );
 }
@@ -623,7 +626,7 @@ fn the_ttl_of_a_cache_adds_to_that_of_the_store() {
     for (ttl, status, words) in [
         ("30s", ClaimStatus::Held, "of the whole design"),
         ("50s", ClaimStatus::Fell, "clock is 20 seconds behind"),
-        ("10m", ClaimStatus::Fell, "add up to more than the limit"),
+        ("10m", ClaimStatus::Fell, "The long TTL caused it."),
     ] {
         let design = changed_reference("session", 0, &format!("cache.ttl = '{ttl}'"));
         assert_requirement(&design, 0, "retention", status, words);

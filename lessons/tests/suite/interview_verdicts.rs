@@ -1,11 +1,11 @@
 //! The scenarios' traps fail for their own reason, and the verdicts on a learner's design obey some laws.
 //!
 //! A learner's design is a model answer with one to three mistakes. `EXHAUSTIVE=1` checks 200 of them, `DESIGNS=N` checks
-//! that many, and `SEED=` replays one.
+//! that many, and `SEED=` replays one. `SAVE_DESIGNS=FOLDER` writes them there instead, for the benchmark.
 
 use kvorum::base::rng::Rng;
 use kvorum_design::internal::DesignDrawing;
-use kvorum_lessons::interview::design::Design;
+use kvorum_lessons::interview::design::{Claim, Design};
 use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
 use kvorum_lessons::interview::scenario;
 use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
@@ -18,20 +18,26 @@ const DESIGNS: u64 = 200;
 /// The number of designs in a sample.
 const SAMPLE_DESIGNS: u64 = 2;
 
+/// The least fractions of all the designs' failures that name a cause, and of their single mistakes that get a fix.
+const EXPLAINED_MIN: f64 = 0.9;
+const FIXED_MIN: f64 = 0.8;
+/// The most steps in a counterexample.
+const STEPS_MAX: usize = 25;
+
 /// The words of each trap that a file can express, its store, the requirement that it fails, and words of the explanation.
 #[rustfmt::skip]
 const TRAPS: &[(&str, &str, &str, &str, &str)] = &[
     ("kv", "mod N", "nodes = 57, placement = 'modulo'", "rebalancing", "move"),
     ("kv", "in the background", "nodes = 57, architecture = 'primary'", "durability", "primary"),
-    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "durability", "last write"),
-    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "deletes", "last write"),
-    ("cart", "R + W > N", "nodes = 6, conflict = 'orset'", "availability", "needs 2 of the 3"),
-    ("cart", "union", "nodes = 6, conflict = 'merge', sloppy = true", "deletes", "merged by a union"),
+    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "durability", "Last write wins"),
+    ("cart", "last-write-wins", "nodes = 6, conflict = 'lww', sloppy = true", "deletes", "Last write wins"),
+    ("cart", "R + W > N", "nodes = 6, conflict = 'orset'", "availability", "Waiting for several replicas"),
+    ("cart", "union", "nodes = 6, conflict = 'merge', sloppy = true", "deletes", "Merging by union"),
     ("cache", "mod N", "nodes = 45, placement = 'modulo'", "rebalancing", "move"),
     ("cache", "need replicas", "nodes = 45, replication = 1", "availability", "only one copy"),
-    ("locks", "R + W > N", "nodes = 3, fencing = true", "consistency", "no consensus"),
+    ("locks", "R + W > N", "nodes = 3, fencing = true", "consistency", "The lack of consensus"),
     ("locks", "R + W > N", "nodes = 3, fencing = true", "conflicts", "a lost update"),
-    ("locks", "has a lease", "kind = 'etcd', fencing = false", "consistency", "fences"),
+    ("locks", "has a lease", "kind = 'etcd', fencing = false", "consistency", "The lack of fencing tokens"),
     ("locks", "sloppy quorum", "nodes = 9, sloppy = true, fencing = true", "consistency", "Clients anna and bert both succeeded"),
 ];
 
@@ -67,12 +73,17 @@ const SAMPLE_TRAPS: &[(&str, &str, &str)] = &[
     ("views", "buffered", "durability"),
 ];
 
-/// These traps promise more than their scenario requires. Only the sample's own claim fails, and this requirement holds.
+/// These traps are false statements about a sound store. Each promises more than its scenario requires, so the requirement
+/// holds, and the sample's own claim fails, under this fault.
 /// The hot key of `likes` isn't a requirement either, but its sample is too small for the scenario's load.
-const PASSING_TRAPS: [(&str, &str, &str); 3] = [
-    ("limiter", "exact", "consistency"),
-    ("session", "sharp", "retention"),
-    ("session", "pushed", "consistency"),
+#[rustfmt::skip]
+const OVERSTATED_TRAPS: [(&str, &str, &str, &str, &str); 3] = [
+    // The scenario allows twice the limit.
+    ("limiter", "exact", "consistency", "at most 1 times the limit gets through", "quiet"),
+    // The scenario allows 31 minutes.
+    ("session", "sharp", "retention", "a value ends within 30m", "late-clock"),
+    // The scenario allows five seconds, and no limit applies across a network partition.
+    ("session", "pushed", "consistency", "check shows every acknowledged logout within 1s", "cut"),
 ];
 
 /// Each mistake changes the store's settings, and an empty value removes one.
@@ -132,18 +143,34 @@ fn each_trap_of_a_store_fails_for_its_reason() {
     }
 }
 
+fn sample_design(id: &str, sample: &str) -> Design {
+    let mut samples = scenario::find(id).unwrap().designs.iter();
+    Design::read(samples.find(|it| it.id == sample).unwrap().text).unwrap()
+}
+
 #[test]
-fn the_traps_of_the_other_scenarios_fail_unless_they_are_listed_as_passing() {
-    let failing = SAMPLE_TRAPS.iter().map(|it| (it, true));
-    let all = failing.chain(PASSING_TRAPS.iter().map(|it| (it, false)));
-    let mut wrong = Vec::new();
-    for (&(id, sample, requirement), fails) in all.one_in(if is_exhaustive() { 1 } else { 4 }) {
-        let mut samples = scenario::find(id).unwrap().designs.iter();
-        let design = Design::read(samples.find(|it| it.id == sample).unwrap().text).unwrap();
-        let has_failed = findings(&design, 0, |it| it == requirement).any(|it| it.status == Fell);
-        wrong.extend((has_failed != fails).then(|| format!("{id}/{sample}")));
+fn the_traps_of_the_other_scenarios_fail_a_requirement() {
+    let mut traps = Vec::from_iter(
+        SAMPLE_TRAPS
+            .iter()
+            .one_in(if is_exhaustive() { 1 } else { 4 }),
+    );
+    traps.retain(|&&(id, sample, requirement)| {
+        findings(&sample_design(id, sample), 0, |it| it == requirement).all(|it| it.status != Fell)
+    });
+    assert!(traps.is_empty(), "{traps:?}");
+}
+
+#[test]
+fn a_trap_that_only_overstates_fails_its_own_claim_and_meets_the_requirement() {
+    for (id, sample, requirement, claim, fault) in OVERSTATED_TRAPS {
+        let design = sample_design(id, sample);
+        assert_requirement(&design, 0, requirement, Held, "");
+        let claim = Claim::read(design.scenario, claim).unwrap();
+        let finding = trial::search_claim(&design, &claim, &mut |_| {});
+        assert_eq!(finding.status, Fell, "{id}/{sample}");
+        assert!(finding.example.unwrap().fault.ends_with(fault), "{sample}");
     }
-    assert!(wrong.is_empty(), "{wrong:?}");
 }
 
 #[test]
@@ -155,7 +182,7 @@ fn an_evicting_cache_keeps_its_values_only_by_a_waiver_that_its_result_names() {
     let kept = findings(&design, 0, |it| it == "retention").last().unwrap();
     assert_eq!(kept.status, Held, "{}", kept.summary);
     assert!(
-        kept.summary.contains("doesn't cover eviction"),
+        kept.summary.contains("doesn't cover the fault 'eviction'"),
         "{}",
         kept.summary
     );
@@ -189,7 +216,13 @@ fn availability_fails_if_the_load_run_rejects_its_requests() {
 #[test]
 fn a_cache_without_a_ttl_is_told_that_it_has_none() {
     let design = one_store("cache", "nodes = 45, durability = 'memory'");
-    assert_requirement(&design, 0, "retention", Fell, "because db has no TTL");
+    assert_requirement(
+        &design,
+        0,
+        "retention",
+        Fell,
+        "The lack of a TTL caused it.",
+    );
 }
 
 #[test]
@@ -207,8 +240,28 @@ fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
         let first = found.iter().find(|it| it.status == Fell).expect(id);
         let cure = first.cure.as_ref().expect(id);
         assert!(cure.text.ends_with(advice), "{}", cure.text);
-        assert!(first.summary.contains("because"), "{}", first.summary);
+        assert!(is_blamed_on_a_choice(first), "{}", first.summary);
     }
+}
+
+#[test]
+fn the_replay_of_a_slow_election_survives_an_edit_that_moves_its_node() {
+    let store = "architecture = 'primary', nodes = 5, partitions = 1, replication = 5, zoneaware = false, fencing = false";
+    let found = check_requirements(&one_store("locks", store));
+    assert!(found.iter().any(|it| it.status == Fell));
+}
+
+#[test]
+fn a_counterexample_tells_many_failed_redeliveries_in_one_step() {
+    let mut drawing =
+        DesignDrawing::parse(&reference_design(scenario::find("jobs").unwrap(), 0)).unwrap();
+    let store = drawing.box_index("store").unwrap();
+    (drawing.boxes[store].settings).insert("zones".to_owned(), "2".to_owned());
+    let design = Design::read(&drawing.to_toml()).unwrap();
+    let mut found = findings(&design, 0, |it| it == "durability");
+    let script = found.find_map(|it| it.example).unwrap().script;
+    assert!(script.contains("more times, and each attempt fails."));
+    assert!(script.matches("\"caption\":").count() <= STEPS_MAX);
 }
 
 fn check_requirements(design: &Design) -> Vec<ClaimFinding> {
@@ -265,6 +318,24 @@ fn is_load_run(finding: &ClaimFinding) -> bool {
     run.is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
 }
 
+fn is_blamed_on_a_choice(finding: &ClaimFinding) -> bool {
+    let mut phrases = [" caused it.", " was one cause of it."].into_iter();
+    phrases.any(|it| finding.summary.contains(it))
+}
+
+/// Returns the number of nodes in a failure's script, if the store has another and the summary doesn't say so.
+fn unstated_size<'a>(drawing: &DesignDrawing, failure: &'a ClaimFinding) -> Option<&'a str> {
+    let mut lines = failure.example.as_ref()?.script.lines();
+    let mut words = lines.find(|it| it.starts_with("cluster "))?.split(' ');
+    let ran = words.find_map(|it| it.strip_prefix("nodes="))?;
+    let drawn = drawing.boxes[drawing.box_index("store")?]
+        .settings
+        .get("nodes")?;
+    let is_stated = failure.summary.contains(&format!(" {ran} node"))
+        || failure.summary.contains(&format!(" {ran} of the "));
+    (ran != drawn && !is_stated).then_some(ran)
+}
+
 fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
     let mut broken = Vec::new();
     for failure in found.iter().filter(|it| it.status == Fell) {
@@ -275,6 +346,12 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
             broken
                 .extend((first != Some(line)).then(|| format!("{} doesn't replay", failure.claim)));
         }
+        broken.extend(
+            unstated_size(drawing, failure)
+                .map(|it| format!("{} ran on {it} nodes", failure.claim)),
+        );
+        let steps = run.script.matches("\"caption\":").count();
+        broken.extend((steps > STEPS_MAX).then(|| format!("{} has {steps} steps", failure.claim)));
         // A latency's row reports the errors of its operation.
         let words = run
             .why
@@ -318,10 +395,16 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
         SAMPLE_DESIGNS
     });
     let seeds = (0..DESIGNS).one_in((DESIGNS / count.clamp(1, DESIGNS)) as usize);
-    let seeds = number("SEED").map_or_else(|| seeds.collect(), |it| vec![it]);
+    let seeds = number("SEED").map_or_else(|| Vec::from_iter(seeds), |it| vec![it]);
+    let is_complete = seeds.len() as u64 == DESIGNS;
     let (mut broken, mut explained, mut fixed) = (Vec::new(), Vec::new(), Vec::new());
     for seed in seeds {
         let (drawing, mistakes) = learners_design(seed);
+        if let Some(folder) = std::env::var_os("SAVE_DESIGNS") {
+            let path = std::path::Path::new(&folder).join(format!("{seed}.toml"));
+            std::fs::write(path, drawing.to_toml()).unwrap();
+            continue;
+        }
         let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());
         let name = format!(
             "SEED={seed}, {} with {mistakes:?}",
@@ -333,10 +416,14 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
                 .map(|it| format!("{name}: {it}")),
         );
         let failed = || found.iter().filter(|it| it.status == Fell);
-        for failure in failed().filter(|it| !is_load_run(it)) {
-            explained.push(failure.summary.contains("because"));
+        for failure in failed().filter(|it| !is_load_run(it) && !it.claim.starts_with("p99")) {
+            explained.push(is_blamed_on_a_choice(failure));
             if explained.ends_with(&[false]) {
-                println!("{name}: no cause for {}", failure.claim);
+                println!(
+                    "{name}: no cause for {}: {}",
+                    failure.claim,
+                    failure.explanation()
+                );
             }
         }
         if mistakes.len() == 1 && failed().next().is_some() {
@@ -346,15 +433,14 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
             }
         }
     }
-    for (all, what) in [
-        (explained, "failures name a cause"),
-        (fixed, "single mistakes get a complete fix"),
+    for (all, least, what) in [
+        (explained, EXPLAINED_MIN, "failures name a cause"),
+        (fixed, FIXED_MIN, "single mistakes get a complete fix"),
     ] {
-        println!(
-            "{} of {} {what}",
-            all.iter().filter(|it| **it).count(),
-            all.len()
-        );
+        let count = all.iter().filter(|it| **it).count();
+        let rate = format!("{count} of {} {what}", all.len());
+        println!("{rate}");
+        broken.extend((is_complete && (count as f64) < least * all.len() as f64).then_some(rate));
     }
     assert!(broken.is_empty(), "{broken:#?}");
 }

@@ -294,9 +294,11 @@ fn each_level_has_its_twists_and_the_design_runs_after_each() {
             .filter(|it| it["who"] == "run")
             .collect();
         assert_eq!((asked.count(), runs.len()), (twists, twists + 1));
-        let waived = list(&runs[0]["claims"])
-            .iter()
-            .filter(|it| it["waiver"].is_string());
+        let waived = list(&runs[0]["claims"]).iter().filter(|it| {
+            it["limits"]
+                .as_str()
+                .is_some_and(|it| it.contains("Not covered"))
+        });
         assert_eq!(
             Vec::from_iter(waived.map(|it| it["claim"].as_str().unwrap())),
             [

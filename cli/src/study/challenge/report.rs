@@ -114,7 +114,12 @@ pub(super) fn print_goals(
         };
         let steps = steps.filter(|_| !has_steps).unwrap_or_default();
         has_steps |= !steps.is_empty();
-        if steps.last().is_none_or(|it| !it.1.contains(&detail)) {
+        // A story ends in the same way as the run that the detail describes.
+        let is_story = goal.run.as_ref().is_some_and(|it| it.story.is_some());
+        if steps
+            .last()
+            .is_none_or(|it| !is_story && !it.1.contains(&detail))
+        {
             print_detail(&detail, terminal)?;
         }
         print_steps(steps.into_iter(), terminal)?;

@@ -83,6 +83,9 @@ impl StoreGoal {
         }
         if let Some(run) = result.run.as_mut().filter(|_| is_watched) {
             run.narrate();
+            if let Some(requirement) = store_requirements().iter().find(|it| it.id == self.id) {
+                requirement.explain_story(&design.graph, design.index, run);
+            }
         }
         GoalResult { is_new, ..result }
     }

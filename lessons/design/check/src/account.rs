@@ -30,6 +30,8 @@ pub struct ViolationRecord {
     pub anomaly: String,
     /// What the boxes and the replicas did, as a clause.
     pub facts: Option<String>,
+    /// The engine's own sentences about the request that failed, if the run is a script.
+    pub narration: Option<String>,
     /// The numbers of failures and of delays in the run, if the search has removed those that it doesn't need.
     pub needs: Option<(usize, usize)>,
     /// The run's number among those that looked for a counterexample.
@@ -75,11 +77,10 @@ impl ResultAccount {
         }
     }
 
-    pub(crate) fn from_violation(anomaly: &str, run: Option<u32>) -> Self {
+    pub(crate) fn from_violation(anomaly: &str) -> Self {
         Self {
             violation: Some(ViolationRecord {
                 anomaly: anomaly.to_owned(),
-                run,
                 ..ViolationRecord::default()
             }),
             ..Self::default()
@@ -163,6 +164,7 @@ impl ResultAccount {
             }
         });
         let sentences = [
+            violation.narration.clone(),
             Some(format!("This is {}.", violation.anomaly)),
             reason,
             needs,

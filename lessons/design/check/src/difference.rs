@@ -68,8 +68,9 @@ pub(crate) fn compare_with_cluster(
     index: BoxIndex,
     cluster: &ClusterConfig,
 ) -> Vec<RunDifference> {
-    let each = &graph.boxes[index];
-    let Some(store) = each.as_store() else {
+    // The search gives an index that can lag a box of its own, which the design doesn't have.
+    let drawn = graph.boxes.get(index);
+    let Some((each, store)) = drawn.and_then(|it| Some((it, it.as_store()?))) else {
         return Vec::new();
     };
     let has_count = each.node_range.is_none() && graph.regions_of(index).len() == 1;

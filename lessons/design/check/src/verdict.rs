@@ -181,6 +181,7 @@ impl CheckResult {
                 violation: Some(ViolationRecord {
                     anomaly: run.diagnosis.anomaly.to_owned(),
                     facts: run.diagnosis.facts,
+                    narration: None,
                     needs: Some((run.diagnosis.failures, run.diagnosis.delays)),
                     run: Some(found.runs),
                 }),

@@ -30,7 +30,7 @@ const MESSAGES_MAX: usize = 20_000;
 /// How long a user waits before trying again, in a run that tests availability or exactly-once processing.
 const USER_RETRY_DELAY: Millis = 1_000;
 
-type TimedEvent = (Millis, Option<FlowCall>, RunEvent);
+pub(crate) type TimedEvent = (Millis, Option<FlowCall>, RunEvent);
 
 /// One request, as its client saw it.
 #[derive(Clone, Copy, Debug)]

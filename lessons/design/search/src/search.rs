@@ -177,7 +177,8 @@ impl ClaimSearch<'_> {
                 .filter_map(|index| planner(0).random_plan(seed << 32 | u64::from(index)))
                 .try_for_each(|it| self.try_plan(subject, &it).map(drop)),
             SearchStage::Replay(it)
-                if (it.source, &it.arrows) == (subject.source, &subject.arrows) =>
+                if (it.source, &it.arrows) == (subject.source, &subject.arrows)
+                    && has_servers_for(subject, &it.plan) =>
             {
                 self.try_plan(subject, &it.plan).map(drop)
             }
@@ -279,6 +280,16 @@ fn cluster_configs(subject: &SearchSubject, plan: &RunPlan) -> Vec<(BoxIndex, Cl
         let config = cluster_config(subject, first, subject.store(first.index)?, plan);
         Some((first.index, config.ok()?))
     }))
+}
+
+/// An edit can change the small cluster, which may then lack a node that a plan for the earlier design strikes.
+fn has_servers_for(subject: &SearchSubject, plan: &RunPlan) -> bool {
+    plan.lasting_faults().all(|fault| match fault {
+        LastingFault::SlowElection(at) | LastingFault::LeaseExpiry(at) => {
+            subject.machines().any(|it| it == *at)
+        }
+        _ => true,
+    })
 }
 
 fn is_covered(subject: &SearchSubject, plan: &RunPlan) -> bool {

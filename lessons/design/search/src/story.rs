@@ -18,7 +18,7 @@ use crate::interpreter::{
 };
 use crate::judge::ClaimViolation;
 use crate::network::BoxServer;
-use crate::run::{SeenRequest, SystemHistory};
+use crate::run::{SeenRequest, SystemHistory, TimedEvent};
 use crate::store_scripts::{ReplayScript, StorePosition};
 use crate::subject::SearchSubject;
 
@@ -122,7 +122,29 @@ pub(crate) fn tell_story(
         }
     };
     let mut steps: Vec<StoryStep> = Vec::new();
-    for (time, call, event) in &events {
+    let mut told_until = 0;
+    for (position, (time, call, event)) in events.iter().enumerate() {
+        if position < told_until {
+            continue;
+        }
+        if let (RunEvent::Redelivered(arrow), (count @ 2.., length)) =
+            (event, count_failed_deliveries(&events[position..]))
+        {
+            let caption = format!(
+                "{} delivers the message {count} more times, and each attempt fails.",
+                graph.source(*arrow).name()
+            );
+            let place = StoryPlace::Arrow(*arrow);
+            steps.push(step(
+                *time,
+                StoryKind::Step,
+                place,
+                caption,
+                [Some(event); 2],
+            ));
+            told_until = position + length;
+            continue;
+        }
         let kind = match event {
             RunEvent::Fault(_) | RunEvent::Struck(..) => StoryKind::Fault,
             _ => StoryKind::Step,
@@ -174,6 +196,30 @@ pub(crate) fn tell_story(
         teller.script_value(it)
     });
     (steps, script)
+}
+
+/// Counts the redeliveries of one message with which some events start, as long as nothing else happens and each fails.
+/// Also returns the number of their events.
+fn count_failed_deliveries(events: &[&TimedEvent]) -> (usize, usize) {
+    use RunEvent::{FoundDown, Lost, Received, Redelivered, Stored, TimedOut};
+    let write = |it: &TimedEvent| it.1.and_then(|it| it.write);
+    let (mut count, mut length) = (0, 0);
+    for attempt in events.chunk_by(|_, next| !matches!(next.2, Redelivered(_))) {
+        let is_futile = |it: &&TimedEvent| match (&it.2, &events[0].2) {
+            _ if write(it) != write(events[0]) => false,
+            (Redelivered(arrow), Redelivered(first)) => arrow == first,
+            (Received(..) | Stored(_, _, Err(_)) | TimedOut(_) | FoundDown(_) | Lost(..), _) => {
+                true
+            }
+            _ => false,
+        };
+        // Only another delivery shows that an attempt has failed.
+        if length + attempt.len() == events.len() || !attempt.iter().all(is_futile) {
+            break;
+        }
+        (count, length) = (count + 1, length + attempt.len());
+    }
+    (count, length)
 }
 
 fn total_count(value: KeyValue) -> u64 {

@@ -889,7 +889,11 @@ fn a_failure_is_explained_once_and_by_its_own_cause() {
     let parts = "nodes = 60, parts = ['LSM tree', 'hash ring', '2 replicas', 'W = 1', 'R = 1']";
     let text = store("kv", parts);
     let unmet = unmet_requirements(scenario::find("kv").unwrap(), 0, &text, &["repair"]);
-    assert_eq!(unmet[0].1.matches("No node keeps").count(), 1, "{unmet:?}");
+    assert_eq!(
+        unmet[0].1.matches("Hinted handoff covers").count(),
+        1,
+        "{unmet:?}"
+    );
 
     let mut session = drill("kv", Phase::Failures);
     submit(&mut session, &text);

@@ -77,7 +77,12 @@ pub fn name_cause_of_run<D: EditableDesign>(
     harm: DesignHarm,
     check: &mut dyn FnMut(&D, CheckEffort) -> Option<CheckResult>,
 ) -> Option<NamedCause> {
-    let found = find_cause_of_run(design, shown, &|it, _| it.is_named_cause_of(harm), check)?;
+    // One claim can fail in several ways. For example, a write that should count once can also be lost.
+    let violation = shown.account.violation.as_ref();
+    let seen = violation.map_or(harm, |it| DesignHarm::of_anomaly(&it.anomaly));
+    let is_suspect =
+        |it: &DesignChoice, _| it.is_named_cause_of(harm) || it.is_named_cause_of(seen);
+    let found = find_cause_of_run(design, shown, &is_suspect, check)?;
     let choice = found.choice;
     let [name, why, topic] = [&choice.name, &choice.why, &choice.topic].map(String::clone);
     let mut others = Vec::from_iter(found.others.iter().map(|it| it.name.clone()));

@@ -36,13 +36,18 @@ pub enum DesignHarm {
     Expiry,
     Lingering,
     Siblings,
+    Slow,
     Other,
 }
 
 impl DesignHarm {
     #[must_use]
     pub fn of(guarantee: SystemGuarantee) -> Self {
-        let (anomaly, mut harms) = (guarantee.wording().anomaly, TABLE.harms.iter());
+        Self::of_anomaly(guarantee.wording().anomaly)
+    }
+
+    fn of_anomaly(anomaly: &str) -> Self {
+        let mut harms = TABLE.harms.iter();
         let found = harms.find(|(_, anomalies)| anomalies.iter().any(|it| it == anomaly));
         found.map_or(Self::Other, |(harm, _)| *harm)
     }

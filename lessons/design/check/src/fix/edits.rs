@@ -137,6 +137,14 @@ pub(super) fn candidates(
                 set(&[Store], &format!("replication={}", count + 1)),
             );
         }
+        // A zone that is cut off can serve only the keys of which it has a replica.
+        for each in graph.boxes.iter().filter(|it| it.zones().len() > 3) {
+            let edit = parse_edit(&format!("replication={}", each.zones().len()));
+            let drawing = each
+                .as_store()
+                .and_then(|_| apply_to_box(written, graph, each, &edit));
+            add(SETTING_SIZE, Vec::from_iter(drawing));
+        }
         add(PART_SIZE, add_parts(written, graph));
         // An edit that gives up a guarantee comes after a part that does the same job.
         add(PART_SIZE, undo_choices(Part..=Leader));

@@ -78,7 +78,7 @@ pub(crate) fn test_at_full_size(
                     return Some(CheckResult {
                         account: ResultAccount {
                             caveats: vec![format!("The run has {size}.")],
-                            ..ResultAccount::from_violation("an outage", None)
+                            ..ResultAccount::from_violation("an outage")
                         },
                         ..CheckResult::from_run(example, Some(refuting))
                     });

@@ -32,7 +32,9 @@ mod store;
 mod writes;
 mod written_script;
 
+use kvorum::blocking::internal::NodeNames;
 use kvorum::script::ScriptError;
+use kvorum::script::internal::narrate_steps;
 use kvorum_design::internal::SystemGuarantee::*;
 use kvorum_design::internal::{
     BehaviorKind, BoxIndex, ClaimScope, DataRole, DesignGraph, FlowStep, ModelRun, ServiceClaim,
@@ -76,7 +78,13 @@ pub(crate) fn run_fault_scripts(
         progress();
         let compare = |script: &str| compare_with_script(graph, index, script);
         let mut result = tally.add(result, refuting, &compare)?;
-        result.account.violation = violation_of(claim, result.runs);
+        // Nobody reads the result of a replay.
+        let is_shown = !matches!(context.effort, CheckEffort::Replay(_));
+        let shown = result.example.as_ref().filter(|_| is_shown);
+        result.account.violation = Some(ViolationRecord {
+            narration: shown.and_then(narrate_failing_request),
+            ..violation_of(claim, result.runs)
+        });
         if matches!(check.guarantee, Expires(_)) && check.guarantee != claim.guarantee {
             let caveat = format!(
                 "A cache can keep what {} returns here until after the deadline.",
@@ -291,7 +299,7 @@ pub(crate) fn run_service_scripts(
             let run = plan.run(store, service, seed, &claim.text);
             if let Some(mut result) = tally.add(run, refuting, &compare) {
                 let claim = claim.with_guarantee(Service(service));
-                result.account.violation = violation_of(&claim, result.runs);
+                result.account.violation = Some(violation_of(&claim, result.runs));
                 return Some(result);
             }
         }
@@ -302,8 +310,20 @@ pub(crate) fn run_service_scripts(
     Some(result)
 }
 
-fn violation_of(claim: &SystemClaim, run: u32) -> Option<ViolationRecord> {
-    ResultAccount::from_violation(claim.guarantee.wording().anomaly, Some(run)).violation
+fn violation_of(claim: &SystemClaim, run: u32) -> ViolationRecord {
+    ViolationRecord {
+        anomaly: claim.guarantee.wording().anomaly.to_owned(),
+        run: Some(run),
+        ..ViolationRecord::default()
+    }
+}
+
+/// Returns what the engine's facts say about the request whose assertion fails, such as the replicas that answered it.
+fn narrate_failing_request(run: &ExampleRun) -> Option<String> {
+    let line = run.step?;
+    let key = run.script.lines().nth(line - 1)?.split(' ').nth(1)?;
+    let told = narrate_steps(&run.script, key, &[line], &NodeNames::default()).pop()?;
+    Some(told.evidence.trim().to_owned()).filter(|it| !it.is_empty())
 }
 
 #[derive(Default)]

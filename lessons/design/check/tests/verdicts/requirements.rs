@@ -313,8 +313,8 @@ fn five_replicas_are_spread_evenly_in_every_run() {
             "the store serves requests with a zone down",
         ] {
             let result = search(&graph, claim);
-            assert_eq!(result.status, Held, "{placement}: {}", result.summary);
-            assert!(!result.summary.contains("spread"), "{}", result.summary);
+            assert_eq!(result.status, Held, "{placement}: {}", result.summary());
+            assert!(!result.summary().contains("spread"), "{}", result.summary());
         }
     }
 }

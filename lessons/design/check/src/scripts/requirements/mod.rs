@@ -38,6 +38,7 @@ use super::run_spec::RunSpec;
 use super::store::ScriptedStore;
 use crate::account::ResultAccount;
 use crate::check::CheckContext;
+use crate::choice::{DesignChoice, DesignHarm, EditPrice, find_cause};
 use crate::difference::compare_with_script;
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
@@ -235,6 +236,40 @@ pub fn retell_with_story(
 }
 
 impl StoreRequirement {
+    /// Ends a failed story with the effect of the choice without which the same story passes. The words don't name that
+    /// choice, because a challenge asks for it.
+    pub fn explain_story(
+        &'static self,
+        graph: &DesignGraph,
+        store: BoxIndex,
+        told: &mut RequirementResult,
+    ) {
+        let play = |graph: &DesignGraph| match told.story.as_ref() {
+            Some(id) => FILE.stories.get(id).map(|script| {
+                let store = ScriptedStore::new(graph, store, None);
+                let mut run = run::StoreRun::new(&store, script, RunSpec::PLAIN.seed);
+                let outcome = run.play();
+                run.into_result(outcome, "")
+            }),
+            None => Some(self.run_with_seed(graph, store, RunSpec::PLAIN.seed)),
+        };
+        // Another seed or the search may have found this failure.
+        if told.status != Fell || play(graph).is_none_or(|it| it.script != told.script) {
+            return;
+        }
+        let harm = DesignHarm::of(SystemGuarantee::Store(StoreClaim(&self.id)));
+        // The words for a part without a row name that part.
+        let is_suspect = |it: &DesignChoice, index| {
+            index == store && it.is_named_cause_of(harm) && it.price != Some(EditPrice::Part)
+        };
+        let cause = find_cause(graph, &is_suspect, &mut |changed| {
+            play(changed).is_some_and(|it| it.status == Held)
+        });
+        if let Some((cause, last)) = cause.zip(told.steps.last_mut()) {
+            last.caption = format!("{} {}", last.caption, cause.choice.why);
+        }
+    }
+
     pub(crate) fn for_claim(claim: StoreClaim) -> &'static Self {
         let found = store_requirements().iter().find(|it| it.id == claim.0);
         found.expect("every claim about a store has a script")
@@ -356,7 +391,7 @@ impl StoreRequirement {
         };
         let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
         let account = match has_failed {
-            true => ResultAccount::from_violation(guarantee.wording().anomaly, None),
+            true => ResultAccount::from_violation(guarantee.wording().anomaly),
             false => ResultAccount::from_evidence(&result.summary),
         };
         CheckResult {
