@@ -3083,8 +3083,8 @@ type InterviewClaim = {
   claimed: boolean;
   /** Whether the result comes from the load model, in which case `script` is a design file. */
   load: boolean;
-  /** What a pass doesn't cover, because the scenario waives it. */
-  waiver?: string;
+  /** What limits a pass, such as a fault that the scenario waives. */
+  limits?: string;
   why: string;
   script: string;
   steps?: Array<CounterexampleStep>;

@@ -382,6 +382,8 @@ onPage(
     assert.equal(await page.locator(".iv-cure").count(), 0);
     assert.equal(await press(page, "Skip question"), "mend");
     await isAccessible(page);
+    assert.equal(await page.locator(".iv-cure").count(), 0, "a fix must wait for a request");
+    await press(page, "Show a fix");
     await press(page, "Results");
     assert.ok((await page.locator(".iv-cure").count()) > 0);
     await press(page, "Keep my design");
