@@ -232,7 +232,7 @@ test("the main button leads through choose, watch, why and next", async (context
   await press(bar, "Show why");
   await lab.locator(".lab-explanation").waitFor();
   assert.equal(await captionOf(lab), "n2 returns eggs. It comes from the leader, n3.");
-  await press(bar, "Next");
+  await press(bar, "Back to the unit");
   assert.equal(await lab.isVisible(), false);
 });
 
