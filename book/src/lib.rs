@@ -30,6 +30,8 @@ pub use source::{BookSource, SOURCE_GUIDE};
 /// Items for Kvorum's own crates. They can change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use kvorum_study::internal::solve_unit_puzzle;
+
     /// The Markdown of "The whole design in five minutes", with its directives unexpanded.
     pub const OVERVIEW: &str = include_str!("../text/five-minutes.md");
     /// The Markdown of the glossary.

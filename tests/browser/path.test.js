@@ -9,6 +9,8 @@ import { EXHAUSTIVE } from "./sweeps.js";
 import { mainButton, playUnit, pressMain } from "./units.js";
 
 const LESSON = "03-replication.html";
+/** Before this lesson, every unit ends on a challenge, a dial or a puzzle. */
+const MOCK_LESSON = 10;
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 /** The most questions and spoken answers to skip between two units. */
@@ -56,6 +58,7 @@ onPage("Continue alone finishes the path, and passes its challenges", "index.htm
     assert.deepEqual(anchors.slice(-2), [`follow-up-${unit.id}`, `end-${unit.id}`]);
     await shows(page, ".unit-standing", `0 of ${units.length} learned`);
     if (unit.challenges.length > 0) await shows(page, ".unit-gain", "✓");
+    if (unit.lesson < MOCK_LESSON) await page.locator(".unit-outcome svg").first().waitFor();
   }
   const after = (await readPath(page)).units.filter(({ is_done }) => is_done);
   assert.deepEqual(

@@ -1,4 +1,4 @@
-// A unit's last step: what the store gained, the sentence to say in the interview, and a Continue that names the next task.
+// A unit's last step: what the store gained or the unit showed, the sentence to say in the interview, and a Continue that names the next task.
 import { call } from "../core/call.js";
 import { button, div, element, prose } from "../core/elements.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
@@ -23,10 +23,18 @@ function describeStanding({ learned, units, is_day_done, interview }, { id }) {
   ];
 }
 
+/** Returns the unit's first dial, or else its first puzzle. @param {UnitOutline} unit */
+function findControl({ steps }) {
+  const headings = steps.map((step) => (step.kind === "section" ? document.getElementById(step.id) : null));
+  const dial = headings.map((it) => it?.closest(".lesson-step")?.querySelector(".dial")).find(Boolean);
+  return dial ?? steps.find(({ kind }) => kind === "puzzle");
+}
+
 /** @param {UnitOutline} unit @returns {UnitStep} */
 export function createEndStep(unit) {
   const challenges = unit.steps.flatMap((step) => (step.kind === "challenge" ? step : []));
-  const hasPicture = challenges.length > 0;
+  const control = findControl(unit);
+  const hasPicture = challenges.length > 0 || !!control;
   const [summary, picture] = [div("unit-gain"), div("step-picture unit-outcome")];
   const sentence = element("blockquote", { tabIndex: -1, hidden: true }, element("p", {}, ...prose(unit.say)));
   const standing = element("span", { ariaLive: "polite" });
@@ -45,7 +53,7 @@ export function createEndStep(unit) {
   const section = createSection(
     ...(hasPicture
       ? [
-          element("h2", {}, "What the store gained"),
+          element("h2", {}, challenges.length > 0 ? "What the store gained" : "What this unit showed"),
           summary,
           picture,
           element("h3", {}, "How would you say that in an interview?"),
@@ -69,8 +77,11 @@ export function createEndStep(unit) {
   /** @param {AbortSignal} signal */
   const showOutcome = async (signal) => {
     picture.replaceChildren(element("p", { role: "status" }, "Running the store…"));
-    const { playPassingRuns } = await import("./outcome.js");
-    if (!signal.aborted) playPassingRuns(challenges, summary, picture, signal);
+    const { playPassingRuns, showDial, showPuzzle } = await import("./outcome.js");
+    if (signal.aborted) return;
+    if (challenges.length > 0) playPassingRuns(challenges, summary, picture, signal);
+    else if (control instanceof HTMLElement) showDial(unit, JSON.parse(control.dataset.dial ?? ""), summary, picture);
+    else await showPuzzle(unit.id, summary, picture);
   };
   /** @param {string} label @param {string} href */
   const leaveFor = (label, href) => mainAction(label, () => location.assign(href));

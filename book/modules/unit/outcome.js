@@ -1,7 +1,11 @@
-// The picture at a unit's end: the course's answer to a challenge, in the run that failed without it. It records nothing.
+// The picture at a unit's end: the course's answer to a challenge, in the run that failed without it. A unit without a
+// challenge shows its dial or its puzzle at the goal. None of them records anything.
 import { call } from "../core/call.js";
 import { button, div, element } from "../core/elements.js";
+import { drawDialAtGoal } from "../dial/main.js";
+import { castOf } from "../picture/scene/cast.js";
 import { createRunPlayer, recordScenes } from "../picture/scene/run.js";
+import { createScene } from "../picture/scene/scene.js";
 import { failureMessage } from "./section.js";
 
 /** Runs a challenge's opening and its answer, and returns the answer's result for the goal that the opening misses. @param {string} id */
@@ -56,4 +60,25 @@ export function playPassingRuns(challenges, summary, picture, signal) {
   summary.replaceChildren(tabs.length > 1 ? div("unit-tabs", ...tabs) : "", told);
   signal.addEventListener("abort", () => player?.destroy());
   choose(0);
+}
+
+/** @param {HTMLElement} summary @param {string} goal @param {string} detail */
+const describeGoal = (summary, goal, detail) =>
+  summary.replaceChildren(element("p", {}, element("b", {}, goal), " ", element("span", {}, detail)));
+
+/** @param {UnitOutline} unit @param {Dial} dial @param {HTMLElement} summary @param {HTMLElement} picture */
+export function showDial(unit, { goal, control, positions, goal_index }, summary, picture) {
+  describeGoal(summary, goal, `${control}: ${positions[goal_index].label}`);
+  picture.replaceChildren(drawDialAtGoal(unit) ?? "");
+}
+
+/** Shows the end of a solution. @param {string} unit @param {HTMLElement} summary @param {HTMLElement} picture */
+export async function showPuzzle(unit, summary, picture) {
+  const { puzzle } = await call("study/solved-puzzle", { unit });
+  if (!puzzle) throw new Error("This unit's puzzle has no run to show.");
+  const { run, node_names, lens } = puzzle.played;
+  const [scene, frames] = [createScene(), [run.opening, ...run.moves.map((it) => it.scene)]];
+  describeGoal(summary, puzzle.ask, run.moves.map((it) => it.label).join(" → "));
+  picture.replaceChildren(div("unit-still", scene.box, element("p", {}, run.moves.at(-1)?.caption ?? "")));
+  scene.show(castOf(frames, node_names, { lens }), frames[frames.length - 1]);
 }

@@ -37,6 +37,7 @@ pub mod internal {
     pub use crate::exercise::host::{ExerciseHost, handle_exercise_call};
     pub use crate::exercise::program::{ProgramOutput, describe_program};
     pub use crate::exercise::replay::{CodeReplay, record_replay, story_for_task};
+    pub use crate::quiz::ending::solve_unit_puzzle;
     pub use crate::quiz::search::handle_search_call;
     pub use crate::quiz::transfer::{ProgressExport, import_with, lesson_to_reset};
 }

@@ -7,6 +7,7 @@
 mod browser;
 mod challenge;
 mod drill;
+pub(crate) mod ending;
 mod links;
 mod overview;
 mod path;

@@ -254,8 +254,8 @@ impl<'a> Sitting<'a> {
         self.standing = Standing::load(self.bank, self.db, terminal)?;
         match end {
             UnitEnd::Finished => {
-                ending::print_store(unit, &record, terminal)?;
-                let goes_on = ending::ask_for_sentence(unit, terminal)?;
+                ending::print_outcome(unit, &record, self.bank, terminal)?;
+                let goes_on = ending::wait_for_attempt(terminal)?;
                 ending::print_sentence(unit, &self.standing, terminal)?;
                 return Ok(goes_on);
             }

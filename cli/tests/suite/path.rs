@@ -143,6 +143,12 @@ fn continue_alone_finishes_the_path() {
         let sentence = Vec::from_iter(unit.say.split_whitespace()).join(" ");
         let survived = learner.screen.matches('✓').count();
         assert!(survived >= unit.challenges().count(), "{}", learner.screen);
+        // Before the mock interview, every unit has a challenge, a dial or a puzzle to talk about.
+        assert!(
+            unit.lesson == 10 || learner.shows("say that"),
+            "{}",
+            learner.screen
+        );
         learner.misses(&sentence).types("").sees(&sentence);
         learner
             .sees("0 of 30 learned Review will ask you about this unit again.")

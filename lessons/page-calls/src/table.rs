@@ -76,6 +76,7 @@ macro_rules! call_table {
         "challenge-solution" Study Long  Log Released challenge::show_solution(challenge::ChallengeRequest) -> challenge::ChallengeSolution;
         "challenge-check"    Study Long  Log Released challenge::check_challenge(challenge::ChallengeCheckRequest) -> challenge::ChallengeCheck;
         "puzzle"             Study Short Log Internal challenge::play_puzzle(PuzzleRequest) -> PuzzleView;
+        "solved-puzzle"      Study Short Log Internal ending::show_solved_puzzle(ending::SolvedPuzzleRequest) -> ending::SolvedPuzzle;
         "drill-open"         Study Short Log Released drill::open_drill(drill::DrillOpenRequest) -> drill::OpenedDrill;
         "drill-edit"         Study Short Log Released drill::edit_store(drill::DrillEditRequest) -> AnswerEdit;
         "drill-questions"    Study Short Log Released drill::ask_questions(drill::DrillQuestionsRequest) -> DrillQuestions;

@@ -25,7 +25,11 @@ fn render_bar(gauge: &Gauge) -> String {
     String::from_iter(cells) + &note
 }
 
-fn print_position(dial: &Dial, index: usize, terminal: &mut Terminal) -> Result<(), Stop> {
+pub(super) fn print_position(
+    dial: &Dial,
+    index: usize,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     let position = &dial.positions[index];
     writeln!(terminal)?;
     let setting = format!("{}: {}", dial.control, position.label);

@@ -5,30 +5,71 @@ use std::path::Path;
 
 use anstyle::Style;
 use kvorum_book::exercise_outlines;
+use kvorum_book::internal::solve_unit_puzzle;
 use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus};
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::internal::path::{Unit, UnitState};
-use kvorum_quiz::{Clock as _, Record, SystemClock};
+use kvorum_quiz::{Bank, Clock as _, Record, SystemClock};
 
 use super::Standing;
+use super::dial::print_position;
 use super::input::{Reply, read_reply};
 use super::picture::print_rule;
+use super::route::is_reading;
 use crate::console::name::name;
 use crate::console::terminal::{ASIDE, GOOD, Terminal};
 use crate::exit::Stop;
 use crate::study::exercise::CourseLearner;
+use crate::study::read::step_pages;
 use crate::study::record::database_error;
 
 /// The width of the kind of optional work, with its margins, in columns.
 const KIND_COLUMNS: usize = 14;
 
-/// Starts the ending. It runs the course's answer to each challenge, and says which of the failures it survives.
-pub(super) fn print_store(
+/// Shows what the store gained, or else the dial or the puzzle at its goal, and asks for the sentence.
+pub(super) fn print_outcome(
     unit: &Unit,
     record: &Record,
+    bank: &Bank,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     print_rule(&format!("Unit {} · End", unit.number), terminal)?;
+    let has_outcome = match unit.challenges().next() {
+        Some(_) => print_store(unit, record, terminal).map(|()| true)?,
+        None => print_control(unit, bank, terminal)?,
+    };
+    terminal.title(match has_outcome {
+        true => "How would you say that in an interview?",
+        false => "How would you sum up this unit in an interview?",
+    })
+}
+
+/// Returns whether the unit has a dial or a puzzle to show.
+fn print_control(unit: &Unit, bank: &Bank, terminal: &mut Terminal) -> Result<bool, Stop> {
+    for step in unit.steps.iter().filter(|it| is_reading(it)) {
+        let pages = step_pages(unit.lesson, step, bank, terminal.columns())?;
+        if let Some(dial) = pages.iter().find_map(|it| it.dial.as_ref()) {
+            terminal.print_prose(&dial.goal)?;
+            print_position(dial, dial.goal_index, terminal)?;
+            writeln!(terminal)?;
+            return Ok(true);
+        }
+    }
+    if let Some(puzzle) = solve_unit_puzzle(unit).map_err(Stop::Environment)? {
+        let moves = &puzzle.played.run.moves;
+        terminal.print_prose(puzzle.ask)?;
+        let labels = Vec::from_iter(moves.iter().map(|it| it.label.as_str()));
+        terminal.print_item("  ", 2, ASIDE, &labels.join(" → "))?;
+        let caption = moves.last().map_or("", |it| &it.caption);
+        terminal.print_item("  ", 2, Style::new(), caption)?;
+        writeln!(terminal)?;
+        return Ok(true);
+    }
+    Ok(false)
+}
+
+/// Runs the course's answer to each challenge, and says which of the failures it survives.
+fn print_store(unit: &Unit, record: &Record, terminal: &mut Terminal) -> Result<(), Stop> {
     let progress = ChallengeProgress::load(record, SystemClock.now_ms()).map_err(database_error)?;
     for id in unit.challenges() {
         let challenge = progress.challenge(id, 0).map_err(Stop::Environment)?;
@@ -45,11 +86,7 @@ pub(super) fn print_store(
 }
 
 /// Lets the learner try their own sentence first. Returns false if they quit.
-pub(super) fn ask_for_sentence(unit: &Unit, terminal: &mut Terminal) -> Result<bool, Stop> {
-    terminal.title(match unit.challenges().next() {
-        Some(_) => "How would you say that in an interview?",
-        None => "How would you sum up this unit in an interview?",
-    })?;
+pub(super) fn wait_for_attempt(terminal: &mut Terminal) -> Result<bool, Stop> {
     Ok(read_reply(&["Enter show the sentence", "q quit"], terminal)? != Reply::Quit)
 }
 

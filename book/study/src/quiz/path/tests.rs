@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use kvorum_quiz::internal::drills::{drill_attempt, trace_attempt};
-use kvorum_quiz::internal::path::{UNIT_QUESTIONS_MAX, Unit, find_question, find_unit, units};
+use kvorum_quiz::internal::path::{
+    UNIT_QUESTIONS_MAX, Unit, UnitStep, find_question, find_unit, units,
+};
 use kvorum_quiz::{Attempt, AttemptKind, StudyStore, mock_completed};
 use serde_json::{Value, json};
 
@@ -406,6 +408,31 @@ fn the_history_shows_the_building_and_a_wrong_trace_is_a_weak_topic() {
         learner.call("progress", json!({}))["totals"],
         json!({ "challenges": 2, "drawings": 1, "interviews": 1 })
     );
+}
+
+#[test]
+fn a_units_ending_gets_its_puzzle_at_the_goal_without_solving_it_for_the_learner() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in units().iter().filter(|it| it.challenges().count() == 0) {
+        let has_puzzle = unit
+            .steps
+            .iter()
+            .any(|it| matches!(it, UnitStep::Puzzle { .. }));
+        let reply = learner.call("solved-puzzle", json!({ "unit": unit.id }));
+        assert_eq!(
+            reply["puzzle"]["status"] == "won",
+            has_puzzle,
+            "{}",
+            unit.id
+        );
+    }
+    assert!(
+        learner
+            .try_call("solved-puzzle", json!({ "unit": "nowhere" }))
+            .is_err()
+    );
+    assert_eq!(learner.call("path", json!({}))["is_new"], true);
 }
 
 #[test]
