@@ -19,6 +19,7 @@ mod syllabus;
 mod units;
 #[cfg(feature = "live")]
 mod work;
+mod worked;
 
 /// Items that Kvorum's other crates need. They can change in any release.
 #[doc(hidden)]
@@ -27,6 +28,7 @@ pub mod internal {
     pub use crate::moved::{MovedSection, current_anchor, moved_sections, moved_steps};
     pub use crate::reset::reset_changes;
     pub use crate::syllabus::{course_bank, section_text, syllabus};
+    pub use crate::worked::{WORKED_PATH, expand_worked, split_probe, worked_interview};
 
     /// The units of the path, which the lessons' directives define.
     #[cfg(feature = "live")]

@@ -86,7 +86,7 @@ for (const isStatic of deployments("served"))
       const onward = () => page.getByRole("link", { name: "Continue" }).getAttribute("href");
       assert.equal(await onward(), (await study("path")).next.href);
       // In a unit, the same result leads back to that unit.
-      const step = "10-mock-interview.html#follow-up-whole-answer";
+      const step = "10-mock-interview.html#follow-up-operations";
       const reloadAt = async (address) => {
         await page.evaluate((address) => history.replaceState(history.state, "", address), address);
         await page.reload();

@@ -170,6 +170,12 @@ const labs = readdirSync(`${ROOT}lessons`)
       return { path, focus, lens, sites };
     });
   });
+// Lesson 10's essentials get their labs from the worked interview.
+for (const run of read("lessons/10-mock-interview/interview/kv/worked.toml").split("[beat.run]").slice(1)) {
+  const table = run.split("\n\n")[0];
+  const [path = "", focus = "", lens] = ["script", "ask", "lens"].map((it) => table.match(`\n${it} = "(.+)"`)?.[1]);
+  labs.push({ path, focus, lens, sites: undefined });
+}
 
 test("every step of a lab is readable on a phone", async (context) => {
   const { page, wrong } = await openScenes(context, PHONE);

@@ -4,6 +4,7 @@ import { createChallengeStep } from "./challenge-step.js";
 import { createDeeperStep, createEndStep } from "./end-step.js";
 import { createFollowUpStep, createQuestionStep } from "./question-step.js";
 import { createSection, mainAction } from "./section.js";
+import { offerTurn } from "./your-turn.js";
 
 /** What can go beside a step's text, in order of preference. */
 const PICTURES = [".lab, .dial", ".toy, .load-lab", ".lesson-diagram, .picture", ".table-wrapper"];
@@ -15,6 +16,7 @@ function chapterStep(kind, anchor, content) {
   const picture = PICTURES.map((it) => section.querySelector(`:scope > :is(${it})`)).find(Boolean);
   (picture?.querySelector(".lab-player, .dial-panel") ?? picture)?.classList.add("step-picture");
   section.classList.toggle("has-picture", Boolean(picture));
+  offerTurn(section);
   return [{ kind, anchor, section }];
 }
 

@@ -4,10 +4,12 @@
 
 mod canvas;
 mod geometry;
+mod stages;
 mod statement;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::ops::RangeInclusive;
 
 use kvorum_stage::html::{escape, text_to_html};
 use serde::Deserialize;
@@ -31,6 +33,12 @@ pub struct WhiteboardDiagram {
     /// For a diagram that grows during the course: what each lesson adds, starting with lesson 1.
     #[serde(default)]
     additions: Vec<String>,
+    /// For a whiteboard that grows during an interview: the name and the caption of each stage.
+    #[serde(default)]
+    stages: Vec<(String, String)>,
+    /// The stages whose additions are highlighted. The diagram is drawn as it is after the last of them.
+    #[serde(skip)]
+    new_stages: Option<RangeInclusive<usize>>,
     text: String,
     /// Which stage to draw, for a diagram that gains parts with each lesson. For example,
     /// `lesson=3` in the `{{#diagram}}` directive gives `Some(3)`, which draws the diagram as of
@@ -59,7 +67,7 @@ impl WhiteboardDiagram {
         arguments: &Arguments,
         read: impl FnOnce(&str) -> Result<String, String>,
     ) -> Result<Self, String> {
-        arguments.reject_unknown_settings(&["lesson"])?;
+        arguments.reject_unknown_settings(&["lesson", "stage"])?;
         let [id] = arguments.words.as_slice() else {
             return Err("name one diagram, such as {{#diagram 03-replication/write-path}}".into());
         };
@@ -77,6 +85,7 @@ impl WhiteboardDiagram {
             diagram.lesson =
                 Some(number.ok_or_else(|| format!("'{id}' has no addition for lesson {lesson}"))?);
         }
+        diagram.select_stages(arguments.setting("stage"))?;
         let is_too_wide = |line: &&str| line.chars().count() > TEXT_COLUMNS_MAX;
         if let Some(line) = diagram.text_lines().find(is_too_wide) {
             return Err(format!(
@@ -103,8 +112,9 @@ impl WhiteboardDiagram {
 
     /// The diagram as a `<figure>`. It contains no blank line, because that would end an HTML block in Markdown.
     pub(crate) fn to_html(&self) -> Result<String, String> {
+        let board = if self.stages.is_empty() { "" } else { " board" };
         let mut html =
-            String::from("<figure class=\"lesson-diagram\">\n<div class=\"diagram-body\">\n");
+            format!("<figure class=\"lesson-diagram{board}\">\n<div class=\"diagram-body\">\n");
         for panel in &self.panels {
             html.push_str("<div class=\"diagram-panel\">");
             if let Some(title) = &panel.title {
@@ -147,6 +157,9 @@ impl WhiteboardDiagram {
     fn visible_lines<'a>(&self, lines: &'a str) -> impl Iterator<Item = (&'a str, bool)> {
         let shown = self.lesson.unwrap_or(usize::MAX);
         lines.lines().filter_map(move |line| {
+            if !self.stages.is_empty() {
+                return self.line_at_stage(line);
+            }
             let Some((line, first, last)) = split_lesson_range(line) else {
                 return Some((line, false));
             };

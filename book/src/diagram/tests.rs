@@ -110,3 +110,44 @@ fn a_growing_diagram_shows_each_lesson_its_own_stage() {
         assert_eq!(html.matches("<li ").count(), additions, "{directive}");
     }
 }
+
+#[test]
+fn a_stage_draws_what_has_been_added_and_not_yet_erased() {
+    const FILE: &str = r#"[board]
+caption = "All."
+stages = [["a", "First."], ["b", "Second."], ["c", "Third."]]
+text = "erased stage=a..b\nsecond stage=b\nthird stage=c"
+[[board.panel]]
+description = "A board."
+draw = """text plain 9,9 "erased" stage=a..b
+text plain 9,29 "second" stage=b
+"""
+"#;
+    for (arguments, text, caption, new_shapes) in [
+        ("board stage=a", "erased", "First.", 1),
+        ("board stage=b", "erased\nsecond", "Second.", 1),
+        ("board stage=a..b", "erased\nsecond", "First. Second.", 2),
+        ("board", "second\nthird", "All.", 0),
+    ] {
+        let board = load(arguments, FILE).unwrap();
+        assert_eq!(
+            board.markdown(),
+            format!("```text\n{text}\n```\n\nDiagram: {caption}\n\n")
+        );
+        assert_eq!(
+            board.to_html().unwrap().matches("is-new").count(),
+            new_shapes
+        );
+    }
+    assert!(
+        load("board stage=d", FILE)
+            .unwrap_err()
+            .contains("no stage 'd'")
+    );
+    assert!(
+        load("board stage=b..a", FILE)
+            .unwrap_err()
+            .contains("wrong order")
+    );
+    assert!(load("board", &FILE.replace("stage=c", "stage=e")).is_err());
+}

@@ -13,6 +13,7 @@ use super::lesson_files::{LESSON_BYTES_MAX, read_lesson};
 use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
+use super::worked;
 use super::{challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units};
 use crate::dial::Dial;
 use crate::{BookError, LoadLab, WhiteboardDiagram};
@@ -27,8 +28,11 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
-const DIRECTIVES: [&str; 22] = [
+const DIRECTIVES: [&str; 25] = [
     "#lesson",
+    "#beat",
+    "#short-answer",
+    "#narration",
     "#lab",
     "#load",
     "#challenges",
@@ -217,6 +221,13 @@ impl Expansion {
                 };
                 self.expand_lab(place, text, &arguments)
             }
+            "beat" | "short-answer" | "narration" => {
+                let text = worked::to_markdown(&self.lessons, directive).map_err(locate)?;
+                let origin = format!("{}:{}, as expanded", place.file, place.line);
+                self.expand_directives(&origin, &text)
+            }
+            "your-turn" => Ok(worked::YOUR_TURN.to_owned()),
+            "probe" => Ok(worked::render_probe(directive.rest)),
             "unit" => units::render_unit(place, &arguments.words),
             "challenge" => units::render_challenge(place, &arguments.words),
             "puzzle" => units::render_puzzle(place, &arguments.words),

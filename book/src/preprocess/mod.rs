@@ -9,6 +9,7 @@
 //! | `{{#challenges systems}}`, `{{#challenges celebrity}}` | links to the system challenges, or to one by its ID |
 //! | `{{#unit ID}}`, `{{#challenge ID}}` | a link to that unit of the path, or to that challenge's step |
 //! | `{{#summary}}`, `{{#optional}}`, `{{#follow-up ID}}` | nothing, because only the path uses them |
+//! | `{{#beat ID}}`, `{{#short-answer raft}}`, `{{#narration}}` | a part of the worked interview, expanded recursively |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#dial 02-x/hot-key}}` | a dial from that lesson's `dials.toml`, with every position computed |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
@@ -52,6 +53,7 @@ mod quiz;
 mod source;
 mod tabs;
 mod units;
+mod worked;
 
 pub use directive::{Arguments, Directive, directive_on};
 pub(crate) use expand::Tally;

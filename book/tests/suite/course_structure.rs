@@ -28,9 +28,9 @@ const SKELETON: [&str; 13] = [
 
 /// The length of a lesson's summary and essentials together, in words.
 const ESSENTIALS_WORDS_MAX: usize = 1_500;
-/// The lessons that have one more topic, which are replica placement and monitoring, and their length in words.
-const LONGER_LESSONS: [u8; 2] = [3, 10];
-const LONGER_ESSENTIALS_WORDS_MAX: usize = 1_650;
+/// The lessons that have more, and their length in words. Lesson 3 also covers replica placement, and lesson 10 is a whole
+/// interview with two branches.
+const LONGER_LESSONS: [(u8, usize); 2] = [(3, 1_650), (10, 2_400)];
 /// The minimum number of diagrams that a lesson must show outside collapsed sections.
 const DIAGRAMS_MIN: usize = 5;
 /// The length of one step of the essentials, in words of prose.
@@ -122,10 +122,8 @@ fn every_lesson_follows_the_standard_structure() {
         assert!(asking >= 3, "{name}: {asking} labs ask for a prediction");
         labs_in_all += labs.len();
         let words = word_count(between(text, lesson.title, "## In the interview"));
-        let words_max = match LONGER_LESSONS.contains(&number) {
-            true => LONGER_ESSENTIALS_WORDS_MAX,
-            false => ESSENTIALS_WORDS_MAX,
-        };
+        let longer = LONGER_LESSONS.iter().find(|it| it.0 == number);
+        let words_max = longer.map_or(ESSENTIALS_WORDS_MAX, |it| it.1);
         assert!(words <= words_max, "{name}: {words} words");
         let deep_dives = between(text, "## Deep dives", "## Code");
         for section in deep_dives.split("\n### ").skip(1) {

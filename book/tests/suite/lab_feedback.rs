@@ -7,6 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use kvorum::base::stop::Stop;
+use kvorum_lessons::internal::{expand_worked, worked_interview};
 use kvorum_stage::guesses::LabGuesses;
 use serde_json::{Value, json};
 
@@ -109,7 +110,7 @@ fn root() -> PathBuf {
 
 /// Returns the labs of a Markdown file, with their `{{#result}}` texts.
 fn labs_in(file: &Path) -> Vec<Lab> {
-    let text = fs::read_to_string(file).unwrap();
+    let text = expand_worked(&fs::read_to_string(file).unwrap(), worked_interview()).unwrap();
     let name = file.file_name().unwrap().to_string_lossy();
     let first_word = |rest: &str| rest.split([' ', '}']).next().unwrap().to_owned();
     let mut labs: Vec<Lab> = Vec::new();

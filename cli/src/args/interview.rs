@@ -47,7 +47,7 @@ pub struct InterviewArgs {
     /// Add a friend's scores, or your own, to the report that --open names
     #[arg(long, value_name = "READER", value_parser = reader_parser(), requires = "open", conflicts_with_all = ["practice", "import_reply", "json", "LanguageModelArgs"])]
     pub(crate) score: Option<InterviewReader>,
-    /// Print a guide that a friend can use to interview you
+    /// Print a two-page guide with which a friend or a chat assistant can interview you
     #[arg(long, conflicts_with_all = ["phase", "design", "new", "review"])]
     pub partner: bool,
     /// Use plain output that works with a screen reader

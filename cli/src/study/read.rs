@@ -4,8 +4,8 @@ mod part;
 
 pub use self::part::diagram;
 use kvorum_lessons::Lesson;
-use kvorum_lessons::internal::section_text;
 use kvorum_lessons::internal::units::{step_text, summary_text};
+use kvorum_lessons::internal::{expand_worked, section_text, worked_interview};
 use kvorum_quiz::Bank;
 use kvorum_quiz::internal::path::UnitStep;
 
@@ -90,7 +90,10 @@ pub(crate) fn step_pages(
 fn find_text(name: &str) -> Result<(u8, String), Stop> {
     match name.to_ascii_lowercase().as_str() {
         "source" => return Ok((0, kvorum_book::SOURCE_GUIDE.to_owned())),
-        "overview" => return Ok((0, kvorum_book::internal::OVERVIEW.to_owned())),
+        "overview" => {
+            let text = expand_worked(kvorum_book::internal::OVERVIEW, worked_interview());
+            return Ok((0, text.map_err(Stop::Usage)?));
+        }
         _ => {}
     }
     let (name, heading) = match name.split_once('/') {
@@ -143,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_step_of_the_path_has_text_and_only_a_lab_has_a_second_page() {
+    fn every_step_of_the_path_has_text_and_only_a_lab_or_the_learners_turn_has_a_second_page() {
         let bank = Bank::embedded().unwrap();
         for unit in units() {
             for step in &unit.steps {
@@ -153,8 +156,15 @@ mod tests {
                     _ => continue,
                 };
                 let pages = step_pages(unit.lesson, step, &bank, 80).unwrap();
+                let is_turn = pages[0].is_learners_turn;
                 let pages = Vec::from_iter(pages.into_iter().map(|it| it.text));
-                assert_eq!(pages.len(), 1 + usize::from(is_lab), "{step:?}");
+                assert_eq!(pages.len(), 1 + usize::from(is_lab || is_turn), "{step:?}");
+                let has_reason = |page: &String| page.contains("Why it's strong");
+                assert_eq!(
+                    pages.iter().position(has_reason),
+                    is_turn.then_some(1),
+                    "{step:?}"
+                );
                 assert!(!pages[0].contains("Result:"), "{step:?}");
                 assert!(!is_lab || pages[1].starts_with("Result:\n"), "{step:?}");
                 for hidden in ["{{#", "Challenge:", "Quick poll", "Make your prediction"] {

@@ -269,14 +269,36 @@ fn partner_mode_prints_an_interviewer_sheet() {
         .run(&["interview", "--partner", "--scenario", "cart"])
         .ends_with(0);
     let sheet = sheet.says("0 to 5  Requirements").says("41 to 45  Wrap-up");
-    let sheet = sheet
-        .says("Deep dives, most important first")
-        .says("What do you change?");
     assert!(
         sheet.out.lines().all(|line| line.chars().count() <= 80),
         "{sheet:#?}"
     );
     assert!(!place.record().exists(), "nobody was interviewed");
+}
+
+#[test]
+fn every_partner_guide_fits_on_two_pages_and_the_stores_follows_the_worked_interview() {
+    const PAGE_LINES: usize = 66;
+    let place = Place::new();
+    let guide = |id: &str| {
+        place
+            .run(&[
+                "interview",
+                "--partner",
+                "--level",
+                "staff",
+                "--scenario",
+                id,
+            ])
+            .ends_with(0)
+    };
+    for scenario in kvorum_lessons::interview::scenario::all() {
+        let guide = guide(&scenario.id).says("Facts to share").says("[ ] 4 ");
+        let lines = guide.out.lines().count();
+        assert!(lines <= 2 * PAGE_LINES, "{}: {lines} lines", scenario.id);
+    }
+    guide("kv").says("? I cut off the leader's zone.");
+    guide("kv.always-writable").says("? Wait. You said R + W > N.");
 }
 
 #[test]

@@ -4,7 +4,9 @@ use kvorum_challenges::internal::{PuzzleRequest, PuzzleView};
 use kvorum_design::internal::check_graph_version;
 use kvorum_design_check::internal::{CheckEffort, CounterexampleStep};
 
-pub use crate::assisted::questions::{GuideQuestion, all_deep_dives, fitting_questions};
+pub use kvorum_design_scenarios::internal::design::scenario_workload;
+
+pub use crate::assisted::questions::{GuideQuestion, fitting_questions};
 pub use crate::assisted::summary::{describe_assisted_design, summarize_latest_run};
 pub use crate::assisted::{
     NO_FIX, announce_assisted_twist, give_assisted_hint, hand_to_assistant, is_held_by_assistant,
@@ -31,6 +33,7 @@ pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
 pub use crate::submission::read_submission;
 use crate::transcript::rules::{CURRENT_VERSION, journal_version};
 use crate::transcript::{Entry, Event};
+pub use crate::worked::{Beat, BeatProbe, BeatRun, NarratedChapter, WorkedInterview};
 
 /// Checks that this release can open the interview `id`.
 ///

@@ -20,7 +20,7 @@
 //! - [`phase`] defines the seven timed phases. [`rubric`] defines the eight scored dimensions and the verdicts.
 //! - [`talk`] holds the interviewer's questions and the study material. [`probe`] picks the next question.
 //! - [`facts`] answers clarifying questions. [`follow_up`] picks questions from the design and its results.
-//!   [`model_answer`] has each phase's model answer and key points.
+//!   [`model_answer`] has each phase's model answer and key points, and `worked` has the beats of a worked interview.
 //! - `conversation` replies to the candidate's messages, `hint` derives the hints, and `closing` ends a phase.
 //! - `board_question` asks what the candidate's own design will do, and `revisit` goes back to an earlier phase.
 //! - `attempt` and `agenda` vary an interview from the earlier ones. `paths` reads a drawing back, `inside` and
@@ -91,5 +91,6 @@ pub mod talk;
 pub mod transcript;
 pub mod trial;
 mod twist;
+mod worked;
 
 pub use crate::compat::{predict, run, verdict};

@@ -8,6 +8,7 @@ use serde::Deserialize;
 
 use crate::phase::Phase;
 use crate::scenario::{PerScenario, Scenario};
+use crate::worked::WorkedInterview;
 
 pub use crate::compat::aliases::model_answer::of;
 
@@ -40,6 +41,8 @@ pub struct AnswerPoint {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct AnswersFile {
+    /// The branch of the worked interview that [`WORKED_ANSWER`] stands for.
+    branch: Option<String>,
     phase: Vec<AnswerEntry>,
 }
 
@@ -51,6 +54,9 @@ struct AnswerEntry {
     /// Each point's level and text.
     points: Vec<(u8, String)>,
 }
+
+/// In an answer, this stands for the phase's beats of the worked interview.
+const WORKED_ANSWER: &str = "{worked}";
 
 /// The wrap-up also scores communication, which is the same skill in every scenario. The last point is `own_limit`.
 const COMMUNICATION: [(u8, &str); 3] = [
@@ -83,9 +89,27 @@ pub fn for_phase(scenario: &Scenario, phase: Phase) -> &'static PhaseAnswer {
     found.expect("the parser has found every phase")
 }
 
+/// Returns the branch of its worked interview from which a scenario takes its model answers.
+pub(crate) fn worked_branch(scenario: &Scenario) -> Option<String> {
+    read_answers(scenario).ok()?.branch
+}
+
+fn read_answers(scenario: &Scenario) -> Result<AnswersFile, String> {
+    toml::from_str(scenario.file("answers.toml")).map_err(|it| it.to_string())
+}
+
 pub(crate) fn parse_answers(scenario: &Scenario) -> Result<Vec<PhaseAnswer>, String> {
-    let file: AnswersFile =
-        toml::from_str(scenario.file("answers.toml")).map_err(|it| it.to_string())?;
+    let mut file = read_answers(scenario)?;
+    let worked =
+        WorkedInterview::for_scenario(scenario).map_err(|it| format!("worked.toml: {it}"))?;
+    for entry in &mut file.phase {
+        if entry.answer.contains(WORKED_ANSWER) {
+            let branch = file.branch.as_deref();
+            let branch = branch.ok_or("set the branch of worked.toml that {worked} stands for")?;
+            let beats = worked.phase_answer(branch, entry.id)?;
+            entry.answer = entry.answer.replace(WORKED_ANSWER, &beats);
+        }
+    }
     for phase in Phase::ALL {
         let name = phase.name();
         let [entry] = Vec::from_iter(file.phase.iter().filter(|it| it.id == phase))[..] else {

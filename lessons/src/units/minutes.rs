@@ -10,6 +10,11 @@ const WORDS_PER_MINUTE: usize = 130;
 const PICTURE_SECONDS: usize = 15;
 const DIAL_SECONDS: usize = 45;
 const LAB_SECONDS: usize = 90;
+/// A lab without a prediction is only watched.
+const WATCHED_LAB_SECONDS: usize = 30;
+/// The worked interview's board is the picture of the previous step, with a few more shapes.
+const BOARD_SECONDS: usize = 5;
+const OWN_ANSWER_SECONDS: usize = 15;
 const CHALLENGE_SECONDS: usize = 180;
 const FOLLOW_UP_SECONDS: usize = 120;
 const QUESTION_SECONDS: usize = 60;
@@ -45,6 +50,9 @@ fn reading_seconds(markdown: &str) -> usize {
     let (mut words, mut seconds) = (0, 0);
     for line in markdown.lines() {
         match split_directive(line) {
+            Some(("lab", rest)) if !rest.contains(" ask=") => seconds += WATCHED_LAB_SECONDS,
+            Some(("diagram", rest)) if rest.contains(" stage=") => seconds += BOARD_SECONDS,
+            Some(("your-turn", _)) => seconds += OWN_ANSWER_SECONDS,
             Some(("lab", _)) => seconds += LAB_SECONDS,
             Some(("dial", _)) => seconds += DIAL_SECONDS,
             Some(("diagram" | "ring" | "toy" | "curve", _)) => seconds += PICTURE_SECONDS,

@@ -89,6 +89,7 @@ fn check_follow_up(unit: &Unit<'_>, id: &str, bank: &Bank) -> Result<(), PathErr
 
 fn is_passive(step: &Step) -> bool {
     match step {
+        Step::Section(section) if section.text.contains("{{#your-turn}}") => false,
         Step::Section(section) => {
             !section.text.contains("{{#lab ") && !section.text.contains("{{#dial ")
         }

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use kvorum_lessons::interview::cost::Cost;
 use kvorum_lessons::interview::design::Design;
 use kvorum_lessons::interview::fault::InterviewFault;
+use kvorum_lessons::interview::model_answer::for_phase;
+use kvorum_lessons::interview::phase::Phase;
 use kvorum_lessons::interview::requirements::{Requirements, reference_design};
 use kvorum_lessons::interview::scenario::{self, Scenario};
 use kvorum_lessons::interview::trial::{ClaimStatus, search_claim, test_claim_at_index};
@@ -162,10 +164,12 @@ fn every_trade_off_keeps_one_claim_and_gives_up_the_other() {
 
 #[test]
 fn every_model_answer_describes_the_reference_design() {
-    for Scenario { id, .. } in scenario::all() {
+    for scenario @ Scenario { id, .. } in scenario::all() {
         let model = read_model(id);
         let conceded = model.trade_off.iter().map(|it| &it.says);
-        let answers = read_file(&format!("{id}/answers.toml")).unwrap();
+        let answers = Phase::ALL
+            .map(|it| for_phase(scenario, it).answer.as_str())
+            .join("\n");
         for phrase in model.says.iter().chain(conceded) {
             assert!(
                 answers.contains(phrase),

@@ -271,7 +271,12 @@ fn changed_topics(scenario: &Scenario, before: usize, after: usize) -> Vec<Strin
 }
 
 /// Describes each selected check that doesn't hold.
-fn unmet(name: &str, text: &str, twists: usize, is_wanted: impl Fn(&str) -> bool) -> Vec<String> {
+pub(crate) fn unmet(
+    name: &str,
+    text: &str,
+    twists: usize,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Vec<String> {
     findings(&read(text), twists, is_wanted)
         .filter(|it| it.status != ClaimStatus::Held)
         .map(|it| {

@@ -26,4 +26,5 @@ mod record_arguments;
 mod sample;
 mod shrunk_cases_are_true;
 mod solution_verdicts;
+mod worked_interview;
 mod wrong_solutions_fail;

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use kvorum_lessons::internal::moved_steps;
 use kvorum_lessons::internal::units::{LessonSource, generate_path, step_text, summary_text};
+use kvorum_lessons::internal::{WORKED_PATH, expand_worked};
+use kvorum_lessons::interview::internal::WorkedInterview;
 use kvorum_lessons::{lesson, lessons};
 use kvorum_quiz::internal::path::{Unit, UnitStep, find_unit, units};
 use kvorum_quiz::{Bank, BankFile};
@@ -21,10 +23,15 @@ fn read(path: &str) -> String {
 }
 
 fn sources() -> Vec<LessonSource> {
+    let worked = WorkedInterview::parse(&read(&format!("lessons/{WORKED_PATH}"))).unwrap();
     let sources = lessons().iter().map(|lesson| LessonSource {
         number: lesson.number,
         page: lesson.folder(),
-        text: read(&format!("lessons/{}/lesson.md", lesson.folder())),
+        text: expand_worked(
+            &read(&format!("lessons/{}/lesson.md", lesson.folder())),
+            &worked,
+        )
+        .unwrap(),
     });
     sources.collect()
 }
@@ -164,7 +171,8 @@ fn each_addition_lengthens_a_unit_at_its_rate_up_to_the_limit() {
     assert_eq!(minutes(&"word ".repeat(260)), before + 2);
     assert_eq!(minutes(&"{{#diagram x}}\n".repeat(4)), before + 1);
     assert_eq!(minutes(&"{{#dial x}}\n".repeat(4)), before + 3);
-    assert_eq!(minutes(&"{{#lab x.kv}}\n".repeat(2)), before + 3);
+    assert_eq!(minutes(&"{{#lab x.kv ask=a}}\n".repeat(2)), before + 3);
+    assert_eq!(minutes(&"{{#lab x.kv}}\n".repeat(2)), before + 1);
     let words = |total: i64| "word ".repeat(130 * usize::try_from(total - before).unwrap());
     assert_eq!(minutes(&words(15)), 15);
     let longer = format!("{heading}\n{}\n", words(16));

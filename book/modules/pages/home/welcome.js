@@ -24,6 +24,7 @@ export function showWelcome(root, onLeave) {
   const firstUnit = (className = "") => element("a", { href: FIRST_UNIT, className, onclick: onLeave }, "Start unit 1");
   /** @param {string} [className] */
   const wholePath = (className = "") => element("a", { href: "index.html?path", className }, "See the path");
+  const overview = () => element("a", { href: "five-minutes.html" }, "Watch the design in five minutes");
 
   /** @param {number} done The number of questions answered. @param {string} title @param {string} text @param {HTMLElement[]} buttons */
   const show = (done, title, text, buttons) => {
@@ -80,7 +81,7 @@ export function showWelcome(root, onLeave) {
 
   const conclude = () => {
     show(STEPS.length, CONCLUSION.title, CONCLUSION.text, [firstUnit("kv-button"), wholePath("kv-button plain")]);
-    shortcuts?.replaceChildren();
+    shortcuts?.replaceChildren(overview());
   };
 
   // The simulator is larger than everything that the path needs, so it downloads only for a visitor who starts the tour.
@@ -93,5 +94,5 @@ export function showWelcome(root, onLeave) {
   panel.querySelector(".tour-buttons")?.replaceChildren(crash);
   const shortcuts = root.querySelector(".home-shortcuts");
   const shortPath = element("a", { href: "index.html?short" }, "I only have two hours");
-  shortcuts?.replaceChildren(firstUnit(), " · ", wholePath(), " · ", shortPath);
+  shortcuts?.replaceChildren(firstUnit(), " · ", overview(), " · ", wholePath(), " · ", shortPath);
 }

@@ -20,7 +20,7 @@ use kvorum_quiz::read_typed_file;
 
 use super::board::DESIGN_BYTES_MAX;
 use super::dialog::now_ms;
-use super::partner::{GuideReader, print_interviewer_guide, print_question};
+use super::partner::{print_assistant_guide, print_question};
 use super::{LEVEL_USUAL, reopen_interview};
 use crate::args::{AssistantStep, InterviewArgs};
 use crate::console::terminal::{Terminal, printable, printable_path};
@@ -149,8 +149,7 @@ fn print_guide(
     print_places(journal, terminal)?;
     print_time(session, terminal)?;
     writeln!(terminal)?;
-    let (scenario, reader) = (session.scenario, GuideReader::Assistant);
-    print_interviewer_guide(scenario, session.length, session.level, reader, terminal)
+    print_assistant_guide(session.scenario, session.length, session.level, terminal)
 }
 
 /// Reads the design file, and passes its text to `work`. An error names the file.

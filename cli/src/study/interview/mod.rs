@@ -47,7 +47,6 @@ use crate::study::quiz::{exit_code_for, run_interactive};
 use crate::study::record;
 use board::{DESIGN_BYTES_MAX, parse_design};
 use dialog::{InterviewDialog, now_ms};
-use partner::GuideReader;
 
 /// The default seniority level.
 const LEVEL_USUAL: Level = Level::Senior;
@@ -90,13 +89,7 @@ pub fn interview(
         };
         let length = args.minutes.unwrap_or(Length::Minutes45);
         let level = args.level.unwrap_or(LEVEL_USUAL);
-        return partner::print_interviewer_guide(
-            scenario,
-            length,
-            level,
-            GuideReader::Friend,
-            terminal,
-        );
+        return partner::print_partner_guide(scenario, length, level, terminal);
     }
     let client = model::configured_client(args)?;
     if let Some(client) = client.as_ref().filter(|_| args.language_model.test_model) {

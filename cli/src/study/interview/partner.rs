@@ -1,16 +1,16 @@
-//! The interviewer's guide, for a friend or an assistant. It contains the schedule, questions, strong answers, twists and
-//! scoring rubric.
+//! The interviewer's guides. A friend or a chat assistant gets two pages, and a coding agent that holds the interview
+//! also gets every fact, the strong answers and the rubric.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
 
 use kvorum_design_scenarios::internal::requirements::{reference_design, scenario_twists};
-use kvorum_lessons::interview::internal::all_deep_dives;
+use kvorum_lessons::interview::internal::WorkedInterview;
 use kvorum_lessons::interview::phase::{Length, Level, Phase};
 use kvorum_lessons::interview::probe::main_questions;
 use kvorum_lessons::interview::rubric::rubric;
 use kvorum_lessons::interview::scenario::Scenario;
-use kvorum_lessons::interview::{estimates, facts, follow_up, model_answer, talk};
+use kvorum_lessons::interview::{estimates, facts, model_answer, talk};
 
 use crate::console::terminal::{ASIDE, Terminal, wrapped};
 use crate::exit::{Exit, Stop};
@@ -18,30 +18,116 @@ use crate::exit::{Exit, Stop};
 /// The indentation of a model answer, in columns.
 const INDENT: usize = 6;
 
-/// The interviewer who reads the guide.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum GuideReader {
-    /// A friend gets the questions for every design.
-    Friend,
-    /// An assistant asks Kvorum for the questions that fit the candidate's design.
-    Assistant,
-}
+/// The topics of the facts on a friend's guide.
+const MAIN_FACTS: [&str; 5] = [
+    "operations",
+    "latency",
+    "durability",
+    "consistency",
+    "availability",
+];
 
-/// Prints the interviewer's guide for a scenario.
-pub(super) fn print_interviewer_guide(
-    scenario: &'static Scenario,
+fn print_title(
+    scenario: &Scenario,
     length: Length,
     level: Level,
-    reader: GuideReader,
     terminal: &mut Terminal,
-) -> Result<Exit, Stop> {
-    let talk = talk::for_scenario(scenario);
+) -> Result<(), Stop> {
     terminal.title(format_args!(
         "{}: interviewer's guide, {}, {}",
         scenario.title,
         length.describe(),
         level.name()
     ))?;
+    Ok(())
+}
+
+/// Prints the two-page guide of `--partner`: the facts, and each phase's questions and points.
+pub(super) fn print_partner_guide(
+    scenario: &'static Scenario,
+    length: Length,
+    level: Level,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    print_title(scenario, length, level, terminal)?;
+    let intro = "You are the interviewer. Ask one question at a time, and adapt it to the candidate's design. If an \
+                 answer is vague, ask them to trace one request. Tick the points that they cover. A phase scores 1, \
+                 plus the fraction ticked at each of the levels 2, 3 and 4, rounded down.";
+    print_with_hanging_indent("", intro, terminal)?;
+    writeln!(terminal)?;
+    terminal.title("Facts to share if the candidate asks")?;
+    let load = estimates::describe_assumed_load(scenario).join(". ");
+    print_with_hanging_indent("  - ", &format!("{load}."), terminal)?;
+    for fact in facts::sheet(scenario)
+        .iter()
+        .filter(|it| MAIN_FACTS.contains(&it.id.as_str()))
+    {
+        print_with_hanging_indent("  - ", &fact.say, terminal)?;
+    }
+    let worked = WorkedInterview::for_scenario(scenario).map_err(Stop::Usage)?;
+    let mut minute = 0;
+    for phase in Phase::ALL {
+        let end = minute + length.minutes(phase);
+        writeln!(terminal)?;
+        terminal.title(format_args!("{minute} to {end}  {}", phase.title()))?;
+        for question in partner_questions(scenario, &worked, phase, level) {
+            print_with_hanging_indent("  ? ", &question, terminal)?;
+        }
+        if phase == Phase::Estimation {
+            let expected = estimates::check(scenario, &BTreeMap::new()).map_err(Stop::Usage)?;
+            let expected = Vec::from_iter(
+                expected
+                    .iter()
+                    .map(|it| format!("{}: {}.", it.label, it.expected)),
+            );
+            print_with_hanging_indent("  = ", &expected.join(" "), terminal)?;
+        }
+        for point in &model_answer::for_phase(scenario, phase).points {
+            print_with_hanging_indent(&format!("  [ ] {} ", point.level), &point.text, terminal)?;
+        }
+        minute = end;
+    }
+    Ok(Exit::Done)
+}
+
+/// Returns a phase's questions from the worked interview, or the main questions if the scenario has none.
+fn partner_questions(
+    scenario: &'static Scenario,
+    worked: &WorkedInterview,
+    phase: Phase,
+    level: Level,
+) -> Vec<String> {
+    let mut questions = Vec::new();
+    for beat in worked
+        .beats_for(scenario)
+        .iter()
+        .filter(|it| it.phase == phase)
+    {
+        questions.push(beat.ask.clone());
+        if phase == Phase::DeepDive && level > Level::Junior {
+            questions.extend(beat.probes.iter().filter_map(|it| it.ask.clone()));
+        }
+    }
+    if questions.is_empty() {
+        let main =
+            main_questions(talk::for_scenario(scenario), phase).filter(|ask| ask.from <= level);
+        questions.extend(main.map(|ask| ask.say.clone()));
+    }
+    if phase == Phase::Failures && level > Level::Junior {
+        questions.extend(scenario_twists(scenario).next().map(|(words, _)| words));
+    }
+    questions
+}
+
+/// Prints the guide for a coding agent, which asks Kvorum for the questions that fit the candidate's design.
+pub(super) fn print_assistant_guide(
+    scenario: &'static Scenario,
+    length: Length,
+    level: Level,
+    terminal: &mut Terminal,
+) -> Result<Exit, Stop> {
+    let talk = talk::for_scenario(scenario);
+    print_title(scenario, length, level, terminal)?;
     let intro = "Ask the questions in this order, and follow up on the candidate's design. Tell the candidate when the \
                  time for a phase is up, but don't interrupt an answer. Share a requirement only when the candidate asks \
                  for it. A strong answer is shown below each question, but another sound design is just as good. If an \
@@ -62,9 +148,6 @@ pub(super) fn print_interviewer_guide(
         )?;
         for ask in main_questions(talk, phase).filter(|ask| ask.from <= level) {
             print_question(&ask.say, &ask.strong, terminal)?;
-        }
-        if reader == GuideReader::Friend {
-            print_design_questions(scenario, phase, level, terminal)?;
         }
         match phase {
             Phase::Estimation => print_estimates(scenario, terminal)?,
@@ -92,48 +175,16 @@ pub(super) fn print_interviewer_guide(
         print_with_hanging_indent("  - ", &format!("\"{}\" {}", trap.says, trap.but), terminal)?;
     }
     writeln!(terminal)?;
-    if reader == GuideReader::Assistant {
-        terminal.title("One design that passes. Take only the names of settings from it")?;
-        writeln!(terminal, "{}", reference_design(scenario, 0))?;
-    }
+    terminal.title("One design that passes. Take only the names of settings from it")?;
+    writeln!(terminal, "{}", reference_design(scenario, 0))?;
     terminal.title("Scores: support each one with a quote")?;
     for dimension in &rubric().dimensions {
-        match reader {
-            GuideReader::Friend => writeln!(terminal, "\n[ ] {}", dimension.name)?,
-            GuideReader::Assistant => {
-                writeln!(terminal, "\n{} (id: {})", dimension.name, dimension.id)?;
-            }
-        }
+        writeln!(terminal, "\n{} (id: {})", dimension.name, dimension.id)?;
         for (mark, level) in (1..).zip(&dimension.levels) {
             print_with_hanging_indent(&format!("    {mark}  "), level, terminal)?;
         }
     }
     Ok(Exit::Done)
-}
-
-/// Prints the questions of a phase that fit only some designs.
-fn print_design_questions(
-    scenario: &'static Scenario,
-    phase: Phase,
-    level: Level,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    if phase == Phase::DeepDive {
-        let lead = "Deep dives, most important first. Ask about four that fit the design:";
-        print_with_hanging_indent("", lead, terminal)?;
-        for question in all_deep_dives(scenario, level) {
-            print_question(&question.say, question.strong, terminal)?;
-        }
-    }
-    let follow_ups = follow_up::all(scenario).filter(|one| one.phase == phase && one.from <= level);
-    for (at, follow_up) in follow_ups.enumerate() {
-        if at == 0 {
-            let lead = "Follow-up questions. Ask one only if it fits the design:";
-            print_with_hanging_indent("", lead, terminal)?;
-        }
-        print_question(&follow_up.say, &follow_up.strong, terminal)?;
-    }
-    Ok(())
 }
 
 fn print_estimates(scenario: &Scenario, terminal: &mut Terminal) -> Result<(), Stop> {

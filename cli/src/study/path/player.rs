@@ -32,6 +32,7 @@ const ROWS_BESIDE: usize = 5;
 const STEP_KEYS: &[&str] = &["Enter next", "b back", "k I know this", "q quit"];
 const MORE_KEYS: &[&str] = &["Enter more", "b back", "k I know this", "q quit"];
 const QUESTION_KEYS: &str = "Type ? for a hint, n if you don't know, or q to quit.";
+const TURN_KEYS: &[&str] = &["Your turn. Answer aloud, and then press Enter to compare."];
 const LAB_KEYS: &[&str] = &["Type your prediction, or press Enter to see the result."];
 
 /// How the learner left a unit.
@@ -255,7 +256,7 @@ impl<'a> UnitPlayer<'a> {
         })
     }
 
-    /// Shows a text. Each of its pages but the last ends with a lab's question.
+    /// Shows a text. Each of its pages but the last ends with a lab's or an interviewer's question.
     fn read(&self, step: &UnitStep, terminal: &mut Terminal) -> Result<Move, Stop> {
         let texts = Vec::from_iter(self.unit.steps.iter().filter(|it| is_reading(it)));
         let number = texts.iter().take_while(|it| **it != step).count() + 1;
@@ -284,7 +285,13 @@ impl<'a> UnitPlayer<'a> {
             }
             if moved == Move::Forward && at + 1 < pages.len() {
                 writeln!(terminal)?;
-                match read_reply(LAB_KEYS, terminal)? {
+                let keys = if page.is_learners_turn {
+                    TURN_KEYS
+                } else {
+                    LAB_KEYS
+                };
+                match read_reply(keys, terminal)? {
+                    Reply::Other(_) if page.is_learners_turn => {}
                     Reply::Other(words) => prediction = Some(words),
                     reply => moved = to_move(&reply).unwrap_or(Move::Forward),
                 }

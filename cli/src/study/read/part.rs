@@ -7,6 +7,7 @@ use kvorum_book::{
     Arguments, Directive, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
 };
 use kvorum_lessons::exercise::overview;
+use kvorum_lessons::internal::split_probe;
 use kvorum_lessons::{expand_measured_directives, files};
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Bank, PollRound, STAFF_CHAPTER};
@@ -41,6 +42,10 @@ impl Part {
         };
         let directive = directive_on(line).filter(|it| it.name == name)?;
         Arguments::parse(directive.rest).ok()
+    }
+
+    fn is_directive(&self, name: &str) -> bool {
+        matches!(self, Self::Directive(line) if directive_on(line).is_some_and(|it| it.name == name))
     }
 }
 
@@ -151,6 +156,8 @@ pub(crate) struct Page {
     pub outcome: Option<String>,
     /// The dial to play after the text.
     pub dial: Option<Dial>,
+    /// Whether it ends with an interviewer's question, which the learner answers aloud.
+    pub is_learners_turn: bool,
 }
 
 impl From<String> for Page {
@@ -177,16 +184,28 @@ impl Reader<'_> {
                 let Some(Directive { name, rest }) = directive_on(line) else {
                     return String::new();
                 };
+                if name == "probe" {
+                    let (title, strong) = split_probe(rest);
+                    return render(&format!("**{title}**\n\n> {strong}"), self.columns);
+                }
                 let arguments = Arguments::parse(rest).unwrap_or_default();
                 self.render_directive(name, &arguments)
             }
         }
     }
 
-    /// Renders `markdown` as terminal text. A lab's result starts a new page, so that the reader can predict it first.
+    /// Renders `markdown` as terminal text. A lab's result and a strong answer start a new page, so that the reader can
+    /// answer first. The worked interview's further exchanges are left to `kvorum read`.
     pub(super) fn render_pages(&self, markdown: &str) -> Vec<Page> {
         let (mut pages, mut page) = (Vec::new(), Page::default());
         for part in split_into_parts(markdown) {
+            if part.is_directive("your-turn") {
+                page.is_learners_turn = true;
+                pages.push(std::mem::take(&mut page));
+            }
+            if part.is_directive("probe") {
+                continue;
+            }
             let dial = part.arguments_of("dial");
             if let Some(Ok(dial)) = dial.map(|it| Dial::load(&it, read_lesson_file)) {
                 page.dial = Some(dial);
@@ -347,7 +366,7 @@ impl Reader<'_> {
             Page {
                 text: result,
                 outcome,
-                dial: None,
+                ..Page::default()
             },
         ]
     }

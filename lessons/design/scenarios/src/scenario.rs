@@ -243,6 +243,7 @@ impl Scenario {
             "facts.toml",
             "answers.toml",
             "follow-ups.toml",
+            "worked.toml",
         ] {
             let built_in = || catalog::built_in_file(&format!("{}/{name}", scenario.id));
             let found = text(&format!("{id}/{name}")).or_else(built_in);

@@ -1,21 +1,19 @@
-//! The questions about a design, for an interviewer who is an assistant or a friend.
+//! The questions about a design, for an interviewer who is an assistant.
 
 use kvorum_design_scenarios::internal::methods::*;
 
 use crate::actions::InterviewRefusal;
-use crate::attempt::AttemptRequest;
 use crate::condition::{ConditionalQuestion, QuestionContext};
 use crate::deep_dive::DEEP_DIVES;
 use crate::follow_up::possible_follow_ups;
-use crate::phase::{Length, Level, Phase};
-use crate::scenario::Scenario;
+use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 
 /// A question in an interviewer's guide.
 #[derive(Clone, Debug)]
 pub struct GuideQuestion {
-    /// The question, after the condition for asking it if the reader has to check that.
+    /// The question.
     pub say: String,
     /// A strong answer.
     pub strong: &'static str,
@@ -28,32 +26,6 @@ fn scenario_deep_dives(session: &Session) -> impl Iterator<Item = &'static Condi
     };
     all.iter()
         .filter(|it| it.from <= session.level && it.when.suit_scenario(session))
-}
-
-/// Returns the deep dives for any design of a scenario. Each starts with the parts that it is about.
-#[must_use]
-pub fn all_deep_dives(scenario: &'static Scenario, level: Level) -> Vec<GuideQuestion> {
-    let request = AttemptRequest {
-        scenario,
-        has_design: true,
-        level,
-        length: Length::Minutes45,
-    };
-    let session = Session::from_entries(request.opening_entries(&[], 0));
-    let describe = |it: &'static ConditionalQuestion| {
-        let (has, lacks) = (it.when.has.join(" and "), it.when.lacks.join(" or "));
-        let condition = match (has.is_empty(), lacks.is_empty()) {
-            (true, true) => String::new(),
-            (false, true) => format!("(With {has}) "),
-            (true, false) => format!("(Without {lacks}) "),
-            (false, false) => format!("(With {has}, but without {lacks}) "),
-        };
-        GuideQuestion {
-            say: condition + &it.say,
-            strong: &it.strong,
-        }
-    };
-    Vec::from_iter(session.iter().flat_map(scenario_deep_dives).map(describe))
 }
 
 /// Returns the questions that fit the design in `text` and the latest run, in groups with a title. The most important

@@ -3,9 +3,8 @@
 use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::requirements::scenario_twists;
 use kvorum_interviewer::internal::{
-    all_deep_dives, announce_assisted_twist, describe_assisted_design, fitting_questions,
-    hand_to_assistant, next_fixes, run_assisted_design, submit_assisted_design,
-    summarize_latest_run,
+    announce_assisted_twist, describe_assisted_design, fitting_questions, hand_to_assistant,
+    next_fixes, run_assisted_design, submit_assisted_design, summarize_latest_run,
 };
 use kvorum_interviewer::measure;
 use kvorum_interviewer::phase::{Length, Level};
@@ -99,11 +98,7 @@ fn the_questions_are_about_the_parts_that_were_drawn() {
         Vec::from_iter(groups.into_iter().flat_map(|it| it.1).map(|it| it.say))
     };
     let (with, without) = (asked(r#""3 replicas", "quorums""#), asked(r#""Raft""#));
-    let all = all_deep_dives(session.scenario, Level::Staff);
-    let mut about_quorums = all
-        .iter()
-        .filter_map(|it| it.say.strip_prefix("(With quorums) "));
-    let question = about_quorums.next().unwrap().to_owned();
+    let question = "A write reaches fewer replicas than your quorum needs, and the client gets an error. Can a later read return it?".to_owned();
     assert!(with.contains(&question) && !without.contains(&question));
     assert!(fitting_questions(&session, &session.starting_design()).is_err());
 }

@@ -1,0 +1,104 @@
+// Plays the five-minute page, one chapter at a time. Without scripts, and on paper, the chapters follow each other.
+import { button, div, element } from "../../core/elements.js";
+
+const WORDS_PER_MINUTE = 125;
+/** The part of a chapter's time in which its new shapes appear, one after another. */
+const DRAWING_FRACTION = 0.6;
+const SHAPE_FADE_MS = 400;
+
+/** @typedef {{ heading: HTMLElement, section: HTMLElement, durationMs: number }} OverviewChapter */
+
+/** Moves each heading, its text and its board into a section. @param {HTMLElement} root @returns {OverviewChapter[]} */
+function groupChapters(root) {
+  return [...root.querySelectorAll("h2")].map((heading) => {
+    const text = div("overview-text");
+    while (heading.nextElementSibling?.matches(":not(figure)")) text.append(heading.nextElementSibling);
+    const board = /** @type {HTMLElement} */ (heading.nextElementSibling);
+    const words = (text.textContent ?? "").trim().split(/\s+/).length;
+    text.prepend(heading);
+    const section = element("section", { className: "overview-chapter" }, text, board);
+    return { heading, section, durationMs: (words / WORDS_PER_MINUTE) * 60_000 };
+  });
+}
+
+/** Starts drawing the shapes that a chapter adds. @param {OverviewChapter} chapter */
+function drawAdditions({ section, durationMs }) {
+  if (matchMedia("(prefers-reduced-motion: reduce)").matches) return [];
+  return [...section.querySelectorAll(".is-new")].map((shape, at, all) => {
+    const delay = (at / all.length) * DRAWING_FRACTION * durationMs;
+    return shape.animate({ opacity: [0, 1] }, { delay, duration: SHAPE_FADE_MS, fill: "backwards" });
+  });
+}
+
+/** @param {HTMLElement} root */
+export function start(root) {
+  const chapters = groupChapters(root);
+  let current = 0;
+  /** The chapter's clock, followed by its shapes. It is empty until the chapter starts to play. @type {Animation[]} */
+  let animations = [];
+  let [isPlaying, hasEnded] = [false, false];
+
+  const play = () => {
+    if (animations.length === 0) {
+      const { durationMs } = chapters[current];
+      const clock = fills[current].animate({ scale: ["0 1", "1 1"] }, durationMs);
+      clock.onfinish = () => {
+        hasEnded = current === chapters.length - 1;
+        if (hasEnded) setPlaying(false);
+        else show(current + 1, true, true);
+      };
+      animations = [clock, ...drawAdditions(chapters[current])];
+    }
+    // Playing a finished animation would rewind it.
+    for (const animation of animations) if (animation.playState === "paused") animation.play();
+    setPlaying(true);
+  };
+  const pause = () => {
+    for (const animation of animations) if (animation.playState === "running") animation.pause();
+    setPlaying(false);
+  };
+  /** @param {boolean} value */
+  const setPlaying = (value) => {
+    isPlaying = value;
+    toggle.textContent = value ? "Pause" : "Play";
+  };
+
+  /** @param {number} index @param {boolean} shouldPlay @param {boolean} [isAutomatic] */
+  const show = (index, shouldPlay, isAutomatic = false) => {
+    for (const animation of animations) animation.cancel();
+    [current, animations, hasEnded] = [index, [], false];
+    for (const [at, { section }] of chapters.entries()) {
+      section.classList.toggle("is-current", at === index);
+      fills[at].classList.toggle("is-done", at <= index);
+    }
+    menu.selectedIndex = index;
+    next.hidden = index === chapters.length - 1;
+    // A reader who has scrolled on to the labs stays there.
+    if (!isAutomatic && root.getBoundingClientRect().top < 0) root.scrollIntoView();
+    if (shouldPlay) play();
+    else setPlaying(false);
+  };
+
+  const toggle = button("Play", () => (isPlaying ? pause() : hasEnded ? show(0, true) : play()), {
+    className: "kv-button",
+  });
+  const forward = () => {
+    show(current + 1, isPlaying);
+    if (next.hidden) menu.focus();
+  };
+  const next = button("Next", forward, { className: "kv-button plain" });
+  const options = chapters.map(({ heading }, at) => element("option", {}, `${at + 1}. ${heading.textContent}`));
+  const onchange = () => show(menu.selectedIndex, isPlaying);
+  const menu = element("select", { ariaLabel: "Chapter", onchange }, ...options);
+  const fills = chapters.map(() => element("i", {}));
+  const track = div("overview-track", ...fills.map((fill) => element("span", {}, fill)));
+  const bar = div("overview-bar", toggle, menu, next, track);
+  // A chapter that is half drawn would be printed that way.
+  addEventListener("beforeprint", () => show(current, false, true));
+  root.replaceChildren(bar, ...chapters.map(({ section }) => section));
+
+  const addressed = () => chapters.findIndex(({ heading }) => `#${heading.id}` === location.hash);
+  addEventListener("hashchange", () => addressed() >= 0 && show(addressed(), false));
+  document.addEventListener("visibilitychange", () => document.hidden && pause());
+  show(Math.max(addressed(), 0), false);
+}

@@ -1,0 +1,132 @@
+//! Checks the worked interview: its finished boards, its place on the path, and the texts that are made from it.
+
+use kvorum_lessons::internal::{expand_worked, worked_interview};
+use kvorum_lessons::interview::internal::WorkedInterview;
+use kvorum_lessons::interview::model_answer::for_phase;
+use kvorum_lessons::interview::phase::Phase;
+use kvorum_lessons::interview::scenario;
+use kvorum_lessons::{lesson, whole_cheatsheet};
+use kvorum_quiz::internal::path::{find_unit, units};
+
+use crate::interview_requirements::unmet;
+
+/// Each branch, and the edition of the scenario that has its requirements.
+const BRANCHES: [(&str, &str); 2] = [("dynamo", "kv.always-writable"), ("raft", "kv.never-stale")];
+const STUDY_MINUTES_MAX: u32 = 40;
+
+/// Returns the design file of a branch's finished board, as an answer to `edition`.
+fn finished_board(branch: &str, edition: &str) -> String {
+    let beats = worked_interview().branch(branch).unwrap();
+    let parts = Vec::from_iter(beats.iter().flat_map(|it| &it.parts));
+    let nodes = beats
+        .iter()
+        .find_map(|it| it.figures.get("nodes by space"))
+        .unwrap();
+    let nodes = nodes.trim_end_matches(" nodes");
+    let settings = if branch == "raft" {
+        ", partitions = 1024"
+    } else {
+        ""
+    };
+    format!(
+        "version = 2\nscenario = {edition:?}\narrows = ['users -> store']\n[boxes]\nusers = {{ kind = 'client' }}\n\
+         store = {{ parts = {parts:?}, nodes = {nodes}{settings} }}"
+    )
+}
+
+#[test]
+fn each_finished_board_meets_its_own_requirements() {
+    for (branch, edition) in BRANCHES {
+        let failures = unmet(branch, &finished_board(branch, edition), 0, |_| true);
+        assert!(failures.is_empty(), "{}", failures.join("\n"));
+    }
+}
+
+#[test]
+fn each_finished_board_fails_the_requirement_of_the_other_branch() {
+    for (branch, edition, topic) in [
+        ("dynamo", "kv.never-stale", "consistency"),
+        ("raft", "kv.always-writable", "availability"),
+    ] {
+        let failures = unmet(branch, &finished_board(branch, edition), 0, |it| {
+            it == topic
+        });
+        assert!(!failures.is_empty(), "{branch}");
+    }
+}
+
+#[test]
+fn the_model_answers_and_the_short_answers_follow_their_branch() {
+    let lesson = lesson(10).unwrap().text().unwrap();
+    for (branch, edition) in BRANCHES {
+        let scenario = scenario::find(edition).unwrap();
+        for beat in &worked_interview().beats {
+            let is_own = beat.branch.as_deref().is_none_or(|it| it == branch);
+            let answer = &for_phase(scenario, beat.phase).answer;
+            assert_eq!(
+                answer.contains(&beat.strong),
+                is_own,
+                "{edition}: {}",
+                beat.id
+            );
+            assert_eq!(lesson.matches(&beat.strong).count(), 1, "{}", beat.id);
+        }
+        let short = expand_worked(
+            &format!("{{{{#short-answer {branch}}}}}"),
+            worked_interview(),
+        )
+        .unwrap();
+        assert!(
+            lesson.contains(&short) && whole_cheatsheet().contains(&short),
+            "{branch}"
+        );
+    }
+    // A smaller edition keeps its note about the scale.
+    let scaled = &for_phase(scenario::find("kv.2").unwrap(), Phase::Estimation).answer;
+    assert!(scaled.starts_with("(The model answers use") && scaled.contains("57 nodes"));
+}
+
+#[test]
+fn the_four_units_fit_their_time_and_keep_the_questions_that_count_for_them() {
+    let own = units().iter().filter(|it| it.lesson == 10);
+    assert!(own.map(|it| it.minutes).sum::<u32>() <= STUDY_MINUTES_MAX);
+    for (id, questions) in [
+        (
+            "scope",
+            "201b0b38 505cd5fb b29c2455 9dcc2442 507b4197 b2906a99",
+        ),
+        ("whole-answer", "630f2451 ab74040d 0571860c 4ef8990d"),
+        ("request-path", "93fad607 68280263 7e023d20 c4e66a5f"),
+        ("operations", "32e28d71 035bdcd4 56d02936"),
+    ] {
+        let unit = find_unit(id).unwrap();
+        assert!(questions.starts_with(&unit.follow_up), "{id}");
+        for question in questions.split(' ') {
+            assert!(
+                unit.questions.iter().any(|it| it == question),
+                "{id}: {question}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_unknown_or_repeated_name_is_rejected() {
+    for (directive, message) in [
+        ("{{#beat nowhere}}", "no beat 'nowhere'"),
+        ("{{#short-answer paxos}}", "no branch 'paxos'"),
+    ] {
+        assert!(
+            expand_worked(directive, worked_interview())
+                .unwrap_err()
+                .contains(message)
+        );
+    }
+    let beat = "[[beat]]\nid = 'a'\ntitle = 'A'\nphase = 'api'\nminute = 9\nask = 'Why?'\nstrong = 'So.'\n";
+    assert!(WorkedInterview::parse(beat).is_ok());
+    assert!(
+        WorkedInterview::parse(&beat.repeat(2))
+            .unwrap_err()
+            .contains("two beats")
+    );
+}
