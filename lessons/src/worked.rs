@@ -65,10 +65,10 @@ fn optional_mark(is_optional: bool) -> Option<String> {
 }
 
 fn render_beat(beat: &Beat) -> Result<String, String> {
-    let picture = match (&beat.board, &beat.diagram) {
+    let picture = match (&beat.board, &beat.picture) {
         (Some(stages), None) => render_board(stages),
-        (None, Some(id)) => format!("{{{{#diagram {id}}}}}"),
-        _ => return Err(format!("give the beat '{}' a board or a diagram", beat.id)),
+        (None, Some(directive)) => format!("{{{{#{directive}}}}}"),
+        _ => return Err(format!("give the beat '{}' a board or a picture", beat.id)),
     };
     let mut blocks = vec![format!("### {}", beat.title)];
     blocks.extend(optional_mark(beat.is_optional));

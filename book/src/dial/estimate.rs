@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use kvorum_lessons::estimate::internal::{USUAL_SKEW, fit_miss_rate_to_memory};
 use kvorum_lessons::estimate::{Catalog, HardwareRole, Inputs, estimate_on_hardware};
 
 use super::readings::{Measurement, ReadingSpec, Readings, Scope, read_all};
@@ -32,6 +33,10 @@ pub(super) fn run(
         let field = fields.remove(name.as_str());
         *field.ok_or_else(|| format!("unknown input '{name}'; use one of: {known}"))? =
             Scope::alone(settings).number(name)?;
+    }
+    // As in `kvorum estimate`, a cluster with less memory misses its cache more often.
+    if !settings.contains_key("miss_rate") {
+        inputs = fit_miss_rate_to_memory(inputs, hardware, USUAL_SKEW)?;
     }
     let sheet = estimate_on_hardware(&inputs, hardware)?;
     let mut numbers = BTreeMap::from_iter(sheet.steps.iter().map(|it| (it.name, it.value)));

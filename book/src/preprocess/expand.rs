@@ -13,8 +13,9 @@ use super::lesson_files::{LESSON_BYTES_MAX, read_lesson};
 use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
-use super::worked;
-use super::{challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units};
+use super::{
+    challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units, worked,
+};
 use crate::dial::Dial;
 use crate::{BookError, LoadLab, WhiteboardDiagram};
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use kvorum::live::read_text;
 use kvorum_design::internal::format_count;
-use kvorum_lessons::estimate::internal::fit_miss_rate_to_memory;
+use kvorum_lessons::estimate::internal::{USUAL_SKEW, fit_miss_rate_to_memory};
 use kvorum_lessons::estimate::{
     Catalog, Hardware, HardwareRole, Inputs, estimate_on_hardware, format_quantity,
 };
@@ -21,8 +21,6 @@ pub use crate::compat::commands::estimate;
 /// The widths of the worksheet's name and value columns, in characters.
 const NAME_COLUMNS: usize = 26;
 const VALUE_COLUMNS: usize = 12;
-/// The assumed Zipf exponent of the keys' popularity, which is also a design's default.
-const SKEW: f64 = 0.8;
 /// The size of the largest catalog file, in bytes.
 const CATALOG_BYTES_MAX: usize = 1 << 20;
 
@@ -115,7 +113,7 @@ pub(super) fn prepare_inputs<'a>(
     let assumed = inputs_from_args(args, hardware, spell)?;
     let inputs = match args.miss {
         Some(_) => assumed,
-        None => fit_miss_rate_to_memory(assumed, hardware, SKEW)?,
+        None => fit_miss_rate_to_memory(assumed, hardware, USUAL_SKEW)?,
     };
     Ok((inputs, hardware))
 }

@@ -25,7 +25,9 @@ use demand::{NodeDemand, UTILIZATION_TARGET};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::demand::{CACHE_MEMORY_FRACTION, NodeDemand, UTILIZATION_TARGET};
-    pub use crate::working_set::{KeyBucket, fit_miss_rate_to_memory, lru_miss_rate, zipf_buckets};
+    pub use crate::working_set::{
+        KeyBucket, USUAL_SKEW, fit_miss_rate_to_memory, lru_miss_rate, zipf_buckets,
+    };
 }
 
 /// The assumptions about the workload and the hardware.

@@ -3,6 +3,9 @@
 use crate::demand::CACHE_MEMORY_FRACTION;
 use crate::{Hardware, Inputs, estimate_on_hardware};
 
+/// The assumed Zipf exponent of the keys' popularity, which is also a design's default.
+pub const USUAL_SKEW: f64 = 0.8;
+
 /// The ratio between the last and the first rank in a bucket.
 const BUCKET_GROWTH: f64 = 1.5;
 

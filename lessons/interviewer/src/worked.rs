@@ -45,8 +45,8 @@ pub struct Beat {
     pub is_optional: bool,
     /// The stage of the board, or the range of stages, that it draws.
     pub board: Option<String>,
-    /// The diagram that it shows instead of the board.
-    pub diagram: Option<String>,
+    /// The directive of the dial or diagram that it shows instead of the board, without its braces.
+    pub picture: Option<String>,
     /// The parts that it adds to the store.
     #[serde(default)]
     pub parts: Vec<String>,

@@ -4,9 +4,8 @@
 
 use std::path::{Path, PathBuf};
 
-use kvorum_lessons::internal::moved_steps;
 use kvorum_lessons::internal::units::{LessonSource, generate_path, step_text, summary_text};
-use kvorum_lessons::internal::{WORKED_PATH, expand_worked};
+use kvorum_lessons::internal::{WORKED_PATH, expand_worked, moved_steps};
 use kvorum_lessons::interview::internal::WorkedInterview;
 use kvorum_lessons::{lesson, lessons};
 use kvorum_quiz::internal::path::{Unit, UnitStep, find_unit, units};

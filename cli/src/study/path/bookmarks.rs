@@ -75,11 +75,13 @@ impl Bookmark {
             .iter()
             .filter_map(|it| it.strip_prefix(CHALLENGE_ANCHOR));
         let taught = Vec::from_iter(taught.map(str::to_owned));
-        let moved = moved_steps(&unit.page).remove(place.anchor.as_str());
-        let anchor = moved.unwrap_or(&place.anchor);
+        let anchors = anchors(unit, &taught);
+        let find = |anchor: &str| anchors.iter().position(|it| it == anchor);
+        // A step that has moved to another unit is still a place in that one.
+        let moved = || find(moved_steps(&unit.page).get(place.anchor.as_str())?);
         Some(Self {
             unit: unit.id.clone(),
-            step: anchors(unit, &taught).iter().position(|it| it == anchor)?,
+            step: find(&place.anchor).or_else(moved)?,
             taught,
             answered: place.answered,
             at_ms: place.at_ms,

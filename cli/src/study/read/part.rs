@@ -43,10 +43,6 @@ impl Part {
         let directive = directive_on(line).filter(|it| it.name == name)?;
         Arguments::parse(directive.rest).ok()
     }
-
-    fn is_directive(&self, name: &str) -> bool {
-        matches!(self, Self::Directive(line) if directive_on(line).is_some_and(|it| it.name == name))
-    }
 }
 
 /// Splits a lesson into parts and inlines the included source files. For code in language tabs, keeps one language and
@@ -199,11 +195,11 @@ impl Reader<'_> {
     pub(super) fn render_pages(&self, markdown: &str) -> Vec<Page> {
         let (mut pages, mut page) = (Vec::new(), Page::default());
         for part in split_into_parts(markdown) {
-            if part.is_directive("your-turn") {
+            if part.arguments_of("your-turn").is_some() {
                 page.is_learners_turn = true;
                 pages.push(std::mem::take(&mut page));
             }
-            if part.is_directive("probe") {
+            if part.arguments_of("probe").is_some() {
                 continue;
             }
             let dial = part.arguments_of("dial");
