@@ -1,8 +1,6 @@
 //! The stages of a whiteboard that grows. A line that ends in `stage=ring` appears from that stage on, and one that ends
 //! in `stage=ring..repair` is erased after the second stage.
 
-use std::ops::RangeInclusive;
-
 use super::WhiteboardDiagram;
 
 const STAGE_SETTING: &str = " stage=";
@@ -34,10 +32,10 @@ impl WhiteboardDiagram {
         };
         let (first, last) = self.parse_stages(names).ok()?;
         let (new_stages, final_stage) = (self.new_stages.as_ref(), self.stages.len() - 1);
-        let shown = new_stages.map(RangeInclusive::end).unwrap_or(&final_stage);
+        let shown = new_stages.map_or(final_stage, |it| *it.end());
         let is_new = new_stages.is_some_and(|it| it.contains(&first));
         (first..=last.unwrap_or(final_stage))
-            .contains(shown)
+            .contains(&shown)
             .then_some((line, is_new))
     }
 

@@ -42,10 +42,7 @@ pub(super) fn render_probe(arguments: &str) -> String {
 
 fn check_figures(worked: &WorkedInterview) -> Result<(), String> {
     let scenario = scenario::find(SCENARIO).ok_or("its scenario doesn't exist")?;
-    let mut inputs = scenario_workload(scenario);
-    inputs.write_amplification = worked
-        .write_amplification
-        .unwrap_or(inputs.write_amplification);
+    let inputs = scenario_workload(scenario);
     let hardware = Catalog::built_in().default_hardware(HardwareRole::Store);
     let sheet = estimate_on_hardware(&inputs, hardware)?;
     let mut beats = worked.beats.iter();
@@ -99,11 +96,7 @@ mod tests {
                 "it's 165,000",
                 "doesn't say '156,000 reads'",
             ),
-            (
-                "amplification = 30",
-                "amplification = 60",
-                "it says '10 nodes'",
-            ),
+            ("14 nodes", "15 nodes", "'nodes by requests' is 14"),
         ] {
             let error = check(&source.replace(right, wrong)).unwrap_err();
             assert!(error.contains(message), "{error}");

@@ -14,8 +14,6 @@ use crate::scenario::Scenario;
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkedInterview {
-    /// The write amplification that the candidate assumes, if it isn't the estimator's.
-    pub write_amplification: Option<f64>,
     /// The beats of all branches.
     #[serde(rename = "beat")]
     pub beats: Vec<Beat>,

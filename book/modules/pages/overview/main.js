@@ -45,7 +45,7 @@ export function start(root) {
       clock.onfinish = () => {
         hasEnded = current === chapters.length - 1;
         if (hasEnded) setPlaying(false);
-        else show(current + 1, true, true);
+        else show(current + 1, true);
       };
       animations = [clock, ...drawAdditions(chapters[current])];
     }
@@ -63,8 +63,8 @@ export function start(root) {
     toggle.textContent = value ? "Pause" : "Play";
   };
 
-  /** @param {number} index @param {boolean} shouldPlay @param {boolean} [isAutomatic] */
-  const show = (index, shouldPlay, isAutomatic = false) => {
+  /** @param {number} index @param {boolean} shouldPlay */
+  const show = (index, shouldPlay) => {
     for (const animation of animations) animation.cancel();
     [current, animations, hasEnded] = [index, [], false];
     for (const [at, { section }] of chapters.entries()) {
@@ -73,8 +73,6 @@ export function start(root) {
     }
     menu.selectedIndex = index;
     next.hidden = index === chapters.length - 1;
-    // A reader who has scrolled on to the labs stays there.
-    if (!isAutomatic && root.getBoundingClientRect().top < 0) root.scrollIntoView();
     if (shouldPlay) play();
     else setPlaying(false);
   };
@@ -94,8 +92,16 @@ export function start(root) {
   const track = div("overview-track", ...fills.map((fill) => element("span", {}, fill)));
   const bar = div("overview-bar", toggle, menu, next, track);
   // A chapter that is half drawn would be printed that way.
-  addEventListener("beforeprint", () => show(current, false, true));
+  addEventListener("beforeprint", () => show(current, false));
   root.replaceChildren(bar, ...chapters.map(({ section }) => section));
+
+  // Using a control brings the whole chapter into view. A reader who has scrolled on to the labs stays there.
+  const bringIntoView = () => {
+    const { top, bottom } = root.getBoundingClientRect();
+    if (top < 0 || bottom > innerHeight) root.scrollIntoView();
+  };
+  for (const control of [toggle, next]) control.addEventListener("click", bringIntoView);
+  menu.addEventListener("change", bringIntoView);
 
   const addressed = () => chapters.findIndex(({ heading }) => `#${heading.id}` === location.hash);
   addEventListener("hashchange", () => addressed() >= 0 && show(addressed(), false));
