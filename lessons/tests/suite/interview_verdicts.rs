@@ -264,6 +264,19 @@ fn a_counterexample_tells_many_failed_redeliveries_in_one_step() {
     assert!(script.matches("\"caption\":").count() <= STEPS_MAX);
 }
 
+#[test]
+fn a_cause_is_in_the_design_and_the_one_that_decides_the_run_comes_first() {
+    let design = one_store("cart", "nodes = 6, conflict = 'lww', read = 1, write = 1");
+    assert_requirement(&design, 0, "deletes", Fell, "Last write wins caused it.");
+    assert_requirement(
+        &design,
+        0,
+        "consistency",
+        Fell,
+        "Last write wins was one cause",
+    );
+}
+
 fn check_requirements(design: &Design) -> Vec<ClaimFinding> {
     let mut found = Vec::from_iter(findings(design, 0, |_| true));
     let requirements = Requirements::new(design.scenario, 0);

@@ -11,14 +11,14 @@ use crate::fix::EditableDesign;
 use crate::verdict::CheckResult;
 
 /// A choice, and the box that has it.
-type BoxChoice = (&'static DesignChoice, BoxIndex);
+pub type BoxChoice = (&'static DesignChoice, BoxIndex);
 
 #[derive(Clone, Debug)]
 pub struct FoundCause<D> {
     pub choice: &'static DesignChoice,
     pub index: BoxIndex,
-    /// The other choices that had to be undone too.
-    pub others: Vec<&'static DesignChoice>,
+    /// The design's other choices that had to be undone too.
+    pub others: Vec<BoxChoice>,
     /// The design without the failure, in which all of those are undone.
     pub undone: D,
 }
@@ -83,9 +83,17 @@ pub fn name_cause_of_run<D: EditableDesign>(
     let is_suspect =
         |it: &DesignChoice, _| it.is_named_cause_of(harm) || it.is_named_cause_of(seen);
     let found = find_cause_of_run(design, shown, &is_suspect, check)?;
-    let choice = found.choice;
+    let mut needed = [vec![(found.choice, found.index)], found.others].concat();
+    // The same fault can expose several flaws. The one that comes first is enough for the run that is shown.
+    let mut decides_run = |&(choice, index): &BoxChoice| {
+        let changed = choice.undone(design, index).zip(shown.replay());
+        let result = changed.and_then(|(changed, replay)| check(&changed, replay));
+        result.is_some_and(|it| it.status != Fell)
+    };
+    let first = (needed.len() > 1).then(|| needed.iter().position(&mut decides_run));
+    let (choice, _) = needed.remove(first.flatten().unwrap_or(0));
     let [name, why, topic] = [&choice.name, &choice.why, &choice.topic].map(String::clone);
-    let mut others = Vec::from_iter(found.others.iter().map(|it| it.name.clone()));
+    let mut others = Vec::from_iter(needed.iter().map(|it| it.0.name.clone()));
     others.retain(|it| *it != name);
     others.dedup();
     Some(NamedCause {
@@ -136,11 +144,13 @@ pub fn find_cause<D: EditableDesign>(
             None => position += 1,
         }
     }
-    let (choice, index) = needed[0];
+    let (choice, index) = needed.remove(0);
+    // Undoing one choice can bring in another, which the design itself doesn't have.
+    needed.retain(|it| it.0.is_risky_in(design.graph(), it.1));
     Some(FoundCause {
         choice,
         index,
-        others: needed[1..].iter().map(|it| it.0).collect(),
+        others: needed,
         undone,
     })
 }
