@@ -161,7 +161,7 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
         }
         "201b0b38" => (1..).map(f64::from).find(|nodes| {
             let holds = nodes * 600.0 >= given[0] * 3.0 * 1.2;
-            holds && nodes * 200.0 * 1000.0 >= given[3] * 2.0 * 3.0 * 30.0
+            holds && nodes * 200.0 * 1000.0 >= given[3] * 2.0 * 3.0 * 18.0
         })?,
         "c2d11d02" => {
             let [need, zones] = [whole(0), whole(1)];
