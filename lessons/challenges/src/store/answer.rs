@@ -12,6 +12,8 @@ use super::design::StoreDesign;
 
 /// A longer answer gets no suggestions, because a sentence shares words with unrelated parts.
 const MISSPELLED_WORDS_MAX: usize = 3;
+/// A challenge says this in place of the whiteboard's note, which names the setting.
+const UNUSED_NUMBER: &str = "Kvorum didn't use your number, so the store has its default.";
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct AnswerEdit {
@@ -104,7 +106,8 @@ impl StoreDesign {
             }
             let added = edited.parts_beyond(self);
             notes.extend(companion_notes(&added, words));
-            notes.extend(unused_number_note(&added, &edits, words));
+            let unused = unused_number_note(&added, &edits, words);
+            notes.extend(unused.map(|note| stage.map_or(note, |_| UNUSED_NUMBER.to_owned())));
             let known = [&named[..], &self.parts(), &added].concat();
             let notes = notes.iter().map(|it| keep_taught(it, &known));
             let notes = Vec::from_iter(
