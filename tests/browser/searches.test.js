@@ -101,7 +101,8 @@ for (const isStatic of deployments("static"))
 
     test("a refutation opens the challenge that is still on the screen again, and the hints then repair the store", async () => {
       await hold();
-      await solveChallenge(page, "checksums");
+      // A design that has been refuted fails at once, so this one differs from it.
+      await solveChallenge(page, `${LUCKY_ANSWER}, and checksums`);
       await release();
       await reachChallenge(page, "failed");
       await shows(".challenge-changes", REFUTED);

@@ -13,6 +13,7 @@ import { fixture, readStorage, writeStorage } from "./stored.js";
 const site = await host(staticSite(folder));
 after(site.close);
 const LESSON = `${site.home}03-replication.html`;
+const BANK = readFileSync(new URL("../../quizzes/bank/03-replication.toml", import.meta.url), "utf8");
 const OLD_ANSWERS = readFileSync(new URL("fixtures/answers-53f1c7c.jsonl", import.meta.url), "utf8");
 
 /** Runs a test on a page that must log no errors. @param {string} title @param {(page: Page) => Promise<void>} body */
@@ -77,8 +78,7 @@ const vote = async (page) => {
 
 /** Returns an export with this many answers over three weeks, each with a 63-bit seed. @param {number} count */
 const history = (count) => {
-  const bank = readFileSync(new URL("../../quizzes/bank/03-replication.toml", import.meta.url), "utf8");
-  const ids = [...bank.matchAll(/^id = "(.*)"/gm)].map((match) => match[1]);
+  const ids = [...BANK.matchAll(/^id = "(.*)"/gm)].map((match) => match[1]);
   const start = Date.now() - 21 * 86_400_000;
   const lines = Array.from({ length: count }, (_, at) => {
     const fields = [
@@ -95,13 +95,13 @@ const history = (count) => {
 onPage("two tabs that answer at once keep every answer, and each corrects its own", async (page) => {
   const tabs = [page, await secondTab(page)];
   const EACH = 10;
+  const [, id] = BANK.match(/^id = "(.*)"\ntype = "single"/m) ?? [];
   await Promise.all(tabs.map((tab) => study(tab, "finished")));
   const work = tabs.map((tab, number) =>
     tab.evaluate(
-      async ({ number, count }) => {
+      async ({ id, number, count }) => {
         const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
         const { storage } = window.kvorum.modules["core/storage.js"];
-        const id = document.querySelectorAll(".quiz .question[data-kind=single]")[0].getAttribute("data-id");
         const answers = [];
         for (let at = 0; at < count; at += 1) {
           const seed = 100 * (number + 1) + at;
@@ -111,7 +111,7 @@ onPage("two tabs that answer at once keep every answer, and each corrects its ow
         for (const { attempt } of answers) await study("mark", { attempt });
         return answers;
       },
-      { number, count: EACH },
+      { id, number, count: EACH },
     ),
   );
   const answers = (await Promise.all(work)).flat();

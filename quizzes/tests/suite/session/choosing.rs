@@ -147,15 +147,16 @@ fn only_a_review_session_puts_due_questions_before_new_ones() {
         pick.reason
     );
     assert!((0.25..0.95).contains(&pick.forecast), "{}", pick.forecast);
-    let asked = answer(
-        &mut chooser(&bank, learner.clone(), QuestionPool::Practice, FAR_MS),
-        40,
-        |_| true,
-    );
-    assert!(
-        asked.iter().all(|question| !fresh.contains(&question.id)),
-        "known, and not due"
-    );
+    // After about 40 right answers, the new questions that are left are worth less than a known one.
+    for seed in 0..10 {
+        let (pool, learner) = (QuestionPool::Practice, learner.clone());
+        let mut practice = Chooser::for_learner(practised(&bank), learner, pool, FAR_MS, seed);
+        let asked = answer(&mut practice, 35, |_| true);
+        assert!(
+            asked.iter().all(|question| !fresh.contains(&question.id)),
+            "known, and not due, with seed {seed}"
+        );
+    }
 
     // A new question gains more than one that the learner probably still knows, however far away the interview is.
     for interview_ms in [NEAR_MS, FAR_MS] {
