@@ -44,6 +44,7 @@ type Calls = {
   "study/challenge-solution": { request: ChallengeRequest; reply: ChallengeSolution };
   "study/challenge-check": { request: ChallengeCheckRequest; reply: ChallengeCheck };
   "study/puzzle": { request: PuzzleRequest; reply: PuzzleView };
+  "study/solved-puzzle": { request: SolvedPuzzleRequest; reply: SolvedPuzzle };
   "study/drill-open": { request: DrillOpenRequest; reply: OpenedDrill };
   "study/drill-edit": { request: DrillEditRequest; reply: AnswerEdit };
   "study/drill-questions": { request: DrillQuestionsRequest; reply: DrillQuestions };
@@ -2196,6 +2197,14 @@ type PuzzleView = {
   fix: PuzzleFix | null;
   /** The sentence for the interview, once the puzzle is over. */
   say: string | null;
+};
+
+type SolvedPuzzleRequest = {
+  unit: string;
+};
+
+type SolvedPuzzle = {
+  puzzle: PuzzleView | null;
 };
 
 type DrillOpenRequest = {

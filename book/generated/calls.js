@@ -45,6 +45,7 @@ export const CALLS = {
   "study/challenge-solution": { route: "/api/study/challenge-solution", module: "study", envelope: "log", timeoutMs: 300000 },
   "study/challenge-check": { route: "/api/study/challenge-check", module: "study", envelope: "log", timeoutMs: 300000 },
   "study/puzzle": { route: "/api/internal/study/puzzle", module: "study", envelope: "log", timeoutMs: 20000 },
+  "study/solved-puzzle": { route: "/api/internal/study/solved-puzzle", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/drill-open": { route: "/api/study/drill-open", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/drill-edit": { route: "/api/study/drill-edit", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/drill-questions": { route: "/api/study/drill-questions", module: "study", envelope: "log", timeoutMs: 20000 },

@@ -101,7 +101,7 @@ function entriesOf({ entries, discarded, commit, exercise }, view, isRaft) {
   const shown = ({ index, term, text }, state) => ({
     index,
     term,
-    text: exercise ? text : text.replace(/^put \S+ /, ""),
+    text: exercise ? text : text.replace(/^put \S+ /, "").replace(/^voters .*/, "config"),
     state,
   });
   const isSafe = (/** @type {LogCell} */ it) =>
@@ -224,7 +224,13 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
     Array.from({ length: Math.max(...nodes) }, (_, at) => `n${at + 1}`),
   ];
   const zones = Number(settings?.zones) > 1 ? Number(settings.zones) : sites ? nodes.length : 1;
-  const zoneOf = (/** @type {number} */ node) => ((node - 1) % zones) + 1;
+  /** A node that replaces another takes its zone. @type {Map<number, number>} */
+  const inherited = new Map();
+  const zoneOf = (/** @type {number} */ node) => inherited.get(node) ?? ((node - 1) % zones) + 1;
+  for (const { kind, step } of film.frames) {
+    const [, old, fresh] = (kind === "line" && step.command.match(/^replace n(\d+) n(\d+)/)) || [];
+    if (fresh) inherited.set(Number(fresh), zoneOf(Number(old)));
+  }
   /** @param {number} node */
   const siteOf = (node) =>
     regions?.[nodes.indexOf(node)].replace(/^region/, "region ") ??
