@@ -4,7 +4,12 @@
 //! that many, and `SEED=` replays one. `SAVE_DESIGNS=FOLDER` writes them there instead, for the benchmark.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::internal::{
+    DesignDrawing, DesignGraph, ReplicaLevel, StoreArchitecture, StoreReadRepair, SystemClaim,
+    SystemGuarantee,
+};
+use kvorum_design_check::internal::design_choices;
+use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::design::{Claim, Design};
 use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
 use kvorum_lessons::interview::scenario;
@@ -265,6 +270,84 @@ fn a_counterexample_tells_many_failed_redeliveries_in_one_step() {
 }
 
 #[test]
+fn a_long_counterexample_tells_the_hops_of_a_request_in_one_step() {
+    let mut drawing =
+        DesignDrawing::parse(&reference_design(scenario::find("chat").unwrap(), 0)).unwrap();
+    let store = drawing.box_index("store").unwrap();
+    (drawing.boxes[store].settings).insert("durability".to_owned(), "memory".to_owned());
+    let design = Design::read(&drawing.to_toml()).unwrap();
+    let found = findings(&design, 0, |it| it == "deletes").next().unwrap();
+    assert!(
+        found
+            .summary
+            .contains("Object storage ran with 3 nodes and 1 partition."),
+        "{}",
+        found.summary
+    );
+    let script = found.example.unwrap().script;
+    assert!(script.contains("receive the delete in turn."));
+    assert!(script.matches("\"caption\":").count() <= STEPS_MAX);
+}
+
+#[test]
+fn a_store_with_more_nodes_than_replicas_of_partitions_is_told_to_add_partitions() {
+    let design = one_store("kv", "architecture = 'raft', nodes = 57, partitions = 12");
+    let found = check_requirements(&design);
+    let join = found
+        .iter()
+        .find(|it| it.claim.contains("a new node"))
+        .unwrap();
+    assert!(
+        join.summary
+            .contains("Having too few partitions caused it."),
+        "{}",
+        join.summary
+    );
+    let edits = &join.cure.as_ref().unwrap().changes;
+    assert!(
+        edits.iter().any(|it| it.key == "boxes.db.partitions"),
+        "{edits:?}"
+    );
+}
+
+#[test]
+fn a_slow_election_that_only_the_load_run_notices_gets_its_cause_and_its_fix() {
+    let mut drawing =
+        DesignDrawing::parse(&reference_design(scenario::find("cache").unwrap(), 0)).unwrap();
+    let store = drawing.box_index("store").unwrap();
+    (drawing.boxes[store].settings).insert("election".to_owned(), "40s".to_owned());
+    let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());
+    let first = found.iter().find(|it| it.status == Fell).unwrap();
+    assert!(
+        is_load_run(first) && first.claim.contains("is refused"),
+        "{}",
+        first.claim
+    );
+    assert!(
+        first
+            .summary
+            .contains("The long election timeout caused the errors."),
+        "{}",
+        first.summary
+    );
+    let advice = &first.cure.as_ref().unwrap().text;
+    assert!(
+        advice.ends_with("set election = \"500ms\" on Cache cluster."),
+        "{advice}"
+    );
+}
+
+#[test]
+fn a_slow_election_is_not_mistaken_for_full_replicas() {
+    let design = one_store("kv", "architecture = 'raft', nodes = 3, election = '40s'");
+    let mut found = findings(&design, 0, |_| true);
+    let kept = found
+        .find(|it| it.claim.contains("fits in memory"))
+        .unwrap();
+    assert_eq!(kept.status, Held, "{}", kept.explanation());
+}
+
+#[test]
 fn a_cause_is_in_the_design_and_the_one_that_decides_the_run_comes_first() {
     let design = one_store("cart", "nodes = 6, conflict = 'lww', read = 1, write = 1");
     assert_requirement(&design, 0, "deletes", Fell, "Last write wins caused it.");
@@ -331,8 +414,13 @@ fn is_load_run(finding: &ClaimFinding) -> bool {
     run.is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
 }
 
+fn names_a_shortage(finding: &ClaimFinding) -> bool {
+    let mut phrases = ["The bottleneck is", "The data doesn't fit"].into_iter();
+    is_load_run(finding) && phrases.any(|it| finding.explanation().contains(it))
+}
+
 fn is_blamed_on_a_choice(finding: &ClaimFinding) -> bool {
-    let mut phrases = [" caused it.", " was one cause of it."].into_iter();
+    let mut phrases = [" caused it.", " caused the errors.", " was one cause of "].into_iter();
     phrases.any(|it| finding.summary.contains(it))
 }
 
@@ -349,8 +437,78 @@ fn unstated_size<'a>(drawing: &DesignDrawing, failure: &'a ClaimFinding) -> Opti
     (ran != drawn && !is_stated).then_some(ran)
 }
 
+/// Returns a mechanism of the store that a failure's script turns off, if the summary doesn't say so.
+fn unstated_omission(graph: &DesignGraph, failure: &ClaimFinding) -> Option<&'static str> {
+    let store = graph.boxes[graph.find_box("store")?].as_store()?;
+    let mut lines = failure.example.as_ref()?.script.lines();
+    let cluster = lines.find(|it| it.starts_with("cluster "))?;
+    let has_repair = store.architecture == StoreArchitecture::Leaderless
+        && store.replication > 1
+        && store.read_repair != StoreReadRepair::Off;
+    let omitted = [
+        (
+            has_repair && cluster.contains(" readrepair=off"),
+            "no background read repair",
+        ),
+        (
+            store.ttl.is_finite() && !cluster.contains(" ttl="),
+            "no TTL",
+        ),
+    ];
+    let unstated = omitted
+        .into_iter()
+        .find(|it| it.0 && !failure.summary.contains(it.1));
+    unstated.map(|it| it.1)
+}
+
+/// Returns a cause that a failure names, if no box has that choice.
+fn absent_cause(graph: &DesignGraph, failure: &ClaimFinding) -> Option<&'static str> {
+    let is_named = |name: &&str| {
+        let mut verbs = ["caused", "was one cause", "was a cause"].into_iter();
+        !name.is_empty() && verbs.any(|it| failure.summary.contains(&format!("{name} {it}")))
+    };
+    let is_made = |name: &str| {
+        let mut choices = design_choices().iter().filter(|it| it.name == name);
+        choices.any(|it| (0..graph.boxes.len()).any(|index| it.is_risky_in(graph, index)))
+    };
+    let names = design_choices().iter().map(|it| it.name.as_str());
+    names.filter(is_named).find(|it| !is_made(it))
+}
+
+/// Returns whether a claim forbids stale reads, although one of its reads and a write have R + W <= N.
+fn ignores_quorums(graph: &DesignGraph, claim: &SystemClaim) -> bool {
+    let index = graph.find_box("store").unwrap();
+    let store = graph.boxes[index].as_store().unwrap();
+    let smallest_quorum = |is_read: bool| {
+        let operations = (0..graph.operations.len()).filter(|&it| {
+            graph.operations[it].is_read() == is_read && claim.is_about(&graph.operations, it)
+        });
+        let arrows = || (0..graph.arrows.len()).filter(|&it| graph.arrows[it].to == index);
+        let levels = operations.flat_map(|it| arrows().map(move |arrow| graph.level(arrow, it)));
+        let counts = levels.filter_map(|it| match it {
+            Some(ReplicaLevel::Count(count)) => Some(count),
+            _ => None,
+        });
+        counts.min()
+    };
+    let quorums = smallest_quorum(true).zip(smallest_quorum(false));
+    matches!(
+        claim.guarantee,
+        SystemGuarantee::Linearizable | SystemGuarantee::Fresh(0.0)
+    ) && store.architecture == StoreArchitecture::Leaderless
+        && quorums.is_some_and(|(read, write)| read + write <= store.replication)
+}
+
 fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
+    let design = Design::read(&drawing.to_toml()).unwrap();
+    let graph = design.graph_at_scenario_load().unwrap();
     let mut broken = Vec::new();
+    let requirements = Requirements::new(design.scenario, 0);
+    for (check, finding) in requirements.checks().iter().zip(found) {
+        if finding.status == Held && check.claim().is_some_and(|it| ignores_quorums(&graph, it)) {
+            broken.push(format!("{} holds with R + W <= N", finding.claim));
+        }
+    }
     for failure in found.iter().filter(|it| it.status == Fell) {
         let run = failure.example.as_ref().unwrap();
         if let Some(line) = run.step {
@@ -362,6 +520,12 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
         broken.extend(
             unstated_size(drawing, failure)
                 .map(|it| format!("{} ran on {it} nodes", failure.claim)),
+        );
+        broken.extend(
+            unstated_omission(&graph, failure).map(|it| format!("{} ran with {it}", failure.claim)),
+        );
+        broken.extend(
+            absent_cause(&graph, failure).map(|it| format!("{} blames: {it}", failure.claim)),
         );
         let steps = run.script.matches("\"caption\":").count();
         broken.extend((steps > STEPS_MAX).then(|| format!("{} has {steps} steps", failure.claim)));
@@ -382,6 +546,25 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
                 .next()
                 .map(|it| format!("{} holds, but: {}", it.claim, run.why)),
         );
+        // The other way around, a load run can't serve the requests that the same outage stops in the search.
+        let refused =
+            (failure.claim.strip_prefix("no ")).and_then(|it| it.split_once(" is refused"));
+        if let Some((name, _)) = refused.filter(|_| ["zone", "system-zone"].contains(&&*run.fault))
+        {
+            let mut served = found.iter().filter(|it| {
+                it.status == Held
+                    && it.claim.contains(&format!(" {name} "))
+                    && it
+                        .example
+                        .as_ref()
+                        .is_some_and(|it| it.fault == "load-zone")
+            });
+            broken.extend(
+                served
+                    .next()
+                    .map(|it| format!("{} fails, but {} holds", failure.claim, it.claim)),
+            );
+        }
     }
     let mut cures = found.iter().filter_map(|it| it.cure.as_ref());
     if let Some(cure) = cures.find(|it| !it.changes.is_empty()) {
@@ -429,8 +612,11 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
                 .map(|it| format!("{name}: {it}")),
         );
         let failed = || found.iter().filter(|it| it.status == Fell);
-        for failure in failed().filter(|it| !is_load_run(it) && !it.claim.starts_with("p99")) {
-            explained.push(is_blamed_on_a_choice(failure));
+        let is_about_speed = |it: &ClaimFinding| {
+            it.claim.starts_with("p99") || is_load_run(it) && !it.claim.contains(" is refused")
+        };
+        for failure in failed().filter(|it| !is_about_speed(it)) {
+            explained.push(is_blamed_on_a_choice(failure) || names_a_shortage(failure));
             if explained.ends_with(&[false]) {
                 println!(
                     "{name}: no cause for {}: {}",

@@ -141,7 +141,11 @@ impl ResultAccount {
 
     fn describe_violation(&self) -> Vec<String> {
         let Some(violation) = &self.violation else {
-            return Vec::new();
+            // Only a load run that rejects requests has a cause without an anomaly.
+            let cause = self.cause.iter();
+            return Vec::from_iter(
+                cause.map(|it| it.explain("the errors") + &it.describe_others()),
+            );
         };
         let reason = match (&self.cause, &violation.facts) {
             // The run's own facts say more than the choice's general effect does.

@@ -2,7 +2,9 @@
 
 use kvorum::blocking::{ClusterConfig, Conflict};
 use kvorum::node::ReadRepair;
-use kvorum_design::internal::{BoxIndex, DesignGraph, StoreArchitecture, StoreReadRepair};
+use kvorum_design::internal::{
+    BoxIndex, DesignGraph, ManagedStore, StoreArchitecture, StoreReadRepair,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::scripts::format_seconds;
@@ -73,7 +75,9 @@ pub(crate) fn compare_with_cluster(
     let Some((each, store)) = drawn.and_then(|it| Some((it, it.as_store()?))) else {
         return Vec::new();
     };
-    let has_count = each.node_range.is_none() && graph.regions_of(index).len() == 1;
+    // Nobody draws the nodes or the partitions of a managed store.
+    let is_sized = store.managed == ManagedStore::None;
+    let has_count = is_sized && each.node_range.is_none() && graph.regions_of(index).len() == 1;
     let ttl = |seconds: f64| seconds.is_finite().then(|| format_seconds(seconds));
     let mut values = vec![
         (
@@ -101,7 +105,7 @@ pub(crate) fn compare_with_cluster(
         values.extend([
             (
                 ScaledSetting::Partitions,
-                Some(store.partitions.to_string()),
+                is_sized.then(|| store.partitions.to_string()),
                 Some(cluster.leaders.partitions.to_string()),
             ),
             (

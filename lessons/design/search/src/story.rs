@@ -22,6 +22,9 @@ use crate::run::{SeenRequest, SystemHistory, TimedEvent};
 use crate::store_scripts::{ReplayScript, StorePosition};
 use crate::subject::SearchSubject;
 
+/// The number of steps from which a story no longer gives each hop of a request its own.
+const LONG_STORY_STEPS: usize = 20;
+
 #[derive(Clone, Debug)]
 pub(crate) enum RunEvent {
     Began,
@@ -73,6 +76,8 @@ pub struct StoryStep {
     pub inside: Option<StorePosition>,
     /// The line of the request whose answer the step gives, if that is certain.
     answered_line: Option<usize>,
+    /// The server and the request, if the step says only that one has received the other.
+    hop: Option<(String, String)>,
 }
 
 enum StoryPlace {
@@ -114,6 +119,7 @@ pub(crate) fn tell_story(
         StoryStep {
             inside: teller.position_in(store, event, time, end),
             answered_line: teller.answered_line(store, event, time),
+            hop: None,
             seconds,
             kind,
             is_arrow: is_arrow && boxes.len() == 2,
@@ -157,13 +163,21 @@ pub(crate) fn tell_story(
             .describe_general(*time, event)
             .or_else(|| teller.describe(*time, call.as_ref()?, shown))
             .filter(|_| !is_idle);
-        steps.extend(
-            told.map(|(place, caption)| {
-                step(*time, kind, place, caption, [event, shown].map(Some))
-            }),
-        );
+        let hop = match (shown, call) {
+            (RunEvent::Received(_, at), Some(call)) => {
+                Some((teller.server(*at), teller.request(call)))
+            }
+            _ => None,
+        };
+        steps.extend(told.map(|(place, caption)| StoryStep {
+            hop,
+            ..step(*time, kind, place, caption, [event, shown].map(Some))
+        }));
     }
     steps.dedup_by(|a, b| a.caption == b.caption);
+    if steps.len() >= LONG_STORY_STEPS {
+        steps = join_hops(&steps);
+    }
     // The conclusion repeats what the last read returned.
     let repeated = steps.pop_if(|it| conclusion.starts_with(it.caption.trim_end_matches('.')));
     // If only undrawn nodes of a store have answered, the conclusion shows that the store took part.
@@ -196,6 +210,26 @@ pub(crate) fn tell_story(
         teller.script_value(it)
     });
     (steps, script)
+}
+
+/// Tells in one step how a request passes several servers in a row.
+fn join_hops(steps: &[StoryStep]) -> Vec<StoryStep> {
+    let continues = |a: &StoryStep, b: &StoryStep| {
+        let hops = a.hop.as_ref().zip(b.hop.as_ref());
+        hops.is_some_and(|(a, b)| a.1 == b.1) && a.boxes.last() == b.boxes.first()
+    };
+    Vec::from_iter(steps.chunk_by(continues).map(|path| {
+        let mut step = path[0].clone();
+        if let (Some((_, request)), [_, further @ ..]) = (&path[0].hop, path)
+            && !further.is_empty()
+        {
+            let servers = Vec::from_iter(path.iter().filter_map(|it| Some(it.hop.clone()?.0)));
+            step.caption = format!("{} receive {request} in turn.", join_with_and(&servers));
+            (step.boxes).extend(further.iter().filter_map(|it| it.boxes.last().cloned()));
+            step.is_arrow = false;
+        }
+        step
+    }))
 }
 
 /// Counts the redeliveries of one message with which some events start, as long as nothing else happens and each fails.

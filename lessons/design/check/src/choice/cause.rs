@@ -82,7 +82,16 @@ pub fn name_cause_of_run<D: EditableDesign>(
     let seen = violation.map_or(harm, |it| DesignHarm::of_anomaly(&it.anomaly));
     let is_suspect =
         |it: &DesignChoice, _| it.is_named_cause_of(harm) || it.is_named_cause_of(seen);
-    let found = find_cause_of_run(design, shown, &is_suspect, check)?;
+    name_cause_among(design, shown, &is_suspect, check)
+}
+
+pub(crate) fn name_cause_among<D: EditableDesign>(
+    design: &D,
+    shown: &CheckResult,
+    is_suspect: &dyn Fn(&DesignChoice, BoxIndex) -> bool,
+    check: &mut dyn FnMut(&D, CheckEffort) -> Option<CheckResult>,
+) -> Option<NamedCause> {
+    let found = find_cause_of_run(design, shown, is_suspect, check)?;
     let mut needed = [vec![(found.choice, found.index)], found.others].concat();
     // The same fault can expose several flaws. The one that comes first is enough for the run that is shown.
     let mut decides_run = |&(choice, index): &BoxChoice| {

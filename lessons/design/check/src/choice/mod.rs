@@ -11,6 +11,7 @@ use kvorum_design::internal::{
 };
 use serde::Deserialize;
 
+pub(crate) use cause::name_cause_among;
 pub use cause::{FoundCause, NamedCause, find_cause, find_cause_of_run, name_cause_of_run};
 
 use crate::fix::{EditableDesign, apply_edit};
@@ -193,6 +194,14 @@ impl DesignChoice {
     #[must_use]
     pub fn is_named_cause_of(&self, harm: DesignHarm) -> bool {
         self.harms.contains(&harm) && !self.name.is_empty()
+    }
+
+    /// Returns whether to suspect this choice when a load run rejects requests. Such runs are slow, so the suspects are
+    /// only the settings that are known to cause outages.
+    pub(crate) fn may_reject_load(&self) -> bool {
+        self.is_named_cause_of(DesignHarm::Outage)
+            && !self.risky.is_empty()
+            && !self.safe.contains_key("architecture")
     }
 
     /// Returns whether the edit means anything for this kind of box and these operations.

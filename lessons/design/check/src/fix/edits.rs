@@ -13,7 +13,7 @@ use crate::choice::{EditPrice, design_choices};
 use crate::scripts::format_seconds;
 
 /// The sizes of edits, which add up. One part is smaller than two settings, and those are smaller than moving an arrow.
-const SETTING_SIZE: u32 = 2;
+pub(super) const SETTING_SIZE: u32 = 2;
 const PART_SIZE: u32 = 3;
 const ARROW_SIZE: u32 = 5;
 const LAST_RESORT_SIZE: u32 = 50;
@@ -45,6 +45,9 @@ fn edits_for_claim(guarantee: SystemGuarantee) -> Vec<(&'static [BehaviorKind], 
                 (&[Store], ttl(limit * 0.95)),
                 (&[Store, Cache], ttl(limit * 0.4)),
             ];
+        }
+        SystemGuarantee::Store(StoreClaim("join")) => {
+            return vec![(&[Store], "partitions=1024".to_owned())];
         }
         SystemGuarantee::Retained(time) if time.is_finite() => ttl(time),
         // The margin leaves the consumer time to catch up.

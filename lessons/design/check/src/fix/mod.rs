@@ -10,13 +10,15 @@ mod instructions;
 
 use core::cmp::Reverse;
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
+use kvorum_design::internal::{
+    DesignDrawing, DesignGraph, PartSpec, SystemClaim, SystemGuarantee, WrittenSettings,
+};
 
 pub(crate) use edits::apply_edit;
 pub use edits::reroute_by_name;
 pub use instructions::describe_edits;
 
-use crate::choice::{DesignHarm, name_cause_of_run};
+use crate::choice::{DesignHarm, design_choices, name_cause_among, name_cause_of_run};
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::verdict::{CheckResult, RefutingRun};
@@ -81,7 +83,7 @@ pub trait FixableDesign: EditableDesign {
         progress: &mut dyn FnMut(),
     ) -> CheckResult;
 
-    /// Checks a goal for a reader. A full check also looks for the cause of a counterexample, unless that is a load run.
+    /// Checks a goal for a reader. A full check also looks for the cause of a counterexample, or of a load run's errors.
     fn check_and_explain(
         &self,
         goal: usize,
@@ -90,12 +92,14 @@ pub trait FixableDesign: EditableDesign {
     ) -> CheckResult {
         let mut result = self.check_goal(goal, effort.clone(), progress);
         let harm = self.claim(goal).map(|it| DesignHarm::of(it.guarantee));
-        if let (Some(harm), CheckEffort::Full { .. }) = (harm, effort)
-            && result.account.violation.is_some()
-        {
-            result.account.cause = name_cause_of_run(self, &result, harm, &mut |it, effort| {
-                Some(it.check_goal(goal, effort, &mut || {}))
-            });
+        if let (Some(harm), CheckEffort::Full { .. }) = (harm, effort) {
+            let check = &mut |it: &Self, effort| Some(it.check_goal(goal, effort, &mut || {}));
+            if result.account.violation.is_some() {
+                result.account.cause = name_cause_of_run(self, &result, harm, check);
+            } else if is_outage_under_load(self.claim(goal), result.refuting_run.as_ref()) {
+                result.account.cause =
+                    name_cause_among(self, &result, &|it, _| it.may_reject_load(), check);
+            }
         }
         result
     }
@@ -109,6 +113,11 @@ pub trait FixableDesign: EditableDesign {
         let result = self.check_goal(goal, CheckEffort::WithoutRandomRuns, progress);
         result.status == Held
     }
+}
+
+fn is_outage_under_load(claim: Option<&SystemClaim>, refuting: Option<&RefutingRun>) -> bool {
+    refuting == Some(&RefutingRun::Load)
+        && claim.is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Available(_)))
 }
 
 pub struct DesignFix<D> {
@@ -350,8 +359,14 @@ impl<D: FixableDesign> FixSearch<'_, D> {
         let (claim, is_about_load) = (self.original.claim(goal), refuting == RefutingRun::Load);
         let (written, graph) = (base.drawing(), base.graph());
         self.listings += 1;
-        for (added, drawing) in edits::candidates(written, graph, claim, self.hints, is_about_load)
-        {
+        let mut drawings = edits::candidates(written, graph, claim, self.hints, is_about_load);
+        if is_outage_under_load(claim, Some(&refuting)) {
+            for choice in design_choices().iter().filter(|it| it.may_reject_load()) {
+                let undone = (0..graph.boxes.len()).filter_map(|it| choice.undone(base, it));
+                drawings.extend(undone.map(|it| (edits::SETTING_SIZE, it.drawing().clone())));
+            }
+        }
+        for (added, drawing) in drawings {
             if let Some(design) = base.edited(&drawing) {
                 let [old, new] = [self.original, &design].map(|it| architectures(it.graph()));
                 self.queue.push(FixCandidate {

@@ -1,7 +1,9 @@
 //! Each design in `pairs.txt` fails its claim, and holds after one change.
 
 use kvorum_design::internal::{DesignGraph, SystemClaim};
-use kvorum_design_check::internal::{CheckContext, ClaimStatus, RANDOM_RUNS};
+use kvorum_design_check::internal::{
+    CheckContext, ClaimStatus, DesignHarm, RANDOM_RUNS, name_cause_of_run,
+};
 use kvorum_design_search::internal::{SearchStage, search_system};
 use kvorum_estimator::Catalog;
 
@@ -34,7 +36,22 @@ fn a_flaw_is_explained_and_one_change_removes_it() {
     );
     for side in [0, 1] {
         for (words, claim, graph) in cases(side) {
-            let result = search_in(&graph, &claim, &context);
+            let mut result = search_in(&graph, &claim, &context);
+            // A script's failure has no facts, so only its cause explains it.
+            if side == 0 && result.steps.is_empty() && result.account.violation.is_some() {
+                let harm = DesignHarm::of(SystemClaim::parse(&claim, &graph).unwrap().guarantee);
+                result.account.cause =
+                    name_cause_of_run(&graph, &result, harm, &mut |graph, effort| {
+                        Some(search_in(
+                            graph,
+                            &claim,
+                            &CheckContext {
+                                effort,
+                                ..context.clone()
+                            },
+                        ))
+                    });
+            }
             let text = format!(
                 "{} {}",
                 explain(&result),

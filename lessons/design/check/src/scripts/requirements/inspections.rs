@@ -137,6 +137,11 @@ impl StoreRun<'_> {
 
     /// An acknowledgment proves little if the write waited for only one replica, or for a fallback node.
     pub(super) fn check_every_copy_is_kept(&mut self) -> Played {
+        // Followers apply the last writes after the next heartbeat, which a long election timeout delays.
+        let election = self.store.options.election;
+        if self.store.has_leaders() && election > 1.0 {
+            self.act(&format!("run {}s", election.ceil()))?;
+        }
         let (evicted, missing) = (
             self.total_usage(|it| it.evictions),
             self.cluster().copies_behind()?,
