@@ -3175,8 +3175,12 @@ type InterviewLine = {
 type TranscriptLine = InterviewLine & {
   /** The index of its entry in the journal. */
   entry: number;
-  /** In practice, the points of a strong answer. */
+  /** The points of a strong answer, in practice mode or after the interview. */
   strong?: Array<string>;
+  /** That whole answer, if its points only describe it. */
+  strong_text?: string;
+  /** The positions of the points that the candidate ticked. */
+  ticked?: Array<number>;
 };
 
 type OfferedOption = {
@@ -3219,7 +3223,7 @@ type AskingStep = {
   topics: Array<InterviewTopic>;
   board?: InterviewBoardQuestion;
   puzzle?: InterviewPuzzle;
-  /** Whether the candidate chooses between moving on and saying more. */
+  /** Whether the candidate chooses between moving on and asking more about the requirements. */
   closing?: boolean;
   /** Whether the interviewer reads back the request paths. */
   confirm?: boolean;
@@ -3817,7 +3821,9 @@ type InterviewRunReply = (InterviewState & { run?: undefined }) | ({
 
 type AssessRequest = {
   id?: string | null;
-  dimension: string;
+  dimension?: string | null;
+  answer?: number | null;
+  ticked?: Array<number> | null;
   covered?: Array<string> | null;
   skip?: boolean | null;
 };

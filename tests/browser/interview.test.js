@@ -62,15 +62,6 @@ const skipTo = async (page, ...wanted) => {
   assert.ok(wanted.includes(await step(page)));
 };
 
-/** Answers each of the phase's questions about the design with its first option. */
-const chooseFirstOptions = async (page) => {
-  while ((await page.locator(".iv-board-question").count()) > 0) {
-    await page.locator(".iv-board-question").getByRole("radio").first().check();
-    for (const rate of await control(page, "textbox", "Requests per second").all()) await rate.fill("5k");
-    await answer(page, "That follows from the replicas.");
-  }
-};
-
 /** Gives this answer, worded a little differently each time, until the page shows `selector`. */
 const talkUntil = async (page, selector, text) => {
   for (let count = 1; (await page.locator(selector).count()) === 0; count += 1) {
@@ -122,17 +113,20 @@ onPage(
     assert.doesNotMatch(await page.locator(".talk").innerText(), /Agreed so far/);
     assert.doesNotMatch(await page.locator(".iv-workspace").innerText(), /no acknowledged put is lost/);
     await answer(page, "How many users are there?", "Ask a question");
+    await press(page, "I have no more questions");
+    const points = page.locator(".is-strong").first().getByRole("checkbox");
+    await points.first().check();
     await answer(page, "No acknowledged write may be lost, and I'd leave out transactions.");
+    await page.reload();
+    await step(page);
+    assert.deepEqual(await points.evaluateAll((all) => all.map((it) => it.checked)), [true, false, false]);
     await isAccessible(page);
 
-    /** Moves on, unless the last answer already ended the phase. No model answer may appear. @param {string} title */
+    /** Moves on, unless the last answer already ended the phase. @param {string} title */
     const finishPhase = async (title) => {
       if ((await page.locator(".talk > h3").last().textContent()) === title) await press(page, "Next phase");
-      assert.equal(await step(page), "ask");
     };
-    await finishPhase("Requirements");
 
-    await answer(page, "I'd start from the peak load.");
     const numbers = page.locator(".iv-fields input");
     await numbers.first().fill("plenty");
     await press(page, "Check my estimates");
@@ -147,13 +141,9 @@ onPage(
     await press(page, "Go back");
     await press(page, "Requirements");
     await answer(page, "Range scans are out of scope.");
-    assert.match(await page.locator(".talk .interviewer").last().innerText(), /Add anything else/);
-    await answer(page, "Done.");
-    assert.match(await page.locator(".talk .interviewer").last().innerText(), /What does the API look like/);
-    await answer(page, "Get, put and delete, with versions.");
-    await finishPhase("API and data model");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /What's the API/);
+    assert.equal(await answer(page, "Get, put and delete, with versions."), "design");
 
-    assert.equal(await answer(page, "I'd use a Raft group per partition."), "design");
     assert.equal(await press(page, "Submit design"), "design");
     assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /isn't complete/);
     for (const kind of ["client", "store"]) await press(page, `Add ${kind}`);
@@ -178,16 +168,14 @@ onPage(
     await addClaims(page, "no acknowledged put is lost", "no put is refused by the majority", FRESH);
     await isAccessible(page);
     assert.notEqual(await press(page, "Submit design"), "design");
-    await chooseFirstOptions(page);
-    await finishPhase("High-level design");
-    await talkUntil(page, ".iv-board-question", "The leader commits once a majority has the entry.");
-    await chooseFirstOptions(page);
-    await finishPhase("First deep dive");
+    await answer(page, "A partition map says which group has the key.");
+    await answer(page, "The leader commits once a majority has the entry.");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /go deep on consistency/);
+    assert.equal(await press(page, "Next phase"), "run");
 
-    assert.equal(await answer(page, "The other two zones elect a new leader."), "run");
     assert.equal(await page.locator(".iv-question :checked").count(), 0);
     assert.equal(await press(page, "Run my design"), "run");
-    assert.match(await page.locator(".iv-feedback").innerText(), /predictions blank/);
+    assert.match(await page.locator(".iv-feedback").innerText(), /1 prediction blank/);
     for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
     await isAccessible(page);
     const release = await holdSearch(page);
@@ -230,14 +218,13 @@ onPage(
       .waitFor();
     await chart.close();
     await finishPhase("Failures and second deep dive");
-    await answer(page, "The leader of a hot partition is the limit.");
-    await chooseFirstOptions(page);
-    assert.equal(await press(page, "Next phase"), "over");
+    await answer(page, "Each partition is a Raft group.");
+    assert.equal(await answer(page, "The leader of a hot partition is the limit."), "over");
 
     await control(page, "heading", "What to practice").waitFor();
     assert.match(
       await page.locator(".iv-report").innerText(),
-      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last of them, 18 of 18 checks held.*fixed it after a hint/s,
+      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last of them, 18 of 18 checks held.*fixed it after a hint.*you ticked 1 of 3 points/s,
     );
     assert.equal(await page.locator(":is(.iv-verdict, .iv-points)").count(), 0, "only a reader gives scores");
     const api = page.locator('[data-dimension="api"]');
@@ -364,9 +351,7 @@ onPage(
     await typeFile(page, LOSSY_CART);
     assert.match(await page.locator(".wb-canvas").textContent(), /9 nodes/);
     await isAccessible(page);
-    assert.equal(await press(page, "Submit design"), "ask");
-    await isAccessible(page);
-    assert.equal(await answer(page, "Two of three replicas are left."), "run");
+    assert.equal(await press(page, "Submit design"), "run");
 
     // The run must not silently test something other than the board.
     await fromMenu(page, "Add a note");
@@ -437,7 +422,7 @@ onPage(
     await page.locator("#how-it-works > summary").click();
     assert.equal(await manual.isVisible(), true);
     await start(page);
-    assert.equal(await answer(page, "I'd keep three replicas of each key, in different zones."), "design");
+    assert.equal(await step(page), "design");
     await press(page, "More chat");
     assert.equal(await press(page, "Get a hint"), "design");
     await press(page, "Less chat");
@@ -476,13 +461,13 @@ onPage("hints reach the report, and silence can't be ticked", `${SERVED}?phase=a
   await start(page);
   await press(page, "Get a hint");
   await answer(page, "Another hint, please");
-  assert.match(await page.locator(".talk .interviewer p").last().innerText(), /^Hint 2 of 3/);
+  assert.match(await page.locator(".talk .interviewer p").last().innerText(), /^Hint 2 of 2/);
   await isAccessible(page);
   await skipTo(page, "mark");
   assert.equal(await page.locator(".iv-review input:enabled").count(), 0);
   await isAccessible(page);
   assert.equal(await press(page, "Continue"), "over");
-  assert.match(await page.locator(".iv-report").innerText(), /Hints that you used.*Hint 2 of 3/s);
+  assert.match(await page.locator(".iv-report").innerText(), /Hints that you used.*Hint 2 of 2/s);
   assert.equal(await page.locator(".iv-points").count(), 0);
   await isAccessible(page);
   if (!process.env.SCREENS) return;
@@ -615,14 +600,12 @@ onPage(
 );
 
 onPage(
-  "on a small phone, a button leads from a result to the next question's choices",
-  `${SERVED}?scenario=cart&phase=wrap-up`,
+  "on a small phone, a button leads to the choices that are out of view",
+  `${SERVED}?scenario=shortener&phase=api`,
   { ...PHONE, viewport: { width: 390, height: 664 } },
   async (page) => {
     await start(page);
-    await answer(page, "I chose availability, and the cost is merging carts.");
-    await page.getByRole("radio").first().check();
-    await answer(page, "That follows from the replicas.");
+    await answer(page, "One call creates a link, and another one resolves it.");
     // A button that is narrower than the conversation would hide a part of a line.
     const cue = await control(page, "button", "Show the choices").boundingBox();
     assert.equal(cue.width, (await page.locator(".talk").boundingBox()).width);
@@ -647,8 +630,7 @@ onPage(
     const first = await scenarios.locator("> option").evaluateAll((all) => all.map((it) => it.value));
     assert.deepEqual(first, ["kv", "cache", "cart", "locks"]);
     await start(page);
-    await talkUntil(page, ".iv-board-question", "The leader commits once a majority has the entry.");
-    await chooseFirstOptions(page);
+    await answer(page, "The leader commits once a majority has the entry.");
     const settles = () => page.locator('.puzzle[aria-busy="false"]').waitFor();
     const move = async (node, label) => {
       if (node) await page.locator(".puzzle [data-seat]", { has: page.getByText(node, { exact: true }) }).click();
@@ -669,10 +651,6 @@ onPage(
     await move("A", "Get");
     await press(page, "Continue");
     assert.match(await page.locator(".talk").innerText(), /in 6 moves and without a hint/);
-    await press(page, "Show it on the store");
-    await settles();
-    await page.locator(".puzzle [data-main]").click();
-    await page.getByText("One solution is: cut C").waitFor();
     await isAccessible(page);
     await end(page);
   },
@@ -710,46 +688,40 @@ onPage(
 );
 
 onPage(
-  "the candidate points at a box, explains, watches the run, and finds that moment in the report",
-  `${SERVED}?scenario=cart&phase=high-level`,
+  "the candidate predicts a run, watches it, and finds that moment in the report",
+  `${SERVED}?scenario=cart`,
   DESKTOP,
   async (page) => {
     await start(page);
-    await answer(page, "The application servers call the store.");
+    await skipTo(page, "design");
     await typeFile(
       page,
       `scenario = "cart"\narrows = ["users -> api -> db"]\nboxes = { users = {}, api = { nodes = 9 }, db = { nodes = 60 } }`,
     );
     await press(page, "Submit design");
-    assert.match(await page.locator(".talk .interviewer").last().innerText(), /How does it work inside/);
-    await answer(page, "It has a hash ring, three replicas and quorums.");
     assert.match(await page.locator(".talk .interviewer").last().innerText(), /For add.*api.*Is that right/s);
     await press(page, "Yes, that's right");
-    assert.equal(await page.getByText("ready to submit").isVisible(), false);
-    await page.locator('[data-box="db"]').click();
-    await press(page, "Answer");
-    assert.match(await page.locator(".iv-feedback [role=alert]").innerText(), /enter a rate/);
-    await control(page, "textbox", "Requests per second").fill("9M");
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /How does it work inside/);
+    await talkUntil(page, ".iv-board-question", "It has a hash ring, three replicas and quorums.");
+    await control(page, "radio", "The clients on both sides").check();
     await page.reload();
-    assert.ok(await control(page, "radio", "db").isChecked());
+    assert.ok(await control(page, "radio", "The clients on both sides").isChecked());
     await isAccessible(page);
     await press(page, "Answer");
-    assert.equal(await page.locator(".is-result").count(), 0, "the result must wait for the explanation");
-    await answer(page, "It stores three copies.");
-    assert.match(await page.locator(".is-result").innerText(), /Wrong.*the answer is "api" at about/s);
-    await page.locator(".iv-board-question").waitFor();
-    assert.ok(await page.locator(".iv-answer-run").isHidden(), "the run would seem to answer the next question");
-    await page.getByRole("button", { name: /^Watch the run/ }).click();
-    await page.locator('.iv-answer-run [data-box="api"]', { hasText: /\d{3}% load/ }).waitFor();
+    assert.match(await page.locator(".is-result").innerText(), /Wrong.*the answer is "Only the clients on the larger/s);
+    const run = page.locator(".iv-answer-run");
+    await run.getByRole("button", { name: "Skip to the result" }).click();
+    assert.equal(await run.locator(".wb-playback h2").innerText(), "Example for the question");
+    assert.equal(await run.locator(".wb-verdict").textContent(), "");
     await isAccessible(page);
     await end(page);
     await page.getByText("Show the model answer's drawing").click();
     await page.locator('details [data-box="store"]').waitFor();
-    const fix = page.locator(".iv-fixes > li", { hasText: "Work out what saturates first" });
+    const fix = page.locator(".iv-fixes > li", { hasText: "Decide who is served during a network partition" });
     await fix.getByRole("button", { name: /^See the moment/ }).click();
-    assert.match(await page.locator(".iv-line:focus").innerText(), /Which box saturates first/);
+    assert.match(await page.locator(".iv-line:focus").innerText(), /cuts one zone off/);
     await fix.getByRole("link", { name: /^Challenge/ }).click();
-    await page.locator(".challenge h1", { hasText: "Everyone reads one product" }).waitFor();
+    await page.locator(".challenge h1").waitFor();
   },
 );
 
@@ -781,7 +753,6 @@ for (const { conflict, gossip, claim, said } of [
       assert.ok(prompt.y + prompt.height <= talk.y + talk.height);
       await typeFile(page, LOSSY_CART.replace('"lww"', `"${conflict}"\ngossip = ${gossip}`));
       await press(page, "Submit design");
-      await answer(page, "Two of three replicas are left.");
       for (const question of await page.locator(".iv-question").all())
         await question.getByRole("radio").first().check();
       await press(page, "Run my design");
@@ -814,37 +785,17 @@ for (const { conflict, gossip, claim, said } of [
   );
 
 onPage(
-  "the run that explains a question has no verdict, and shows its slow links",
-  `${STATIC}?scenario=cart&phase=deep-dive`,
-  { ...PHONE, viewport: { width: 390, height: 664 } },
-  async (page) => {
-    // The start time chooses the questions, and this one gets the question about a stale read.
-    await page.clock.setFixedTime(Date.UTC(2027, 0, 1));
-    await start(page);
-    await talkUntil(page, ".iv-board-question", "Two of three replicas acknowledge each write.");
-    await chooseFirstOptions(page);
-    const result = page.locator(".is-result", { hasText: "only slowly" });
-    assert.match(await result.innerText(), /\. n1 can reach the other replicas only slowly/);
-    await result.getByRole("button").first().click();
-    const run = page.locator(".iv-answer-run");
-    await run.getByRole("button", { name: "Skip to the result" }).click();
-    assert.equal(await run.locator(".wb-playback h2").innerText(), "Example for the question");
-    assert.equal(await run.locator(".wb-verdict").textContent(), "");
-    assert.equal(await run.locator(".scene [data-seat]", { hasText: "slow links" }).count(), 1);
-    assert.doesNotMatch(await run.locator(".scene").textContent(), /read repair/i);
-    await isAccessible(page);
-    await end(page);
-  },
-);
-
-onPage(
   "a Raft log without fsync isn't drawn as if it had survived a power failure",
-  `${STATIC}?scenario=kv&phase=deep-dive`,
+  `${STATIC}?scenario=kv`,
   LAPTOP,
   async (page) => {
     await start(page);
+    await skipTo(page, "design");
+    const store = `db = { architecture = "raft", nodes = 57, durability = "memory" }`;
+    await typeFile(page, `scenario = "kv"\narrows = ["users -> db"]\nboxes = { users = {}, ${store} }`);
+    await press(page, "Submit design");
     await talkUntil(page, ".iv-board-question", "The leader commits once a majority has the entry.");
-    await control(page, "radio", "A majority of the replicas has it in memory").check();
+    await page.getByRole("radio").first().check();
     await answer(page, "A majority is enough.");
     await press(page, "Watch the run");
     const run = page.locator(".iv-answer-run");
@@ -871,7 +822,6 @@ async function runOneWriteCart(page) {
   await boardSettles(page);
   await typeFile(page, ONE_WRITE_CART);
   await press(page, "Submit design");
-  await answer(page, "One replica is enough.");
   for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
   await press(page, "Run my design");
 }
@@ -922,7 +872,6 @@ const startSearch = async (page) => {
   await start(page);
   await typeFile(page, LOSSY_CART);
   await press(page, "Submit design");
-  await answer(page, "Two of three replicas are left.");
   for (const question of await page.locator(".iv-question").all()) await question.getByRole("radio").first().check();
   await showProvisionalResults(page);
   await control(page, "button", "Run my design").click();
@@ -940,7 +889,6 @@ for (const isStatic of deployments("served"))
       const release = await holdSearch(page);
       await startSearch(page);
       await page.locator('.is-search progress[value^="0."]').waitFor();
-      assert.equal(await answer(page, "I'd look at each node's disk latency first."), "ask");
       await press(page, "Pause");
       assert.match(await page.getByRole("timer").innerText(), /Paused/);
       await press(page, "Resume");
@@ -953,7 +901,7 @@ for (const isStatic of deployments("served"))
       assert.equal(await recordedRuns(page), 1);
       assert.match(
         await page.locator(".talk").innerText(),
-        /disk latency.*another region.*Run 1.*Can you explain why/s,
+        /While the full search runs.*another region.*Run 1.*Can you explain why/s,
       );
       assert.doesNotMatch(await page.locator(".iv-results").innerText(), /so far/);
       await end(page);

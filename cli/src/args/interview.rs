@@ -35,9 +35,12 @@ pub struct InterviewArgs {
     /// Start a new interview instead of resuming an unfinished one
     #[arg(long)]
     pub new: bool,
-    /// Show the points of a strong answer each time you answer, as --phase always does
+    /// Show a strong answer each time you answer. This is the default, unless a language model interviews you
     #[arg(long, conflicts_with_all = ["review", "open", "partner", "export_prompt", "copy_scenario", "test_model", "measure_model"])]
     pub(crate) practice: bool,
+    /// Keep the strong answers for the report, and end each phase when its time is up
+    #[arg(long, conflicts_with_all = ["practice", "phase", "review", "open", "partner", "export_prompt", "import_reply", "skill", "assistant", "copy_scenario", "test_model", "measure_model"])]
+    pub(crate) no_practice: bool,
     /// List your past interviews and show how your scores have changed
     #[arg(long, conflicts_with_all = ["scenario", "minutes", "level", "phase", "design", "new"])]
     pub review: bool,

@@ -43,11 +43,11 @@ fn each_level_goes_from_the_first_question_to_the_report() {
     let design = design.to_str().unwrap();
     let said = [
         "An add is never refused. I leave out payment.\n/next\n",
-        "Writes decide.\n\n25k-30k\nlots\nhint\n7k\n200 GB\n600 GB\n9\n\n",
-        "Add and remove.\n/next\n",
-        "Each node knows the ring.\n\n/next\n",
+        "Writes decide.\n\n25k-30k\nlots\nhint\n7k\n200 GB\n600 GB\n9\n",
+        "Add and remove.\n\n",
+        "Each node knows the ring.\n/next\n",
         "/hint\n/next\n",
-        "A partition blocks adds.\n\n1\n/next\nTwo adds overwrite each other.\n\n/next\n",
+        "1\nTwo adds overwrite each other.\n\nA partition blocks adds.\n/next\n",
         "Hot keys are the limit.\n/next\n",
         &all_points("requirements"),
         &all_points("api"),
@@ -78,7 +78,7 @@ fn each_level_goes_from_the_first_question_to_the_report() {
                 .find(text)
                 .unwrap_or_else(|| panic!("{text}: {ran:#?}"))
         };
-        assert!(at("1  The read succeeds") < at("FAILED"));
+        assert!(at("what you expect it to do") < at("FAILED"));
         assert!(at("Two adds overwrite") < at("Possible fixes"));
         assert!(at("Hot keys are the limit") < at("A model answer"));
         assert!(at("What to practice") < at("What you asked about"));
@@ -165,7 +165,9 @@ fn an_interrupted_interview_resumes() {
     let ran = place.feed(&args, "Adds come first.\n\n").ends_with(0);
     ran.says("Design the storage").says("Everything is saved.");
     let ran = place.feed(&args, "/next\n").ends_with(0);
-    let ran = ran.says("Resuming the interview").says("anything else");
+    let ran = ran
+        .says("Resuming the interview")
+        .says("Which requirement decides");
     assert!(!ran.out.contains("Design the storage"), "{ran:#?}");
     place
         .run(&args)
@@ -175,9 +177,7 @@ fn an_interrupted_interview_resumes() {
     let fresh = place
         .run(&["interview", "--phase", "api", "--new"])
         .ends_with(0);
-    fresh
-        .says("key-value store")
-        .says("What does the API look like");
+    fresh.says("key-value store").says("What's the API?");
 }
 
 #[test]
@@ -257,7 +257,7 @@ fn the_interviewer_answers_or_offers_topics() {
         .says("Type a number to choose a topic");
     assert!(!ran.out.contains("anything else"), "{ran:#?}");
     let journal = place.read("interviews/cart-1/answers.jsonl");
-    assert_eq!(journal.matches("\"told\"").count(), 3, "{journal}");
+    assert_eq!(journal.matches("\"told\"").count(), 4, "{journal}");
 }
 
 #[test]
@@ -327,10 +327,13 @@ fn a_killed_interview_resumes_with_its_answers() {
     let place = Place::new();
     let args = ["interview", "--phase", "estimation", "--scenario", "cart"];
     let mut typist = Typist::start(place.command(&args), 80);
-    typist.sees("Let's estimate the scale.");
+    typist.sees("Type each number");
     typist.sees(" > ");
     typist.types("7k writes at the peak, so 9 nodes.\r\r");
-    typist.sees("Type each number");
+    typist.sees("Now enter your numbers");
+    typist.sees(" > ");
+    typist.types("/next\r");
+    typist.sees("Which number determines");
     typist.sees(" > ");
     typist.types("/next\r");
     typist.sees("Key points");
@@ -454,8 +457,6 @@ fn a_design_file_that_is_saved_during_a_question_replaces_the_design() {
     let place = Place::new();
     let args = ["interview", "--phase", "high-level", "--scenario", "cart"];
     let mut typist = command::pty::Typist::start(place.command(&args), 80);
-    typist.sees(" > ");
-    typist.types("Each node knows the ring.\r");
     typist.sees("The design is valid");
     // An earlier Enter would count as the second half of a double Enter.
     std::thread::sleep(std::time::Duration::from_secs(2));
@@ -524,4 +525,20 @@ fn the_design_prompt_checks_each_save_and_submits_the_latest() {
             .read("interviews/cart-1/answers.jsonl")
             .contains("nodes = 9")
     );
+}
+
+#[test]
+fn practice_mode_is_the_default_and_its_points_can_be_ticked() {
+    let said = "/tick 1\n/skip\n/tick 9\n/tick 1 3\n/end\n";
+    let args = ["interview", "--minutes", "45", "--scenario", "kv"];
+    let ran = Place::new().feed(&args, said).ends_with(0);
+    ran.says("You haven't seen a strong answer yet.")
+        .says("One strong answer")
+        .says("type numbers from 1 to 3")
+        .says("You didn't tick these points");
+    let ran = Place::new().feed(&[&args[..], &["--no-practice"]].concat(), said);
+    assert!(!ran.ends_with(0).out.contains("One strong answer"));
+    Place::new()
+        .run(&["interview", "--phase", "api", "--no-practice"])
+        .ends_with(2);
 }

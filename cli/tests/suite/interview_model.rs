@@ -198,7 +198,7 @@ fn every_failure_falls_back_and_loses_nothing() {
         (response(&redirect, ""), "doesn't follow redirects", Some(1)),
         (
             response("200 OK", &"x".repeat(1 << 20)),
-            "too large",
+            "was too large",
             Some(1),
         ),
         (
@@ -517,7 +517,7 @@ fn an_assistants_reply_joins_the_report_without_a_model() {
         &["--practice", "--no-model"],
         &format!("{ANSWER}\n\n/end\n"),
     )
-    .says("A strong answer, in general - I'd ask about");
+    .says("One strong answer 1. I'd ask about");
     let scores = json!([{ "dimension": "requirements", "quote": ANSWER, "comment": "Ask \u{1b}[2Jmore.", "score": 2 }]);
     let reply = json!({ "scores": scores, "practice": ["Ask first."] }).to_string();
     mock.interview(&place, &["--import-reply", "-"], &reply[..70])

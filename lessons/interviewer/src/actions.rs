@@ -23,7 +23,7 @@ use super::transcript::line_role::LineRole;
 use super::transcript::record::JournalRecord;
 use super::transcript::rules::CURRENT_VERSION;
 use super::trial::SearchProgress;
-use super::{closing, estimates, probe, review};
+use super::{deep_dive, estimates, practice, probe, review};
 
 /// The maximum size of an answer, a design or a model's line, in bytes.
 pub const TEXT_BYTES_MAX: usize = 1 << 16;
@@ -36,6 +36,8 @@ const QUOTE_WORDS_MIN: usize = 3;
 const IDLE_MS_MAX: i64 = 30 * 60_000;
 /// The shortest absence that is taken off the clock, in milliseconds. Reloading the page takes less.
 const ABSENCE_MS_MIN: i64 = 30_000;
+const OUT_OF_TIME: &str = "We're out of time for this phase, so let's move on.";
+const ENTER_NUMBERS: &str = "Now enter your numbers, so that I can check them.";
 const DRILL_DESIGN: &str =
     "I've drawn a design for this drill. Look it over, and defend it as your own.";
 
@@ -121,12 +123,20 @@ impl Session {
         if let Some(response) = self.pending_clarification_replies() {
             self.record_replies(now_ms, response);
         }
+        if !self.has_ended() && self.unanswered_question().is_none() {
+            self.give_board_result(now_ms);
+        }
         while !self.has_ended() {
             let event = match self.step(now_ms) {
                 Step::Begin(_) if self.transcript.phase().is_none() && !self.uses_checklists() => {
                     JournalRecord::Version(CURRENT_VERSION).encode()
                 }
                 Step::Begin(_) if !self.is_reviewing() => Event::Reviewing,
+                Step::Begin(phase) if self.transcript.phase().is_none() => {
+                    self.record_event(now_ms, Event::Phase { phase });
+                    self.tell(now_ms, practice::describe_judging(self));
+                    continue;
+                }
                 Step::Begin(phase) => Event::Phase { phase },
                 Step::Ask(_)
                     if self.starts_with_design()
@@ -140,7 +150,9 @@ impl Session {
                 }
                 Step::Ask(say) if say == PREPARING && self.unanswered_question().is_none() => {
                     self.state_paths(now_ms);
-                    self.ask_about_board(now_ms);
+                    if !self.ask_for_decision(now_ms) {
+                        self.prepare_deep_dive(now_ms);
+                    }
                     continue;
                 }
                 Step::Ask(say) if self.unanswered_question().is_none() => {
@@ -151,6 +163,8 @@ impl Session {
                         .is_some_and(|it| it.question() == say)
                     {
                         self.record_role(now_ms, LineRole::ReadsPaths);
+                    } else if self.transcript.phase() >= Some(Phase::HighLevel) {
+                        self.state_paths(now_ms);
                     }
                     self.begin_puzzle(now_ms, &say);
                     Event::Asked { say }
@@ -174,13 +188,25 @@ impl Session {
                 _ => return,
             };
             if event == Event::Reviewing
-                && self.transcript.phase().is_some()
-                && self.left_ms(now_ms) <= 0
-                && !self.phase_has_event(|it| *it == Event::Passed)
+                && let Some(phase) = self.transcript.phase()
             {
-                self.tell(now_ms, closing::OUT_OF_TIME);
+                self.close_phase(now_ms, phase);
             }
             self.record_event(now_ms, event);
+        }
+    }
+
+    fn close_phase(&mut self, now_ms: i64, phase: Phase) {
+        if !self.phase_has_event(|it| *it == Event::Passed)
+            && self.left_ms(now_ms) <= 0
+            && self.next_prompt(phase, true).is_some()
+            && !practice::is_practice(self)
+        {
+            self.tell(now_ms, OUT_OF_TIME);
+        }
+        // Earlier rules count a question about the board that wasn't asked as a wrong answer, unless none was left.
+        if self.rules().asks_about_board && !self.rules().reports_facts {
+            self.record_event(now_ms, JournalRecord::NoBoardQuestion.encode());
         }
     }
 
@@ -191,12 +217,13 @@ impl Session {
         self.advance(started_ms);
         let mut added = self.transcript.entries[known..].iter();
         let has_simulated = added.any(|it| {
-            matches!(
-                it.event.record(),
-                JournalRecord::BoardQuestion(_)
-                    | JournalRecord::NoBoardQuestion
-                    | JournalRecord::Plain(Event::Posed { .. })
-            )
+            deep_dive::opens_topic(&it.event)
+                || matches!(
+                    it.event.record(),
+                    JournalRecord::BoardQuestion(_)
+                        | JournalRecord::NoBoardQuestion
+                        | JournalRecord::Plain(Event::Posed { .. })
+                )
         });
         if has_simulated && !self.has_ended() {
             self.record_event(clock(), Event::Resumed);
@@ -244,9 +271,8 @@ impl Session {
     }
 
     /// Records the candidate's message. If it is a clarifying question, the interviewer's question stays open.
-    /// Otherwise it answers that question, and an empty message skips it. After a phase's last question, the
-    /// interviewer waits until the candidate asks to move on or the time is up. The candidate can also talk while a
-    /// design or a run is due.
+    /// Otherwise it answers that question, and an empty message skips it. The candidate can also talk while a
+    /// design or a run is due, and once before they enter their estimates.
     ///
     /// # Errors
     /// Fails if the interviewer isn't waiting for an answer, a design or a run, or if the text is too long.
@@ -268,22 +294,23 @@ impl Session {
         if self.respond_to_paths(now_ms, &text)
             || self.respond_at_board(now_ms, &text)
             || self.respond_to_puzzle(now_ms, &text)
-            || self.respond_to_invitation(now_ms, &text)
         {
             return Ok(());
         }
         let response = self.prepare_response(&text);
-        if response.waits || self.would_end_phase_on_question(now_ms, &text, &response) {
+        let precedes_numbers = self.wants_estimates()
+            && !text.is_empty()
+            && !self.asks_to_move_on(&response)
+            && self.replies_since_question().all(|it| it != ENTER_NUMBERS);
+        if response.waits {
             self.record_event(now_ms, Event::Inquired { text });
+        } else if precedes_numbers {
+            self.record_event(now_ms, Event::Inquired { text });
+            self.record_replies(now_ms, response);
+            self.tell(now_ms, ENTER_NUMBERS);
         } else {
-            let moves_on = self.asks_to_move_on(&response);
             self.record_event(now_ms, Event::Said { text });
             self.record_replies(now_ms, response);
-            if moves_on
-                && matches!(self.step(now_ms), Step::Ask(say) if closing::is_invitation(&say))
-            {
-                self.record_event(now_ms, Event::Passed);
-            }
         }
         Ok(())
     }

@@ -15,7 +15,7 @@ use crate::design::{Design, DesignStore, parse_claim};
 use crate::follow_up::DesignSituation;
 use crate::measure;
 use crate::phase::Level;
-use crate::scenario::{ClientOperation, OperationKind};
+use crate::scenario::{ClientOperation, OperationKind, Scenario};
 use crate::session::Session;
 use crate::transcript::Claimed;
 use components::DrawnComponents;
@@ -32,6 +32,8 @@ pub(crate) struct Conditions {
     store: bool,
     /// Whether it is only for the other scenarios.
     system: bool,
+    /// The ID of the only scenario that has the question.
+    scenario: Option<String>,
     /// The ID of the requirement without which the question doesn't matter.
     requirement: Option<String>,
     /// The values of the main store's settings, defaults included.
@@ -54,7 +56,7 @@ pub(crate) struct Conditions {
     under: Option<AcceptedValues>,
     /// This can take a run, so only [`Conditions::fill`] tests it.
     finding: Option<BoardFinding>,
-    /// Whether the last question got no real answer. Only follow-ups with this condition are asked then.
+    /// Whether the candidate skipped the last question.
     pub(crate) unanswered: bool,
 }
 
@@ -93,6 +95,8 @@ pub(crate) struct ConditionalQuestion {
     pub(crate) from: Level,
     /// A part's question with a lower rank comes first.
     pub(crate) rank: Option<u32>,
+    /// The deep dive's topic to which this is an objection, if its parts don't say.
+    pub(crate) topic: Option<String>,
     pub(crate) say: String,
     pub(crate) strong: String,
     #[serde(flatten)]
@@ -232,10 +236,11 @@ impl Conditions {
         self.run.is_some() || self.is_about_failed_claim()
     }
 
-    /// Tests every condition except `finding` and `unanswered`.
+    /// Tests every condition except `finding`.
     pub(crate) fn hold(&self, context: &QuestionContext<'_>) -> bool {
         let mut failures = context.failures.iter();
         context.session.is_none_or(|it| self.suit_scenario(it))
+            && (!self.unanswered || context.session.is_some_and(Session::skipped_last_question))
             && self.suit_store(context)
             && self.run.is_none_or(|it| it == context.latest_run)
             && (!self.is_about_failed_claim() || failures.any(|it| self.match_failure(it, context)))
@@ -243,12 +248,17 @@ impl Conditions {
                 || context.components().is_some_and(|it| it.meet(self)))
     }
 
+    pub(crate) fn suit_id(&self, scenario: &Scenario) -> bool {
+        self.scenario.as_ref().is_none_or(|it| *it == scenario.id)
+    }
+
     pub(crate) fn suit_scenario(&self, session: &Session) -> bool {
         let is_off_topic = match session.scenario.designs_store() {
             true => self.system,
-            false => self.store && session.rules().varies_questions,
+            false => self.store,
         };
         !is_off_topic
+            && self.suit_id(session.scenario)
             && self.requirement.iter().all(|id| {
                 let requirements = session.requirements();
                 requirements

@@ -1,26 +1,15 @@
-//! Replies to the candidate's messages, and tells an answer from silence, small talk and nonsense.
+//! Replies to the candidate's clarifying questions and remarks.
 
-use std::collections::BTreeSet;
-use std::sync::LazyLock;
-
-use kvorum_design_scenarios::internal::methods::*;
-
-use crate::deep_dive::DEEP_DIVES;
 use crate::facts::{
     self, AskedIn, Clarification, ClarificationKind, Clarified, SheetFact, TopicRole,
 };
+use crate::hint;
 use crate::phase::Phase;
-use crate::session::{Session, Step};
+use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::record::JournalRecord;
-use crate::{agenda, estimates, follow_up, hint, model_answer, scenario, talk};
 
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
-const NOT_FOLLOWED: &str = "I didn't follow how that relates to the problem.";
-const REPEATED: &str = "That's the same thing that you said last time, so I'll move on.";
-/// The shortest message that has nothing new when it's repeated, in words. "Yes" can well be said twice.
-pub(crate) const REPEATED_WORDS_MIN: usize = 4;
-const ANYTHING_TO_ADD: &str = "Is there anything to add, or shall we move on?";
 const LISTENING: &str = "Okay, keep going.";
 const WAITING_FOR_DESIGN: &str = "We'll move on as soon as you finish this step at the whiteboard.";
 /// The start of a reply that says something again.
@@ -47,8 +36,6 @@ const ESSENTIALS: [(&str, &[&str]); 7] = [
 ];
 /// The most essentials that one reply points out.
 const UNASKED_MAX: usize = 2;
-/// Nonsense has more than this many unfamiliar words for each familiar one.
-const UNFAMILIAR_RATIO: usize = 4;
 
 impl Session {
     /// Records a line of the interviewer that needs no answer.
@@ -90,30 +77,7 @@ impl Session {
         if response.replies.is_empty() {
             response = self.look_up_replies(&format!("{}?", text.trim_end_matches(['.', '!'])), 1);
         }
-        if self.unanswered_question().is_some()
-            && !response.waits
-            && !self.asks_to_move_on(&response)
-        {
-            response.replies.push(go_ahead(text, ANYTHING_TO_ADD));
-        }
         Some(response)
-    }
-
-    /// Returns whether `text` ends in a question, and would end the phase if it were recorded as an answer.
-    pub(crate) fn would_end_phase_on_question(
-        &mut self,
-        now_ms: i64,
-        text: &str,
-        response: &Clarified,
-    ) -> bool {
-        if !text.ends_with(['?', '？']) || self.asks_to_move_on(response) {
-            return false;
-        }
-        let text = text.to_owned();
-        self.record_event(now_ms, Event::Said { text });
-        let next = self.step(now_ms);
-        self.transcript.entries.pop();
-        !matches!(next, Step::Ask(_) | Step::Design | Step::Run | Step::Mend)
     }
 
     pub(crate) fn asks_to_move_on(&self, response: &Clarified) -> bool {
@@ -128,18 +92,10 @@ impl Session {
             facts::reply_role(self.scenario, reply) == Some(TopicRole::Stuck)
                 && self.replies_since_question().any(|say| say == reply.say)
         };
-        let say = match &response.replies[..] {
-            [reply] if is_stuck_again(reply) => MOVING_ON,
-            [] if self.is_nonsense(text) => NOT_FOLLOWED,
-            [] if self.repeats_last_message(text)
-                && text.split_whitespace().count() >= REPEATED_WORDS_MIN =>
-            {
-                REPEATED
-            }
-            _ => return response,
-        };
-        response.waits = false;
-        response.replies = vec![go_ahead(text, say)];
+        if matches!(&response.replies[..], [reply] if is_stuck_again(reply)) {
+            response.waits = false;
+            response.replies = vec![go_ahead(text, MOVING_ON)];
+        }
         response
     }
 
@@ -149,6 +105,13 @@ impl Session {
             .answers()
             .last()
             .is_some_and(|it| it.text == text)
+    }
+
+    pub(crate) fn skipped_last_question(&self) -> bool {
+        self.transcript.find_last(|event| match event {
+            Event::Said { text } => Some(text.is_empty() || self.is_conversational_remark(text)),
+            _ => None,
+        }) == Some(true)
     }
 
     /// Returns the phase that the candidate went back to, or else the current one.
@@ -338,46 +301,6 @@ impl Session {
     pub fn is_conversational_remark(&self, text: &str) -> bool {
         facts::is_conversational_remark(self.scenario, text)
     }
-
-    /// Returns how many of this phase's latest questions in a row got only silence, remarks or nonsense.
-    pub(crate) fn consecutive_unanswered_count(&self) -> usize {
-        let events = self.transcript.current_phase_entries().iter().rev();
-        let is_answer = |event: &&Event| match event.record() {
-            JournalRecord::Plain(Event::Said { text } | Event::Inquired { text }) => {
-                !text.is_empty() && !self.is_conversational_remark(text) && !self.is_nonsense(text)
-            }
-            JournalRecord::Puzzle(stored) => stored.parse().is_some_and(|it| !it.moves.is_empty()),
-            JournalRecord::BoardAnswer(_)
-            | JournalRecord::Plain(
-                Event::Estimated { .. }
-                | Event::Designed { .. }
-                | Event::Tried { .. }
-                | Event::Predicted { .. },
-            ) => true,
-            _ => false,
-        };
-        events
-            .map(|entry| &entry.event)
-            .take_while(|event| !is_answer(event))
-            .filter(|event| event.question().is_some())
-            // Skipping the numbers only means that the candidate will assess the estimation themselves.
-            .filter(|event| !matches!(event, Event::Asked { say } if say == estimates::PROMPT))
-            .count()
-    }
-
-    /// Returns whether `text` has almost no word in common with the course's answers. This never affects a score,
-    /// because a good answer can use unfamiliar words.
-    fn is_nonsense(&self, text: &str) -> bool {
-        let terms = facts::significant_terms(self.scenario, text);
-        let is_familiar = |term: &&facts::MessageTerm| {
-            term.is_on_sheet || !term.word.is_ascii() || VOCABULARY.contains(&term.stem)
-        };
-        let familiar = terms.iter().filter(is_familiar).count();
-        let unfamiliar = terms.len() - familiar;
-        let is_mostly_unfamiliar =
-            unfamiliar >= UNFAMILIAR_RATIO || 2 * unfamiliar >= text.split_whitespace().count();
-        unfamiliar > UNFAMILIAR_RATIO * familiar && is_mostly_unfamiliar
-    }
 }
 
 fn reply_text(event: &Event) -> Option<&str> {
@@ -397,30 +320,3 @@ fn go_ahead(question: &str, say: &str) -> Clarification {
         say: say.to_owned(),
     }
 }
-
-/// The stems of the words in every model answer and strong answer.
-static VOCABULARY: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    // The terminal records a spoken answer as "(said aloud)".
-    let mut texts = BTreeSet::from(["aloud"]);
-    texts.extend(agenda::all_questions().map(|it| it.strong.as_str()));
-    texts.extend(
-        DEEP_DIVES
-            .part
-            .iter()
-            .chain(&DEEP_DIVES.boxes)
-            .map(|it| it.strong.as_str()),
-    );
-    for scenario in scenario::all() {
-        texts.extend(scenario.attempts().products.iter().map(String::as_str));
-        texts.extend(
-            Phase::ALL.map(|phase| model_answer::for_phase(scenario, phase).answer.as_str()),
-        );
-        let asks = talk::for_scenario(scenario)
-            .asks
-            .iter()
-            .chain(&talk::shared().asks);
-        texts.extend(asks.map(|ask| ask.strong.as_str()));
-        texts.extend(follow_up::all(scenario).map(|ask| ask.strong.as_str()));
-    }
-    texts.into_iter().flat_map(facts::word_stems).collect()
-});

@@ -7,7 +7,7 @@ use kvorum::base::hash::hash64;
 use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
 
-use crate::board_question::{BoardOption, BoardQuestion, asked_questions};
+use crate::board_question::{BoardOption, BoardQuestion, PREPARING, asked_questions};
 use crate::phase::Phase;
 use crate::report::fixes::has_topic;
 use crate::scenario::{PerScenario, Scenario};
@@ -103,11 +103,7 @@ impl BoardQuestion {
 
 impl Session {
     /// Returns the decision to ask about now. It follows the candidate's own answer, so that its options give nothing away.
-    pub(crate) fn due_decision(
-        &self,
-        phase: Phase,
-        has_time: bool,
-    ) -> Option<&'static CentralDecision> {
+    pub(crate) fn due_decision(&self, phase: Phase) -> Option<&'static CentralDecision> {
         static DECISIONS: PerScenario<Vec<CentralDecision>> = PerScenario::new();
         let parse = || {
             parse_decisions(self.scenario)
@@ -118,14 +114,21 @@ impl Session {
             .iter()
             .filter(|it| it.phase == phase);
         let decision = all.min_by_key(|it| self.recency(&it.question_id()))?;
-        let is_due = self.rules().asks_deep_dives
+        let is_due = self.rules().asks_for_decisions
             && self.has_answered_in_phase()
-            && !(phase == Phase::Api
-                && has_time
-                && crate::probe::next_main_question_text(self, phase).is_some())
+            && !self.has_asked(PREPARING)
             && asked_questions(&self.transcript)
                 .iter()
                 .all(|it| it.question.id != decision.question_id());
         is_due.then_some(decision)
+    }
+
+    /// Asks about the decision that is due. Returns false if there is none.
+    pub(crate) fn ask_for_decision(&mut self, now_ms: i64) -> bool {
+        let decision = self.transcript.phase().and_then(|it| self.due_decision(it));
+        if let Some(decision) = decision {
+            self.ask_board_question(now_ms, &decision.to_question(self.begun_ms()));
+        }
+        decision.is_some()
     }
 }

@@ -1,34 +1,59 @@
-//! Deep dives into what the candidate drew, and into what they left out: a store's parts, or a system's boxes.
+//! The deep dives, from `deep-dives.toml`. The interviewer takes two topics from the candidate's board. For each one, the
+//! candidate explains it, breaks it or predicts a run, meets an objection, and names the cost.
 
 use std::sync::LazyLock;
 
-use kvorum::base::hash::hash64;
 use kvorum_design::internal::part_table;
+use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
 
+use crate::agenda::PromptWording;
+use crate::board_question::PREPARING;
 use crate::compat::wording::current_wording;
-use crate::condition::{ConditionalQuestion, QuestionContext};
+use crate::condition::{ConditionalQuestion, Conditions, QuestionContext};
 use crate::phase::Phase;
-use crate::probe::UNANSWERED_MAX;
 use crate::session::Session;
-use crate::show_me::SuitedPuzzle;
+use crate::show_me::{SuitedPuzzle, puzzle_question};
 use crate::transcript::Event;
+use crate::transcript::record::JournalRecord;
+use crate::trial::ClaimStatus;
+use crate::{follow_up, probe};
 
-/// The number of these questions in one interview, apart from the general one that a store gets.
-pub(crate) const DEEP_DIVES_MAX: usize = 4;
-/// How many of them come before the questions that a run judges.
-pub(crate) const OPENING_DEEP_DIVES: usize = 2;
+const TOPICS_PER_INTERVIEW: usize = 2;
+/// An objection takes the place of any of a topic's questions that the board doesn't allow.
+const QUESTIONS_PER_TOPIC: usize = 4;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DeepDiveFile {
-    /// The questions for the scenarios that design a store.
+    #[serde(rename = "topic")]
+    pub(crate) topics: Vec<DeepDiveTopic>,
+    /// The objections for the scenarios that design a store.
     pub(crate) part: Vec<ConditionalQuestion>,
     #[serde(rename = "box")]
     pub(crate) boxes: Vec<ConditionalQuestion>,
     #[serde(rename = "puzzle")]
     pub(crate) puzzles: Vec<SuitedPuzzle>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct DeepDiveTopic {
+    id: String,
+    when: Conditions,
+    /// Whether it comes first if the design fails no requirement.
+    opens: bool,
+    /// Whether it takes turns as the second topic.
+    rotates: bool,
+    /// It comes first if the design fails one of these requirements.
+    requirements: Vec<String>,
+    /// The parts, or the kinds of box, whose questions are its objections.
+    parts: Vec<String>,
+    puzzles: Vec<String>,
+    predictions: Vec<String>,
+    pub(crate) explain: Vec<PromptWording>,
+    pub(crate) cost: Vec<PromptWording>,
 }
 
 pub(crate) static DEEP_DIVES: LazyLock<DeepDiveFile> = LazyLock::new(|| {
@@ -54,58 +79,193 @@ pub(crate) fn find(question: &str) -> Option<&'static ConditionalQuestion> {
         .find(|it| it.say == question)
 }
 
+/// Returns the topic that a question opens.
+pub(crate) fn opened_topic(question: &str) -> Option<&'static DeepDiveTopic> {
+    let mut topics = DEEP_DIVES.topics.iter();
+    topics.find(|it| it.explain.iter().any(|it| it.say == question))
+}
+
+impl DeepDiveTopic {
+    /// A question about a missing part belongs to that part, and not to those that it presumes.
+    fn has_objection(&self, question: &ConditionalQuestion) -> bool {
+        let part = question.when.lacks.first().or(question.when.has.first());
+        match &question.topic {
+            Some(id) => *id == self.id,
+            None => part.is_some_and(|it| self.parts.contains(it)),
+        }
+    }
+}
+
 impl Session {
-    /// Returns the next deep dive, if fewer than `limit` were asked. Missing and drawn components take turns. After the
-    /// opening ones, a store gets one general question, which has no rank and would otherwise never come up.
-    pub(crate) fn next_deep_dive(&self, phase: Phase, limit: usize) -> Option<String> {
-        if phase != Phase::DeepDive
-            || !self.rules().asks_deep_dives
-            || self.consecutive_unanswered_count() >= UNANSWERED_MAX
-        {
+    /// Returns the topics so far, each with the index of the entry that opens it.
+    fn opened_topics(&self) -> Vec<(usize, &'static DeepDiveTopic)> {
+        let events = self.transcript.events().enumerate();
+        Vec::from_iter(events.filter_map(|(at, it)| Some((at, opened_topic(it.question()?)?))))
+    }
+
+    /// Returns the deep dive's next question. It is [`PREPARING`] if that takes a run of the design.
+    pub(crate) fn next_deep_dive_prompt(&self, phase: Phase) -> Option<String> {
+        let opened = (phase == Phase::DeepDive).then(|| self.opened_topics())?;
+        let Some(&(start, topic)) = opened.last() else {
+            return match self.can_run_design() && !self.has_given_design() {
+                true => Some(PREPARING.to_owned()),
+                false => self.open_topic(None),
+            };
+        };
+        self.continue_topic(topic, start, opened.len() == 1)
+            .or_else(|| {
+                let context = QuestionContext::new(self);
+                let others = DEEP_DIVES.topics.iter();
+                let others = others.filter(|it| it.rotates && it.id != topic.id);
+                let suited = others.filter(|it| it.when.hold(&context));
+                let next = suited.min_by_key(|topic| {
+                    let openings = topic.explain.iter();
+                    openings.map(|it| self.recency(&it.say)).max()
+                });
+                self.open_topic(Some(next.filter(|_| opened.len() < TOPICS_PER_INTERVIEW)?))
+            })
+    }
+
+    /// A program that records each step's question itself would record [`PREPARING`] forever.
+    fn can_run_design(&self) -> bool {
+        self.rules().asks_about_board && self.design().is_some() && !self.has_asked(PREPARING)
+    }
+
+    /// Returns the first question about a topic, or about the usual first one.
+    fn open_topic(&self, topic: Option<&'static DeepDiveTopic>) -> Option<String> {
+        let context = QuestionContext::new(self);
+        let mut all = DEEP_DIVES.topics.iter();
+        let topic = topic.or_else(|| all.find(|it| it.opens && it.when.hold(&context)))?;
+        self.choose_wording(&topic.explain, Phase::DeepDive)
+            .map(str::to_owned)
+    }
+
+    /// Returns the topic of the first requirement that a short search refutes.
+    fn find_failing_topic(&self) -> Option<&'static DeepDiveTopic> {
+        let (design, context) = (self.design()?, QuestionContext::new(self));
+        self.requirements().checks().iter().find_map(|check| {
+            let is_about = |it: &&DeepDiveTopic| {
+                it.requirements
+                    .iter()
+                    .any(|id| id == check.requirement_id())
+                    && it.when.hold(&context)
+            };
+            DEEP_DIVES.topics.iter().find(is_about).filter(|_| {
+                let result = check.check(&design, CheckEffort::WithoutRandomRuns, &mut || {});
+                result.status == ClaimStatus::Fell
+            })
+        })
+    }
+
+    /// Runs the design to choose the first topic, or to pose the current one's prediction, and asks that.
+    pub(crate) fn prepare_deep_dive(&mut self, now_ms: i64) {
+        match self.opened_topics().pop() {
+            Some((_, topic)) => self.ask_for_prediction(now_ms, &topic.predictions),
+            None => {
+                let say = self.open_topic(self.find_failing_topic());
+                self.ask(now_ms, say.expect("a topic suits every design"));
+            }
+        }
+    }
+
+    fn continue_topic(
+        &self,
+        topic: &'static DeepDiveTopic,
+        start: usize,
+        is_first: bool,
+    ) -> Option<String> {
+        let asked = Vec::from_iter(self.questions_since(start));
+        if topic.cost.iter().any(|it| asked.contains(&&*it.say)) {
             return None;
         }
-        let asked = Vec::from_iter(
-            self.transcript
-                .events()
-                .filter_map(Event::question)
-                .filter_map(find),
-        );
-        // A system has its central decision as well, so it gets half as many.
-        let adds_general =
-            self.rules().poses_puzzles && self.scenario.designs_store() && limit == DEEP_DIVES_MAX;
-        let (all, limit) = match self.scenario.designs_store() {
-            true => (&DEEP_DIVES.part, limit + usize::from(adds_general)),
-            false => (&DEEP_DIVES.boxes, limit / 2),
-        };
-        let context = (asked.len() < limit).then(|| QuestionContext::new(self))?;
-        // Without a design, or inside a managed store, there is nothing to dive into.
-        context.components()?;
-        let applies = |it: &&ConditionalQuestion| {
-            it.from <= self.level
-                && it.when.hold(&context)
-                && asked.iter().all(|old| old.say != it.say)
-                && !self.has_asked_similar(&it.say)
-        };
-        if adds_general && asked.len() == OPENING_DEEP_DIVES {
-            let shuffled = |say: &str| hash64(format!("{say} {}", self.begun_ms()).as_bytes());
-            let general = all.iter().filter(applies).filter(|it| it.rank.is_none());
-            let next = general.min_by_key(|it| (self.recency(&it.say), shuffled(&it.say)));
-            return next.map(|it| it.say.clone());
+        let mut records = self.transcript.records().skip(start);
+        if asked.len() == 1 && !records.any(|it| matches!(it, JournalRecord::NoBoardQuestion)) {
+            if let Some(puzzle) = self.choose_puzzle(&topic.puzzles) {
+                return Some(puzzle_question(puzzle));
+            } else if !topic.predictions.is_empty() && self.can_run_design() {
+                return Some(PREPARING.to_owned());
+            }
         }
-        let last = asked.iter().rfind(|it| !adds_general || it.rank.is_some());
-        let wants_drawn = last.is_some_and(|it| !it.when.lacks.is_empty());
-        let rank = |it: &&ConditionalQuestion| {
-            (
-                it.when.lacks.is_empty() != wants_drawn,
-                self.recency(&it.say),
-                asked
-                    .iter()
-                    .any(|old| old.when.has == it.when.has && old.when.lacks == it.when.lacks),
-            )
+        let cost = self.choose_wording(&topic.cost, Phase::DeepDive);
+        let has_room = asked.len() + usize::from(cost.is_some()) < QUESTIONS_PER_TOPIC;
+        let objection = has_room.then(|| self.find_objection(topic, is_first));
+        objection.flatten().or(cost).map(str::to_owned)
+    }
+
+    /// Prefers a missing part, and among equals the question that an earlier attempt asked longest ago.
+    fn find_objection(&self, topic: &DeepDiveTopic, is_first: bool) -> Option<&'static str> {
+        let context = QuestionContext::new(self);
+        let all = match self.scenario.designs_store() {
+            true => &DEEP_DIVES.part,
+            false => &DEEP_DIVES.boxes,
         };
-        all.iter()
-            .filter(applies)
-            .min_by_key(rank)
-            .map(|it| it.say.clone())
+        let fits = |it: &&ConditionalQuestion| {
+            topic.has_objection(it) && it.from <= self.level && it.when.hold(&context)
+        };
+        let (drawn, missing): (Vec<_>, Vec<_>) = all
+            .iter()
+            .filter(fits)
+            .partition(|it| it.when.lacks.is_empty());
+        let [drawn, missing] = [drawn, missing].map(|it| it.into_iter().map(|it| &it.say));
+        // The follow-ups and the scenario's own questions are about its main problem, and not about any one topic.
+        let follow_ups =
+            follow_up::possible_follow_ups(self.scenario, Phase::DeepDive, self.level, &context);
+        let follow_ups = follow_ups.into_iter().filter(|it| !it.is_about_finding());
+        let own = probe::main_questions(self.talk, Phase::DeepDive);
+        let own = own.filter(|it| it.from <= self.level).map(|it| &it.say);
+        let general = Vec::from_iter(follow_ups.map(|it| &it.say).chain(own));
+        let before = general.iter().copied().filter(|_| topic.opens);
+        let after = general.iter().copied().filter(|_| is_first);
+        missing
+            .chain(before)
+            .chain(drawn)
+            .chain(after)
+            .filter(|it| !self.has_asked(it))
+            .min_by_key(|it| self.recency(it))
+            .map(String::as_str)
+    }
+}
+
+/// Returns whether an event opens a topic, which may have taken a run of the design.
+pub(crate) fn opens_topic(event: &Event) -> bool {
+    event.question().and_then(opened_topic).is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use kvorum_challenges::internal::Puzzle;
+    use kvorum_design::internal::{find_part, find_preset};
+
+    use super::DEEP_DIVES;
+    use crate::board_question::has_prediction;
+    use crate::scenario;
+
+    #[test]
+    fn the_topics_name_only_what_exists() {
+        for topic in &DEEP_DIVES.topics {
+            for name in &topic.parts {
+                assert!(
+                    find_part(name).is_some() || find_preset(name).is_some(),
+                    "{name}"
+                );
+            }
+            for id in &topic.puzzles {
+                assert!(DEEP_DIVES.puzzles.iter().any(|it| it.id == *id), "{id}");
+                assert!(!Puzzle::find(id).unwrap().is_pointing(), "{id}");
+            }
+            for id in &topic.predictions {
+                assert!(has_prediction(id), "{id}");
+            }
+            for wording in topic.explain.iter().chain(&topic.cost) {
+                let mut all = scenario::all().iter();
+                let has_answer =
+                    all.any(|it| crate::agenda::find_answer(it, &wording.say).is_some());
+                assert!(has_answer, "{}", wording.say);
+            }
+        }
+        let questions = DEEP_DIVES.part.iter().chain(&DEEP_DIVES.boxes);
+        for id in questions.filter_map(|it| it.topic.as_ref()) {
+            assert!(DEEP_DIVES.topics.iter().any(|it| it.id == *id), "{id}");
+        }
     }
 }

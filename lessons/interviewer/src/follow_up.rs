@@ -89,28 +89,22 @@ pub fn matching(
     situation: &DesignSituation<'_>,
 ) -> Vec<&'static FollowUpQuestion> {
     let context = QuestionContext::from_situation(situation);
-    let mut asks = possible_follow_ups(scenario, phase, level, &context, false);
+    let mut asks = possible_follow_ups(scenario, phase, level, &context);
     asks.retain(|ask| !ask.depends_on_session_state());
     asks
 }
 
-/// Like [`matching`], but starts with the questions about a finding, which may not apply. If `is_unanswered`, returns
-/// the simpler questions instead.
+/// Like [`matching`], but starts with the questions about a finding, which may not apply.
 pub(crate) fn possible_follow_ups(
     scenario: &Scenario,
     phase: Phase,
     level: Level,
     context: &QuestionContext<'_>,
-    is_unanswered: bool,
 ) -> Vec<&'static FollowUpQuestion> {
-    let applies = |ask: &&FollowUpQuestion| {
-        ask.phase == phase
-            && ask.from <= level
-            && ask.when.unanswered == is_unanswered
-            && ask.when.hold(context)
-    };
+    let applies =
+        |ask: &&FollowUpQuestion| ask.phase == phase && ask.from <= level && ask.when.hold(context);
     let mut asks: Vec<_> = embedded_follow_ups(scenario).filter(applies).collect();
-    asks.sort_by_key(|ask| (!ask.when.is_about_finding(), !ask.when.is_about_run()));
+    asks.sort_by_key(|ask| (!ask.depends_on_session_state(), !ask.when.is_about_run()));
     asks
 }
 

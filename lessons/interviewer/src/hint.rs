@@ -1,19 +1,15 @@
-//! Derives hints from the key points and the strong answers. Each question's hints go from a nudge to the start of an
-//! answer.
-
-use std::cmp::Reverse;
+//! The hints for the estimates, the drawing and the open question.
 
 use kvorum_design_scenarios::internal::methods::*;
 
 use serde::Serialize;
 
-use crate::board_question::BoardTurn;
 use crate::design::Design;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
-use crate::{facts, model_answer, probe, requirements};
+use crate::{agenda, probe, requirements};
 
 const NO_MORE: &str =
     "That's all the hints I have for this question. Give it your best try, or skip it.";
@@ -138,7 +134,7 @@ fn drawing_hints(session: &Session) -> Vec<String> {
 }
 
 fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<String> {
-    if let Some(BoardTurn::Choice(it) | BoardTurn::Explanation(it)) = session.board_turn() {
+    if let Some(it) = session.open_board_question() {
         return vec![it.hint];
     }
     if let Some(hint) = session.spoken_puzzle_hint() {
@@ -147,30 +143,14 @@ fn hints_for_question(session: &Session, phase: Phase, question: &str) -> Vec<St
     if session.wants_estimates() {
         return ESTIMATE_HINTS.map(str::to_owned).into();
     }
-    let model = model_answer::for_phase(session.scenario, phase);
-    let strong = probe::strong_answer(session, question);
-    let opens_phase = session
-        .agenda(phase)
-        .first()
-        .is_some_and(|ask| ask.say == question);
-    let terms = facts::significant_terms(session.scenario, strong.unwrap_or(&model.answer));
-
-    let shared = |text: &str| {
-        let stems = facts::word_stems(text);
-        let terms = terms.iter();
-        terms.filter(|term| stems.contains(&term.stem)).count()
-    };
-    let points = model.points.iter().filter(|point| point.level > 2);
-    let closest = points.min_by_key(|point| Reverse(shared(&point.text)));
-    // A key point describes the whole phase, so it only helps with a later question if they have words in common.
-    let point = closest
-        .filter(|point| opens_phase || strong.is_none() || shared(&point.text) > 1)
-        .map(|point| format!("Afterward, you should be able to say: \"{}\"", point.text));
-
-    let nudge = (opens_phase || strong.is_none()).then(|| generic_phase_hint(phase).to_owned());
+    // The requirements' own answer names the one that the candidate has to find.
+    let strong = probe::strong_answer(session, question).filter(|_| phase != Phase::Requirements);
+    let is_general =
+        agenda::find_answer(session.scenario, question).is_some() && phase != Phase::DeepDive;
+    let nudge = (is_general || strong.is_none()).then(|| generic_phase_hint(phase).to_owned());
     let opening =
         strong.map(|text| format!("You could start like this: \"{}\"", opening_sentences(text)));
-    [nudge, point, opening].into_iter().flatten().collect()
+    nudge.into_iter().chain(opening).collect()
 }
 
 /// Returns a first step that works for any question in a phase.

@@ -7,20 +7,15 @@ use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 
 use crate::agenda::AGENDA;
-use crate::condition::{QuestionContext, is_same_question};
+use crate::condition::is_same_question;
 use crate::design::template;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 
-/// An answer that names this many parts uses a product only as an example.
-const EXPLAINED_PARTS_MIN: usize = 3;
-
 /// Returns a strong answer if `question` asks what is inside a store.
 pub(crate) fn strong_answer(question: &str) -> Option<&'static str> {
-    let mut all = AGENDA.inside.iter();
-    all.find(|it| is_same_question(&it.say, question))
-        .map(|it| it.strong.as_str())
+    is_same_question(&AGENDA.inside.say, question).then_some(&AGENDA.inside.strong)
 }
 
 fn count_named_parts(text: &str) -> usize {
@@ -112,54 +107,28 @@ parts = []
         Some(product.map_or(ClosedStore::Unnamed, ClosedStore::Product))
     }
 
-    /// Returns whether the store that the candidate had to build is only a product's name.
-    pub(crate) fn drew_product(&self) -> bool {
-        self.builds_store() && matches!(self.closed_store(), Some(ClosedStore::Product(_)))
-    }
-
-    /// Returns a product that the candidate has named in this phase instead of explaining a design. Once they have
-    /// listed their own parts, a product is only a comparison.
-    pub(crate) fn find_named_product(&self) -> Option<&'static str> {
-        if self.transcript.design().is_some()
-            && !self.has_given_design()
-            && self.closed_store().is_none()
-        {
-            return None;
+    /// Returns the product, if the store that the candidate had to build is only its name.
+    pub(crate) fn drawn_product(&self) -> Option<&'static str> {
+        match self.builds_store().then(|| self.closed_store())?? {
+            ClosedStore::Product(name) => Some(name),
+            ClosedStore::Unnamed => None,
         }
-        let mut entries = self.transcript.current_phase_entries().iter();
-        entries.find_map(|entry| match &entry.event {
-            Event::Said { text } | Event::Inquired { text } if !text.ends_with('?') => self
-                .find_product(text)
-                .filter(|_| count_named_parts(text) < EXPLAINED_PARTS_MIN),
-            _ => None,
-        })
     }
 
-    /// Describes a store without parts. The high-level design opens with the candidate's own walk through the drawing.
+    /// Describes a store without parts.
     pub(crate) fn describe_closed_store(&self) -> Option<String> {
-        let phase = self.transcript.phase()?;
-        let has_presented =
-            phase == Phase::DeepDive || phase == Phase::HighLevel && self.has_answered_in_phase();
-        Some(match has_presented.then(|| self.closed_store())?? {
+        Some(match self.closed_store()? {
             ClosedStore::Product(name) => format!("You drew {name}."),
             ClosedStore::Unnamed => "Your store is one closed box.".to_owned(),
         })
     }
 
-    /// Returns the question about a product that the candidate has just named, or about a store without parts.
+    /// Returns the question about a store without parts.
     pub(crate) fn next_inside_question(&self, phase: Phase) -> Option<String> {
-        if !self.builds_store() || phase > Phase::DeepDive {
-            return None;
-        }
-        let last_asked = AGENDA.inside.iter().rposition(|it| {
-            let mut asked = self.transcript.events().filter_map(Event::question);
-            asked.any(|asked| is_same_question(&it.say, asked))
-        });
-        let mut open = AGENDA.inside[last_asked.map_or(0, |it| it + 1)..].iter();
-        open.find_map(|it| {
-            it.when
-                .fill(&it.say, self)
-                .filter(|_| it.when.hold(&QuestionContext::new(self)))
-        })
+        let mut asked = self.transcript.events().filter_map(Event::question);
+        let is_due = self.builds_store()
+            && matches!(phase, Phase::HighLevel | Phase::DeepDive)
+            && asked.all(|it| strong_answer(it).is_none());
+        is_due.then(|| AGENDA.inside.when.fill(&AGENDA.inside.say, self))?
     }
 }

@@ -21,7 +21,9 @@ pub use crate::model::connection::{
 pub use crate::model::context::{CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN, ContextWindow};
 pub use crate::model::exchange::ModelExchange;
 pub use crate::model::pasted::{PASTED_BYTES_MAX, import_reply};
-pub use crate::practice::{is_practice, strong_points, turn_on_practice};
+pub use crate::practice::{
+    StrongAnswer, is_practice, strong_answers, tick_points, turn_on_practice,
+};
 pub use crate::reader::{InterviewReader, ReaderScore, record_reader_scores};
 pub use crate::report::fixes::{FixUnit, NextFix, next_fixes};
 pub use crate::report::outline::{
@@ -76,12 +78,6 @@ pub fn run_design_without_random_runs(
     now_ms: i64,
 ) -> Result<(), crate::actions::InterviewRefusal> {
     session.run_design_with(&CheckEffort::WithoutRandomRuns, &|| now_ms, &mut |_| {})
-}
-
-/// Returns whether the open question is the choice between moving on and saying more.
-#[must_use]
-pub fn is_closing_phase(session: &crate::session::Session) -> bool {
-    session.is_closing_phase()
 }
 
 /// Returns the "Show me" puzzle that is the open question, with the moves so far.

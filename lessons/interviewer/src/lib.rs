@@ -21,10 +21,10 @@
 //! - [`talk`] holds the interviewer's questions and the study material. [`probe`] picks the next question.
 //! - [`facts`] answers clarifying questions. [`follow_up`] picks questions from the design and its results.
 //!   [`model_answer`] has each phase's model answer and key points, and `worked` has the beats of a worked interview.
-//! - `conversation` replies to the candidate's messages, `hint` derives the hints, and `closing` ends a phase.
-//! - `board_question` asks what the candidate's own design will do, and `revisit` goes back to an earlier phase.
-//! - `attempt` and `agenda` vary an interview from the earlier ones. `paths` reads a drawing back, `inside` and
-//!   `deep_dive` ask about its parts, and `decision` asks about a scenario's central decision.
+//! - `agenda` has each phase's spoken prompts, and `deep_dive` goes deep on two topics from the candidate's board.
+//! - `conversation` replies to clarifying questions, `hint` has the hints, and `revisit` goes back to an earlier phase.
+//! - `board_question` asks what the candidate's own design will do, and `decision` asks about a scenario's central decision.
+//! - `attempt` varies an interview from the earlier ones. `paths` reads a drawing back, and `inside` asks for its parts.
 //! - `show_me` poses the puzzles of `kvorum-challenges` in a store's deep dive.
 //! - `condition` says when the agenda, a follow-up or a question about the parts applies.
 //! - [`session`] derives the next step from the [`transcript`] of events, and [`actions`] appends to it.
@@ -32,7 +32,7 @@
 //! - `cause` finds the choice in a design that is behind a mistake, and `run_review` records that with each run.
 //! - [`report`] states what Kvorum checked. `reader` keeps the scores of whoever read the answers, and [`score`] presents
 //!   them. [`review`] prepares self-assessment, and [`keep`] converts the results for the progress database.
-//! - `practice` gives the points of a strong answer after each spoken one.
+//! - `practice` gives a strong answer for each spoken one, and records which of its points the candidate made.
 //! - [`model`] lets an optional language model clarify, follow up and score.
 //! - `assisted` runs the designs of an interview that an assistant holds.
 //! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
@@ -46,7 +46,6 @@ mod attempt;
 mod board_question;
 pub mod calls;
 mod cause;
-mod closing;
 mod compat;
 mod condition;
 mod conversation;

@@ -106,7 +106,7 @@ impl PathReading {
 }
 
 /// Returns whether the stems after an opening "yes" or "no" take it back.
-pub(crate) fn is_qualified(stems: &[String]) -> bool {
+fn is_qualified(stems: &[String]) -> bool {
     let mut qualifying = facts::word_stems(QUALIFYING).into_iter();
     qualifying.any(|it| stems.contains(&it))
 }

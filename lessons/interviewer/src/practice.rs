@@ -1,22 +1,64 @@
-//! Practice mode, which shows the points of a strong answer right after each spoken one. The points are derived from the
-//! transcript, so a language model never takes them for the candidate's words.
+//! The strong answers that the candidate compares with their own. Practice mode shows each one right after the answer,
+//! and otherwise they wait for the report.
 
-use crate::board_question::{EXPLAIN_CHOICE, EXPLAIN_DECISION, asked_questions};
+use serde::{Deserialize, Serialize};
+
+use crate::actions::InterviewRefusal;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
-use crate::transcript::record::JournalRecord;
-use crate::{closing, model_answer, probe, show_me};
+use crate::transcript::record::{JournalRecord, StoredJson};
+use crate::{agenda, model_answer, probe};
 
-/// The most points after one answer.
-const POINTS_MAX: usize = 3;
+/// The most points into which an answer is split.
+const POINTS_MAX: usize = 4;
 /// A shorter sentence, such as "No.", belongs to its neighbor.
 const POINT_WORDS_MIN: usize = 4;
-/// The requirements phase's own answers name the requirement that the candidate has yet to find.
-const REQUIREMENTS_STRONG: &str = "I'd ask about the operations, the traffic and the data size before I design anything. \
-    I'd ask whether a write may be lost, how stale a read may be, and what must keep working during a network partition. \
-    Then I'd name the requirement that drives the design, and what's out of scope.";
+
+/// A strong answer to one of the interview's questions.
+#[derive(Clone, Debug)]
+pub struct StrongAnswer {
+    /// The index of the entry with the candidate's answer.
+    pub entry: usize,
+    /// The question.
+    pub question: String,
+    /// The whole answer, if the `points` only describe it.
+    pub text: Option<&'static str>,
+    /// What the candidate can tick.
+    pub points: Vec<String>,
+    /// The positions of the points that they ticked, from 0, if they compared this answer.
+    pub ticked: Option<Vec<usize>>,
+}
+
+impl StrongAnswer {
+    /// Returns the answer as the candidate would hear it.
+    pub(crate) fn spoken(&self) -> String {
+        self.text
+            .map_or_else(|| self.points.join(" "), str::to_owned)
+    }
+}
+
+/// The candidate's comparison of one answer. It has the points' texts, so that a later release reports the same.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct AnswerTicks {
+    pub(crate) entry: usize,
+    pub(crate) question: String,
+    pub(crate) ticked: Vec<usize>,
+    pub(crate) missed: Vec<String>,
+}
+
+/// Returns what the interviewer says once, at the start.
+pub(crate) fn describe_judging(session: &Session) -> &'static str {
+    match is_practice(session) {
+        true => {
+            "I judge your board, your numbers and your choices. I can't understand explanations, so compare yours with mine."
+        }
+        false => {
+            "Kvorum judges your board, your numbers and your choices. It can't understand explanations, so compare yours with the strong answers in the report."
+        }
+    }
+}
 
 /// Turns on practice mode for a new interview.
 pub fn turn_on_practice(session: &mut Session, now_ms: i64) {
@@ -34,57 +76,107 @@ pub fn is_practice(session: &Session) -> bool {
             .has(&JournalRecord::Role(LineRole::Practice).encode())
 }
 
-/// Returns the points to show after each answer, with the index of the answer's entry.
+/// Returns the latest comparison of each answer, in the order of the answers.
+pub(crate) fn recorded_ticks(session: &Session) -> Vec<AnswerTicks> {
+    let records = session.transcript.records().rev();
+    let mut all = Vec::from_iter(records.filter_map(|it| match it {
+        JournalRecord::Ticks(stored) => stored.parse(),
+        _ => None,
+    }));
+    all.sort_by_key(|it| it.entry);
+    all.dedup_by_key(|it| it.entry);
+    all
+}
+
+/// Returns the strong answers that the candidate may see now. A run judges a choice or a puzzle, so those have none.
 #[must_use]
-pub fn strong_points(session: &Session) -> Vec<(usize, Vec<String>)> {
-    let mut all: Vec<(usize, Vec<String>)> = Vec::new();
-    if !is_practice(session) {
-        return all;
+pub fn strong_answers(session: &Session) -> Vec<StrongAnswer> {
+    if !(is_practice(session) || session.has_ended() && session.rules().compares_answers) {
+        return Vec::new();
     }
-    let at_board = asked_questions(&session.transcript);
-    let (mut phase, mut question) = (Phase::Requirements, "");
-    for (index, event) in session.transcript.events().enumerate() {
-        match event {
-            Event::Phase { phase: next } => phase = *next,
-            _ if let Some(say) = event.question() => question = say,
-            // The run's explanation follows these answers.
-            Event::Said { .. }
-                if [EXPLAIN_CHOICE, EXPLAIN_DECISION].contains(&question)
-                    || session.is_path_question(question)
-                    || show_me::is_puzzle_question(question)
-                    || at_board
-                        .iter()
-                        .any(|it| question.starts_with(&it.question.question)) => {}
-            Event::Said { text } if !text.is_empty() => {
-                if closing::is_invitation(question)
-                    && (closing::declines(session, text) || closing::wants_to_add(text))
-                {
-                    continue;
-                }
-                let points = match probe::strong_answer(session, question) {
-                    Some(strong) if strong != session.scenario.deciding => {
-                        split_into_points(strong)
-                    }
-                    _ if phase == Phase::Requirements => split_into_points(REQUIREMENTS_STRONG),
-                    _ => top_key_points(session, phase),
-                };
-                let is_repeat =
-                    closing::is_invitation(question) && all.last().is_some_and(|it| it.1 == points);
-                if !points.is_empty() && !is_repeat {
-                    all.push((index, points));
-                }
-            }
-            _ => {}
+    let ticks = recorded_ticks(session);
+    let (mut all, mut question) = (Vec::new(), None);
+    for (entry, event) in session.transcript.events().enumerate() {
+        question = event.question().or(question);
+        if let Event::Said { .. } = event
+            && let Some(question) = question.take()
+            && let Some((text, points)) = find_points(session, question)
+        {
+            let ticks = ticks.iter().find(|it| it.entry == entry);
+            all.push(StrongAnswer {
+                entry,
+                question: question.to_owned(),
+                text,
+                points,
+                ticked: ticks.map(|it| it.ticked.clone()),
+            });
         }
     }
     all
 }
 
-/// Returns the phase's most advanced key points, for a question that has no answer of its own.
-fn top_key_points(session: &Session, phase: Phase) -> Vec<String> {
-    let points = &model_answer::for_phase(session.scenario, phase).points;
-    let top = &points[points.len().saturating_sub(POINTS_MAX)..];
-    top.iter().map(|it| it.text.clone()).collect()
+/// Returns the strong answers that the candidate saw during the interview.
+pub(crate) fn shown_answers(session: &Session) -> Vec<StrongAnswer> {
+    match is_practice(session) && session.rules().compares_answers {
+        true => strong_answers(session),
+        false => Vec::new(),
+    }
+}
+
+/// A phase's model answer comes with its key points. The sentences of a shorter answer are its points.
+fn find_points(session: &Session, question: &str) -> Option<(Option<&'static str>, Vec<String>)> {
+    // The run itself has just named the cause.
+    if probe::sample_failure_explanation(question).is_some() {
+        return None;
+    }
+    let prompt = agenda::find_answer(session.scenario, question);
+    Some(match prompt.map(|it| (it.phase, &it.text)) {
+        Some((Some(phase), text)) => {
+            let points = model_answer::for_phase(session.scenario, phase)
+                .points
+                .iter();
+            let own = points.filter(|it| phase != Phase::WrapUp || it.dimension == "trade-offs");
+            (Some(text), own.map(|it| it.text.clone()).collect())
+        }
+        Some((None, text)) => (None, split_into_points(text)),
+        None => (
+            None,
+            split_into_points(probe::strong_answer(session, question)?),
+        ),
+    })
+}
+
+/// Records which points of the strong answer the candidate made in their answer at `entry`.
+///
+/// # Errors
+/// Fails if they haven't seen such a strong answer, or if it doesn't have one of the points.
+pub fn tick_points(
+    session: &mut Session,
+    now_ms: i64,
+    entry: usize,
+    ticked: &[usize],
+) -> Result<(), InterviewRefusal> {
+    let mut shown = strong_answers(session).into_iter();
+    let answer = shown.find(|it| it.entry == entry && session.rules().compares_answers);
+    let answer = answer
+        .ok_or_else(|| InterviewRefusal::not_found("there is no strong answer to compare with"))?;
+    if ticked.iter().any(|&it| it >= answer.points.len()) {
+        let message = format!("that answer has only {} points", answer.points.len());
+        return Err(InterviewRefusal::invalid(message));
+    }
+    let points = answer.points.into_iter().enumerate();
+    let (made, missed): (Vec<_>, Vec<_>) = points.partition(|it| ticked.contains(&it.0));
+    let ticks = AnswerTicks {
+        entry,
+        question: answer.question,
+        ticked: made.into_iter().map(|it| it.0).collect(),
+        missed: missed.into_iter().map(|it| it.1).collect(),
+    };
+    if answer.ticked.as_ref() != Some(&ticks.ticked) {
+        let record = JournalRecord::Ticks(StoredJson::new(&ticks));
+        session.record_event(now_ms, record.encode());
+    }
+    Ok(())
 }
 
 /// Splits an answer into its sentences, and joins the shortest neighbors until few enough are left.

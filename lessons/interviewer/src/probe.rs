@@ -1,8 +1,7 @@
-//! Chooses the interviewer's next question. Follow-ups depend on the design and its results. A question that got no
-//! real answer is followed by a simpler one.
+//! The interviewer's main questions and follow-ups, and the strong answer to any of its questions.
 
 use super::board_question::{EXPLAIN_CHOICE, EXPLAIN_DECISION, asked_questions};
-use super::compat::wording::current_wording;
+use super::compat::wording::{current_wording, retired_strong_answer};
 use super::condition::QuestionContext;
 use super::follow_up::{self, FollowUpQuestion};
 use super::phase::{Level, Phase};
@@ -17,9 +16,6 @@ pub use crate::compat::aliases::probe::{Replies, main_line, replies};
 /// The maximum number of consecutive follow-ups before the interviewer returns to the main questions.
 const FOLLOW_UPS_MAX: usize = 2;
 
-/// The number of unanswered questions in a row after which the interviewer ends the phase.
-pub(crate) const UNANSWERED_MAX: usize = 2;
-
 /// The question after a run in which a claim failed. The fixes are shown once the question is answered or skipped.
 pub const EXPLAIN: &str = "One of your claims just failed. Can you explain why in one sentence, and tell me what would fix it?";
 /// The wording of [`EXPLAIN`] in journals from earlier versions.
@@ -32,15 +28,15 @@ const EXPLAIN_REQUIREMENT_STRONG: &str = "I'd trace how the failure or the load 
 const EXPLAIN_STRONG: &str = "I'd accept that the claim is wrong and trace how the failure broke it, step by step. Then I'd \
                               propose a change and say what it costs.";
 
-/// Returns the next question in `phase` that has a fixed text, or `None` if there are no more. [`Session::step`] also
-/// asks about findings on the board.
+/// Returns the next follow-up or main question in `phase` that has a fixed text, or `None` if there are no more.
+/// [`Session::step`] asks only some of these, and has others that depend on the board.
 #[must_use]
 pub fn question(session: &Session, phase: Phase) -> Option<&'static str> {
     let mut follow_ups = ranked_follow_ups(session, phase).into_iter();
     let fixed = follow_ups.find(|one| one.question_text(session).as_ref() == Some(&one.say));
-    fixed
-        .map(|one| one.say.as_str())
-        .or_else(|| next_main_question_text(session, phase))
+    fixed.map(|one| one.say.as_str()).or_else(|| {
+        next(session.talk, &session.transcript, phase, session.level).map(|it| it.say.as_str())
+    })
 }
 
 /// Returns the next follow-up in `phase`, if one applies.
@@ -49,37 +45,16 @@ pub(crate) fn next_follow_up(session: &Session, phase: Phase) -> Option<String> 
     follow_ups.find_map(|one| one.question_text(session))
 }
 
-pub(crate) fn next_main_question_text(session: &Session, phase: Phase) -> Option<&'static str> {
-    // The failures phase goes on regardless, because its questions include the twists.
-    if phase != Phase::Failures && session.consecutive_unanswered_count() >= UNANSWERED_MAX {
-        return None;
-    }
-    let mut questions = session.agenda(phase).into_iter().map(|it| it.say.as_str());
-    questions.find(|it| !was_asked(&session.transcript, it) && !session.has_asked_similar(it))
-}
-
 /// Returns the follow-ups that may come next, best first.
 fn ranked_follow_ups(session: &Session, phase: Phase) -> Vec<&'static FollowUpQuestion> {
     if !may_follow_up(session, phase) {
         return Vec::new();
     }
-    let is_unanswered = session.consecutive_unanswered_count() > 0;
-    // The API phase is short, and the data model matters more than a follow-up.
-    if phase == Phase::Api && !is_unanswered && next_main_question_text(session, phase).is_some() {
-        return Vec::new();
-    }
-    let mut asks = follow_up::possible_follow_ups(
-        session.scenario,
-        phase,
-        session.level,
-        &QuestionContext::new(session),
-        is_unanswered,
-    );
+    let context = QuestionContext::new(session);
+    let mut asks = follow_up::possible_follow_ups(session.scenario, phase, session.level, &context);
     asks.retain(|one| {
         let mut asked = session.transcript.events().filter_map(Event::question);
-        one.suits_attempt(session)
-            && !session.has_asked_similar(&one.say)
-            && !asked.any(|say| one.matches_question_text(say))
+        one.suits_attempt(session) && !asked.any(|say| one.matches_question_text(say))
     });
     asks
 }
@@ -103,6 +78,7 @@ pub(crate) fn may_follow_up(session: &Session, phase: Phase) -> bool {
         .filter(|say| sample_failure_explanation(say).is_none() && !is_at_board(say));
     let since_main = asked.position(|say| {
         find(session.talk, say).is_some_and(|it| it.phase.is_none_or(|it| it == phase))
+            || agenda::find_answer(session.scenario, say).is_some()
             || deep_dive::find(say).is_some()
     });
     since_main.is_some_and(|follow_ups| follow_ups < FOLLOW_UPS_MAX)
@@ -119,7 +95,7 @@ pub fn next<'a>(
     main_questions(talk, phase).find(|ask| ask.from <= level && !was_asked(transcript, &ask.say))
 }
 
-fn was_asked(transcript: &Transcript, say: &str) -> bool {
+pub(crate) fn was_asked(transcript: &Transcript, say: &str) -> bool {
     let mut asked = transcript.events().filter_map(Event::question);
     asked.any(|it| current_wording(it) == say)
 }
@@ -142,7 +118,6 @@ pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
     talk.asks
         .iter()
         .chain(&shared().asks)
-        .chain(agenda::all_questions())
         .find(|ask| ask.say == say)
 }
 
@@ -153,11 +128,17 @@ pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
     let follow_up = || {
         follow_up::embedded_follow_ups(session.scenario).find(|one| one.matches_question_text(say))
     };
-    main.or_else(|| follow_up().map(|one| one.strong.as_str()))
+    let prompt = || agenda::find_answer(session.scenario, say).map(|it| it.text.as_str());
+    // A main question had its own answer before the agenda gave it the scenario's.
+    (prompt().filter(|_| session.rules().compares_answers))
+        .or(main)
+        .or_else(prompt)
+        .or_else(|| follow_up().map(|one| one.strong.as_str()))
         .or_else(|| session.strong_answer_to_twist(say))
         .or_else(|| deep_dive::find(say).map(|it| it.strong.as_str()))
         .or_else(|| inside::strong_answer(say))
         .or_else(|| sample_failure_explanation(say))
+        .or_else(|| retired_strong_answer(say))
 }
 
 /// Returns the question that asks the candidate to explain what failed in the latest run.
@@ -175,7 +156,7 @@ pub(crate) fn failure_explanation_question(session: &Session) -> &'static str {
 }
 
 /// Returns a strong answer if `say` asks the candidate to explain a failure.
-fn sample_failure_explanation(say: &str) -> Option<&'static str> {
+pub(crate) fn sample_failure_explanation(say: &str) -> Option<&'static str> {
     match say {
         EXPLAIN | EXPLAIN_EARLIER => Some(EXPLAIN_STRONG),
         EXPLAIN_REQUIREMENT | EXPLAIN_REQUIREMENTS => Some(EXPLAIN_REQUIREMENT_STRONG),

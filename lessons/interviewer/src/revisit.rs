@@ -2,13 +2,12 @@
 //! the step that it interrupts comes back afterward.
 
 use crate::actions::InterviewRefusal;
+use crate::facts;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
-use crate::{closing, facts};
 
-const ANYTHING_ELSE: &str = "Noted. Add anything else, or say \"done\" to return to where we were.";
 const REQUEST_OPENINGS: [&str; 6] = ["can we", "can i", "could we", "could i", "let's", "like to"];
 /// A longer message only refers to an earlier phase as part of an answer.
 const REQUEST_WORDS_MAX: usize = 12;
@@ -29,7 +28,7 @@ impl Session {
         )
     }
 
-    /// Goes back to the phase with this name, until the candidate has nothing to add.
+    /// Goes back to the phase with this name, for one addition.
     ///
     /// # Errors
     /// Fails if it isn't one of the [`Session::earlier_phases`].
@@ -87,22 +86,13 @@ impl Session {
             && !self.transcript.events().any(gives_numbers)
     }
 
-    /// Records a message about the earlier phase. The visit lasts until the candidate has nothing to add.
+    /// Records a message about the earlier phase. The visit ends with the first one that isn't a question.
     pub(crate) fn respond_in_revisit(&mut self, now_ms: i64, text: String) {
-        let response = self.prepare_response(&text);
-        if closing::has_nothing_to_add(self, &text)
-            || !response.waits && self.repeats_last_message(&text)
-        {
-            // A bare "done" isn't an answer, but one can come before "let's move on".
-            let has_answer = facts::ends_with_request_to_move_on(self.scenario, &text)
-                && !self.is_conversational_remark(&text);
-            self.close_revisit(now_ms, has_answer.then_some(Event::Inquired { text }));
-            return;
-        }
-        self.record_event(now_ms, Event::Inquired { text });
-        if !response.waits {
-            self.record_replies(now_ms, response);
-            self.tell(now_ms, ANYTHING_ELSE);
+        if self.prepare_response(&text).waits {
+            self.record_event(now_ms, Event::Inquired { text });
+        } else {
+            let is_addition = !text.is_empty() && !self.is_conversational_remark(&text);
+            self.close_revisit(now_ms, is_addition.then_some(Event::Inquired { text }));
         }
     }
 

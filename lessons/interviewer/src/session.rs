@@ -4,7 +4,6 @@ use std::sync::{Mutex, PoisonError};
 
 use kvorum_design_scenarios::internal::methods::*;
 
-use super::deep_dive::{DEEP_DIVES_MAX, OPENING_DEEP_DIVES};
 use super::design::Design;
 use super::phase::{Length, Level, Phase};
 use super::rubric::{Dimension, rubric};
@@ -13,7 +12,7 @@ use super::talk::{self, Talk};
 use super::transcript::line_role::LineRole;
 use super::transcript::record::JournalRecord;
 use super::transcript::{Claimed, Entry, Event, Transcript};
-use super::{attempt, board_question, closing, estimates, measure, probe, score, show_me};
+use super::{attempt, estimates, measure, probe, score};
 
 /// The maximum number of simulation runs before any twist, counting the first run and one after each revision.
 const RUNS_MAX: usize = 3;
@@ -109,8 +108,8 @@ impl Session {
         })
     }
 
-    /// Returns the next step at the time `now_ms`. When a phase runs out of time, no new question is asked, but the
-    /// candidate can finish the current answer.
+    /// Returns the next step at the time `now_ms`. When a phase runs out of time, the candidate can finish the current
+    /// answer. Only practice mode then goes on to the phase's other prompts.
     #[must_use]
     pub fn step(&self, now_ms: i64) -> Step {
         if self.has_ended() {
@@ -129,9 +128,6 @@ impl Session {
         if self.is_redrawing() {
             return Step::Design;
         }
-        if !is_passed && let Some(say) = self.next_inside_question(phase) {
-            return Step::Ask(say);
-        }
         let after_confirming_paths = |step| match self.unconfirmed_paths() {
             Some(reading) if reading.needs_reply() && !is_passed => Step::Ask(reading.question()),
             _ => step,
@@ -147,39 +143,14 @@ impl Session {
                 _ => action,
             };
         }
-        // A twist comes after the follow-ups about the run, and even if the time is up.
-        let has_time = self.left_ms(now_ms) > 0;
-        if !is_passed
-            && has_time
-            && let Some(say) = self.next_deep_dive(phase, OPENING_DEEP_DIVES)
-        {
-            return Step::Ask(say);
-        }
-        if !is_passed
-            && (self.due_decision(phase, has_time).is_some()
-                || self.is_board_question_due(phase, has_time))
-        {
-            return after_confirming_paths(Step::Ask(board_question::PREPARING.to_owned()));
-        }
-        if !is_passed && let Some(puzzle) = self.next_puzzle(phase, has_time) {
-            return Step::Ask(show_me::puzzle_question(puzzle));
-        }
+        // A twist comes after the questions about the run, and even if the time is up.
         let question = || {
-            (has_time
-                .then(|| {
-                    self.next_deep_dive(phase, DEEP_DIVES_MAX)
-                        .or_else(|| probe::next_follow_up(self, phase))
-                })
-                .flatten())
-            .or_else(|| self.next_twist().filter(|_| phase == Phase::Failures))
-            .or_else(|| {
-                probe::next_main_question_text(self, phase)
-                    .or_else(|| closing::next_invitation(self))
-                    .filter(|_| has_time)
-                    .map(str::to_owned)
-            })
+            self.next_inside_question(phase)
+                .or_else(|| self.next_prompt(phase, self.left_ms(now_ms) > 0))
+                .or_else(|| self.next_twist().filter(|_| phase == Phase::Failures))
         };
         match (!is_passed).then(question).flatten() {
+            Some(say) if phase >= Phase::HighLevel => after_confirming_paths(Step::Ask(say)),
             Some(say) => Step::Ask(say),
             None => self.step_after_phase(phase),
         }
@@ -312,7 +283,10 @@ impl Session {
         self.owes_explanation() || self.is_fixing_alone()
     }
 
+    /// The candidate explains only the first run that fails.
     fn owes_explanation(&self) -> bool {
+        let runs = self.transcript.claim_outcomes_by_run().into_iter();
+        let failed = runs.filter(|claims| claims.iter().any(Claimed::is_refuted));
         let last = self.transcript.events().rev().find(|event| {
             matches!(
                 event,
@@ -324,7 +298,8 @@ impl Session {
                     | Event::Ended
             )
         });
-        matches!(last, Some(Event::Tried { claims, .. }) if claims.iter().any(Claimed::is_refuted))
+        failed.count() == 1
+            && matches!(last, Some(Event::Tried { claims, .. }) if claims.iter().any(Claimed::is_refuted))
     }
 
     /// Returns the latest design, or `None` if there is none or it no longer parses.
@@ -386,20 +361,16 @@ impl Session {
     }
 
     /// Returns the step that is due in `phase` regardless of the clock, if any. The capacity estimate, the design and
-    /// its simulation each become due after the first answer in their phase.
+    /// its simulation each open their phase.
     fn required_step(&self, phase: Phase) -> Option<Step> {
-        let has_answered =
-            self.phase_has_event(|event| matches!(event, Event::Said { .. } | Event::Passed));
         match phase {
-            Phase::Estimation if has_answered => {
+            Phase::Estimation => {
                 let was_asked = self.phase_has_event(
                     |event| matches!(event, Event::Asked { say } if say == estimates::PROMPT),
                 );
                 (!was_asked).then(|| Step::Ask(estimates::PROMPT.to_owned()))
             }
-            Phase::HighLevel if has_answered && self.transcript.design().is_none() => {
-                Some(Step::Design)
-            }
+            Phase::HighLevel if self.transcript.design().is_none() => Some(Step::Design),
             // A design from an earlier release may no longer parse. The candidate then has to correct it.
             Phase::Failures
                 if self.transcript.claim_outcomes_by_run().is_empty()
@@ -407,7 +378,7 @@ impl Session {
             {
                 Some(Step::Design)
             }
-            Phase::Failures if has_answered => self.next_test_step(),
+            Phase::Failures => self.next_test_step(),
             _ => None,
         }
     }

@@ -10,14 +10,11 @@ use serde::{Deserialize, Serialize};
 use crate::actions::InterviewRefusal;
 use crate::condition::{Conditions, QuestionContext};
 use crate::deep_dive::DEEP_DIVES;
-use crate::phase::{Level, Phase};
-use crate::probe::UNANSWERED_MAX;
+use crate::phase::Level;
 use crate::session::Session;
 use crate::transcript::record::{JournalRecord, StoredJson};
 use crate::transcript::{Event, Transcript};
 
-/// The most puzzles in one interview.
-const PUZZLES_MAX: usize = 2;
 const OPENING: &str = "Let's put your design aside, and use a small store of mine.";
 
 /// A puzzle, and the designs that get it.
@@ -117,41 +114,32 @@ fn read_moves(text: &str, view: &PuzzleView) -> Option<Vec<String>> {
 }
 
 impl Session {
-    /// Returns the puzzles for the latest design, starting with the one that an attempt asked longest ago.
-    pub(crate) fn suited_puzzles(&self, phase: Phase) -> Vec<&'static Puzzle> {
-        if phase != Phase::DeepDive || !self.rules().poses_puzzles || !self.scenario.designs_store()
-        {
-            return Vec::new();
-        }
+    /// Returns the first of these puzzles that suits the board, and that an attempt posed longest ago.
+    pub(crate) fn choose_puzzle(&self, ids: &[String]) -> Option<&'static Puzzle> {
         let context = QuestionContext::new(self);
-        let suited = DEEP_DIVES.puzzles.iter().filter(|it| {
-            it.from <= self.level && context.components().is_some() && it.when.hold(&context)
-        });
-        let mut puzzles = Vec::from_iter(suited.filter_map(|it| Puzzle::find(&it.id).ok()));
-        puzzles.sort_by_cached_key(|it| self.recency(&puzzle_question(it)));
-        puzzles
-    }
-
-    /// Returns the puzzle to pose now. The first comes even if the time is up, and the second only after a solved one.
-    pub(crate) fn next_puzzle(&self, phase: Phase, has_time: bool) -> Option<&'static Puzzle> {
-        let questions = self.transcript.events().filter_map(Event::question);
-        let asked = Vec::from_iter(questions.filter(|it| is_puzzle_question(it)));
-        let is_due = match shown_puzzles(&self.transcript).last() {
-            None => asked.is_empty() && self.consecutive_unanswered_count() < UNANSWERED_MAX,
-            Some(last) => last.attempt.is_won && has_time && asked.len() < PUZZLES_MAX,
+        if !self.rules().poses_puzzles || !self.scenario.designs_store() {
+            return None;
+        }
+        context.components()?;
+        let suits = |id: &&String| {
+            let mut all = DEEP_DIVES.puzzles.iter();
+            all.any(|it| it.id == **id && it.from <= self.level && it.when.hold(&context))
         };
-        let suited =
-            (is_due && self.has_answered_in_phase()).then(|| self.suited_puzzles(phase))?;
+        let suited = ids.iter().filter(suits);
         suited
-            .into_iter()
-            .find(|it| !asked.contains(&puzzle_question(it).as_str()))
+            .filter_map(|it| Puzzle::find(it).ok())
+            .filter(|it| !self.has_asked(&puzzle_question(it)))
+            .min_by_key(|it| self.recency(&puzzle_question(it)))
     }
 
     /// Records that the next line poses a puzzle, if `say` does.
     pub(crate) fn begin_puzzle(&mut self, now_ms: i64, say: &str) {
-        let suited = is_puzzle_question(say).then(|| self.suited_puzzles(Phase::DeepDive));
-        let mut suited = suited.into_iter().flatten();
-        if let Some(puzzle) = suited.find(|it| puzzle_question(it) == say) {
+        let listed = DEEP_DIVES
+            .puzzles
+            .iter()
+            .filter(|_| is_puzzle_question(say));
+        let mut listed = listed.filter_map(|it| Puzzle::find(&it.id).ok());
+        if let Some(puzzle) = listed.find(|it| puzzle_question(it) == say) {
             let attempt = PuzzleAttempt {
                 id: puzzle.id.clone(),
                 title: puzzle.title.clone(),

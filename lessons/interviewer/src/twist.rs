@@ -1,7 +1,6 @@
 //! The twists of an interview: which requirements have changed so far, and which change comes next.
 //!
 //! A twist is recorded as a question with a role. It starts a new round, in which the design runs at least once more.
-//! If the design meets it without a decision by the candidate, a question about the design asks for one.
 
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::format_quantity;
@@ -9,11 +8,11 @@ use kvorum_estimator::format_quantity;
 use crate::design::{Design, scenario_workload};
 use crate::measure;
 use crate::phase::Level;
+use crate::practice::shown_answers;
 use crate::requirements::{self, LoadCase, RequirementCheck, RequirementTest, Requirements};
 use crate::session::Session;
 use crate::transcript::line_role::LineRole;
 use crate::transcript::{Entry, Event};
-use crate::trial::ClaimStatus;
 
 impl Session {
     /// Returns the indexes of the entries that announce a twist.
@@ -83,6 +82,9 @@ impl Session {
             && !self.is_drill()
             && self.transcript.claim_outcomes_by_run().is_empty()
             && !self.has_heard_any(&[id, "priority", "requirements"])
+            && !shown_answers(self)
+                .iter()
+                .any(|it| it.spoken() == self.scenario.deciding)
     }
 
     /// Returns the entries since the latest twist, or all of them if there was none.
@@ -93,43 +95,6 @@ impl Session {
     /// Returns the index of the entry that announces the latest twist, or 0 if there was none.
     pub(crate) fn round_start(&self) -> usize {
         self.twist_entries().last().unwrap_or(0)
-    }
-
-    /// Returns whether the design has run since the latest twist, and met every requirement.
-    pub(crate) fn has_met_twist(&self) -> bool {
-        self.twist_count() > 0
-            && !self.has_untested_twist()
-            && measure::runs(self).last().is_some_and(|run| {
-                measure::requirement_outcomes(self, run)
-                    .iter()
-                    .all(|it| it.held)
-            })
-    }
-
-    /// Returns whether the candidate had to change the design for the latest twist, and did so before a run suggested a
-    /// fix. This runs the earlier design, because an edit such as a new label decides nothing.
-    pub(crate) fn twist_took_decision(&self) -> bool {
-        let mut round = self.current_round_entries().iter().map(|it| &it.event);
-        let was_helped = round.any(|it| matches!(it, Event::Tried { claims, .. } if claims.iter().any(|it| it.instead.is_some())));
-        let earlier = self.design_before(self.round_start());
-        let old = Requirements::new(self.scenario, self.twist_count().saturating_sub(1));
-        !was_helped
-            && earlier.is_some_and(|design| {
-                let new = self.requirements();
-                let renamed = new
-                    .checks()
-                    .iter()
-                    .filter(|check| old.checks().iter().all(|it| it.name() != check.name()));
-                // More traffic renames only one of the checks of the throughput, but changes them all.
-                let ids = Vec::from_iter(renamed.map(RequirementCheck::requirement_id));
-                // The last checks are the quickest.
-                let mut changed = new
-                    .checks()
-                    .iter()
-                    .rev()
-                    .filter(|it| ids.contains(&it.requirement_id()));
-                changed.any(|it| it.run(&design, &mut |_| {}).status != ClaimStatus::Held)
-            })
     }
 
     /// Returns the last design that was submitted for the original requirements.

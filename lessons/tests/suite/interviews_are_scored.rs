@@ -966,22 +966,16 @@ fn every_topic_to_practice_has_a_unit_a_lesson_step_and_a_challenge() {
         );
     }
     let questions = read(include_str!(
-        "../../10-mock-interview/interview/board-questions.toml"
+        "../../10-mock-interview/interview/predictions.toml"
     ));
-    for question in list(&questions["question"]) {
+    for question in list(&questions["prediction"]) {
+        let id = &question["id"];
+        let covers = |topic: &Value| topic["covers"].as_array().is_some_and(|it| it.contains(id));
         assert!(
             list(&fixes["topic"])
                 .iter()
-                .any(|it| it["id"] == question["topic"]),
-            "{question}"
-        );
-        let effects = question["measure"]["what-worsens"]["effects"].as_array();
-        assert!(
-            effects
-                .into_iter()
-                .flatten()
-                .all(|it| questions["effects"][it.as_str().unwrap()].is_object()),
-            "{question}"
+                .any(|it| it["id"] == *id || covers(it)),
+            "{id}"
         );
     }
 }

@@ -1,4 +1,4 @@
-// A question about the candidate's own design: its options, pointing at a box, and the run that shows the answer.
+// A question about the candidate's own design: its options, and the run that shows the answer.
 
 import { button, element } from "../../core/elements.js";
 import { queue } from "../../core/turns.js";
@@ -26,9 +26,9 @@ export const createRadios = (name, options) => {
 
 /**
  * `answer` returns the chosen option as the start of a message, or an empty text.
- * @param {InterviewRoom} room @param {HTMLElement} desk @param {() => unknown} submit
+ * @param {InterviewRoom} room @param {() => unknown} submit
  */
-export const createChoices = (room, desk, submit) => {
+export const createChoices = (room, submit) => {
   const box = element("div", { className: "iv-board-question", tabIndex: -1 });
   const rate = element("input", { type: "text", autocomplete: "off", placeholder: "For example, 50k" });
   /** @type {InterviewBoardQuestion | undefined} */
@@ -45,17 +45,6 @@ export const createChoices = (room, desk, submit) => {
   };
   room.drafts.watch(DRAFT, (stored) => stored?.question === shown?.question && fill(stored), room.signal);
   rate.onkeydown = ({ key }) => key !== "Enter" || void submit();
-
-  /** @param {Event} event */
-  const point = ({ target }) => {
-    const id = target instanceof Element && target.closest("[data-box]")?.getAttribute("data-box");
-    const at = shown?.options.findIndex(({ boxes }) => id && boxes.includes(id)) ?? -1;
-    if (at < 0) return;
-    radios.choose(at);
-    save();
-    room.notice(`You pointed at ${shown?.options[at].text}.`);
-  };
-  desk.addEventListener("pointerdown", point, { capture: true });
 
   return {
     box,
@@ -75,10 +64,8 @@ export const createChoices = (room, desk, submit) => {
       const texts = options.map(({ text }) => text);
       radios = createRadios("iv-choice", texts);
       fill(room.drafts.get(DRAFT));
-      const canPoint = options.some(({ boxes }) => boxes.length > 0);
-      const legend = element("legend", {}, canPoint ? "Choose a box here or on the whiteboard" : "Choose one");
       box.replaceChildren(
-        element("fieldset", {}, legend, ...radios.labels),
+        element("fieldset", {}, element("legend", {}, "Choose one"), ...radios.labels),
         wants_rate ? element("label", {}, "Requests per second", rate) : "",
         given.length > 0 ? figuresFold(given) : "",
       );

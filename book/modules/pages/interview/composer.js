@@ -10,10 +10,10 @@ const DRAFT = "answer";
 /** The steps at which the candidate can talk although no question is open. */
 const WHITEBOARD_STEPS = ["design", "mend", "run"];
 
-/** @param {InterviewRoom} room @param {HTMLElement} desk */
-export const createComposer = (room, desk) => {
+/** @param {InterviewRoom} room */
+export const createComposer = (room) => {
   const { drafts } = room;
-  const choices = createChoices(room, desk, () => room.act(() => send("say")));
+  const choices = createChoices(room, () => room.act(() => send("say")));
   const field = element("textarea", {
     id: "iv-answer",
     rows: 3,
@@ -105,12 +105,7 @@ export const createComposer = (room, desk) => {
     chip("Yes, that's right", () => room.call("say", { text: "Yes." })),
     chip("No, let me redraw it", () => room.call("say", { text: "No." })),
   );
-  const closing = element(
-    "div",
-    { className: "iv-topics", role: "group", ariaLabel: "Move on or say more" },
-    chip("No, let's move on", nextPhase),
-    button("Yes, I have more to say", () => field.focus(), { className: "iv-chip" }),
-  );
+  const noMore = div("iv-topics", chip("I have no more questions", skip));
   const showMe = parts.action(
     "Show it on the store",
     () =>
@@ -153,11 +148,10 @@ export const createComposer = (room, desk) => {
   /** Returns the field's label and its placeholder. @param {boolean} hasChoices */
   const describeField = (hasChoices) => {
     if (isAtWhiteboard()) return ["Your message", "Explain or ask as you go."];
-    if (hasChoices) return ["Your answer", "Say why, or ask a question."];
+    if (hasChoices) return ["Your answer", "Say why, if you like."];
     if (isEstimate()) return ["Your question", ""];
     if (!showMe.hidden) return ["Your answer", "Or explain it in words (not judged)."];
-    if (room.interview.phase?.id === "high-level" && room.interview.design === null)
-      return ["Your answer", "Outline it in a sentence or two. You'll submit the drawing next."];
+    if (!noMore.hidden) return ["Your questions", "Ask about the scale, the guarantees and the scope."];
     return ["Your answer", "Answer the way you would say it, or ask a question."];
   };
   const feedbackPlace = element("div");
@@ -165,7 +159,7 @@ export const createComposer = (room, desk) => {
     "iv-composer",
     closest,
     confirmation,
-    closing,
+    noMore,
     label,
     field,
     dictation.box,
@@ -191,10 +185,10 @@ export const createComposer = (room, desk) => {
     flush,
     choices: choices.box,
     /** @param {InterviewState} interview */
-    show({ step, paused, offered = [], earlier }) {
+    show({ step, prompt, paused, offered = [], earlier }) {
       closest.replaceChildren(...offered.map(topicButton));
       confirmation.hidden = step.kind !== "ask" || !step.confirm;
-      closing.hidden = step.kind !== "ask" || !step.closing;
+      noMore.hidden = step.kind !== "ask" || step.say !== prompt;
       showMe.hidden = step.kind !== "ask" || !step.puzzle;
       if (step.kind === "wait") return;
       const question = step.kind === "ask" ? step.board : undefined;
@@ -212,7 +206,7 @@ export const createComposer = (room, desk) => {
       answer.classList.toggle("plain", isAside || !showMe.hidden);
       skipQuestion.hidden = isEstimate() || isAside;
       [ask.hidden, next.hidden] = [isAside || !!question || !showMe.hidden, isAside || !!room.search.stage()];
-      field.rows = isAside || question || !confirmation.hidden || !showMe.hidden ? 1 : closing.hidden ? 3 : 2;
+      field.rows = isAside || question || !confirmation.hidden || !showMe.hidden ? 1 : 2;
       [label.textContent, field.placeholder] = describeField(!!question);
     },
   };

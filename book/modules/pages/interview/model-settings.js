@@ -81,7 +81,7 @@ const providerMenu = (url, key) => {
   return { box: element("label", {}, element("span", {}, "Provider"), select), advice, fill };
 };
 
-hooks.settings = async (parent) => {
+hooks.settings = async (parent, onChange) => {
   await model.loaded;
   const url = field("Endpoint URL", { type: "url", placeholder: "http://localhost:11434/v1" });
   const name = field("Model name", { type: "text" });
@@ -141,6 +141,7 @@ hooks.settings = async (parent) => {
   });
   const draw = () => {
     const { setup } = model;
+    onChange();
     summary.textContent = `Language model: ${setup?.model ?? "off"}`;
     fields.hidden = provider.advice.hidden = !!setup;
     cancelTest();

@@ -344,8 +344,10 @@ export const showRoom = (first, signal) => {
   const desk = div("iv-desk");
   const clock = createClock(signal);
   const voice = createVoice(() => ("say" in room.interview.step ? [room.interview.step.say] : []), signal);
-  const talk = createTalk(first, goToRun, watch);
-  const composer = createComposer(room, desk);
+  /** A tick waits for its turn, so that none is dropped while the interviewer thinks. @type {InterviewTicker} */
+  const tick = (answer, ticked) => inTurn(() => room.call("assess", { answer, ticked })).catch(room.fail);
+  const talk = createTalk(first, goToRun, watch, tick);
+  const composer = createComposer(room);
   const focusAnswer = () =>
     (composer.choices.isConnected ? composer.choices : composer.field).focus({ preventScroll: true });
   const pause = parts.action("Pause", () => {

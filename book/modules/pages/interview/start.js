@@ -1,5 +1,5 @@
 // The start screen: the choice of interview, and the list of past ones. The address can preselect `scenario`, `level`,
-// `practice`, and `minutes` or `phase`.
+// `practice` (or `practice=off`), and `minutes` or `phase`.
 
 import { div, element } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
@@ -81,14 +81,17 @@ export const showStart = (lobby) => {
   ]);
 
   const practice = element("input", { type: "checkbox" });
-  let wantsPractice = asked.has("practice");
+  /** @type {boolean | undefined} */
+  let chosenMode = asked.has("practice") ? asked.get("practice") !== "off" : undefined;
+  // A language model's follow-ups would be pointless after a strong answer.
+  const wantsPractice = () => chosenMode ?? !hooks.isActive?.();
   // A drill is always in practice mode.
   const showMode = () => {
     practice.disabled = !Number(length.select.value);
-    practice.checked = practice.disabled || wantsPractice;
+    practice.checked = practice.disabled || wantsPractice();
   };
   practice.onchange = () => {
-    wantsPractice = practice.checked;
+    chosenMode = practice.checked;
   };
   length.select.onchange = showMode;
   showMode();
@@ -96,13 +99,13 @@ export const showStart = (lobby) => {
   const refusal = element("div");
   const start = parts.guarded(refusal, () => {
     const minutes = Number(length.select.value);
-    const span = minutes ? { minutes, practice: wantsPractice } : { phase: length.select.value };
+    const span = minutes ? { minutes, practice: wantsPractice() } : { phase: length.select.value };
     return begin({ scenario: scenario.select.value, level: level.select.value, ...span });
   });
   const form = div(
     "iv-start",
     div("iv-choices", scenario.box, level.box, length.box),
-    element("label", { className: "iv-toggle" }, practice, "Practice mode: feedback as you go"),
+    element("label", { className: "iv-toggle" }, practice, "Practice mode: see a strong answer after each of yours"),
     ...unknown.map((text) => aside(text)),
     refusal,
     parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),
@@ -110,7 +113,7 @@ export const showStart = (lobby) => {
   const assistant = div("iv-with-assistant");
   hooks.assistantStart?.(assistant);
   form.append(assistant);
-  hooks.settings?.(form);
+  hooks.settings?.(form, showMode);
 
   /** @param {InterviewSummary[]} some */
   const list = (some) => element("ul", { className: "iv-past" }, ...some.map(pastItem));

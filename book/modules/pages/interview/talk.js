@@ -44,11 +44,33 @@ const estimateItem = ({ label, given, expected, right, working }) =>
 const bubble = (className, speaker, ...children) =>
   div(`iv-line ${className}`, div("iv-speaker", speaker), ...children);
 
+/** Without `tick`, the points are only a list. @param {TranscriptLine} line @param {InterviewTicker} [tick] */
+const strongAnswer = ({ entry, strong = [], strong_text = "", ticked = [] }, tick) => {
+  const boxes = strong.map((_, at) => element("input", { type: "checkbox", checked: ticked.includes(at) }));
+  const onchange = () =>
+    tick?.(
+      entry,
+      [...boxes.keys()].filter((at) => boxes[at].checked),
+    );
+  const points = strong.map((text, at) => element("label", {}, boxes[at], element("span", {}, text)));
+  return bubble(
+    "is-strong",
+    "One strong answer",
+    ...strong_text
+      .split("\n\n")
+      .filter(Boolean)
+      .map((text) => element("p", {}, text)),
+    tick
+      ? element("fieldset", { onchange }, element("legend", {}, "Tick the points that you made"), ...points)
+      : element("ul", {}, ...listItems(strong)),
+  );
+};
+
 /**
- * @type {(interview: InterviewState, showRun: (at: number) => void, watch: InterviewWatcher, from?: number) =>
- * HTMLElement[]}
+ * @type {(interview: InterviewState, showRun: (at: number) => void, watch: InterviewWatcher, from?: number,
+ * tick?: InterviewTicker) => HTMLElement[]}
  */
-export const linesOf = (interview, showRun, watch, from = 0) => {
+export const linesOf = (interview, showRun, watch, from = 0, tick = undefined) => {
   const runs = runsOf(interview);
   /** @param {InterviewLine} line */
   const lineOf = (line) => {
@@ -83,20 +105,20 @@ export const linesOf = (interview, showRun, watch, from = 0) => {
       open,
     );
   };
-  /** @param {string[]} points */
-  const strongAnswer = (points) =>
-    bubble("is-strong", "A strong answer, in general", element("ul", {}, ...listItems(points)));
   return interview.said
     .slice(from)
     .filter(Boolean)
     .flatMap((line) => [
       Object.assign(lineOf(line), { id: `moment-${line.entry}` }),
-      ...(line.who === "you" && line.strong ? [strongAnswer(line.strong)] : []),
+      ...(line.who === "you" && line.strong ? [strongAnswer(line, tick)] : []),
     ]);
 };
 
-/** @param {InterviewState} interview @param {(at: number) => void} showRun @param {InterviewWatcher} watch */
-export const createTalk = (interview, showRun, watch) => {
+/**
+ * @param {InterviewState} interview @param {(at: number) => void} showRun @param {InterviewWatcher} watch
+ * @param {InterviewTicker} tick
+ */
+export const createTalk = (interview, showRun, watch, tick) => {
   const isAsked = interview.said.some((line) => line?.who === "interviewer" && line.text.includes(interview.prompt));
   // A drill without the requirements phase has to state them.
   const given = interview.drill && !isAsked && interview.settled;
@@ -131,7 +153,7 @@ export const createTalk = (interview, showRun, watch) => {
     showNewest,
     show(next, choices) {
       // Only new lines are added, so a screen reader announces each one once.
-      const added = linesOf(next, showRun, watch, count);
+      const added = linesOf(next, showRun, watch, count, tick);
       box.append(...added);
       if (added.length > 0 && next.step.kind === "ask" && next.step.board) box.append(choices);
       count = next.said.length;

@@ -6,6 +6,9 @@ type InterviewStore = { id: string; at: number; append: unknown[]; attempts: Sav
 type ShownClaim = Omit<InterviewClaim, "status"> & { status: InterviewClaim["status"] | "provisional" };
 type InterviewWatcher = (run: QuestionRun) => unknown;
 
+/** Records which points of a strong answer the candidate made in their answer at `entry`. */
+type InterviewTicker = (entry: number, ticked: number[]) => unknown;
+
 type InterviewCall = keyof { [Name in keyof Calls as Name extends `interview/${infer Own}` ? Own : never]: true };
 
 /** What a hook can do with the interview on screen. */
@@ -26,7 +29,7 @@ interface InterviewContext {
 
 /** The places where an optional language model takes part. */
 interface InterviewHooks {
-  settings?(parent: HTMLElement): void;
+  settings?(parent: HTMLElement, onChange: () => void): void;
   /** Appends the panel that says how to have an assistant hold the interview. */
   assistantStart?(parent: HTMLElement): void;
   /** Shows an unfinished interview that an assistant holds. */

@@ -146,7 +146,7 @@ impl InterviewDialog<'_> {
 }
 
 /// Parses a list of key point numbers, and returns their indexes. A lone `0` means none.
-fn parse_point_numbers(line: &str, points: usize) -> Option<Vec<usize>> {
+pub(super) fn parse_point_numbers(line: &str, points: usize) -> Option<Vec<usize>> {
     if line == "0" {
         return Some(Vec::new());
     }

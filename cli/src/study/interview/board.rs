@@ -151,6 +151,9 @@ impl InterviewDialog<'_> {
                     ("e" | "/edit", _) => self.open_in_editor(&path)?,
                     ("d", Ok(design)) => self.draw_design(design)?,
                     ("h" | "/hint", _) => self.submit_clarification("Can I have a hint?")?,
+                    (line, _) if line.split(' ').next() == Some("/tick") => {
+                        self.tick_latest_answer(line.trim_start_matches("/tick").trim())?
+                    }
                     (line, _) if line.starts_with("/say ") => {
                         self.talk_while_drawing(line.trim_start_matches("/say "))?
                     }

@@ -5,11 +5,18 @@ use std::collections::BTreeMap;
 use anstyle::Style;
 use kvorum_lessons::interview::cost::estimate_questions;
 use kvorum_lessons::interview::estimates::{self, CheckedEstimate};
+use kvorum_lessons::interview::phase::Phase;
 use kvorum_quiz::Ending;
 
 use super::dialog::{CandidateInput, InterviewDialog};
 use crate::console::terminal::{ASIDE, TITLE};
 use crate::exit::Stop;
+
+/// Returns whether a line is the candidate's reasoning, and not a mistyped number.
+fn is_sentence(line: &str) -> bool {
+    let words = line.split_whitespace();
+    words.filter(|it| !it.contains(char::is_numeric)).count() > 1
+}
 
 impl InterviewDialog<'_> {
     /// Asks for the numbers of the capacity estimate, one line each.
@@ -21,13 +28,18 @@ impl InterviewDialog<'_> {
             ASIDE,
             "Type each number on one line, or press Enter to skip it. A range is fine.",
         )?;
-        let mut typed = BTreeMap::new();
+        let (mut typed, mut has_just_spoken) = (BTreeMap::new(), false);
         'questions: for question in estimate_questions(self.session.scenario) {
             self.write("\n")?;
             self.print_styled(TITLE, &question.label)?;
             self.print_styled(ASIDE, &question.hint)?;
             loop {
-                match self.read_input("Your estimate")? {
+                let input = self.read_input("Your estimate")?;
+                let follows_words = std::mem::take(&mut has_just_spoken);
+                match input {
+                    // Piped input ends a spoken answer with an empty line.
+                    CandidateInput::Text(line)
+                        if line.is_empty() && follows_words && !self.terminal.is_typed_into() => {}
                     CandidateInput::Stopped(ending) => return Ok(Some(ending)),
                     CandidateInput::Exhausted => return Ok(Some(Ending::Stopped)),
                     CandidateInput::Quit => return self.end_interview(),
@@ -43,6 +55,13 @@ impl InterviewDialog<'_> {
                         {
                             self.submit_clarification(&line)?
                         }
+                        Err(_) if is_sentence(&line) && self.awaits_reasoning() => {
+                            has_just_spoken = true;
+                            self.talk_while_drawing(&line)?;
+                            if !self.session.wants_estimates() {
+                                return Ok(None);
+                            }
+                        }
                         Err(problem) => self.print_wrapped(&problem)?,
                     },
                 }
@@ -50,6 +69,16 @@ impl InterviewDialog<'_> {
         }
         self.apply_action(|session, now_ms| session.estimate(now_ms, &typed))
             .map(|()| None)
+    }
+
+    /// Returns whether the estimation has just begun. The candidate can then explain once, and a second answer would skip the numbers.
+    fn awaits_reasoning(&self) -> bool {
+        let transcript = &self.session.transcript;
+        transcript.phase() == Some(Phase::Estimation)
+            && transcript
+                .answers()
+                .iter()
+                .all(|it| it.phase != Phase::Estimation)
     }
 
     pub(super) fn print_estimates(&mut self, estimates: &[CheckedEstimate]) -> Result<(), Stop> {

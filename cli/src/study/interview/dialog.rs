@@ -8,7 +8,7 @@ use anstyle::Style;
 use kvorum_design_check::internal::caption_with_wait;
 use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
 use kvorum_lessons::interview::internal::{
-    board_question_run, is_closing_phase, offers_topics, open_puzzle, strong_points,
+    board_question_run, offers_topics, open_puzzle, strong_answers, tick_points,
 };
 use kvorum_lessons::interview::journal::{Journal, REPORT};
 use kvorum_lessons::interview::keep::InterviewProgress;
@@ -19,6 +19,7 @@ use kvorum_lessons::interview::transcript::Event;
 use kvorum_lessons::interview::{facts, report};
 use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
 
+use super::assess::parse_point_numbers;
 use super::draft::{AnswerDraft, unsent_answer};
 use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
@@ -39,7 +40,8 @@ const DOUBLE_ENTER_MS_MAX: i64 = 700;
 
 /// The help text that lists the commands available while answering.
 const HELP: &str = "Enter sends your answer, unless the line ends with a backslash. \
-                    Type /hint for a hint, /next to skip to the next phase, \
+                    Type /hint for a hint, /skip to skip the question, /next to skip to the next phase, \
+                    /tick 1 3 to tick the points that you made in the last strong answer, \
                     /back PHASE to add to an earlier one, /topics to list what you can ask about, \
                     /pause to pause the timer, /edit to open your editor, \
                     /stop to save and quit, or /end to end the interview and see the report.";
@@ -123,23 +125,47 @@ impl InterviewDialog<'_> {
             self.show_event(&entry.event)?;
             self.show_board_run(index)?;
             if matches!(entry.event, Event::Said { .. }) {
-                self.show_strong_points(index)?;
+                self.show_strong_answer(index)?;
             }
         }
         Ok(())
     }
 
-    /// In practice mode, shows the points of a strong answer after the answer at `index`.
-    fn show_strong_points(&mut self, index: usize) -> Result<(), Stop> {
-        let mut all = strong_points(&self.session).into_iter();
-        let Some((_, points)) = all.find(|(answer, _)| *answer == index) else {
+    /// In practice mode, shows a strong answer after the answer at `index`.
+    fn show_strong_answer(&mut self, index: usize) -> Result<(), Stop> {
+        let all = strong_answers(&self.session);
+        let Some(answer) = all.iter().find(|it| it.entry == index) else {
             return Ok(());
         };
         self.write("\n")?;
-        self.print_styled(TITLE, "A strong answer, in general")?;
-        points
-            .iter()
-            .try_for_each(|it| self.print_with_hanging_indent("  - ", ASIDE, it))
+        self.print_styled(TITLE, "One strong answer")?;
+        for paragraph in answer.text.iter().flat_map(|it| it.split("\n\n")) {
+            self.print_with_hanging_indent("  ", Style::new(), paragraph)?;
+            self.write("\n")?;
+        }
+        for (number, point) in (1..).zip(&answer.points) {
+            self.print_with_hanging_indent(&format!("  {number}. "), Style::new(), point)?;
+        }
+        if all[0].entry == index {
+            let how = "To have the report list what you missed, tick the points that you made, as in /tick 1 3.";
+            self.print_styled(ASIDE, how)?;
+        }
+        Ok(())
+    }
+
+    /// Handles `/tick`, whose `numbers` are points of the latest strong answer.
+    pub(super) fn tick_latest_answer(&mut self, numbers: &str) -> Result<(), Stop> {
+        let Some(answer) = strong_answers(&self.session).pop() else {
+            return self.print_wrapped("You haven't seen a strong answer yet.");
+        };
+        let count = answer.points.len();
+        let Some(ticked) = parse_point_numbers(numbers, count) else {
+            return self.print_wrapped(&format!(
+                "After /tick, type numbers from 1 to {count}, or 0 for none."
+            ));
+        };
+        self.apply_action(|session, now_ms| tick_points(session, now_ms, answer.entry, &ticked))?;
+        self.print_styled(ASIDE, &format!("You ticked {} of {count}.", ticked.len()))
     }
 
     /// Shows the run behind a question about the design, if the entry at `index` gives that question's result.
@@ -346,12 +372,14 @@ impl InterviewDialog<'_> {
                 &format!("You started an answer in the browser. Type /edit to finish it: {text}"),
             )?;
         }
-        let (puzzle, is_closing) = (open_puzzle(&self.session), is_closing_phase(&self.session));
+        let puzzle = open_puzzle(&self.session);
         if puzzle.is_some() {
             self.print_styled(ASIDE, "Type /play to make your moves on that store.")?;
-        } else if is_closing {
-            self.print_with_hanging_indent("  n  ", Style::new(), "No, let's move on")?;
-            self.print_with_hanging_indent("  y  ", Style::new(), "Yes, I have more to say")?;
+        } else if question == self.session.scenario.prompt
+            && self.session.transcript.answers().is_empty()
+        {
+            let how = "Ask your questions. When you have no more, type /skip.";
+            self.print_styled(ASIDE, how)?;
         }
         let is_typed = self.terminal.is_typed_into();
         let after = loop {
@@ -381,7 +409,7 @@ impl InterviewDialog<'_> {
                         lines.push("(said aloud)".to_owned());
                     }
                 }
-                "" => break Ok(CandidateInput::Text(line)),
+                "" | "/skip" => break Ok(CandidateInput::Text(line)),
                 "/play" if let Some(start) = puzzle.as_ref().filter(|_| lines.is_empty()) => {
                     return self.play_puzzle(start);
                 }
@@ -544,6 +572,9 @@ impl InterviewDialog<'_> {
                         "You can ask about: {}.",
                         topics.collect::<Vec<_>>().join("; ")
                     ))?;
+                }
+                text if text.split(' ').next() == Some("/tick") => {
+                    self.tick_latest_answer(text.trim_start_matches("/tick").trim())?
                 }
                 "/help" | "?" => self.print_styled(ASIDE, HELP)?,
                 _ => return Ok(CandidateInput::Text(line.trim_end().to_owned())),

@@ -177,7 +177,8 @@ pub fn interview(
             is_plain: args.plain,
             columns,
         };
-        if args.practice {
+        // A language model's follow-ups would be pointless after a strong answer.
+        if args.practice || is_new && !args.no_practice && dialog.model.is_none() {
             dialog.apply_action(|session, now_ms| {
                 turn_on_practice(session, now_ms);
                 Ok(())
@@ -234,6 +235,7 @@ fn matches_args(args: &InterviewArgs, session: &Session) -> bool {
     length.is_none_or(|length| length == session.length)
         && args.level.is_none_or(|level| level == session.level)
         && (!args.practice || is_practice(session))
+        && !(args.no_practice && is_practice(session))
 }
 
 fn find_scenario(name: &str) -> Result<&'static Scenario, Stop> {
@@ -302,12 +304,6 @@ impl InterviewDialog<'_> {
         self.print_styled(ASIDE, how)?;
         if self.terminal.has_keys() {
             self.print_styled(ASIDE, "To answer aloud, press Enter without typing.")?;
-        }
-        if !is_practice(&self.session) {
-            self.print_styled(
-                ASIDE,
-                "For feedback after each answer, start with --practice.",
-            )?;
         }
         // A drill without the requirements phase has to state the task.
         if !self.session.length.phases().contains(&Phase::Requirements) {

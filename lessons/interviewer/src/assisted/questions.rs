@@ -57,8 +57,7 @@ pub fn fitting_questions(
         groups[group].1.push(question(&it.say, &it.strong));
     }
     for phase in Phase::ALL.into_iter().filter(|&it| it >= Phase::HighLevel) {
-        let follow_ups =
-            possible_follow_ups(session.scenario, phase, session.level, &context, false);
+        let follow_ups = possible_follow_ups(session.scenario, phase, session.level, &context);
         // A question about a finding has a blank that only the scripted interviewer fills in.
         let fixed = follow_ups.into_iter().filter(|it| !it.is_about_finding());
         groups.push((

@@ -12,8 +12,6 @@ use crate::requirements::format_request_rate;
 const RATE_FACTOR_MAX: f64 = 2.0;
 /// What separates a rate from its explanation.
 const RATE_ENDINGS: [&str; 7] = [". ", ", ", ": ", "; ", "\n", " because", " since"];
-/// The shortest text after an answer that counts as its explanation, in words.
-const REASON_WORDS_MIN: usize = 3;
 /// The longest message in which one word can stand for an option.
 const BRIEF_WORDS_MAX: usize = 4;
 /// What can come before an answer.
@@ -57,16 +55,13 @@ fn ends_choice(rest: &str) -> bool {
             .any(|it| strip_words(next, it).is_some())
 }
 
-/// Reads a rate at the start of `text`, and returns it with the number of words after it.
-fn read_rate(text: &str) -> Option<(usize, usize)> {
+/// Reads a rate at the start of `text`.
+fn read_rate(text: &str) -> Option<usize> {
     let text = strip_words(text, "at").unwrap_or(text);
     let end = RATE_ENDINGS.iter().filter_map(|it| text.find(it)).min();
-    let (typed, rest) = text.split_at(end.unwrap_or(text.len()));
+    let typed = &text[..end.unwrap_or(text.len())];
     let rate = parse_estimate("peak_reads", typed.trim().trim_end_matches(PUNCTUATION)).ok()?;
-    Some((
-        rate.min(f64::from(u32::MAX)) as usize,
-        skip_punctuation(rest).split_whitespace().count(),
-    ))
+    Some(rate.min(f64::from(u32::MAX)) as usize)
 }
 
 impl BoardQuestion {
@@ -111,21 +106,15 @@ impl BoardQuestion {
             .filter(|_| named.next().is_none())
     }
 
-    /// Reads a complete answer, and returns whether it comes with an explanation.
-    pub(super) fn read_answer(&self, text: &str) -> Option<(BoardAnswer, bool)> {
+    /// Reads a complete answer. Any explanation can follow it.
+    pub(super) fn read_answer(&self, text: &str) -> Option<BoardAnswer> {
         let (choice, rest) = self.read_choice(text)?;
-        let rest = skip_punctuation(rest);
-        let (rate, reason_words) = match self.rate {
-            Some(_) => read_rate(rest).map(|(rate, words)| (Some(rate), words))?,
-            None => (None, rest.split_whitespace().count()),
+        let rate = match self.rate {
+            Some(_) => Some(read_rate(skip_punctuation(rest))?),
+            None => None,
         };
-        Some((
-            BoardAnswer {
-                choice: Some(choice),
-                rate,
-            },
-            reason_words >= REASON_WORDS_MIN,
-        ))
+        let choice = Some(choice);
+        Some(BoardAnswer { choice, rate })
     }
 
     /// Returns 1 for a right answer, and a half if only one of its two parts is right.
@@ -225,7 +214,7 @@ mod tests {
                 "Your rate was close enough, but \"api\" doesn't",
             ),
         ] {
-            let result = question.describe_result(question.read_answer(text).unwrap().0);
+            let result = question.describe_result(question.read_answer(text).unwrap());
             assert!(result.starts_with(start), "{result}");
         }
     }
@@ -242,20 +231,17 @@ mod tests {
             ..BoardQuestion::default()
         };
         for (text, expected) in [
-            ("a 50k", Some((0, 50_000, false))),
+            ("a 50k", Some((0, 50_000))),
             (
                 "B. api-2, 1.5 million. It has 3 nodes.",
-                Some((1, 1_500_000, true)),
+                Some((1, 1_500_000)),
             ),
-            (
-                "api-2 at about 200,000 per second",
-                Some((1, 200_000, false)),
-            ),
+            ("api-2 at about 200,000 per second", Some((1, 200_000))),
             (
                 "I think it's the disk, 80K because every write is compacted",
-                Some((2, 80_000, true)),
+                Some((2, 80_000)),
             ),
-            ("(c) 100-400", Some((2, 200, false))),
+            ("(c) 100-400", Some((2, 200))),
             ("A node handles 20k", None),
             ("The disk does 250 MB/s", None),
             ("A or B, 50k", None),
@@ -264,8 +250,7 @@ mod tests {
             ("é", None),
         ] {
             let read = question.read_answer(text);
-            let read =
-                read.map(|(it, has_reason)| (it.choice.unwrap(), it.rate.unwrap(), has_reason));
+            let read = read.map(|it| (it.choice.unwrap(), it.rate.unwrap()));
             assert_eq!(read, expected, "{text}");
         }
     }

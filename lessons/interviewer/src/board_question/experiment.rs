@@ -5,29 +5,18 @@ use kvorum_design_check::internal::{
     CheckResult, CounterexampleStep, join_with_and, steps_on_open_store,
 };
 use kvorum_estimator::Catalog;
+use kvorum_load_model::LoadResult;
 use kvorum_load_model::internal::run_or_reuse;
-use kvorum_load_model::{LoadResult, format_latency};
 
-use super::saturation::{describe_uncached_stores, find_saturation};
-use super::saving::find_affordable_saving;
 use super::subject::QuestionSubject;
-use super::template::{
-    ClaimOption, EffectTest, LoadFigure, Measurement, QuestionTemplate, TEMPLATES,
-};
+use super::template::{ClaimOption, Measurement, QuestionTemplate, TEMPLATES};
 use super::{BoardOption, BoardQuestion, QuestionRun};
 use crate::cause::{find_cause_of_run, harm_of};
-use crate::facts::figures::format_count;
 use crate::requirements::{LOAD_FAULT_PREFIX, with_health_checks};
 use crate::trial::ClaimStatus;
 
-/// The most options of a question. Each gets a letter.
-const OPTIONS_MAX: usize = 26;
-/// The fewest wrong options that make a trade-off worth asking about.
-const WRONG_EFFECTS_MIN: usize = 2;
 /// Between these error ratios, it isn't clear whether a kind of request fails.
 const UNCLEAR_ERROR_RATIOS: core::ops::Range<f64> = 0.0001..0.002;
-/// Between these factors, it isn't clear whether a figure got worse.
-const UNCLEAR_GROWTH: core::ops::Range<f64> = 1.03..1.15;
 /// A design that is fuller than this gets questions about less data, which fills it to the target.
 const FILL_MAX: f64 = 0.75;
 const FILL_TARGET: f64 = 0.4;
@@ -54,8 +43,8 @@ pub(super) fn build_question(
 ) -> Option<BoardQuestion> {
     let mut say = subject.fill(index, &template.say)?;
     let lighter = match template.measure {
-        Measurement::FirstThatHolds(_) | Measurement::AffordableSaving(_) => None,
-        _ => with_data_that_fits(subject),
+        Measurement::FirstThatHolds(_) => None,
+        Measurement::FailingRequests(_) => with_data_that_fits(subject),
     };
     if lighter.is_some() {
         say.insert_str(
@@ -72,62 +61,28 @@ pub(super) fn build_question(
     {
         return None;
     }
-    let mut graph = subject.graph.clone();
-    graph.drawing.workload.extend(template.workload.clone());
-    let graph = at_rate(
-        &graph,
-        graph.workload.rate * template.traffic.unwrap_or(1.0),
-    )?;
     let found = match &template.measure {
-        Measurement::Saturation {} => find_saturation(subject, graph)?,
-        Measurement::FailingRequests(events) => {
-            let events = events
-                .iter()
-                .map(|it| subject.fill(index, &format!("2s: {it}")));
-            let events: Vec<String> = events.collect::<Option<_>>()?;
-            let mut found = find_failing_requests(subject, graph.clone(), events.clone())?;
-            if template.uncached_figures {
-                found.given = describe_uncached_stores(subject)?;
-            }
-            for (variant, remark) in subject.real_variants(&graph, &template.variants) {
-                let other = find_failing_requests(subject, variant, events.clone())?;
-                let right = other.options.iter().position(|it| it.is_right)?;
-                if !std::mem::replace(&mut found.options[right].is_right, true) {
-                    found.why += &format!(" {remark}");
-                }
-            }
-            found
-        }
+        Measurement::FailingRequests(events) => find_failing_requests(subject, template, events)?,
         Measurement::FirstThatHolds(options) => find_first_that_holds(subject, index, options)?,
-        Measurement::AffordableSaving(savings) => find_affordable_saving(subject, savings),
-        Measurement::WhatWorsens {
-            set,
-            everywhere,
-            effects,
-        } => {
-            let changed = subject.with_settings((!everywhere).then_some(index), set)?;
-            find_what_worsens(subject, index, &changed, effects)?
-        }
     };
-    let has = |is_right| found.options.iter().any(|it| it.is_right == is_right);
-    (has(true) && has(false) && found.options.len() <= OPTIONS_MAX).then(|| BoardQuestion {
+    let has_answer = found.options.iter().any(|it| it.is_right);
+    has_answer.then(|| BoardQuestion {
         id: template.id.clone(),
-        dimension: template.dimension.clone(),
-        difficulty: template.difficulty,
-        topic: template.topic.clone(),
-        question: format!("{say} {}", found.question).trim_end().to_owned(),
+        dimension: "deep-dives".to_owned(),
+        difficulty: 2,
+        topic: template.id.clone(),
+        question: say,
         hint: template.hint.clone(),
         given: [
             Vec::from_iter(TEMPLATES.faults[faults].say.clone()),
             subject.assumptions(&template.id, subject.used_boxes()),
-            found.given,
         ]
         .concat(),
         ..found
     })
 }
 
-pub(super) fn option(text: &str, is_right: bool) -> BoardOption {
+fn option(text: &str, is_right: bool) -> BoardOption {
     BoardOption {
         text: text.to_owned(),
         is_right,
@@ -139,7 +94,7 @@ pub(super) fn run_load(graph: &DesignGraph) -> Option<LoadResult> {
     run_or_reuse(graph, Catalog::built_in()).ok()
 }
 
-pub(super) fn at_rate(graph: &DesignGraph, rate: f64) -> Option<DesignGraph> {
+fn at_rate(graph: &DesignGraph, rate: f64) -> Option<DesignGraph> {
     let mut drawing = graph.drawing.clone();
     drawing
         .workload
@@ -149,9 +104,11 @@ pub(super) fn at_rate(graph: &DesignGraph, rate: f64) -> Option<DesignGraph> {
 
 fn find_failing_requests(
     subject: &QuestionSubject,
-    graph: DesignGraph,
-    events: Vec<String>,
+    template: &QuestionTemplate,
+    events: &[String],
 ) -> Option<BoardQuestion> {
+    let rate = subject.graph.workload.rate * template.traffic.unwrap_or(1.0);
+    let graph = at_rate(&subject.graph, rate)?;
     // With several regions, an event strikes only the first one, which isn't what the question says.
     if graph.regions.count > 1
         || run_load(&graph)?.overall.error_ratio >= UNCLEAR_ERROR_RATIOS.start
@@ -167,7 +124,8 @@ fn find_failing_requests(
     };
     let mut drawing = balanced.unwrap_or(graph).drawing;
     drawing.workload.set("duration", "20s");
-    drawing.events = events;
+    drawing.workload.extend(template.workload.clone());
+    drawing.events = Vec::from_iter(events.iter().map(|it| format!("2s: {it}")));
     let graph = drawing.read().ok()?;
     let load = run_load(&graph)?;
     let (mut fails, mut failing) = ([false; 2], Vec::new());
@@ -263,37 +221,25 @@ fn find_first_that_holds(
             .options
             .push(option(&subject.fill(index, &each.say)?, false));
     }
-    // Each option promises more than the next, so a counterexample also rules out the earlier ones with the same settings.
-    let share_settings = options.iter().all(|it| it.set.is_empty());
-    let mut ruled_out = Vec::new();
+    // Each option promises more than the next, so a counterexample also rules out the earlier ones.
+    let (graph, mut ruled_out) = (&subject.graph, Vec::new());
     for (each, offered) in options.iter().zip(&mut question.options) {
         if let Some(claim) = &each.claim {
-            let graph = subject.with_settings(Some(index), &each.set)?;
             let mut claim = subject.fill(index, claim)?;
             if let Some(also) = &each.also
-                && holds(subject, &graph, &claim)
+                && holds(subject, graph, &claim)
             {
                 claim = subject.fill(index, also)?;
             }
-            let finding = subject.search(&graph, &claim)?;
+            let finding = subject.search(graph, &claim)?;
             if finding.status == ClaimStatus::Fell {
-                let (story, run) = counterexample(subject, &graph, finding)?;
-                let mut variants = subject.real_variants(&graph, &each.variants).into_iter();
-                if let Some((_, remark)) = variants.find(|it| holds(subject, &it.0, &claim)) {
-                    (question.why, question.run) = (format!("{story} {remark}"), Some(run));
-                    offered.is_right = true;
-                    continue;
-                }
-                // An option with its own settings fails because of those, and not because of the design.
-                if each.set.is_empty() && subject.finds_causes {
-                    let harm = harm_of(SystemClaim::parse(&claim, &graph).ok()?.guarantee);
-                    offered.cause = find_cause_of_run(&graph, harm, &|it, effort| {
+                let (story, run) = counterexample(subject, graph, finding)?;
+                if subject.finds_causes {
+                    let harm = harm_of(SystemClaim::parse(&claim, graph).ok()?.guarantee);
+                    offered.cause = find_cause_of_run(graph, harm, &|it, effort| {
                         subject.check(it, &claim, effort)
                     });
                     question.cause.clone_from(&offered.cause);
-                }
-                if !share_settings {
-                    ruled_out.clear();
                 }
                 ruled_out.push(format!("\"{}\"", offered.text));
                 let names = join_with_and(&ruled_out);
@@ -315,7 +261,7 @@ fn find_first_that_holds(
     }
     // The last counterexample shows the right answer.
     let refuted = question.options.iter().rfind(|it| it.refutation.is_some());
-    if let Some(last) = refuted.cloned().filter(|_| share_settings) {
+    if let Some(last) = refuted.cloned() {
         for each in question
             .options
             .iter_mut()
@@ -326,98 +272,4 @@ fn find_first_that_holds(
         }
     }
     Some(question)
-}
-
-impl LoadFigure {
-    /// Returns the figure's name, its value in a run, and that value as text.
-    fn read(self, load: &LoadResult) -> Option<(&'static str, f64, String)> {
-        let latency = |name, value: Option<f64>| Some((name, value?, format_latency(value?)));
-        match self {
-            Self::ReadLatency => latency("The p99 of reads", load.overall.read_p99_ms),
-            Self::WriteLatency => latency("The p99 of writes", load.overall.write_p99_ms),
-            Self::Cost => Some((
-                "The monthly bill",
-                load.cost.total_usd,
-                format!("${}", format_count(load.cost.total_usd)),
-            )),
-            Self::Fill => Some((
-                "The space in use",
-                load.mean_fill,
-                format!("{:.1}%", 100.0 * load.mean_fill),
-            )),
-        }
-    }
-}
-
-/// What a change did to one thing that can get worse.
-enum EffectOutcome {
-    NoWorse,
-    Worse(String, QuestionRun),
-}
-
-/// Returns `None` if the runs can't tell, as when the claim already failed before the change.
-fn test_effect(
-    subject: &QuestionSubject,
-    index: BoxIndex,
-    changed: &DesignGraph,
-    test: &EffectTest,
-) -> Option<EffectOutcome> {
-    match test {
-        EffectTest::Claim(claim) => {
-            let claim = subject.fill(index, claim)?;
-            let after = subject.search(changed, &claim)?;
-            if after.status == ClaimStatus::Held {
-                return Some(EffectOutcome::NoWorse);
-            }
-            subject
-                .search(&subject.graph, &claim)
-                .filter(|it| it.status == ClaimStatus::Held)?;
-            counterexample(subject, changed, after)
-                .map(|(story, run)| EffectOutcome::Worse(story, run))
-        }
-        EffectTest::Figure(figure) => {
-            // Rejected requests have no latency and cost less, so an overloaded run says nothing about either.
-            let read = |graph| {
-                let load = run_load(graph)?;
-                let is_valid = matches!(figure, LoadFigure::Fill)
-                    || load.overall.error_ratio < UNCLEAR_ERROR_RATIOS.end;
-                figure.read(&load).filter(|_| is_valid)
-            };
-            let ((name, before, old), (_, after, new)) = (read(&subject.graph)?, read(changed)?);
-            match after / before {
-                growth if growth < UNCLEAR_GROWTH.start => Some(EffectOutcome::NoWorse),
-                growth if growth >= UNCLEAR_GROWTH.end && old != new => Some(EffectOutcome::Worse(
-                    format!("{name} goes from {old} to {new}."),
-                    subject.load_run(changed),
-                )),
-                _ => None,
-            }
-        }
-    }
-}
-
-fn find_what_worsens(
-    subject: &QuestionSubject,
-    index: BoxIndex,
-    changed: &DesignGraph,
-    effects: &[String],
-) -> Option<BoardQuestion> {
-    let (mut question, mut stories) = (BoardQuestion::default(), Vec::new());
-    for effect in effects.iter().map(|it| &TEMPLATES.effects[it]) {
-        let mut subject = subject.clone();
-        if let Some(faults) = &effect.faults {
-            subject.limit_faults(faults);
-        }
-        match test_effect(&subject, index, changed, &effect.test) {
-            None => {}
-            Some(EffectOutcome::NoWorse) => question.options.push(option(&effect.say, false)),
-            Some(EffectOutcome::Worse(story, run)) => {
-                question.options.push(option(&effect.say, true));
-                question.run.get_or_insert(run);
-                stories.push(story);
-            }
-        }
-    }
-    question.why = stories.join(" ");
-    (question.options.len() - stories.len() >= WRONG_EFFECTS_MIN).then_some(question)
 }

@@ -1,28 +1,20 @@
-//! Questions about the candidate's own design, which a run of that design judges.
-//!
-//! ```text
-//!   template + graph --> experiment --> BoardQuestion --> choice or number --> explanation --> result and run
-//! ```
+//! Multiple-choice questions about the candidate's own design, which a run of that design judges.
 //!
 //! | Module | Responsibility |
 //! |---|---|
-//! | `template` | reads `board-questions.toml` |
-//! | `subject` | finds the boxes that a template applies to, and changes their settings |
+//! | `template` | reads `predictions.toml` |
+//! | `subject` | finds the boxes that a template applies to |
 //! | `experiment` | gets the options and the right answer from runs |
-//! | `saturation` | asks what saturates first, if the stated figures lead to the result of the run |
-//! | `saving` | gets the answer to the trade-off after a twist |
-//! | `prediction` | chooses the questions that precede the first run |
+//! | `prediction` | chooses the questions for a deep dive and for the first run |
 //! | `answer` | reads and grades a typed answer |
 //! | `record` | reads questions and answers back from the journal |
-//! | `dialog` | decides when to ask, and how hard the next question is |
+//! | `dialog` | asks a question, and gives its result |
 
 mod answer;
 mod dialog;
 mod experiment;
 mod prediction;
 mod record;
-mod saturation;
-mod saving;
 mod subject;
 mod template;
 #[cfg(test)]
@@ -34,11 +26,11 @@ use serde::{Deserialize, Serialize};
 use crate::cause::NamedCause;
 
 pub(crate) use answer::BoardAnswer;
-pub(crate) use dialog::{
-    BoardTurn, EXPLAIN_CHOICE, EXPLAIN_DECISION, PREPARING, QUESTIONS_PER_PHASE,
-};
+pub(crate) use dialog::{EXPLAIN_CHOICE, EXPLAIN_DECISION, PREPARING};
 pub(crate) use prediction::{build_predictions, find_prediction_cause};
 pub(crate) use record::{AskedQuestion, asked_questions};
+#[cfg(test)]
+pub(crate) use tests::has_prediction;
 
 /// A question with its answer. The journal stores all of it, so a later change to the models can't change a score.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -55,7 +47,7 @@ pub(crate) struct BoardQuestion {
     pub(crate) given: Vec<String>,
     pub(crate) hint: String,
     pub(crate) options: Vec<BoardOption>,
-    /// The right rate in requests per second, if the question also asks for one.
+    /// The right rate in requests per second, if the question also asks for one. Only earlier releases did.
     pub(crate) rate: Option<f64>,
     /// What the runs showed.
     pub(crate) why: String,
@@ -119,17 +111,6 @@ impl BoardQuestion {
             Some(cause) => cause.explain("that result"),
             None => format!("{} {}", self.why, self.hint),
         }
-    }
-
-    /// Returns whether an earlier question has already revealed what saturates first here.
-    fn repeats_answer_of(&self, asked: &[AskedQuestion]) -> bool {
-        let earlier = asked
-            .iter()
-            .map(|it| &it.question)
-            .filter(|it| it.rate.and(self.rate).is_some());
-        earlier
-            .flat_map(|it| &it.options)
-            .any(|it| it.is_right && self.options.contains(it))
     }
 
     fn how_to_answer(&self) -> &'static str {

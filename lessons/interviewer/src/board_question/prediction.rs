@@ -1,18 +1,18 @@
-//! The predictions before a design's first run. They are built like the other questions, but are asked together, and
-//! have exactly one right answer.
+//! Chooses the predictions for a deep dive and for a design's first run. Each has exactly one right answer.
 
 use std::cmp::Reverse;
 
-use super::BoardQuestion;
 use super::experiment::build_question;
 use super::subject::QuestionSubject;
 use super::template::TEMPLATES;
+use super::{BoardQuestion, asked_questions};
 use crate::cause::NamedCause;
 use crate::measure::{CheckedPrediction, OpenPrediction, PosedPrediction};
 use crate::session::Session;
+use crate::transcript::record::JournalRecord;
 
-/// The most predictions before a run.
-const PREDICTIONS_MAX: usize = 3;
+/// The most predictions before the run of a drill. A whole interview has one, because its deep dives have more.
+const DRILL_PREDICTIONS_MAX: usize = 3;
 
 /// Builds the question from the first template with this ID that suits the design.
 fn build_prediction(subject: &QuestionSubject, id: &str) -> Option<BoardQuestion> {
@@ -46,13 +46,19 @@ pub(crate) fn build_predictions(session: &Session) -> Vec<PosedPrediction> {
         return Vec::new();
     };
     subject.finds_causes = false;
-    let mut ids = Vec::from_iter(TEMPLATES.prediction.iter().map(|it| &it.id));
+    let templates = TEMPLATES.prediction.iter();
+    let mut ids = Vec::from_iter(
+        templates
+            .filter(|it| !it.is_deep_dive_only)
+            .map(|it| &it.id),
+    );
     ids.dedup();
+    ids.retain(|it| !session.has_predicted(it));
     // The first questions are the easiest, so they are the first to wait for another attempt.
     ids.sort_by_key(|it| Reverse(session.recency(it)));
-    let limit = match session.rules().varies_questions {
-        true => PREDICTIONS_MAX,
-        false => ids.len(),
+    let limit = match session.is_drill() {
+        true => DRILL_PREDICTIONS_MAX,
+        false => 1,
     };
     let built = ids.into_iter().rev();
     let built = built.filter_map(|id| pose(build_prediction(&subject, id)?));
@@ -71,4 +77,22 @@ pub(crate) fn find_prediction_cause(
     let given = open.options.get(wrong.given?)?;
     let options = build_prediction(&QuestionSubject::new(session)?, &open.id)?.options;
     options.into_iter().find(|it| it.text == *given)?.cause
+}
+
+impl Session {
+    fn has_predicted(&self, id: &str) -> bool {
+        let mut asked = asked_questions(&self.transcript).into_iter();
+        asked.any(|it| it.question.id == id)
+    }
+
+    /// Asks the first of these predictions that suits the design, or records that none does.
+    pub(crate) fn ask_for_prediction(&mut self, now_ms: i64, ids: &[String]) {
+        let mut ids = Vec::from_iter(ids.iter().filter(|it| !self.has_predicted(it)));
+        ids.sort_by_key(|it| self.recency(it));
+        let subject = QuestionSubject::new(self);
+        match subject.and_then(|it| ids.iter().find_map(|id| build_prediction(&it, id))) {
+            Some(question) => self.ask_board_question(now_ms, &question),
+            None => drop(self.record_event(now_ms, JournalRecord::NoBoardQuestion.encode())),
+        }
+    }
 }

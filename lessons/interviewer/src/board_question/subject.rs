@@ -3,31 +3,27 @@
 use std::collections::BTreeMap;
 
 use kvorum_design::internal::{
-    BehaviorKind, BoxIndex, CachingPolicy, DesignDocument, DesignGraph, ManagedStore,
-    OperationEffect, PARTS_SETTING, ReplicaLevel, WrittenSettings,
+    BoxIndex, DesignDocument, DesignGraph, ManagedStore, OperationEffect, ReplicaLevel,
 };
 use kvorum_design::internal::{SettingsByName, SystemClaim};
 use kvorum_design_check::internal::{CheckEffort, CheckResult, FAULT_TABLE, FaultClass, check};
 use kvorum_design_scenarios::internal::methods::*;
-use kvorum_estimator::Catalog;
 
 use super::QuestionRun;
-use super::template::{SavingOption, TEMPLATES};
+use super::template::TEMPLATES;
 use crate::design::Design;
-use crate::requirements::{Requirements, format_request_rate};
+use crate::requirements::format_request_rate;
 use crate::session::Session;
 use crate::trial::{ClaimStatus, scenario_context};
 
 #[derive(Clone)]
 pub(super) struct QuestionSubject {
     design: Design,
-    pub(super) requirements: Requirements,
     pub(super) graph: DesignGraph,
     /// The faults that the question doesn't state, and its runs therefore leave out.
     pub(super) unstated_faults: Vec<FaultClass>,
     /// Whether to look for the cause of each counterexample, which takes further runs.
     pub(super) finds_causes: bool,
-    pub(super) effort: CheckEffort,
     /// The positions of the boxes, so that a run looks like the candidate's drawing.
     layout: BTreeMap<String, [i32; 2]>,
 }
@@ -41,8 +37,7 @@ impl QuestionSubject {
             return None;
         }
         let mut drawing = graph.drawing;
-        let requirements = session.requirements();
-        let rate = requirements.peak_rate();
+        let rate = session.requirements().peak_rate();
         drawing.workload.set("rate", format!("{rate:.0}"));
         drawing.workload.set("duration", "5s");
         let document = DesignDocument::parse(session.transcript.design()?);
@@ -53,10 +48,8 @@ impl QuestionSubject {
                 graph: drawing.read().ok()?,
                 unstated_faults: Vec::new(),
                 finds_causes: true,
-                effort: CheckEffort::default(),
                 layout: document.unwrap_or_default().layout,
                 design,
-                requirements,
             })
     }
 
@@ -114,22 +107,7 @@ impl QuestionSubject {
             "nodes" => return Some(each.machines.nodes.to_string()),
             "zones" => return Some(each.zones().len().to_string()),
             "replicated" => (each.as_store()?.replication > 1).then_some("yes")?,
-            "writes" => self.graph.operations[self.usual_operation(false)?]
-                .effect
-                .word(),
             "main" => flag(self.graph.main_store())?,
-            "beside-data" => {
-                let mut others = self.used_boxes().into_iter().filter(|&it| it != index);
-                let holds_data = |it: BoxIndex| {
-                    matches!(
-                        self.graph.boxes[it].kind(),
-                        BehaviorKind::Store | BehaviorKind::Cache | BehaviorKind::Queue
-                    )
-                };
-                others.any(holds_data).then_some("yes")?
-            }
-            "acknowledges" => flag(self.acknowledging_box())?,
-            "read" | "write" => self.level(index, name == "read")?,
             _ => match each.settings.get(name) {
                 Some(written) => written,
                 None => each.kind().find_setting(name)?.default,
@@ -142,46 +120,11 @@ impl QuestionSubject {
         })
     }
 
-    /// Returns the first box that keeps a write, unless it is a store without replicas.
-    fn acknowledging_box(&self) -> Option<BoxIndex> {
-        let boxes = &self.graph.boxes;
-        let keeps_writes = |&index: &BoxIndex| match boxes[index].as_cache() {
-            Some(cache) => cache.policy == CachingPolicy::Behind,
-            None => matches!(
-                boxes[index].kind(),
-                BehaviorKind::Store | BehaviorKind::Queue
-            ),
-        };
-        let first = self
-            .graph
-            .reached_boxes(self.usual_operation(false)?)
-            .into_iter()
-            .find(keeps_writes);
-        first.filter(|&it| {
-            boxes[it]
-                .as_store()
-                .is_none_or(|store| store.replication > 1)
-        })
-    }
-
     pub(super) fn replica_level(&self, index: BoxIndex, is_read: bool) -> Option<ReplicaLevel> {
         let (graph, operation) = (&self.graph, self.usual_operation(is_read)?);
         let mut arrows = graph.arrows_of_operation(operation).into_iter();
         let arrow = arrows.find(|&it| graph.arrows[it].to == index)?;
         graph.level(arrow, operation)
-    }
-
-    fn level(&self, index: BoxIndex, is_read: bool) -> Option<&'static str> {
-        let replicas = self.graph.boxes[index].as_store()?.replication;
-        Some(match self.replica_level(index, is_read)? {
-            ReplicaLevel::Count(count) if count == replicas => "all",
-            ReplicaLevel::Count(1) => "one",
-            ReplicaLevel::Count(count) if 2 * count > replicas => "quorum",
-            ReplicaLevel::Count(_) => "minority",
-            ReplicaLevel::Leader => "leader",
-            ReplicaLevel::Lease => "lease",
-            ReplicaLevel::Serial => "serial",
-        })
     }
 
     /// Fills in the placeholders of a template's text. Returns `None` if the design has no value for one.
@@ -192,7 +135,6 @@ impl QuestionSubject {
             let (name, rest) = part.split_once('}')?;
             filled += &match name {
                 "box" => format!("\"{}\"", self.graph.boxes[index].name()),
-                "id" => self.graph.boxes[index].id.clone(),
                 "rate" => format_request_rate(self.graph.workload.rate),
                 "read" | "write" => self.graph.operations[self.usual_operation(name == "read")?]
                     .name
@@ -203,16 +145,6 @@ impl QuestionSubject {
                         .find(|it| it.effect == OperationEffect::Take)?
                         .name
                         .clone()
-                }
-                "half" => {
-                    let each = &self.graph.boxes[index];
-                    let least = each
-                        .as_store()
-                        .map_or(1, |it| it.replication)
-                        .max(each.zones().len());
-                    Some(each.machines.nodes / 2)
-                        .filter(|&it| it >= least)?
-                        .to_string()
                 }
                 "readers" | "writers" => match self.replica_level(index, name == "readers")? {
                     ReplicaLevel::Count(count) if name == "readers" => format!("{count} of them"),
@@ -227,51 +159,6 @@ impl QuestionSubject {
             filled += rest;
         }
         Some(filled)
-    }
-
-    /// Returns the graph with other settings for one box, or for all of them. Returns `None` if that isn't valid.
-    pub(super) fn with_settings(
-        &self,
-        only: Option<BoxIndex>,
-        set: &WrittenSettings,
-    ) -> Option<DesignGraph> {
-        let mut drawing = self.graph.drawing.clone();
-        let is_changed = |id: &str| only.is_none_or(|it| self.graph.boxes[it].id == id);
-        // A level for one arrow or one operation would override the new level.
-        for arrow in drawing.arrows.iter_mut().filter(|it| is_changed(&it.to)) {
-            arrow.settings.retain(|name, _| !set.contains_key(name));
-        }
-        for each in drawing.boxes.iter_mut().filter(|it| is_changed(&it.id)) {
-            if !each.settings.contains_key(PARTS_SETTING) {
-                each.settings.extend(set.clone());
-            }
-            for operation in &self.graph.operations {
-                if set.contains_key(if operation.is_read() { "read" } else { "write" }) {
-                    each.settings.remove(&format!("levels.{}", operation.name));
-                }
-            }
-        }
-        let pairs = Vec::from_iter(set.iter().map(|it| (it.0.as_str(), it.1.as_str())));
-        for each in self
-            .graph
-            .boxes
-            .iter()
-            .filter(|it| it.is_open() && is_changed(&it.id))
-        {
-            drawing.set_store_settings(&each.id, &pairs).ok()?;
-            // Adding quorums for one kind of request would raise the other kind's level too.
-            for (name, other) in [("read", "write"), ("write", "read")] {
-                let level = each.settings.get(name).filter(|it| *it == "1");
-                if level.is_some()
-                    && set.contains_key(other)
-                    && !set.contains_key(name)
-                    && !set.contains_key("architecture")
-                {
-                    drawing.set_store_settings(&each.id, &[(name, "1")]).ok()?;
-                }
-            }
-        }
-        drawing.read().ok()
     }
 
     /// Returns what a question has to say about the boxes, so that its answer follows from what the candidate can see.
@@ -289,55 +176,9 @@ impl QuestionSubject {
         lines.filter(|it| !it.is_empty()).collect()
     }
 
-    /// Returns `graph` as some other real systems would run it, each with the sentence that says so.
-    pub(super) fn real_variants(
-        &self,
-        graph: &DesignGraph,
-        names: &[String],
-    ) -> Vec<(DesignGraph, &'static str)> {
-        let base = Self {
-            graph: graph.clone(),
-            ..self.clone()
-        };
-        Vec::from_iter(names.iter().filter_map(|name| {
-            let variant = &TEMPLATES.variants[name];
-            let index = base
-                .used_boxes()
-                .into_iter()
-                .find(|&it| base.matches(it, &variant.when))?;
-            Some((
-                base.with_settings(Some(index), &variant.set)?,
-                variant.say.as_str(),
-            ))
-        }))
-    }
-
-    /// Returns the description of a saving and the design that results, if it applies and changes something.
-    pub(super) fn with_saving(&self, saving: &SavingOption) -> Option<(String, Design)> {
-        // The requirements bring their own load, so the change starts from the graph as it was drawn.
-        let drawn = Self {
-            graph: self.design.to_graph(Catalog::built_in()).ok()?,
-            ..self.clone()
-        };
-        let matching = drawn
-            .used_boxes()
-            .into_iter()
-            .filter(|&it| drawn.matches(it, &saving.when));
-        let index = matching.max_by_key(|&it| drawn.graph.boxes[it].machines.nodes)?;
-        let mut set = saving.set.clone();
-        for value in set.values_mut() {
-            *value = drawn.fill(index, value)?;
-        }
-        let changed = drawn.with_settings((!saving.when.is_empty()).then_some(index), &set)?;
-        let design = self.design.with_drawing(&changed.drawing)?;
-        drawn.fill(index, &saving.say).zip(
-            (changed.drawing != drawn.graph.drawing && design != self.design).then_some(design),
-        )
-    }
-
-    /// Searches a variant of the graph for a counterexample. Returns `None` if the result is unknown.
+    /// Searches the graph for a counterexample. Returns `None` if the result is unknown.
     pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<CheckResult> {
-        let result = self.check(graph, text, self.effort.clone());
+        let result = self.check(graph, text, CheckEffort::default());
         result.filter(|it| it.status != ClaimStatus::Untested)
     }
 

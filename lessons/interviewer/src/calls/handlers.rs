@@ -260,7 +260,7 @@ pub(super) fn begin<'a>(
     };
     let mut session = Session::from_entries(request.opening_entries(&past, now_ms))
         .ok_or_else(|| field_type_error("scenario", &ids))?;
-    if optional_field(sent, "practice", "true or false")? == Some(true) {
+    if optional_field(sent, "practice", "true or false")? != Some(false) {
         crate::practice::turn_on_practice(&mut session, now_ms);
     }
     session.advance(now_ms);
@@ -384,6 +384,17 @@ pub(super) fn assess<'a>(
     sent: &Value,
 ) -> Answered<InterviewState<'a>> {
     let (session, now_ms) = call.resume(sent)?;
+    if let Some(entry) = optional_field(sent, "answer", "the entry of an answer")? {
+        if ["dimension", "covered", "skip"]
+            .iter()
+            .any(|it| !sent[it].is_null())
+        {
+            return Err(field_type_error("answer", "sent with \"ticked\" alone"));
+        }
+        let ticked: Vec<usize> = required_field(sent, "ticked", "a list of positions")?;
+        crate::practice::tick_points(session, now_ms, entry, &ticked)?;
+        return Ok(call.respond(false));
+    }
     let covered = match flag(sent, "skip")? {
         true => None,
         false => Some(required_field(

@@ -78,7 +78,9 @@ pub(super) struct InterviewRunRequest {
 
 pub(super) struct AssessRequest {
     id: Option<String>,
-    dimension: String,
+    dimension: Option<String>,
+    answer: Option<usize>,
+    ticked: Option<Vec<usize>>,
     covered: Option<Vec<String>>,
     skip: Option<bool>,
 }

@@ -13,7 +13,6 @@ use super::{optional_field, view};
 use crate::actions::InterviewRefusal;
 use crate::internal::run_design_without_random_runs;
 use crate::phase::Phase;
-use crate::probe;
 use crate::session::Session;
 use crate::transcript::{Entry, Event};
 
@@ -81,7 +80,7 @@ pub(super) fn search<'a>(
     Ok(InterviewRunReply::Searched { run })
 }
 
-/// Asks the phase's next main question, if there is one and there is time. Those questions don't depend on any result.
+/// Asks the phase's spoken prompt, if it is still open and there is time. It doesn't depend on any result.
 pub(super) fn ask_meanwhile(session: &mut Session, now_ms: i64) -> Result<(), InterviewRefusal> {
     session.require_run_due(now_ms)?;
     if session.transcript.is_paused() || session.phase_has_event(|it| *it == Event::Passed) {
@@ -90,7 +89,7 @@ pub(super) fn ask_meanwhile(session: &mut Session, now_ms: i64) -> Result<(), In
     // The wait so far was the simulator's time.
     session.record_event(now_ms, Event::Resumed);
     if session.left_ms(now_ms) > 0
-        && let Some(question) = probe::next_main_question_text(session, Phase::Failures)
+        && let Some(question) = session.next_agenda_prompt(Phase::Failures)
     {
         session.tell(now_ms, MEANWHILE);
         session.ask(now_ms, question);

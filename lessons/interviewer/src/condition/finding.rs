@@ -32,7 +32,7 @@ impl BoardFinding {
     pub(super) fn describe(self, session: &Session) -> Option<String> {
         let graph = || session.design()?.to_graph(Catalog::built_in()).ok();
         match self {
-            Self::NamedProduct => Some(format!("You mentioned {}", session.find_named_product()?)),
+            Self::NamedProduct => Some(format!("You mentioned {}", session.drawn_product()?)),
             Self::ClosedStore => session.describe_closed_store(),
             Self::UnneededBox => describe_unneeded_box(&graph()?),
             Self::SinglePointOfFailure => {

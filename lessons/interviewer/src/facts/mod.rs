@@ -128,11 +128,6 @@ pub(crate) fn introduce_answer(fact: &SheetFact, question: &str, answer: &str) -
     }
 }
 
-/// Returns whether a message's last sentence asks to move on.
-pub(crate) fn ends_with_request_to_move_on(scenario: &Scenario, text: &str) -> bool {
-    embedded_sheet(scenario).ends_with_request_to_move_on(text)
-}
-
 /// Returns the kind of remark that a reply responds to, if any.
 pub(crate) fn reply_role(scenario: &Scenario, reply: &Clarification) -> Option<TopicRole> {
     embedded_sheet(scenario).reply_role(&reply.say)
@@ -146,29 +141,6 @@ pub(crate) fn is_small_talk_reply(scenario: &Scenario, say: &str) -> bool {
 /// Returns whether a message is only about the conversation.
 pub(crate) fn is_conversational_remark(scenario: &Scenario, text: &str) -> bool {
     embedded_sheet(scenario).is_remark_only_message(text)
-}
-
-/// A word that carries meaning.
-pub(crate) struct MessageTerm {
-    pub(crate) word: String,
-    pub(crate) stem: String,
-    /// Whether the fact sheet uses the word to recognize a topic.
-    pub(crate) is_on_sheet: bool,
-}
-
-/// Returns the words of `text` that aren't filler.
-pub(crate) fn significant_terms(scenario: &Scenario, text: &str) -> Vec<MessageTerm> {
-    let sheet = embedded_sheet(scenario);
-    let terms = words::split_words(text)
-        .into_iter()
-        .map(|word| MessageTerm {
-            stem: words::stem(&word),
-            is_on_sheet: sheet.known.contains(&word),
-            word,
-        });
-    terms
-        .filter(|term| !sheet.neutral.contains(&term.stem))
-        .collect()
 }
 
 /// Returns the stem of each word of `text`.

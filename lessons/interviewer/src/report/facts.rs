@@ -14,6 +14,7 @@ use crate::design::Design;
 use crate::estimates::{CheckedEstimate, NODES};
 use crate::measure;
 use crate::phase::Phase;
+use crate::practice::{recorded_ticks, shown_answers};
 use crate::session::Session;
 use crate::show_me::{PuzzleOutcome, ShownPuzzle, shown_puzzles};
 use crate::transcript::Event;
@@ -299,6 +300,33 @@ pub(super) fn list_puzzles(session: &Session) -> Option<ReportSection> {
     let puzzles = shown_puzzles(&session.transcript);
     let items = puzzles.iter().map(describe_puzzle).map(ReportItem::new);
     ReportSection::list("\"Show me\" puzzles, on the interviewer's store", items)
+}
+
+/// Tells a reader that the candidate saw strong answers, and lists the points that they didn't tick.
+pub(super) fn describe_comparisons(session: &Session) -> Option<ReportSection> {
+    let (shown, ticks) = (shown_answers(session).len(), recorded_ticks(session));
+    let mut sentences = Vec::from_iter((shown > 0).then(|| {
+        format!(
+            "You saw a strong answer after {shown} of the questions, and a later answer may draw on it. The transcript has each one."
+        )
+    }));
+    let made: usize = ticks.iter().map(|it| it.ticked.len()).sum();
+    let missed: usize = ticks.iter().map(|it| it.missed.len()).sum();
+    sentences.extend((!ticks.is_empty()).then(|| {
+        format!(
+            "In the answers that you compared, you ticked {made} of {} points.",
+            made + missed
+        )
+    }));
+    let incomplete = ticks.into_iter().filter(|it| !it.missed.is_empty());
+    (!sentences.is_empty()).then(|| ReportSection {
+        title: "Your answers beside strong ones",
+        summary: sentences.join(" "),
+        items: Vec::from_iter(incomplete.map(|it| ReportItem {
+            text: format!("You didn't tick these points for \"{}\"", it.question),
+            details: it.missed,
+        })),
+    })
 }
 
 pub(crate) fn list_hints(session: &Session) -> Option<ReportSection> {

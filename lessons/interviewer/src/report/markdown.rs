@@ -7,6 +7,7 @@ use super::fixes::NextFix;
 use super::outline::{ReportSection, ScoreSheet, SheetScore, report_outline};
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
+use crate::practice::{is_practice, strong_answers};
 use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::Event;
@@ -21,7 +22,7 @@ pub fn markdown(session: &Session) -> String {
         session.level.name(),
         session.length.describe()
     );
-    if crate::practice::is_practice(session) && !session.is_drill() {
+    if is_practice(session) && !session.is_drill() {
         page += " Practice mode.";
     }
     if report.ended_early {
@@ -204,7 +205,13 @@ fn render_transcript(session: &Session) -> String {
     let runs = measure::runs(session);
     let mut runs = (1..).zip(&runs);
     let mut text = String::new();
-    for (entry, at_ms) in session.transcript.timed_entries() {
+    let mut strong = strong_answers(session);
+    strong.retain(|_| session.rules().compares_answers);
+    let label = match is_practice(session) {
+        true => "The candidate then saw this strong answer",
+        false => "A strong answer, which the candidate didn't see",
+    };
+    for (index, (entry, at_ms)) in session.transcript.timed_entries().enumerate() {
         let minute = super::format_clock(at_ms);
         text += &match &entry.event {
             Event::Phase { phase } => format!("\n### {} ({minute})\n\n", phase.title()),
@@ -238,6 +245,10 @@ fn render_transcript(session: &Session) -> String {
             }
             _ => continue,
         };
+        if let Some(answer) = strong.iter().find(|it| it.entry == index) {
+            let spoken = answer.spoken().replace("\n\n", " ");
+            text += &format!("> {label}: {}\n\n", escape_inline(&spoken));
+        }
     }
     text
 }

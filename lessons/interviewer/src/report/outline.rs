@@ -155,6 +155,7 @@ fn list_facts(session: &Session) -> Vec<ReportSection> {
     let after = [
         facts::describe_choices(session),
         facts::list_puzzles(session),
+        facts::describe_comparisons(session),
         facts::list_hints(session),
         facts::list_overruns(session),
         changes::describe_changes(session),

@@ -29,7 +29,7 @@ pub(crate) fn review_run(
     effort: &CheckEffort,
 ) -> RunReview {
     let mut review = RunReview {
-        is_product: session.drew_product(),
+        is_product: session.drawn_product().is_some(),
         ..RunReview::default()
     };
     let is_final = *effort != CheckEffort::WithoutRandomRuns;

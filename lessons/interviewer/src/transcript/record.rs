@@ -15,6 +15,7 @@ use super::{Event, Transcript};
 use crate::board_question::{BoardAnswer, BoardQuestion};
 use crate::measure::{OpenPrediction, PosedPrediction};
 use crate::phase::Phase;
+use crate::practice::AnswerTicks;
 use crate::reader::StoredReading;
 use crate::report::changes::AttemptTally;
 use crate::run_review::RunReview;
@@ -41,6 +42,7 @@ const PUZZLE_KEY: &str = "show-me";
 const REVIEW_KEY: &str = "run-review";
 const ADVICE_KEY: &str = "advice";
 const READING_KEY: &str = "reading";
+const TICKS_KEY: &str = "ticks";
 const LAST_ATTEMPT_KEY: &str = "last-attempt";
 
 pub(crate) enum JournalRecord<'a> {
@@ -69,6 +71,8 @@ pub(crate) enum JournalRecord<'a> {
     Reading(StoredJson<'a, StoredReading>),
     /// The figures of the candidate's previous attempt at the same problem.
     LastAttempt(StoredJson<'a, AttemptTally>),
+    /// The points of a strong answer that the candidate says they made.
+    Ticks(StoredJson<'a, AnswerTicks>),
     /// An event that means what its variant says.
     Plain(&'a Event),
 }
@@ -132,6 +136,9 @@ impl<'a> JournalRecord<'a> {
             }
             Event::Offered { topics } if topics.first()? == LAST_ATTEMPT_KEY => {
                 Self::LastAttempt(StoredJson::from_text(topics.get(1)?))
+            }
+            Event::Offered { topics } if topics.first()? == TICKS_KEY => {
+                Self::Ticks(StoredJson::from_text(topics.get(1)?))
             }
             Event::ModelScored {
                 model,
@@ -200,6 +207,9 @@ impl<'a> JournalRecord<'a> {
             Self::LastAttempt(tally) => Event::Offered {
                 topics: vec![LAST_ATTEMPT_KEY.to_owned(), tally.0.into_owned()],
             },
+            Self::Ticks(ticks) => Event::Offered {
+                topics: vec![TICKS_KEY.to_owned(), ticks.0.into_owned()],
+            },
             Self::Plain(event) => event.clone(),
         }
     }
@@ -246,6 +256,7 @@ mod tests {
 {"event":"offered","topics":["run-review","{}"]}
 {"event":"offered","topics":["reading","{}"]}
 {"event":"offered","topics":["last-attempt","{}"]}
+{"event":"offered","topics":["ticks","{}"]}
 {"event":"model-scored","model":"m","dimension":"advice","score":0,"quote":"","reason":"Practice."}"#;
         let plain = r#"{"event":"marked","dimension":"api","mark":3}
 {"event":"posed","predictions":[]}

@@ -22,14 +22,11 @@ pub(crate) fn journal_version(entries: &[Entry]) -> u8 {
 pub(crate) struct InterviewRules {
     /// While the candidate can still revise the design, only a hint shows a run's fixes.
     pub(crate) shows_fixes_on_request: bool,
-    /// A store's deep dive has "Show me" puzzles, and one question that applies to any store.
+    /// The strong answers are the scenario's own, and the report says which ones the candidate saw.
+    pub(crate) compares_answers: bool,
     pub(crate) poses_puzzles: bool,
-    /// The interviewer asks only one of the questions that have the same answer.
-    pub(crate) skips_similar_questions: bool,
     /// The interviewer waits for a yes before it tests a store without one of the listed parts.
     pub(crate) confirms_unrun_parts: bool,
-    /// The choice between moving on and saying more is offered again after each addition.
-    pub(crate) repeats_closing_choice: bool,
     /// Self-assessment comes at the end, and never counts toward a verdict.
     pub(crate) uses_checklists: bool,
     /// A run checks every requirement, and not only the design's claims. Twists can then change a requirement.
@@ -39,17 +36,14 @@ pub(crate) struct InterviewRules {
     pub(crate) asks_about_board: bool,
     pub(crate) allows_revisits: bool,
     pub(crate) lists_fixes: bool,
-    pub(crate) asks_about_savings: bool,
     pub(crate) draws_for_drills: bool,
     /// The journal marks the lines that give a result or go back. Otherwise, only their wording tells.
     pub(crate) marks_lines: bool,
     pub(crate) marks_hints_and_twists: bool,
-    /// The questions depend on the kind of scenario, and on what earlier attempts asked.
-    pub(crate) varies_questions: bool,
     pub(crate) hides_key_requirement: bool,
     pub(crate) builds_store_from_parts: bool,
     pub(crate) confirms_paths: bool,
-    pub(crate) asks_deep_dives: bool,
+    pub(crate) asks_for_decisions: bool,
     /// Each run records its causes, and the candidate can try a fix before seeing one.
     pub(crate) reviews_runs: bool,
     pub(crate) scores_by_requirements: bool,
@@ -62,25 +56,22 @@ impl InterviewRules {
         let version = journal_version(entries);
         Self {
             shows_fixes_on_request: version >= 9,
+            compares_answers: version >= 9,
             poses_puzzles: version >= 8,
-            skips_similar_questions: version >= 8,
             confirms_unrun_parts: version >= 8,
-            repeats_closing_choice: version >= 8,
             uses_checklists: version >= 2,
             checks_requirements: version >= 2,
             has_service_twist: version >= 3,
             asks_about_board: version >= 4,
             allows_revisits: version >= 4,
             lists_fixes: version >= 4,
-            asks_about_savings: version >= 5,
             draws_for_drills: version >= 5,
             marks_lines: version >= 5,
             marks_hints_and_twists: version >= 6,
-            varies_questions: version >= 7,
             hides_key_requirement: version >= 7,
             builds_store_from_parts: version >= 7,
             confirms_paths: version >= 7,
-            asks_deep_dives: version >= 7,
+            asks_for_decisions: version >= 7,
             reviews_runs: version >= 7,
             scores_by_requirements: version >= 7,
             reports_facts: version >= 8,

@@ -15,7 +15,7 @@ fn print_questions_and_keys() {
     for (seed, path) in (first..).zip(std::env::var("DESIGNS").unwrap().split_whitespace()) {
         let design = kvorum::live::text::read_text_leniently(path.as_ref(), 1 << 16).unwrap();
         let file: toml::Table = toml::from_str(&design).unwrap();
-        for length in [Length::Minutes45, Length::Drill(Phase::WrapUp)] {
+        for length in [Length::Minutes45, Length::Drill(Phase::Failures)] {
             let mut candidate = ScriptedCandidate::begin(
                 file["scenario"].as_str().unwrap(),
                 Level::Senior,
@@ -23,18 +23,7 @@ fn print_questions_and_keys() {
                 &design,
                 seed,
             );
-            // Wrong answers lead to the easier questions.
-            candidate.choose = Box::new(|it| {
-                Some((
-                    (it.right[0] + usize::from(seed % 3 == 0)) % it.options.len(),
-                    it.rate,
-                ))
-            });
-            candidate.play_until(|step| {
-                *step == Step::Run
-                    || length != Length::Minutes45
-                        && matches!(step, Step::Ask(say) if say.contains("like to add"))
-            });
+            candidate.play_until(|step| *step == Step::Run);
             for it in candidate.asked.iter().chain(&candidate.posed()) {
                 let line = json!({ "design": path, "id": it.id, "text": it.text, "options": it.options, "right": it.right, "rate": it.rate, "why": it.why });
                 println!("{line}");

@@ -89,24 +89,17 @@ fn only_practice_mode_follows_an_answer_with_a_strong_one() {
     for practice in [false, true] {
         let mut page = PageJournal::begin(json!({ "minutes": 45, "practice": practice }));
         assert!(points(&page.say("What is the latency target?")).is_empty());
-        for count in 1..=3 {
+        for count in 1..=2 {
             let reply = page.say(&format!(
                 "I'd keep {count} more copies of each key, because a disk can fail."
             ));
             let shown = points(&reply);
             assert_eq!(shown.len(), if practice { count } else { 0 });
             assert!(
-                shown.iter().all(|it| (2..=3).contains(&it.len())),
+                shown.iter().all(|it| (2..=4).contains(&it.len())),
                 "{shown:?}"
             );
-            page.call("next", json!({}));
         }
-        assert!(
-            !page
-                .call("prompt", json!({}))
-                .to_string()
-                .contains("I'd estimate peak reads")
-        );
         assert_eq!(page.end().to_string().contains("Practice mode."), practice);
     }
 }

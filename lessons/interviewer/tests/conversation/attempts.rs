@@ -8,9 +8,7 @@ use kvorum_design_check::internal::CheckEffort;
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_interviewer::calls::{self, StoredJournal};
 use kvorum_interviewer::design::Design;
-use kvorum_interviewer::internal::{
-    is_closing_phase, run_design_without_random_runs, validated_editions,
-};
+use kvorum_interviewer::internal::{run_design_without_random_runs, validated_editions};
 use kvorum_interviewer::measure::{self, OpenPrediction, PosedPrediction};
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::{Requirements, reference_design, scenario_twists};
@@ -118,9 +116,6 @@ fn answer_everything(session: &mut Session, with_runs: bool) -> Vec<String> {
     let mut questions = Vec::new();
     for turn in 0..200 {
         match session.step(0) {
-            Step::Ask(say) if say.contains("like to add") || say.starts_with("Go ahead") => {
-                session.say(0, "No.").unwrap()
-            }
             Step::Ask(say) => {
                 let answer = match say.lines().last().unwrap() {
                     "Answer with a letter." => "A, because of the replicas.".to_owned(),
@@ -178,7 +173,7 @@ fn answer_everything(session: &mut Session, with_runs: bool) -> Vec<String> {
 
 /// Without `EXHAUSTIVE=1`, every third scenario runs at one level, and only one has the questions that need a run of the design.
 #[test]
-fn at_least_half_of_a_second_attempts_questions_are_new() {
+fn a_second_attempt_has_other_numbers_another_twist_and_new_questions() {
     let mut too_alike = Vec::new();
     let cases = chosen_scenarios()
         .step_by(if is_exhaustive() { 1 } else { 3 })
@@ -208,7 +203,7 @@ fn at_least_half_of_a_second_attempts_questions_are_new() {
         });
         let (new, all) = (second.difference(&first).count(), second.len());
         println!("{} {}: {new} of {all} are new", scenario.id, level.name());
-        if 2 * new < all || all < 12 {
+        if new < 4 || all < 12 {
             too_alike.push((
                 &scenario.id,
                 level,
@@ -230,9 +225,10 @@ fn at_least_half_of_a_second_attempts_questions_are_new() {
         );
         for asked in [first, second] {
             assert!(
-                asked
-                    .iter()
-                    .any(|it| it.contains("data model") && it.contains("partition key"))
+                STORES.contains(&&*scenario.id)
+                    || asked
+                        .iter()
+                        .any(|it| it.contains("data model") && it.contains("partition key"))
             );
             let is_internal = |it: &&String| {
                 [
@@ -457,27 +453,6 @@ fn a_store_starts_without_parts_and_a_product_is_no_answer() {
         let view = call("look", &json!({}), &[session]).body;
         assert_eq!(view["interview"]["builds_store"], true);
     }
-    for (id, answer, is_asked) in [
-        ("kv", "I'd just use Cassandra.", true),
-        ("cache", "redis", true),
-        ("locks", "We can put it all in ZooKeeper.", true),
-        (
-            "kv",
-            "Like Cassandra, I'd use consistent hashing, quorums and hinted handoff.",
-            false,
-        ),
-        ("chat", "I'd just use Cassandra.", false),
-    ] {
-        let mut session = drill(id, Phase::HighLevel);
-        let reply = say(&mut session, answer);
-        assert!(
-            reply.contains(INSIDE) == is_asked && !reply.contains("didn't follow"),
-            "{answer}: {reply}"
-        );
-        assert!(
-            !is_asked || !say(&mut session, "Cassandra and Redis keep replicas.").contains(INSIDE)
-        );
-    }
     for (settings, opening) in [
         ("kind = 'dynamodb'", Some("You drew DynamoDB.")),
         ("parts = ['Cassandra']", Some("You drew Cassandra.")),
@@ -488,9 +463,17 @@ fn a_store_starts_without_parts_and_a_product_is_no_answer() {
     ] {
         let mut session = drill("kv", Phase::HighLevel);
         submit(&mut session, &store("kv", settings));
-        let reply = say(&mut session, "A write goes to three replicas.");
-        assert_eq!(reply.split_once(INSIDE).map(|it| it.0.trim()), opening);
-        assert!(probe::strong_answer(&session, session.unanswered_question().unwrap()).is_some());
+        if session
+            .unanswered_question()
+            .unwrap()
+            .ends_with("Is that right?")
+        {
+            say(&mut session, "Yes.");
+        }
+        let question = session.unanswered_question().unwrap().to_owned();
+        assert_eq!(question.split_once(INSIDE).map(|it| it.0.trim()), opening);
+        assert!(probe::strong_answer(&session, &question).is_some());
+        assert!(!say(&mut session, "Cassandra and Redis keep replicas.").contains(INSIDE));
     }
 }
 
@@ -530,8 +513,8 @@ fn no_reference_design_is_only_a_products_name() {
             &mut session,
             &reference_design(scenario::find(id).unwrap(), 0),
         );
-        let reply = say(&mut session, "A write goes to three replicas.");
-        assert!(!reply.contains("You drew"), "{id}: {reply}");
+        let question = session.unanswered_question().unwrap();
+        assert!(!question.contains("You drew"), "{id}: {question}");
     }
 }
 
@@ -539,7 +522,10 @@ fn no_reference_design_is_only_a_products_name() {
 fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
     let ask_about = |id: &str, parts: &str| {
         let mut session = interview(id, &[]);
-        submit(&mut session, &store(id, &format!("parts = [{parts}]")));
+        submit(
+            &mut session,
+            &store(id, &format!("nodes = 57, parts = [{parts}]")),
+        );
         session.record_event(
             0,
             Event::Phase {
@@ -547,23 +533,18 @@ fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
             },
         );
         session.advance(0);
-        let mut questions = answer_everything(&mut session, false);
-        questions.retain(|it| !it.contains("a small store of mine"));
-        // The third question is a general one.
-        questions.remove(2);
-        questions[..4].join(" ")
+        answer_everything(&mut session, false).join(" ")
     };
     for (id, parts, asked, not_asked) in [
-        ("kv", "", "only in memory", "Raft"),
-        ("kv", RAFT, "You use Raft", "nobody reads"),
-        (
-            "kv",
-            "'B-tree', 'Multi-Paxos', 'leases'",
-            "lease",
-            "You use Raft",
-        ),
+        ("kv", "'hash ring'", "only in memory", "Raft"),
+        ("kv.1", RAFT, "One member of a Raft group", "nobody reads"),
         ("kv", "'hash ring', 'pmem'", "ring", "only in memory"),
-        ("kv.2", DYNAMO, "your sloppy quorum", "nobody reads"),
+        (
+            "kv.2",
+            DYNAMO,
+            "both sides write the same key",
+            "nobody reads",
+        ),
         (
             "kv.2",
             &DYNAMO.replace(", 'Merkle trees'", ""),
@@ -576,12 +557,6 @@ fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
             "'hash mod N'",
             "from 10 nodes to 11",
             "power failure",
-        ),
-        (
-            "cache",
-            "'hash ring', '2 replicas', 'TTL', 'LRU'",
-            "evict",
-            "nobody reads",
         ),
     ] {
         let questions = ask_about(id, parts);
@@ -644,11 +619,9 @@ fn every_other_scenario_checks_its_central_decision() {
         ("limiter", "A counter that resets", false),
     ] {
         let mut session = drill(id, Phase::Api);
-        say(&mut session, "There's one call to write, and one to read.");
-        let question = say(&mut session, "Each record has a key and a version.");
+        let question = say(&mut session, "There's one call to write, and one to read.");
         let line = question.lines().find(|it| it.contains(choice)).unwrap();
-        let reply =
-            say(&mut session, &line[..1]) + &say(&mut session, "The others allow a conflict.");
+        let reply = say(&mut session, &line[..1]);
         assert!(
             reply.contains("You were right") == is_right
                 && !reply.contains("I ran it")
@@ -663,10 +636,6 @@ fn the_paths_are_confirmed_before_a_run_and_can_be_corrected() {
     let design = reference_design(scenario::find("shortener").unwrap(), 0);
     let mut asked = drill("shortener", Phase::Failures);
     submit(&mut asked, &design);
-    asked
-        .say(0, "A zone outage could overload the cache.")
-        .unwrap();
-    asked.advance(0);
     let question = asked.unanswered_question().unwrap();
     assert!(
         question.contains("For redirect:") && question.contains("looks in Link cache"),
@@ -708,10 +677,7 @@ fn the_paths_are_confirmed_before_a_run_and_can_be_corrected() {
 fn a_program_that_records_each_question_is_asked_about_the_paths_once() {
     let design = reference_design(scenario::find("shortener").unwrap(), 0);
     let mut session = drill("shortener", Phase::Failures);
-    submit(&mut session, &design);
-    session
-        .say(0, "A zone outage could overload the cache.")
-        .unwrap();
+    session.submit_design(0, Some(&design)).unwrap();
     // Other paths need a new confirmation.
     for revised in [None, Some(design.replace("\"api -> cache\",", ""))] {
         if let Some(revised) = revised {
@@ -729,65 +695,6 @@ fn a_program_that_records_each_question_is_asked_about_the_paths_once() {
             },
         );
         assert_eq!(session.step(0), Step::Run);
-    }
-}
-
-#[test]
-fn a_plain_no_ends_the_phase_and_an_addition_does_not() {
-    let mut invited = drill("kv", Phase::Api);
-    assert!((1..9).any(|it| {
-        say(&mut invited, &format!("A put carries {it} versions.")).contains("like to add")
-    }));
-    for (text, ends) in [
-        ("Nope, let me sketch the architecture.", true),
-        ("Okay, I'm ready for the next part.", true),
-        ("No, I'm good. On to the design.", true),
-        ("No, that's all. Thanks!", true),
-        ("Nothing from my side, we can wrap up.", true),
-        ("I think that's it for now", true),
-        ("n", true),
-        ("No, I think the API is covered.", true),
-        ("No. That should do it!", true),
-        ("y", false),
-        ("No, wait: can a value be empty?", false),
-        ("Let me think.", false),
-        ("I'm not ready for the next part.", false),
-        ("No, but let me add one thing.", false),
-        ("No call can scan the keys.", false),
-        ("Yes, let me continue.", false),
-        ("Let me finish.", false),
-    ] {
-        let mut session = invited.clone();
-        say(&mut session, text);
-        assert_eq!(session.is_past(Phase::Api), ends, "{text}");
-    }
-}
-
-#[test]
-fn an_unclear_reply_at_the_end_of_a_phase_gets_the_choice_again() {
-    let mut invited = drill("kv", Phase::Api);
-    while !is_closing_phase(&invited) {
-        let count = invited.transcript.entries.len();
-        say(&mut invited, &format!("A put carries {count} versions."));
-    }
-    for text in [
-        "Not at the moment, let's get to the diagram.",
-        "I'm happy with that, let's keep going.",
-        "Nothing comes to mind.",
-        "A delete also takes a version.",
-        "y",
-    ] {
-        let mut session = invited.clone();
-        let reply = say(&mut session, text);
-        assert_eq!(
-            reply.contains("anything else you'd like to add"),
-            text != "y",
-            "{text}: {reply}"
-        );
-        let view = call("look", &json!({}), std::slice::from_ref(&session)).body;
-        assert_eq!(view["interview"]["step"]["closing"], true, "{text}");
-        say(&mut session, "n");
-        assert!(session.is_past(Phase::Api), "{text}");
     }
 }
 
@@ -848,8 +755,6 @@ fn a_store_without_a_listed_part_is_tested_only_after_a_yes() {
         &mut session,
         &store("kv", "parts = ['LSM tree', 'chain replication']"),
     );
-    session.say(0, "A write goes to the head.").unwrap();
-    session.advance(0);
     let question = session.unanswered_question().unwrap();
     assert!(
         question.contains("leave out 'chain replication'"),
@@ -972,29 +877,18 @@ fn the_board_and_the_costs_follow_a_tenfold_twist() {
 }
 
 #[test]
-fn a_deep_dive_asks_once_about_concurrent_writes_and_lets_a_product_be_a_comparison() {
+fn a_deep_dive_lets_a_product_be_a_comparison() {
     let mut session = drill("kv", Phase::DeepDive);
     submit(&mut session, &store("kv", &format!("parts = [{DYNAMO}]")));
     let mut heard = session.unanswered_question().unwrap().to_owned();
     for number in 0..30 {
-        if heard.contains("That's all I wanted to ask") {
+        if session.unanswered_question().is_none() {
             break;
         }
-        heard += &say(
-            &mut session,
-            &format!("I'd write the key to {number} replicas, like Cassandra."),
-        );
+        let text = format!("I'd write the key to {number} replicas, like Cassandra.");
+        heard += &say(&mut session, &text);
     }
-    let similar = [
-        "You use version vectors",
-        "Two clients write the same key",
-        "as siblings. How",
-    ];
-    assert_eq!(
-        similar.iter().filter(|it| heard.contains(**it)).count(),
-        1,
-        "{heard}"
-    );
+    assert!(session.is_past(Phase::DeepDive), "{heard}");
     assert!(!heard.contains(INSIDE), "{heard}");
 }
 
@@ -1010,7 +904,7 @@ fn a_protocol_that_does_not_run_gets_no_default_quorums_and_no_praise() {
     let mut session = drill("kv", Phase::Failures);
     let parts = "parts = ['LSM tree', 'hash slots', '3 replicas', 'zones', 'chain replication'], nodes = 60";
     submit(&mut session, &store("kv", parts));
-    let reading = say(&mut session, "A slow replica breaks the latency target.");
+    let reading = session.unanswered_question().unwrap();
     assert!(
         reading.contains("chain replication") && !reading.contains("1 of 3"),
         "{reading}"

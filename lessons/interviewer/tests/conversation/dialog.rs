@@ -28,7 +28,7 @@ fn restore(scenario: &str, length: Length, events: Vec<Event>) -> Session {
     session
 }
 
-/// Starts an interview that has reached the first question of `phase`.
+/// Starts an interview that has reached the first step of `phase`.
 fn at(scenario: &str, phase: Phase) -> Session {
     let mut session = restore(scenario, Length::Minutes45, Vec::new());
     if phase == Phase::Failures {
@@ -73,14 +73,10 @@ fn a_remark_gets_a_reply_and_leaves_the_question_open_in_every_phase() {
             ("Let me think for a moment.", "Of course."),
         ] {
             let mut session = at("cart", phase);
-            let question = session.unanswered_question().unwrap().to_owned();
+            let step = session.step(0);
             let got = say(&mut session, text);
             assert!(got.starts_with(reply), "{phase:?}: {text}: {got}");
-            assert_eq!(
-                session.unanswered_question(),
-                Some(question.as_str()),
-                "{text}"
-            );
+            assert_eq!(session.step(0), step, "{text}");
         }
     }
 }
@@ -148,33 +144,6 @@ fn the_last_reply_is_repeated_unless_the_question_is_asked_for() {
         format!("Sure. {fact}")
     );
     assert_eq!(say(&mut session, "Could you repeat the question?"), prompt);
-}
-
-#[test]
-fn a_message_that_ends_in_a_question_never_ends_a_phase() {
-    for phase in [
-        Phase::Requirements,
-        Phase::Api,
-        Phase::DeepDive,
-        Phase::WrapUp,
-    ] {
-        let mut session = at("chat", phase);
-        let mut reply = String::new();
-        for _ in 0..12 {
-            reply = say(&mut session, &format!("{ANSWER} Does that sound good?"));
-        }
-        assert_eq!(session.transcript.phase(), Some(phase));
-        assert!(session.unanswered_question().is_some());
-        if phase != Phase::Requirements {
-            assert!(reply.ends_with("or shall we move on?"), "{reply}");
-            say(&mut session, "Shall we move on?");
-            assert!(
-                session.has_ended()
-                    || session.unanswered_question().is_none()
-                    || session.transcript.phase() != Some(phase)
-            );
-        }
-    }
 }
 
 #[test]
@@ -251,7 +220,7 @@ fn a_reply_names_its_topic_and_a_bare_assumption_gets_one() {
 }
 
 #[test]
-fn an_answer_is_not_mistaken_for_a_remark_or_for_nonsense() {
+fn an_answer_is_not_mistaken_for_a_remark() {
     for (text, reply) in [
         ("I'd use hinted handoff.", ""),
         ("The fallback node keeps a hint.", ""),
@@ -268,8 +237,9 @@ fn an_answer_is_not_mistaken_for_a_remark_or_for_nonsense() {
     ] {
         let mut session = at("kv", Phase::DeepDive);
         assert_eq!(say(&mut session, text), reply, "{text}");
+        let question = session.unanswered_question().unwrap();
         assert!(
-            !session.unanswered_question().unwrap().contains("simpler"),
+            !question.starts_with("Let's go deep on replication"),
             "{text}"
         );
     }
@@ -281,7 +251,9 @@ fn hints_come_in_steps_and_the_report_lists_them() {
         for phase in Phase::ALL.into_iter().filter(|one| *one != Phase::Failures) {
             let mut session = at(&scenario.id, phase);
             let hints = [(); 4].map(|()| say(&mut session, "Another hint?"));
-            assert!(hints[0].starts_with("Hint 1 of") && hints[1].starts_with("Hint 2 of"));
+            let has_second = !matches!(phase, Phase::Requirements | Phase::DeepDive);
+            assert!(hints[0].starts_with("Hint 1 of"));
+            assert_eq!(hints[1].starts_with("Hint 2 of"), has_second, "{hints:?}");
             assert!(hints[3].starts_with("That's all the hints"));
             assert!(
                 !hints
@@ -289,38 +261,9 @@ fn hints_come_in_steps_and_the_report_lists_them() {
                     .contains(&model_answer::for_phase(scenario, phase).answer)
             );
             session.end(0).unwrap();
-            assert_eq!(report::hints_received(&session)[1].text, hints[1]);
+            assert_eq!(report::hints_received(&session)[0].text, hints[0]);
             assert!(report::markdown(&session).contains("## Hints that you used"));
         }
-    }
-}
-
-#[test]
-fn silence_and_nonsense_get_a_simpler_question_and_then_the_next_phase() {
-    let mut answered = at("kv", Phase::DeepDive);
-    say(&mut answered, ANSWER);
-    for messages in [
-        &[""][..],
-        &["asdf qwer"],
-        &["Purple monkey dishwasher."],
-        &["I don't know", "No idea."],
-    ] {
-        let mut session = at("kv", Phase::DeepDive);
-        messages
-            .iter()
-            .for_each(|text| drop(say(&mut session, text)));
-        assert!(
-            session.unanswered_question().unwrap().contains("simpler"),
-            "{messages:?}"
-        );
-        assert_ne!(
-            session.unanswered_question(),
-            answered.unanswered_question()
-        );
-        messages
-            .iter()
-            .for_each(|text| drop(say(&mut session, text)));
-        assert_eq!(session.transcript.phase(), Some(Phase::Failures));
     }
 }
 
@@ -403,13 +346,14 @@ fn an_older_interview_mixes_its_sources_and_limits_the_verdict() {
     }
 }
 
-/// Returns the questions of the high-level phase about a design.
+/// Returns the questions of a drill of the high-level design.
 fn questions_about(design: &str) -> String {
-    let mut session = at("cart", Phase::HighLevel);
+    let mut session = restore("cart", Length::Drill(Phase::HighLevel), Vec::new());
     session.submit_design(0, Some(design)).unwrap();
+    session.advance(0);
     let mut questions = String::new();
-    while session.transcript.phase() == Some(Phase::HighLevel) {
-        questions += &format!("{}\n", session.unanswered_question().unwrap());
+    while let Some(question) = session.unanswered_question() {
+        questions += &format!("{question}\n");
         say(&mut session, ANSWER);
     }
     questions
@@ -418,8 +362,7 @@ fn questions_about(design: &str) -> String {
 #[test]
 fn the_interviewer_asks_about_the_boxes_and_the_bottleneck() {
     let plain = questions_about(CART);
-    assert_eq!(plain.matches("saturates first").count(), 1, "{plain}");
-    // Only a resource that is nearly used up is worth a second question.
+    // Only a resource that is nearly used up is worth a question.
     assert!(!plain.contains("when that runs out"), "{plain}");
     assert!(!plain.contains("one box fewer") && !plain.contains("only one"));
     let cached = questions_about(&format!("{CART}[cache]\nnodes = 1\n"));
@@ -446,7 +389,8 @@ fn the_interviewer_asks_about_the_boxes_and_the_bottleneck() {
 #[test]
 fn the_interviewer_asks_about_a_wrong_prediction() {
     for (given, is_asked) in [(0, true), (1, false)] {
-        let mut session = at("cart", Phase::Failures);
+        let mut session = restore("cart", Length::Drill(Phase::Failures), Vec::new());
+        session.submit_design(0, Some(CART)).unwrap();
         let posed = PosedPrediction {
             open: OpenPrediction {
                 id: "zone".to_owned(),
@@ -476,6 +420,7 @@ fn the_interviewer_asks_about_a_wrong_prediction() {
             session.record_event(0, event);
         }
         session.advance(0);
+        say(&mut session, ANSWER);
         let question = session.unanswered_question().unwrap();
         assert_eq!(
             question.contains("You predicted \"Yes\", but"),
@@ -488,8 +433,6 @@ fn the_interviewer_asks_about_a_wrong_prediction() {
 #[test]
 fn hints_are_available_while_drawing() {
     let mut session = at("kv", Phase::HighLevel);
-    assert!(say(&mut session, "A hint, please").starts_with("Hint 1 of"));
-    say(&mut session, ANSWER);
     for _ in 0..4 {
         assert_eq!(session.step(0), Step::Design);
         session.clarify(0, "Can I have a hint?").unwrap();
@@ -497,11 +440,10 @@ fn hints_are_available_while_drawing() {
     }
     assert_eq!(session.step(0), Step::Design);
     let hints = report::hints_received(&session);
-    assert_eq!(hints.len(), 4);
-    assert!(hints[1].text.starts_with("Hint 1 of 3"));
-    assert!(hints[3].text.contains("3 replicas in 3 zones"));
-    assert_ne!(hints[0].question, "Draw your design.");
-    assert_eq!(hints[1].question, "Draw your design.");
+    assert_eq!(hints.len(), 3);
+    assert!(hints[0].text.starts_with("Hint 1 of 3"));
+    assert!(hints[2].text.contains("3 replicas in 3 zones"));
+    assert_eq!(hints[0].question, "Draw your design.");
 }
 
 #[test]
@@ -536,62 +478,6 @@ fn the_interviewer_blames_a_claim_only_if_the_candidate_made_it() {
         let earlier = probe::EXPLAIN.replace("failed", "fell");
         assert!(probe::strong_answer(&session, &earlier).is_some());
     }
-}
-
-/// Answers questions until the interviewer asks whether there is anything else.
-fn at_end_of(phase: Phase) -> Session {
-    let mut session = at("payments", phase);
-    for number in 0..12 {
-        say(
-            &mut session,
-            &format!("{ANSWER} That makes {number} nodes."),
-        );
-    }
-    assert_eq!(session.transcript.phase(), Some(phase));
-    session
-}
-
-#[test]
-fn a_phase_ends_only_when_the_candidate_is_done() {
-    for phase in [Phase::Requirements, Phase::Api, Phase::DeepDive] {
-        let waiting = at_end_of(phase);
-        for (text, ends) in [
-            ("Yes, I have a couple more things.", false),
-            ("Yes", false),
-            ("Okay.", false),
-            ("No, wait.", false),
-            ("No payment may be lost.", false),
-            ("I'm not ready to move on.", false),
-            ("I'm almost done.", false),
-            ("Can we skip emoji?", false),
-            ("that's it for reads", false),
-            ("ok I'm done with the easy questions", false),
-            ("that's all, except one thing", false),
-            ("ok good. next question", phase != Phase::Requirements),
-            ("I'll come back to that", phase != Phase::Requirements),
-            ("Next question, please.", true),
-            ("That's it for now.", true),
-            ("What's the budget? Then let's move on?", false),
-            ("", true),
-            ("Nope", true),
-            ("No, I think that covers it, thanks.", true),
-            ("That's all.", true),
-            ("Consistency drives the design. Let's move on.", true),
-        ] {
-            let mut session = waiting.clone();
-            say(&mut session, text);
-            assert_eq!(session.is_past(phase), ends, "{phase:?}: {text}");
-        }
-    }
-}
-
-#[test]
-fn the_interviewer_steps_in_when_the_time_is_up() {
-    let mut session = at_end_of(Phase::Requirements);
-    session.say(600_000, ANSWER).unwrap();
-    session.advance(600_000);
-    let say = "We're out of time for this phase, so let's move on.".to_owned();
-    assert!(session.is_past(Phase::Requirements) && session.transcript.has(&Event::Told { say }));
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod estimates;
 mod follow_ups;
 mod language_model;
 mod model_answers;
+mod prompts;
 mod report_facts;
 mod scenario_data;
 mod scoring;

@@ -92,7 +92,7 @@ fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     assert!(
         fixes.iter().any(|it| it
             .evidence
-            .starts_with("Keeping only one copy was one cause of all")),
+            .starts_with("Keeping only one copy was a cause of all")),
         "{fixes:#?}"
     );
 }

@@ -140,14 +140,11 @@ impl ScriptedCandidate<'_> {
             .lines
             .get_mut(&self.session.transcript.phase().unwrap());
         lines.and_then(VecDeque::pop_front).unwrap_or_else(|| {
-            match question.contains("like to add") || question.contains("move on") {
-                true => String::new(),
-                false => [
-                    "Yes, the replicas handle that write.",
-                    "Yes, the store handles that read.",
-                ][turn % 2]
-                    .to_owned(),
-            }
+            [
+                "Yes, the replicas handle that write.",
+                "Yes, the store handles that read.",
+            ][turn % 2]
+                .to_owned()
         })
     }
 

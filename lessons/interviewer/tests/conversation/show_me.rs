@@ -4,13 +4,9 @@ use kvorum_challenges::internal::Puzzle;
 use kvorum_interviewer::calls::{self, StoredJournal};
 use kvorum_interviewer::internal::open_puzzle;
 use kvorum_interviewer::phase::{Length, Level, Phase};
-use kvorum_interviewer::probe;
 use kvorum_interviewer::session::Session;
 use kvorum_interviewer::transcript::{Entry, Event};
 use serde_json::{Value, json};
-
-/// Records that the design offers no question, which saves the runs.
-const NO_BOARD_QUESTION: &str = r#"{"event":"posed","predictions":[{"id":"board","question":"","options":[""],"actual":0,"why":"","script":"null"}]}"#;
 
 fn say(session: &mut Session, text: &str) -> String {
     let from = session.transcript.entries.len();
@@ -23,7 +19,7 @@ fn say(session: &mut Session, text: &str) -> String {
     }))
 }
 
-/// Returns a deep dive under these rules, after the two opening questions.
+/// Returns a deep dive under these rules, after the question that opens the topic of replication.
 fn after_opening(scenario: &str, parts: &str, version: u8, at_ms: i64) -> Session {
     let text = format!(
         "scenario = '{scenario}'\narrows = ['users -> db']\nboxes = {{ users = {{}}, db = {{ nodes = 9, parts = [{parts}] }} }}"
@@ -41,13 +37,14 @@ fn after_opening(scenario: &str, parts: &str, version: u8, at_ms: i64) -> Sessio
         },
         Event::Designed { text },
         Event::Phase { phase },
-        serde_json::from_str(NO_BOARD_QUESTION).unwrap(),
+        Event::Asked {
+            say: "Let's go deep. What must always be true of your data, and how does your store keep it true?".to_owned(),
+        },
     ];
     let entries = events.map(|event| Entry { at_ms, event });
     let mut session = Session::from_entries(entries.into()).unwrap();
     session.advance(0);
     say(&mut session, "The replicas handle that write.");
-    say(&mut session, "The store handles that read.");
     session
 }
 
@@ -78,14 +75,10 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
         (
             "kv",
             "'LSM tree', 'hash ring', '3 replicas', 'quorums', 'sloppy quorums', 'gossip', 'hinted handoff'",
-            &["sloppy", "failed-write"][..],
+            &["sloppy", "zombie"][..],
         ),
-        ("kv", "'LSM tree', '3 replicas'", &["stale", "one-copy"]),
-        (
-            "locks",
-            "'LSM tree', 'Multi-Paxos'",
-            &["raft-timeout", "follower"],
-        ),
+        ("kv", "'LSM tree', '3 replicas'", &["one-copy", "zombie"]),
+        ("locks", "'LSM tree', 'Multi-Paxos'", &["raft-timeout"]),
         (
             "cache",
             "'hash mod N', 'primary', '2 replicas'",
@@ -95,8 +88,11 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
         ("chat", "'Raft'", &[]),
     ] {
         let (mut session, mut posed) = (after_opening(scenario, parts, 8, 0), Vec::new());
-        while let Some(id) = open_id(&session) {
-            let question = session.unanswered_question().unwrap();
+        while let Some(question) = session.unanswered_question() {
+            let Some(id) = open_id(&session) else {
+                say(&mut session, "");
+                continue;
+            };
             assert!(question.starts_with("Let's put your design aside"));
             let reply = say(&mut session, &solution(&id));
             assert!(reply.contains("without a hint"), "{id}: {reply}");
@@ -108,18 +104,8 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
 }
 
 #[test]
-fn every_listed_puzzle_exists_and_has_moves() {
-    let file = include_str!("../../../10-mock-interview/interview/deep-dives.toml");
-    let file: toml::Table = toml::from_str(file).unwrap();
-    for listed in file["puzzle"].as_array().unwrap() {
-        let puzzle = Puzzle::find(listed["id"].as_str().unwrap()).unwrap();
-        assert!(!puzzle.is_pointing(), "{}", puzzle.id);
-    }
-}
-
-#[test]
 fn the_journal_keeps_the_moves_and_the_hints() {
-    let mut session = after_opening("kv", "'3 replicas'", 8, 0);
+    let mut session = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 8, 0);
     for (request, status) in [
         (json!({ "id": "sloppy" }), 409),
         (json!({ "id": "stale", "picked": ["A"] }), 422),
@@ -153,7 +139,7 @@ fn the_journal_keeps_the_moves_and_the_hints() {
 
 #[test]
 fn typed_moves_are_played_and_words_are_not_judged() {
-    let posed = after_opening("kv", "'3 replicas'", 8, 0);
+    let posed = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 8, 0);
     let mut session = posed.clone();
     for (text, expected) in [
         ("What's the latency target?", "10 ms"),
@@ -181,35 +167,6 @@ fn typed_moves_are_played_and_words_are_not_judged() {
             "{reply}"
         );
         assert_eq!(open_id(&session), None);
-    }
-}
-
-#[test]
-fn a_first_attempt_can_get_any_of_the_general_questions() {
-    let asked = String::from_iter((0..60).map(|at_ms| {
-        let mut session = after_opening("kv", "'LSM tree', '3 replicas'", 8, at_ms);
-        session.record_event(
-            0,
-            Event::Said {
-                text: "I'd cut a zone off.".to_owned(),
-            },
-        );
-        session.advance(0);
-        let question = session.unanswered_question().unwrap();
-        assert!(
-            probe::strong_answer(&session, question).is_some(),
-            "{question}"
-        );
-        question.to_owned()
-    }));
-    for topic in [
-        "on one machine",
-        "all keys with one prefix",
-        "100 MB",
-        "an earlier time",
-        "How would you test",
-    ] {
-        assert!(asked.contains(topic), "{topic}");
     }
 }
 

@@ -28,9 +28,15 @@ pub(super) struct TranscriptLine<'a> {
     line: InterviewLine<'a>,
     /// The index of its entry in the journal.
     entry: usize,
-    /// In practice, the points of a strong answer.
+    /// The points of a strong answer, in practice mode or after the interview.
     #[serde(skip_serializing_if = "Option::is_none")]
     strong: Option<Vec<String>>,
+    /// That whole answer, if its points only describe it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    strong_text: Option<&'static str>,
+    /// The positions of the points that the candidate ticked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticked: Option<Vec<usize>>,
 }
 
 #[derive(Serialize)]
@@ -111,7 +117,7 @@ struct InterviewClaim<'a> {
 
 pub(super) fn describe_transcript(session: &Session) -> Vec<TranscriptLine<'_>> {
     let mut runs = measure::runs(session).into_iter();
-    let strong = practice::strong_points(session);
+    let strong = practice::strong_answers(session);
     let mut has_spoken = false;
     let mut lines = Vec::new();
     let at_board = asked_questions(&session.transcript);
@@ -149,7 +155,9 @@ pub(super) fn describe_transcript(session: &Session) -> Vec<TranscriptLine<'_>> 
                 ..spoken(say)
             }),
             // An empty answer after clarifying questions only means that the candidate has no more of them.
-            Event::Said { text } if text.is_empty() && has_spoken => continue,
+            Event::Said { text } if text.is_empty() && has_spoken => InterviewLine::You {
+                text: "(nothing more)",
+            },
             Event::Said { text } if text.is_empty() => InterviewLine::You { text: "(skipped)" },
             Event::Said { text } | Event::Inquired { text } => InterviewLine::You { text },
             Event::Estimated { estimates } => {
@@ -165,12 +173,13 @@ pub(super) fn describe_transcript(session: &Session) -> Vec<TranscriptLine<'_>> 
             }
             _ => continue,
         };
-        let strong = strong.iter().find(|(answer, _)| *answer == entry);
-        let strong = strong.map(|(_, points)| points.clone());
+        let strong = strong.iter().find(|it| it.entry == entry);
         lines.push(TranscriptLine {
             line,
             entry,
-            strong,
+            strong: strong.map(|it| it.points.clone()),
+            strong_text: strong.and_then(|it| it.text),
+            ticked: strong.and_then(|it| it.ticked.clone()),
         });
         match event {
             Event::Inquired { .. } => has_spoken = true,

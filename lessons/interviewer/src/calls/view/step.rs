@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::{InterviewNamed, InterviewTopic, list_topics, name_phase};
-use crate::board_question::BoardTurn;
 use crate::cost::{EstimateQuestion, estimate_questions};
 use crate::hint::GivenHint;
 use crate::measure::OpenPrediction;
@@ -52,7 +51,7 @@ pub(super) struct AskingStep {
     board: Option<InterviewBoardQuestion>,
     #[serde(skip_serializing_if = "Option::is_none")]
     puzzle: Option<InterviewPuzzle>,
-    /// Whether the candidate chooses between moving on and saying more.
+    /// Whether the candidate chooses between moving on and asking more about the requirements.
     #[serde(skip_serializing_if = "Option::is_none")]
     closing: Option<bool>,
     /// Whether the interviewer reads back the request paths.
@@ -225,8 +224,9 @@ pub(super) fn describe_step(session: &Session, now_ms: i64) -> InterviewStep {
 }
 
 fn describe_question(session: &Session, say: String) -> AskingStep {
-    let board = match session.board_turn() {
-        Some(BoardTurn::Choice(it)) => Some(InterviewBoardQuestion {
+    let board = session
+        .open_board_question()
+        .map(|it| InterviewBoardQuestion {
             question: it.question.clone(),
             given: it.given.clone(),
             options: Vec::from_iter(it.options.iter().map(|it| OfferedOption {
@@ -234,9 +234,7 @@ fn describe_question(session: &Session, say: String) -> AskingStep {
                 boxes: it.boxes.clone(),
             })),
             wants_rate: it.rate.is_some(),
-        }),
-        _ => None,
-    };
+        });
     AskingStep {
         say,
         topics: list_topics(session.offered_topics()),
@@ -245,7 +243,7 @@ fn describe_question(session: &Session, say: String) -> AskingStep {
             id: it.id,
             moves: it.moves,
         }),
-        closing: session.is_closing_phase().then_some(true),
+        closing: session.is_clarifying().then_some(true),
         confirm: session.is_confirming_paths().then_some(true),
         estimate: session.wants_estimates().then(|| InterviewEstimateForm {
             given: estimates::describe_assumed_load(session.scenario),

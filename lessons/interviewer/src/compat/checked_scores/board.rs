@@ -1,7 +1,8 @@
 //! Scores a dimension from the answers to the questions about the candidate's own design. Rules before version 7 do this.
 
+use super::QUESTIONS_PER_PHASE;
 use super::{DimensionScore, failures};
-use crate::board_question::{AskedQuestion, QUESTIONS_PER_PHASE, asked_questions};
+use crate::board_question::{AskedQuestion, asked_questions};
 use crate::rubric::Dimension;
 use crate::session::Session;
 

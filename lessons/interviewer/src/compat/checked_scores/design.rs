@@ -1,10 +1,11 @@
 //! Scores the four dimensions that depend on the design. The design earns 1 to 3 points, and no answers can lift a score
 //! more than one point above that.
 
+use super::QUESTIONS_PER_PHASE;
 use super::board::QUESTIONS_MIN;
 use super::standing::{DesignStanding, SOUND_POINTS};
 use super::{DimensionScore, ScoreEvidence, failures};
-use crate::board_question::{AskedQuestion, QUESTIONS_PER_PHASE, asked_questions};
+use crate::board_question::{AskedQuestion, asked_questions};
 use crate::phase::Phase;
 use crate::rubric::Dimension;
 use crate::run_review::{ReviewedRun, reviewed_runs};

@@ -17,6 +17,9 @@ use crate::score::{DimensionScore, ScoreCard, ScoreEvidence, ScoreSource, self_a
 use crate::session::Session;
 use crate::transcript::Event;
 
+/// The number of questions about the board that earlier releases asked in a phase.
+const QUESTIONS_PER_PHASE: usize = 3;
+
 /// The best verdict for a design that doesn't meet the scenario's requirements.
 const VERDICT_IF_UNSOUND: &str = "lean no hire";
 
