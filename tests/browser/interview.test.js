@@ -600,12 +600,17 @@ onPage(
 );
 
 onPage(
-  "on a small phone, a button leads to the choices that are out of view",
+  "on a small phone, a button leads from a strong answer to the next question's choices",
   `${SERVED}?scenario=shortener&phase=api`,
   { ...PHONE, viewport: { width: 390, height: 664 } },
   async (page) => {
     await start(page);
     await answer(page, "One call creates a link, and another one resolves it.");
+    const [strong, conversation] = await Promise.all(
+      [".is-strong", ".talk"].map((it) => page.locator(it).boundingBox()),
+    );
+    assert.ok(Math.abs(strong.y - conversation.y) <= 1, "the strong answer must be read first");
+    await press(page, "Go on");
     // A button that is narrower than the conversation would hide a part of a line.
     const cue = await control(page, "button", "Show the choices").boundingBox();
     assert.equal(cue.width, (await page.locator(".talk").boundingBox()).width);

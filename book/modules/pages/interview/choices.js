@@ -1,6 +1,6 @@
 // A question about the candidate's own design: its options, and the run that shows the answer.
 
-import { button, element } from "../../core/elements.js";
+import { element } from "../../core/elements.js";
 import { queue } from "../../core/turns.js";
 import { parts } from "../../study/parts.js";
 import { mountWhiteboard } from "./board.js";
@@ -78,30 +78,6 @@ const figuresFold = (given) => {
   const fold = parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it)));
   fold.addEventListener("toggle", () => fold.open && fold.scrollIntoView({ block: "nearest" }));
   return fold;
-};
-
-/**
- * Returns a button that scrolls to the choices. It appears while some of them are below the visible conversation.
- * @type {(choices: HTMLElement, talk: HTMLElement) => HTMLElement}
- */
-export const choicesCue = (choices, talk) => {
-  const show = () => {
-    choices.scrollIntoView({ block: "nearest" });
-    choices.focus({ preventScroll: true });
-  };
-  const cue = element(
-    "div",
-    { className: "iv-cue", hidden: true },
-    button("Show the choices", show, { className: "iv-chip" }),
-  );
-  const update = () => {
-    const last = [...choices.querySelectorAll("input")].at(-1);
-    cue.hidden = !last?.isConnected || last.getBoundingClientRect().bottom <= talk.getBoundingClientRect().bottom + 1;
-  };
-  talk.addEventListener("scroll", update);
-  new ResizeObserver(update).observe(talk);
-  new MutationObserver(update).observe(talk, { childList: true });
-  return cue;
 };
 
 /**

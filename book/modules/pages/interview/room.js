@@ -5,7 +5,7 @@ import { queue } from "../../core/turns.js";
 import { onSave, saveFailure, settled, problem as workProblem } from "../../core/work/main.js";
 import { parts } from "../../study/parts.js";
 import { createBoard } from "./board.js";
-import { choicesCue, createQuestionRun } from "./choices.js";
+import { createQuestionRun } from "./choices.js";
 import { createClock } from "./clock.js";
 import { createComposer } from "./composer.js";
 import { showInterview } from "./main.js";
@@ -389,8 +389,7 @@ export const showRoom = (first, signal) => {
       saved,
     ),
   );
-  const cue = choicesCue(composer.choices, talk.box);
-  const conversation = div("iv-conversation", talk.box, cue, composer.box);
+  const conversation = div("iv-conversation", talk.box, talk.cue, composer.box);
   const jump = makeJump(conversation, boardView, room);
   const end = button("End", () => dialog.showModal(), { className: "iv-quiet", ariaLabel: "End interview" });
   /** On a phone, the conversation and the whiteboard share the screen while a design is due. @param {boolean} isLarge */

@@ -3,8 +3,6 @@
 import { button, div, element, listItems } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 
-const QUESTION_PIXELS_MIN = 56;
-
 /** @type {(isGood: boolean | null, text: string) => HTMLElement} */
 export const outcomeMark = (isGood, text) =>
   element("span", { className: `iv-outcome ${isGood === null ? "" : isGood ? "is-good" : "is-bad"}` }, text);
@@ -130,33 +128,59 @@ export const createTalk = (interview, showRun, watch, tick) => {
     given ? element("p", {}, given) : "",
   );
   const box = element("div", { className: "talk", role: "log", ariaLabel: "Conversation", tabIndex: 0 }, brief);
+  /** @type {Element | undefined} */
+  let unread;
+  const choicesOf = () => /** @type {HTMLElement | null} */ (box.querySelector(".iv-board-question"));
+  const showRest = () => {
+    const target = unread ? undefined : choicesOf();
+    unread = undefined;
+    if (target) target.scrollIntoView({ block: "nearest" });
+    else showNewest();
+    (choicesOf() ?? box).focus({ preventScroll: true });
+    showCue();
+  };
+  const more = button("", showRest, { className: "iv-chip" });
+  // This button appears while the next question or some of its choices are below the visible conversation.
+  const cue = element("div", { className: "iv-cue", hidden: true }, more);
+  const showCue = () => {
+    const last = unread ? box.lastElementChild : [...(choicesOf()?.querySelectorAll("input") ?? [])].at(-1);
+    cue.hidden = !last || last.getBoundingClientRect().bottom <= box.getBoundingClientRect().bottom + 1;
+    more.textContent = unread ? "Go on" : "Show the choices";
+  };
+  box.addEventListener("scroll", () => {
+    showCue();
+    if (cue.hidden) unread = undefined;
+  });
+  new MutationObserver(showCue).observe(box, { childList: true });
   // The box gets shorter when the answer field or the topic buttons appear, and the newest line must stay in view.
   const showNewest = () => {
     // Options belong to the line before them, and a result must be read before the next question.
     let first = box.lastElementChild ?? box;
     if (first.matches(".iv-board-question")) first = first.previousElementSibling ?? first;
     if (first.previousElementSibling?.matches(".is-result")) first = first.previousElementSibling;
-    // So must a strong answer, if it leaves room for the start of what follows.
-    const strong = [...box.querySelectorAll(".you")].at(-1)?.nextElementSibling;
-    const lead =
-      strong?.matches(".is-strong") && first.getBoundingClientRect().top - strong.getBoundingClientRect().top;
-    if (strong && lead && lead < box.clientHeight - QUESTION_PIXELS_MIN) first = strong;
+    // So must a strong answer, until the candidate has moved past it.
+    if (unread) first = unread;
     // A drill can open with a drawing, and the candidate has to know the problem first.
     if (!isAsked && first.matches(".iv-task") && !box.querySelector(".you, .checked")) first = brief;
     const offset = first.getBoundingClientRect().top - box.getBoundingClientRect().top;
     box.scrollBy({ top: offset, behavior: "instant" });
+    showCue();
   };
   new ResizeObserver(showNewest).observe(box);
-  let count = 0;
+  let [count, design] = [0, interview.design];
   return {
     box,
+    cue,
     showNewest,
     show(next, choices) {
       // Only new lines are added, so a screen reader announces each one once.
       const added = linesOf(next, showRun, watch, count, tick);
       box.append(...added);
       if (added.length > 0 && next.step.kind === "ask" && next.step.board) box.append(choices);
-      count = next.said.length;
+      // A reload shows the open question, and the candidate's next move ends the wait.
+      if (added.some((it) => it.matches(".you, .checked")) || next.design !== design) unread = undefined;
+      if (count > 0) unread = added.find((it) => it.matches(".is-strong")) ?? unread;
+      [count, design] = [next.said.length, next.design];
       if (added.length > 0) showNewest();
     },
   };
