@@ -38,8 +38,10 @@ const continueToUnit = async (page) => {
   const onward = page.locator("a, button").filter({ visible: true, hasText: /^(Continue(: .*)?|Skip)$/ });
   for (let detours = 0; detours < DETOURS_MAX; detours += 1) {
     const before = page.url();
+    // A unit's address becomes that of a step once the saved place has been read.
+    const hasArrived = (url) => url.href !== before && !url.hash.startsWith("#unit-");
     await onward.first().click();
-    await page.waitForURL((url) => url.href !== before, { timeout: 5_000 }).catch(() => {});
+    await page.waitForURL(hasArrived, { timeout: 5_000 }).catch(() => {});
     await revealed(page);
     if (/\/\d\d-[^#]*#(?!end-|unit-)|interview\.html/.test(page.url())) return;
   }

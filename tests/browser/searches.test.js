@@ -102,7 +102,7 @@ for (const isStatic of deployments("static"))
     test("a refutation opens the challenge that is still on the screen again, and the hints then repair the store", async () => {
       await hold();
       // A design that has been refuted fails at once, so this one differs from it.
-      await solveChallenge(page, `${LUCKY_ANSWER}, and checksums`);
+      await solveChallenge(page, `${LUCKY_ANSWER}, and TTLs`);
       await release();
       await reachChallenge(page, "failed");
       await shows(".challenge-changes", REFUTED);

@@ -96,11 +96,11 @@ fn every_dial_of_the_course_is_shown_once_and_starts_short_of_its_goal() {
     let read =
         |path: &str| std::fs::read_to_string(lessons.join(path)).map_err(|it| it.to_string());
     let mut count = 0;
-    for folder in kvorum_lessons::lessons().iter().map(|it| it.folder()) {
+    for lesson in kvorum_lessons::lessons() {
+        let (folder, text) = (lesson.folder(), lesson.text().unwrap());
         let Ok(specs) = read(&format!("{folder}/dials.toml")) else {
             continue;
         };
-        let lesson = read(&format!("{folder}/lesson.md")).unwrap();
         for name in specs.parse::<toml::Table>().unwrap().keys() {
             let path = format!("{folder}/{name}");
             let dial = Dial::load(&Arguments::parse(&path).unwrap(), read).unwrap();
@@ -108,7 +108,7 @@ fn every_dial_of_the_course_is_shown_once_and_starts_short_of_its_goal() {
             assert!(!dial.positions[0].meets_goal, "{path}");
             assert!(dial.positions[dial.goal_index].meets_goal, "{path}");
             let directive = format!("{{{{#dial {path}}}}}");
-            assert_eq!(lesson.matches(&directive).count(), 1, "{path}");
+            assert_eq!(text.matches(&directive).count(), 1, "{path}");
             count += 1;
         }
     }

@@ -199,7 +199,9 @@ fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
     let guesses =
         kvorum_stage::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
-    assert_eq!(asked.len(), guesses.len());
+    // The worked interview asks about a lab of another lesson again.
+    let labs = std::collections::BTreeSet::from_iter(asked.iter().map(|it| &it.lab));
+    assert_eq!(labs.len(), guesses.len());
     for AskedLine {
         lab,
         printed,

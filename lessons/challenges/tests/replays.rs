@@ -55,7 +55,7 @@ fn each_failure_is_marked_or_is_an_error_that_the_client_gets() {
     ids.sort_unstable();
     ids.dedup();
     for id in ids {
-        let run = open(id).judge_failure().remove(0).run.unwrap();
+        let run = replay(id, &[]);
         let last = run.steps.last().unwrap();
         let is_marked = last.badges.iter().any(|it| it.tone == "bad")
             || last.gauge.as_ref().is_some_and(|it| it.value > it.limit);

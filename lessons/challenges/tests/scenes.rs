@@ -147,7 +147,8 @@ fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_ch
     let mut faults = Vec::new();
     for (id, stage) in &stages {
         let challenge = progress.challenge(id, 0).unwrap();
-        let failure = challenge.judge_failure().remove(0);
+        let opening = challenge.judge_without_search(&challenge.opening().text);
+        let failure = &opening.goals[0];
         let failing = scene_of(failure.run.as_ref().unwrap());
         let before = play(&failing);
         faults.extend(
