@@ -155,7 +155,7 @@ fn about_copies(frame: &SceneFrame) -> Option<String> {
     let is_zone_down = frame.nodes.iter().all(|it| it.is_down == (it.zone == zone));
     (is_zone_down && frame.has_zones).then(|| match inside {
         1 => format!(
-            "Only one replica is in zone {zone}, so {} can carry on.",
+            "Only one replica is in zone {zone}, which leaves {}.",
             list(running)
         ),
         _ => format!(

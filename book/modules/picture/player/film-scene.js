@@ -101,7 +101,7 @@ function entriesOf({ entries, discarded, commit, exercise }, view, isRaft) {
   const shown = ({ index, term, text }, state) => ({
     index,
     term,
-    text: exercise ? text : text.replace(/^put \S+ /, "").replace(/^voters .*/, "config"),
+    text: exercise ? text : text.replace(/^put \S+ /, "").replace(/^voters .*/, "conf"),
     state,
   });
   const isSafe = (/** @type {LogCell} */ it) =>
