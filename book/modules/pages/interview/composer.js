@@ -151,7 +151,7 @@ export const createComposer = (room) => {
     if (hasChoices) return ["Your answer", "Say why, if you like."];
     if (isEstimate()) return ["Your question", ""];
     if (!showMe.hidden) return ["Your answer", "Or explain it in words (not judged)."];
-    if (!noMore.hidden) return ["Your questions", "Ask about the scale, the guarantees and the scope."];
+    if (!noMore.hidden) return ["Your answer", "Ask about the scale, the guarantees and the scope."];
     return ["Your answer", "Answer the way you would say it, or ask a question."];
   };
   const feedbackPlace = element("div");
