@@ -122,11 +122,6 @@ onPage(
     assert.deepEqual(await points.evaluateAll((all) => all.map((it) => it.checked)), [true, false, false]);
     await isAccessible(page);
 
-    /** Moves on, unless the last answer already ended the phase. @param {string} title */
-    const finishPhase = async (title) => {
-      if ((await page.locator(".talk > h3").last().textContent()) === title) await press(page, "Next phase");
-    };
-
     const numbers = page.locator(".iv-fields input");
     await numbers.first().fill("plenty");
     await press(page, "Check my estimates");
@@ -217,7 +212,7 @@ onPage(
       .first()
       .waitFor();
     await chart.close();
-    await finishPhase("Failures and second deep dive");
+    assert.equal(await press(page, "Keep my design"), "ask");
     await answer(page, "Each partition is a Raft group.");
     assert.equal(await answer(page, "The leader of a hot partition is the limit."), "over");
 
@@ -628,7 +623,7 @@ onPage(
 onPage(
   "a puzzle keeps its moves across a reload, and the interviewer judges them",
   `${SERVED}?scenario=locks&phase=deep-dive`,
-  DESKTOP,
+  LAPTOP,
   async (page) => {
     const scenarios = control(page, "combobox", "Scenario");
     await scenarios.waitFor();
@@ -644,7 +639,11 @@ onPage(
     };
     await press(page, "Show it on the store");
     await settles();
+    const measure = (part) => page.locator(`.puzzle-sheet ${part}`).boundingBox();
+    const [offers, stage] = [await measure(".puzzle-offers"), await measure(".challenge-stage")];
+    assert.ok(stage.y + stage.height >= LAPTOP.viewport.height - 1 && (await measure("[role=timer]")));
     await move("B", "Crash");
+    assert.deepEqual(await measure(".puzzle-offers"), offers);
     await move("C", "Crash");
     await page.reload();
     await press(page, "Show it on the store");

@@ -221,6 +221,9 @@ export const showRoom = (first, signal) => {
     get board() {
       return board;
     },
+    get timer() {
+      return clock.timer;
+    },
     get search() {
       return search;
     },
@@ -476,7 +479,8 @@ export const showRoom = (first, signal) => {
       else room.showView("board");
     }
     showTabs();
-    if (runs > runCount) showRun(runs - 1);
+    const hasNewRun = runs > runCount;
+    if (hasNewRun) showRun(runs - 1);
     else if (runs > 0 && !resultsView.hidden) showRun(shownRun);
     runCount = runs;
 
@@ -496,7 +500,9 @@ export const showRoom = (first, signal) => {
     }
     [turn, lineCount] = [nextTurn, said.length];
     if (!isNew) return;
-    if (["design", "run", "mend"].includes(step.kind) && !awaitsRun) room.showView("board");
+    // A run that has just failed stays in view, although the candidate can already revise the design.
+    const showsFailure = hasNewRun && step.kind === "mend" && !step.twist;
+    if (["design", "run", "mend"].includes(step.kind) && !awaitsRun && !showsFailure) room.showView("board");
     drawTask();
   };
   draw();

@@ -63,6 +63,7 @@ interface InterviewRoom extends InterviewContext {
   interview: InterviewState;
   drafts: Drafts;
   readonly board: InterviewBoard;
+  readonly timer: HTMLElement;
   readonly search: InterviewSearch;
   /** Runs an action of the candidate and shows its errors. It does nothing while another action runs. */
   act(work: () => Promise<unknown>, ifMovedOn?: () => Promise<unknown>): Promise<void>;
