@@ -693,7 +693,7 @@ onPage(
 
 onPage(
   "the candidate predicts a run, watches it, and finds that moment in the report",
-  `${SERVED}?scenario=cart`,
+  `${STATIC}?scenario=cart`,
   DESKTOP,
   async (page) => {
     await start(page);

@@ -10,6 +10,7 @@ use crate::agenda::AGENDA;
 use crate::condition::is_same_question;
 use crate::design::template;
 use crate::phase::Phase;
+use crate::scenario::OperationKind;
 use crate::session::Session;
 use crate::transcript::Event;
 
@@ -50,6 +51,14 @@ impl Session {
             .map(String::as_str)
             .filter(|name| specs.iter().any(|it| it.name == *name));
         let settings = ["hardware", "read", "write"].into_iter().chain(own);
+        let reads = self.scenario.operations.iter();
+        let second_read = reads.filter(|it| it.kind == OperationKind::Read).nth(1);
+        let own_level = second_read.map_or(String::new(), |it| {
+            format!(
+                "# With the part quorums, one operation can wait for its own number of replicas:\n# levels.{} = 1\n",
+                it.name
+            )
+        });
         format!(
             r#"# {}.
 scenario = "{}"
@@ -65,7 +74,7 @@ users = {{ kind = "client" }}
 parts = []
 # Once the data is on several machines, remove the # and say how many.
 # nodes = 3
-# Other settings: {}.
+{own_level}# Other settings: {}.
 "#,
             self.scenario.title,
             self.scenario.name(),

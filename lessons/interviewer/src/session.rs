@@ -383,21 +383,25 @@ impl Session {
         }
     }
 
+    /// Returns how often the design can still run against the current requirements.
+    pub(crate) fn runs_left(&self) -> usize {
+        let round = self.current_round_entries().iter();
+        let runs = round.filter(|it| matches!(it.event, Event::Tried { .. }));
+        let runs_max = match self.twist_count() {
+            0 => RUNS_MAX,
+            _ => TWIST_RUNS_MAX,
+        };
+        runs_max.saturating_sub(runs.count())
+    }
+
     /// Returns the next step of the current round of runs, or `None` once that round is over.
     fn next_test_step(&self) -> Option<Step> {
         let round = self
             .current_round_entries()
             .iter()
             .map(|entry| &entry.event);
-        let runs = round
-            .clone()
-            .filter(|it| matches!(it, Event::Tried { .. }))
-            .count();
-        let runs_max = if self.twist_count() > 0 {
-            TWIST_RUNS_MAX
-        } else {
-            RUNS_MAX
-        };
+        let has_run = round.clone().any(|it| matches!(it, Event::Tried { .. }));
+        let can_run = self.runs_left() > 0;
         let last = round.rev().find(|event| {
             matches!(
                 event,
@@ -406,9 +410,9 @@ impl Session {
         });
         match last {
             None if self.has_untested_twist() => Some(Step::Mend),
-            _ if runs == 0 => Some(Step::Run),
+            _ if !has_run => Some(Step::Run),
             Some(Event::Designed { .. }) => {
-                (runs < runs_max && self.design().is_some()).then_some(Step::Run)
+                (can_run && self.design().is_some()).then_some(Step::Run)
             }
             Some(Event::Tried { .. }) if self.owes_explanation() => Some(Step::Ask(
                 probe::failure_explanation_question(self).to_owned(),
@@ -416,7 +420,7 @@ impl Session {
             Some(Event::Tried { claims, .. }) => {
                 let is_flawed = claims.iter().any(|claim| !claim.held)
                     || !measure::unclaimed(self.scenario, claims).is_empty();
-                (is_flawed && runs < runs_max).then_some(Step::Mend)
+                (is_flawed && can_run).then_some(Step::Mend)
             }
             _ => None,
         }

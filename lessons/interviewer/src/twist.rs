@@ -139,6 +139,12 @@ impl Session {
             true => {
                 "Change your design, or keep it as it is. I'll then test it against the new requirements."
             }
+            false if self.runs_left() == 1 && self.is_fixing_alone() => {
+                "We have time for one more run. You can change your design, or keep it as it is. Ask for a hint, and I'll show any fix that I found."
+            }
+            false if self.runs_left() == 1 => {
+                "We have time for one more run. You can change your design, or keep it as it is."
+            }
             false if self.is_fixing_alone() => {
                 "You can change your design and I'll test it again, or you can keep it as it is. Ask for a hint, and I'll show any fix that I found."
             }

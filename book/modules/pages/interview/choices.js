@@ -65,19 +65,12 @@ export const createChoices = (room, submit) => {
       radios = createRadios("iv-choice", texts);
       fill(room.drafts.get(DRAFT));
       box.replaceChildren(
+        given.length > 0 ? parts.aside(given.join(" ")) : "",
         element("fieldset", {}, element("legend", {}, "Choose one"), ...radios.labels),
         wants_rate ? element("label", {}, "Requests per second", rate) : "",
-        given.length > 0 ? figuresFold(given) : "",
       );
     },
   };
-};
-
-/** The fold ends the conversation, so its text would open out of view. @param {string[]} given */
-const figuresFold = (given) => {
-  const fold = parts.fold("Figures that you can use", ...given.map((it) => element("p", {}, it)));
-  fold.addEventListener("toggle", () => fold.open && fold.scrollIntoView({ block: "nearest" }));
-  return fold;
 };
 
 /**

@@ -53,7 +53,7 @@ const strongAnswer = ({ entry, strong = [], strong_text = "", ticked = [] }, tic
   const points = strong.map((text, at) => element("label", {}, boxes[at], element("span", {}, text)));
   return bubble(
     "is-strong",
-    "One strong answer",
+    strong_text ? "One strong answer, with its own design and numbers" : "One strong answer",
     ...strong_text
       .split("\n\n")
       .filter(Boolean)

@@ -83,9 +83,9 @@ const failure = (room, claim) => {
     className: "iv-link",
     ariaLabel: `Apply this fix: ${claim.claim}`,
   });
+  const hasNoFix = claim.status === "fell" && !claim.cure_hidden;
   const cure =
-    claim.instead ??
-    (claim.status === "fell" && !claim.cure_hidden ? "No simple change of settings fixed this claim." : claim.why);
+    claim.instead ?? (hasNoFix ? `${claim.why} Kvorum found no fix among the few changes that it tries.` : claim.why);
   const details = [element("div", {}, cure), edits.length > 0 ? fix : ""];
   return outcomeItem(claimOutcome(claim), sentence(claim.claim), ...details);
 };
@@ -110,7 +110,15 @@ const mend = (room, say, required, isTwist) => {
   const help = claims.some((it) => it.cure_hidden) ? button("Show a fix", askForFix, { className: "iv-link" }) : "";
   return {
     title: isTwist ? "Meet the new requirement" : "Revise your design",
-    body: [element("p", {}, say), help, element("ul", { className: "iv-outcomes" }, ...items), requirements(required)],
+    body: [
+      element("p", {}, say),
+      help,
+      isTwist && items.length > 0
+        ? element("p", {}, "Before this change, your design already failed these checks:")
+        : "",
+      element("ul", { className: "iv-outcomes" }, ...items),
+      requirements(required),
+    ],
     actions: [
       action(room, "Run it again", again, true),
       action(room, "Keep my design", () => submit(room.call("design"))),

@@ -138,7 +138,11 @@ impl InterviewDialog<'_> {
             return Ok(());
         };
         self.write("\n")?;
-        self.print_styled(TITLE, "One strong answer")?;
+        let title = match answer.text {
+            Some(_) => "One strong answer, with its own design and numbers",
+            None => "One strong answer",
+        };
+        self.print_styled(TITLE, title)?;
         for paragraph in answer.text.iter().flat_map(|it| it.split("\n\n")) {
             self.print_with_hanging_indent("  ", Style::new(), paragraph)?;
             self.write("\n")?;

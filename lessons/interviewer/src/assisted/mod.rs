@@ -20,7 +20,7 @@ use crate::transcript::record::JournalRecord;
 use crate::trial::SearchProgress;
 
 /// What stands in for the fix of a failed check that has none.
-pub const NO_FIX: &str = "Kvorum found no fix. It tries other parts and settings, but doesn't size the cluster, so check the number of nodes and their hardware.";
+pub const NO_FIX: &str = "Kvorum found no fix that keeps the other requirements. It tries only a few changes, and doesn't size the cluster, so start from the failure's cause.";
 
 impl Session {
     pub(crate) fn is_held_by_assistant(&self) -> bool {

@@ -323,6 +323,14 @@ fn describe_failed_check(runs: &[ReviewedRun], name: &str) -> String {
     };
     let later = match runs.last() {
         Some(run) if has(run, ClaimStatus::Held) => " It held in the last run.",
+        // A twist renames a check whose figure it changes.
+        _ if runs
+            .iter()
+            .rfind(|it| has(it, ClaimStatus::Held) || has(it, ClaimStatus::Fell))
+            .is_some_and(|it| has(it, ClaimStatus::Held)) =>
+        {
+            " It held in a later run."
+        }
         _ => "",
     };
     format!("Your design failed the requirement \"{name}\"{when}.{later}")

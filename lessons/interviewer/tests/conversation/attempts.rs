@@ -934,3 +934,19 @@ fn a_review_repeats_the_options_without_asking_for_an_answer() {
         "{asked}"
     );
 }
+
+#[test]
+fn the_starting_design_shows_how_one_read_gets_its_own_level() {
+    let start = drill("cart", Phase::HighLevel).starting_design();
+    let edited = start.replace("# levels.checkout = 1", "levels.checkout = 2");
+    let edited = edited.replace(
+        "parts = []",
+        "parts = ['3 replicas', 'quorums', 'R = 1']\nnodes = 6",
+    );
+    let design = Design::read(&edited).unwrap();
+    let store = design.store().unwrap();
+    assert_eq!(
+        [store.level("page"), store.level("checkout")].map(|it| it == "2"),
+        [false, true]
+    );
+}

@@ -267,6 +267,7 @@ fn a_second_failed_run_shows_its_fixes_only_on_request() {
         session.record_event(0, Event::Said { text });
         assert!(measure::runs(&session).iter().all(|it| it.hides_cures));
     }
+    assert!(session.revision_prompt().contains("one more run"));
     run(&mut session, true);
     let runs = section(&session, "The runs of your design");
     assert!(runs.items[0].text.contains("without asking"), "{runs:#?}");
