@@ -348,6 +348,21 @@ fn a_slow_election_is_not_mistaken_for_full_replicas() {
 }
 
 #[test]
+fn a_single_copy_is_blamed_although_its_write_level_would_not_suit_more_replicas() {
+    let design = one_store(
+        "kv",
+        "architecture = 'raft', nodes = 57, replication = 1, write = 'all'",
+    );
+    assert_requirement(
+        &design,
+        0,
+        "durability",
+        Fell,
+        "Keeping only one copy caused it.",
+    );
+}
+
+#[test]
 fn a_cause_is_in_the_design_and_the_one_that_decides_the_run_comes_first() {
     let design = one_store("cart", "nodes = 6, conflict = 'lww', read = 1, write = 1");
     assert_requirement(&design, 0, "deletes", Fell, "Last write wins caused it.");

@@ -5,8 +5,8 @@ use core::ops::RangeInclusive;
 use kvorum_design::internal::BehaviorKind::{self, Cache, Client, Queue, Service, Store, Worker};
 use kvorum_design::internal::{
     AvailableTo, DesignDrawing, DesignGraph, DrawnBox, GraphBox, OperationEffect, PartChange,
-    PartSpec, ServiceClaim, StoreClaim, SystemClaim, SystemGuarantee, WrittenSettings, find_preset,
-    part_table,
+    PartSpec, ServiceClaim, StoreArchitecture, StoreClaim, SystemClaim, SystemGuarantee,
+    WrittenSettings, find_preset, part_table,
 };
 
 use crate::choice::{EditPrice, design_choices};
@@ -422,6 +422,13 @@ fn apply(
                 || reads.is_some() && edit.contains_key(name)
         };
         drawn.settings.retain(|name, _| !is_replaced(name));
+        // Raft accepts only a write level that is a majority, which "all" or 1 no longer is with more replicas.
+        let replicas = edit.get("replication").and_then(|it| it.parse().ok());
+        if each.as_store().is_some_and(|it| {
+            it.architecture == StoreArchitecture::Raft && replicas > Some(it.replication)
+        }) {
+            (drawn.settings).retain(|name, level| name != "write" || level == "quorum");
+        }
         if is_whole && each.preset.settings.keys().any(|it| is_replaced(it)) {
             "store".clone_into(&mut drawn.kind);
         }
