@@ -725,7 +725,7 @@ onPage(
     await fix.getByRole("button", { name: /^See the moment/ }).click();
     assert.match(await page.locator(".iv-line:focus").innerText(), /cuts one zone off/);
     await fix.getByRole("link", { name: /^Challenge/ }).click();
-    await page.locator(".challenge h1").waitFor();
+    await page.waitForURL(/#challenge-accept-writes$/);
   },
 );
 
