@@ -167,7 +167,7 @@ impl StoreDesign {
         };
         let is_familiar = |part: &PartSpec| {
             stage.is_none_or(|it| it.has_taught(part))
-                || kvorum::script::nearest(words, [part.name.as_str()].into_iter()).is_some()
+                || kvorum::script::nearest(words, [part.name.as_str()]).is_some()
         };
         let missing = nearest
             .iter()
