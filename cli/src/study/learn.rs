@@ -29,10 +29,10 @@ fn record_port(file: &Path, address: &str) {
     let port = address
         .split([':', '/'])
         .find_map(|it| it.parse::<u16>().ok());
-    _ = match port.filter(|it| *it != USUAL_PORT) {
-        Some(port) => std::fs::write(file, port.to_string()),
-        None => std::fs::remove_file(file),
-    };
+    match port.filter(|it| *it != USUAL_PORT) {
+        Some(port) => _ = crate::files::write_file(file, &port.to_string()),
+        None => _ = std::fs::remove_file(file),
+    }
 }
 
 /// Builds the book, prints its URL and serves it on loopback until Ctrl-C. With `--out`, writes a static site instead.

@@ -613,6 +613,7 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
         let (drawing, mistakes) = learners_design(seed);
         if let Some(folder) = std::env::var_os("SAVE_DESIGNS") {
             let path = std::path::Path::new(&folder).join(format!("{seed}.toml"));
+            #[expect(clippy::disallowed_methods, reason = "the benchmark reads real files")]
             std::fs::write(path, drawing.to_toml()).unwrap();
             continue;
         }

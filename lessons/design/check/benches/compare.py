@@ -2,7 +2,7 @@
 
     python3 lessons/design/check/benches/compare.py OLD NEW [FILE...]
 
-It prints each design's processor time, peak memory and number of runs, and fails if NEW is over a quarter slower on any.
+It prints each design's processor time, peak memory and number of runs, and fails if NEW is 25% slower on any.
 The default design is `cart.toml`. `lessons/design/README.md` says how to get 200 others.
 """
 

@@ -157,7 +157,9 @@ fn script_outcome(graph: &DesignGraph, claim: &str) -> impl PartialEq + use<> {
         is_scripted || result.steps.is_empty(),
         "the search refutes '{claim}'"
     );
-    let example = result.example.expect(&result.account.summary());
+    let example = result
+        .example
+        .unwrap_or_else(|| panic!("{}", result.account.summary()));
     let requests = example
         .script
         .lines()
