@@ -35,7 +35,7 @@ ENTRIES = {
     "lessons/interviewer/src/score.rs": "use crate::compat::checked_scores;",
     # A journal stores a question's text, which an earlier release may have worded differently.
     "lessons/interviewer/src/deep_dive.rs": "use crate::compat::wording::current_wording;",
-    "lessons/interviewer/src/probe.rs": "use super::compat::wording::current_wording;",
+    "lessons/interviewer/src/probe.rs": "use super::compat::wording::{current_wording, retired_strong_answer};",
     # Another book's load labs are written in that format. Kvorum's own lessons have none.
     "book/src/load_lab.rs": "use kvorum_load_model::SystemDesign;",
 }

@@ -300,7 +300,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   /** @returns {Children} */
   const leadParts = () => {
     // These sentences are about the store that the challenge opened with.
-    const changes = draft.text === design.text ? design.changes : [];
+    const changes = draft.text === design.text && design.origin !== "start" ? design.changes : [];
     const origin = [draft.text === resumed && !isSolved ? "This is your try from last time." : "", ...changes].join(
       " ",
     );

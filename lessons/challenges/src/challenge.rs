@@ -243,6 +243,15 @@ impl DesignChallenge {
         }
     }
 
+    /// Returns what the course added to an opening store since the previous challenge. Only released programs show this.
+    #[must_use]
+    pub fn inherited_changes(&self, opening: &OpeningDesign) -> Vec<String> {
+        let store = self
+            .store()
+            .filter(|_| matches!(opening.origin, DesignOrigin::Start));
+        store.map(|it| it.inherited_changes()).unwrap_or_default()
+    }
+
     /// Returns the design whose pass the search has withdrawn, if that is the one to continue.
     #[must_use]
     pub fn refuted_opening(&self) -> Option<OpeningDesign> {

@@ -9,7 +9,7 @@ use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
 use crate::transcript::record::{JournalRecord, StoredJson};
-use crate::{agenda, model_answer, probe};
+use crate::{agenda, estimates, model_answer, probe};
 
 /// The most points into which an answer is split.
 const POINTS_MAX: usize = 4;
@@ -125,8 +125,8 @@ pub(crate) fn shown_answers(session: &Session) -> Vec<StrongAnswer> {
 
 /// A phase's model answer comes with its key points. The sentences of a shorter answer are its points.
 fn find_points(session: &Session, question: &str) -> Option<(Option<&'static str>, Vec<String>)> {
-    // The run itself has just named the cause.
-    if probe::sample_failure_explanation(question).is_some() {
+    // The run itself has just named the cause, and skipped estimates can still be entered.
+    if probe::sample_failure_explanation(question).is_some() || question == estimates::PROMPT {
         return None;
     }
     let prompt = agenda::find_answer(session.scenario, question);

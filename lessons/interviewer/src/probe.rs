@@ -8,7 +8,7 @@ use super::phase::{Level, Phase};
 use super::session::Session;
 use super::talk::{Ask, Talk, shared};
 use super::transcript::{Event, Transcript};
-use super::{agenda, deep_dive, inside, measure, show_me};
+use super::{agenda, deep_dive, estimates, inside, measure, show_me};
 
 #[allow(deprecated)]
 pub use crate::compat::aliases::probe::{Replies, main_line, replies};
@@ -124,6 +124,11 @@ pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
 /// Returns a strong answer to one of the interviewer's own questions.
 #[must_use]
 pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
+    // The candidate can explain the numbers, as the estimation's first main question asks.
+    let say = match say {
+        estimates::PROMPT => &main_questions(session.talk, Phase::Estimation).next()?.say,
+        _ => say,
+    };
     let main = find(session.talk, say).map(|ask| ask.strong.as_str());
     let follow_up = || {
         follow_up::embedded_follow_ups(session.scenario).find(|one| one.matches_question_text(say))

@@ -206,6 +206,7 @@ pub(super) fn open_challenge(
     design
         .changes
         .extend(challenge.explain_outdated_pass(&design));
+    design.changes.extend(challenge.inherited_changes(&design));
     let tray = challenge.tray().into_iter().map(|it| TrayPart {
         name: &it.name,
         title: &it.title,

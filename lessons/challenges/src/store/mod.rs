@@ -172,6 +172,12 @@ impl StoreChallenge {
         ))
     }
 
+    /// Returns the sentences that say what the course's answer to the previous challenge changed.
+    pub(crate) fn inherited_changes(&self) -> Vec<String> {
+        let earlier = &self.path[..self.path.len().saturating_sub(2)];
+        self.before.changes_since(&build_model(earlier))
+    }
+
     /// Returns the sentences that say how the design in `text` differs from the opening one.
     pub(crate) fn changes(&self, text: &str) -> Vec<String> {
         let design = self.read(text);
