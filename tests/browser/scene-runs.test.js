@@ -113,6 +113,19 @@ test("every frame of the challenges' answers and mistakes is readable on a phone
   assert.deepEqual([...faults, ...wrong], []);
 });
 
+test("a ring names every node, and the shares add up to 100%", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  const labelsOf = async (id, pick, selector) => {
+    await page.evaluate(findRunFaults, [pick(await runsOf(challenges.find((it) => it.id === id)))]);
+    return page.locator(`.is-chosen .scene ${selector}`).allTextContents();
+  };
+  const names = await labelsOf("uneven-ring", (it) => it.before, "g:has(> .scene-arc) text");
+  assert.equal(names.join().split(",").sort().join(""), "ABCDEFGHI");
+  const shares = await labelsOf("full-disk", (it) => it.after[0].run, ".scene-note");
+  const total = shares.reduce((sum, it) => sum + Number.parseInt(it, 10), 0);
+  assert.equal(total, 100);
+});
+
 const STORES = [
   "parts = ['dynamo']",
   "parts = ['cassandra']",

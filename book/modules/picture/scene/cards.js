@@ -67,10 +67,13 @@ function chipsOf(node, frame, cast, lines) {
   const { values, hints, log, site } = node;
   const [state, hintChip] = HINT_CHIPS.find(([state]) => hints.some((it) => it.state === state)) ?? [];
   const targets = new Set(hints.filter((it) => it.state === state).map((it) => cast.nameOf(it.target)));
+  // The bands that mark the zones enclose only the replicas.
+  const needsZone = cast.lens === "copies" && frame.has_zones && !node.is_replica && node.is_down;
   const remark =
     hintChip?.([...targets].sort().join(",")) ??
     node.ballot ??
     (cast.lens === "liveness" ? beliefChip(node, frame, cast) : undefined) ??
+    (needsZone ? { text: `in zone ${node.zone}`, tone: "gone" } : undefined) ??
     (site && values.length < 2 ? { text: site, tone: "gone" } : undefined);
   // A replica doesn't fsync what it applies, so after a crash its log may be all that it has.
   const isOnlyLogged = !frame.logLegend && values[0]?.text === null && log.some((it) => it.state === "logged");

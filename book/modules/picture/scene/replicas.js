@@ -108,9 +108,10 @@ export function copies({ nodes }, { row, area, frames }) {
   });
   const replicas = nodes.filter((it) => it.is_replica);
   const usable = replicas.filter((it) => !it.is_down && it.values.some((it) => it.text !== null)).length;
-  const total = replicas.length === 1 ? "1 copy of each key" : `${replicas.length} copies of each key`;
+  const counted = replicas.length === 1 ? "1 copy" : `${replicas.length} copies`;
+  const total = `${counted} of each key`;
   const isWhole = usable === replicas.length || frames.every((it) => it.requests.length === 0);
-  const text = isWhole ? total : `${total}, and ${usable || "none"} left`;
+  const text = isWhole ? total : `${counted} of this key, and ${usable || "none"} left`;
   const hasFault = replicas.some((it) => it.is_down || it.is_wiped);
   return [
     ...bands,

@@ -12,8 +12,6 @@ const [TOKEN_RADIUS, MOVES_MAX, NOTE_X, NOTE_MARGINS] = [11, 12, 278, 13];
 
 /** @param {SampleKey} key */
 const hasMoved = ({ owners, earlier }) => owners.some((it) => !earlier.includes(it));
-/** @param {number} fraction */
-const percent = (fraction) => `${Math.floor(100 * fraction)}%`;
 /** A key that has moved is a diamond. @param {number} x @param {number} y @param {boolean} isMoved @param {number} r */
 const drawKey = (x, y, isMoved, r) =>
   isMoved
@@ -23,6 +21,19 @@ const drawKey = (x, y, isMoved, r) =>
       })
     : drawn("circle", { class: "scene-fill scene-key is-soft", cx: x, cy: y, r });
 
+/**
+ * Returns whole percentages that keep their sum as far as they can. The largest is rounded down, as it is in a caption.
+ * @param {number[]} fractions
+ */
+function percentsOf(fractions) {
+  const exact = fractions.map((it) => 100 * it);
+  const whole = exact.map(Math.floor);
+  const missing = Math.round(exact.reduce((sum, it) => sum + (it % 1), 0));
+  const smaller = [...whole.keys()].filter((at) => whole[at] < Math.max(...whole) && exact[at] > whole[at]);
+  for (const at of smaller.sort((a, b) => (exact[b] % 1) - (exact[a] % 1)).slice(0, missing)) whole[at] += 1;
+  return whole;
+}
+
 /** @param {SceneRing} ring @param {Cast} cast @param {NodeShare} focus The node whose arcs are marked. */
 function drawRing({ tokens, keys }, { nameOf }, focus) {
   const at = (/** @type {number} */ position, radius = RING.radius) => point(position, radius).map(Number);
@@ -31,22 +42,23 @@ function drawRing({ tokens, keys }, { nameOf }, focus) {
     const start = index > 0 ? tokens[index - 1].position : tokens[tokens.length - 1].position - POSITIONS;
     return node === focus.node ? `M${at(start)}${arc((start + position) / 2)}${arc(position)}` : [];
   });
-  /** @type {number[][]} */
-  const taken = [];
-  const names = tokens
-    .toSorted((a, b) => Number(b.node === focus.node) - Number(a.node === focus.node))
-    .flatMap(({ position, node }) => {
-      const [x, y] = at(position);
-      if (tokens.length > NAMED_TOKENS_MAX || taken.some((it) => Math.hypot(it[0] - x, it[1] - y) < 2 * TOKEN_RADIUS))
-        return [];
-      taken.push([x, y]);
-      const token = [
-        drawn("circle", { class: "scene-card", cx: x, cy: y, r: TOKEN_RADIUS }),
-        label(x, y, "", nameOf(node)),
-        " ",
-      ];
-      return optional(drawn("g", {}, ...token), node !== focus.node);
-    });
+  /** Tokens that are too close for a label each share one. @type {{ x: number, y: number, nodes: number[] }[]} */
+  const spots = [];
+  const named = tokens.length > NAMED_TOKENS_MAX ? [] : tokens;
+  for (const { position, node } of named.toSorted(
+    (a, b) => Number(b.node === focus.node) - Number(a.node === focus.node),
+  )) {
+    const [x, y] = at(position);
+    const near = spots.find((it) => Math.hypot(it.x - x, it.y - y) < 2 * TOKEN_RADIUS);
+    if (near) near.nodes.push(node);
+    else spots.push({ x, y, nodes: [node] });
+  }
+  const names = spots.map(({ x, y, nodes }) => {
+    const text = [...new Set(nodes)].map(nameOf).join(",");
+    const [width, height] = [Math.max(2 * TOKEN_RADIUS, nodes.length > 1 ? textWidth(text) + 8 : 0), 2 * TOKEN_RADIUS];
+    const card = box({ x: x - width / 2, y: y - TOKEN_RADIUS, width, height }, TOKEN_RADIUS, "scene-card");
+    return optional(drawn("g", {}, card, label(x, y, "", text), " "), nodes[0] !== focus.node);
+  });
   const ticks = tokens.map((it) => `M${at(it.position, RING.radius - 5)}L${at(it.position, RING.radius + 5)}`);
   const dots = keys.map((key, index) => {
     const [x, y] = at(key.position, RING.radius - 18 - 7 * (index % 3));
@@ -63,9 +75,7 @@ function drawRing({ tokens, keys }, { nameOf }, focus) {
       ...dots,
       ...names,
     ),
-    label(NOTE_X, 30, "is-soft", "a key goes to the"),
-    " ",
-    label(NOTE_X, 47, "is-soft", "next node clockwise"),
+    label(NOTE_X, 30, "is-soft", "a key goes to the ", drawn("tspan", { x: NOTE_X, dy: 17 }, "next node clockwise")),
     " ",
     label(
       NOTE_X,
@@ -160,15 +170,12 @@ export function ring({ ring, others }, cast) {
   const barTop = ({ y, height, width }, fraction) =>
     y + height - 3 - (height - (width < 28 ? 6 : 30)) * (fraction / (fractionMax || 1));
 
-  const cards = shares.flatMap((share) => {
+  const percents = percentsOf(shares.map((it) => it.fraction));
+  const cards = shares.flatMap((share, at) => {
     const seat = cast.seatOf(share.node);
     if (!seat) return [];
     const { x, y, width, height } = seat;
-    const note = share.is_full
-      ? ["full", "broken"]
-      : share.is_new
-        ? ["new", "work"]
-        : [percent(share.fraction), "soft"];
+    const note = share.is_full ? ["full", "broken"] : share.is_new ? ["new", "work"] : [`${percents[at]}%`, "soft"];
     const fits = textWidth(seat.name, 700, NAME_SIZE) + textWidth(note[0]) + NOTE_MARGINS < width;
     const hasNote = fits && (share.is_full || share.is_new || (share.fraction > 0 && !hasMoves));
     const top = barTop(seat, share.fraction);
@@ -191,7 +198,7 @@ export function ring({ ring, others }, cast) {
     : moved > 0
       ? [`${focus.is_new ? `${cast.nameOf(focus.node)} is new: ` : ""}◆ ${moved} of ${keys.length} ${outcome}`, "work"]
       : hasDots || average === 0
-        ? [hasDots ? "each dot is a sample key" : "", "soft"]
+        ? [hasDots ? "the dots are only a sample of the keys" : "", "soft"]
         : [
             `${cast.nameOf(fullest.node)} has ${(fullest.fraction / average).toFixed(1)}× the average of the ${unit}`,
             "",
