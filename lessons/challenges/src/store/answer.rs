@@ -2,7 +2,7 @@
 
 use kvorum_design::internal::{
     ANSWER_CHARS_MAX, PartLookup, PartSpec, StoreEdit, companion_notes, has_negation, look_up_part,
-    readings, unused_number_note, with_substitutes,
+    readings, split_answer, unused_number_note, with_substitutes,
 };
 use kvorum_design_check::internal::join_with_and;
 use serde::Serialize;
@@ -14,6 +14,7 @@ use super::design::StoreDesign;
 const MISSPELLED_WORDS_MAX: usize = 3;
 /// A challenge says this in place of the whiteboard's note, which names the setting.
 const UNUSED_NUMBER: &str = "Kvorum didn't use your number, so the store has its default.";
+const USUAL_COPIES: &str = "That is the usual number, so the course continues with it.";
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct AnswerEdit {
@@ -71,6 +72,13 @@ pub(crate) fn answer_in(text: &str, words: &str, challenge: &str) -> AnswerEdit 
 }
 
 impl StoreDesign {
+    /// Returns whether the store has several copies, and the words count something, but never that many.
+    fn has_other_copies_than(&self, words: &str) -> bool {
+        let (copies, words) = (self.replication(), split_answer(words).concat());
+        let numbers = Vec::from_iter(words.iter().flat_map(|it| it.parse::<usize>()));
+        copies > 1 && numbers.iter().any(|it| *it > 1) && !numbers.contains(&copies)
+    }
+
     pub(crate) fn answer(&mut self, words: &str, challenge: &str) -> AnswerEdit {
         if words.chars().count() > ANSWER_CHARS_MAX {
             return AnswerEdit::declined(
@@ -108,6 +116,9 @@ impl StoreDesign {
             notes.extend(companion_notes(&added, words));
             let unused = unused_number_note(&added, &edits, words);
             notes.extend(unused.map(|note| stage.map_or(note, |_| UNUSED_NUMBER.to_owned())));
+            if stage.is_some() && self.replication() == 1 && edited.has_other_copies_than(words) {
+                notes.insert(0, USUAL_COPIES.to_owned());
+            }
             let known = [&named[..], &self.parts(), &added].concat();
             let notes = notes.iter().map(|it| keep_taught(it, &known));
             let notes = Vec::from_iter(
