@@ -292,6 +292,11 @@ impl Observed {
     fn check_reasons(&self) -> Result<(), &'static str> {
         const TRUE: &str = "reasons and pairings are true";
         let caption = &self.caption;
+        let has_fault = self.is_cut || 2 * self.after.down.len() >= self.names.len();
+        require(
+            has_fault || !caption.contains("cannot reach a majority"),
+            TRUE,
+        )?;
         for it in find!(
             "NODES (?:is|are|still ha[a-z ,]*, because (?:it is|they are)) (down|unreachable)",
             caption
@@ -543,6 +548,11 @@ fn sequences_that_once_got_false_captions_now_get_the_cause() {
             "async",
             "cut A, wait, put A",
             "because it cannot reach a majority",
+        ),
+        (
+            "async",
+            "cut A, put A, wait, heal, get A",
+            "hasn't heard from a majority of the nodes yet",
         ),
         (
             "siblings",

@@ -100,6 +100,11 @@ fn check_caption(step: &SceneStep, names: &[String]) -> Result<(), String> {
 }
 
 fn check_run(run: &SceneRun, play: &ScenePlay) -> Result<(), String> {
+    let quorum_name = play
+        .names
+        .iter()
+        .find(|it| ["N", "R", "W"].contains(&it.as_str()));
+    expect("a node named like a quorum", &quorum_name, &None)?;
     let mut session = Session::new(&RunOptions::default());
     let mut lines = (1..).zip(run.script.lines()).peekable();
     for (at, step) in play.steps.iter().enumerate() {

@@ -22,7 +22,8 @@ use crate::recorder::SceneRecorder;
 use crate::ring::SceneRing;
 
 const REPLICA_LETTERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-const OTHER_LETTERS: &str = "XYZWVUTSRQ";
+/// N, R and W are left out, because they are the sizes of quorums.
+const OTHER_LETTERS: &str = "XYZVUTSQPM";
 const REQUEST_VERBS: [&str; 8] = [
     "get", "put", "delete", "add", "incr", "mget", "mput", "load",
 ];

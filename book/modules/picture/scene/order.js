@@ -75,7 +75,7 @@ export function log(frame, cast) {
   const isWaiting = row.flatMap(entriesOf).some((it) => it.state === "logged");
   const legend =
     logLegend ??
-    (isWaiting ? "the logs: a dashed entry isn't applied yet" : "each replica has the leader's log, in its order");
+    (isWaiting ? "only new or unapplied (dashed) log entries" : "each replica has the leader's log, in its order");
   const areAlike = row.every(
     (seat) => `${entriesOf(seat).map((it) => it.text)}` === `${entriesOf(row[0]).map((it) => it.text)}`,
   );
