@@ -77,7 +77,7 @@ fn is_irrelevant_cost(session: &Session, design: &Design, check: &RequirementChe
         && generous.run(design, &mut |_| {}).status != ClaimStatus::Fell
 }
 
-/// The judge has named the cause of any counterexample that isn't a load run.
+/// The judge has named the cause of any counterexample that isn't a load run, and of some that are.
 fn find_failure_cause(
     design: &Design,
     check: &RequirementCheck,
@@ -98,9 +98,9 @@ fn find_failure_cause(
         })
     };
     match example.fault.strip_prefix(LOAD_FAULT_PREFIX) {
-        Some(case) => find_shortage(case, example, lacks_disk)
+        Some(case) if finding.account.cause.is_none() => find_shortage(case, example, lacks_disk)
             .or_else(|| (case == "zone").then(by_experiment)?),
-        None => finding.account.cause.clone(),
+        _ => finding.account.cause.clone(),
     }
 }
 
