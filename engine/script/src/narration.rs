@@ -1,5 +1,7 @@
 //! Says what the engine did during the steps of a script whose own captions describe only its moves.
 
+use std::collections::BTreeMap;
+
 use crate::blocking::internal::{Narration, Narrator, NodeNames, RequestNarration};
 use crate::node::full_key;
 use crate::outline::outline_line;
@@ -57,6 +59,8 @@ pub fn narrate_steps(
     let mut steps = vec![StepNarration::default(); first_lines.len()];
     // The narrator of the current cluster, and the step that each of its narrations was about.
     let mut current: Option<(Narrator, Vec<Option<usize>>)> = None;
+    // The node that got each step's first failed read, and its first failed write.
+    let mut failed_via = BTreeMap::new();
     let lines = Vec::from_iter(script.lines());
     for (number, line) in (1..).zip(&lines) {
         if session.execute_typed("replay.kv", number, line).is_err() {
@@ -87,7 +91,15 @@ pub fn narrate_steps(
         } = narrator.tell(cluster, names);
         for request in requests.into_iter().filter(|_| is_replicated) {
             if let Some(&Some(asked_in)) = told_steps.get(request.step) {
-                steps[asked_in].evidence = select_evidence(request);
+                // The step's own caption names the node of the first attempt, and a client retries through another.
+                let kind = (asked_in, request.is_read);
+                let retry = failed_via.get(&kind).filter(|it| **it != request.via);
+                let retry = retry
+                    .map(|_| format!(" The last attempt goes through {}.", names.of(request.via)));
+                if request.has_failed {
+                    failed_via.entry(kind).or_insert(request.via);
+                }
+                steps[asked_in].evidence = retry.unwrap_or_default() + &select_evidence(request);
             }
         }
         if let Some(step) = step {

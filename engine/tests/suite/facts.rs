@@ -321,3 +321,17 @@ fn a_step_gets_the_evidence_of_the_request_that_it_sent() {
         ["", " n1 and n2 confirmed it, which meets W = 2.", ""]
     );
 }
+
+#[test]
+fn a_step_says_when_its_evidence_is_about_a_retry_through_another_node() {
+    let script =
+        "cluster nodes=3 write=all\nkill n1\nput k v via n2\nput k v via n3\nput k w via n2";
+    let told = narrate_steps(script, "k", &[2, 3, 5], &NodeNames::default());
+    assert!(
+        told[1]
+            .evidence
+            .starts_with(" The last attempt goes through n3."),
+        "{told:?}"
+    );
+    assert!(!told[2].evidence.contains("attempt"), "{told:?}");
+}

@@ -67,6 +67,8 @@ pub struct RequestNarration {
     pub id: RequestId,
     /// The step in which the request arrived, as the number of earlier calls to [`Narrator::tell`].
     pub step: usize,
+    /// The node that received it.
+    pub via: NodeId,
     pub is_read: bool,
     pub has_failed: bool,
     pub claim: String,

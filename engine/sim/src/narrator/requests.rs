@@ -298,6 +298,7 @@ impl Narrator {
         Some(RequestNarration {
             id: request.id,
             step: request.step,
+            via: request.via,
             is_read,
             has_failed: request.result.as_ref()?.is_err(),
             claim,

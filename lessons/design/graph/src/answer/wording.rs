@@ -220,9 +220,14 @@ pub fn ignored_words(answer: &str, challenge: &str, course: &CourseWords) -> Vec
     let mut words = Vec::from_iter(pieces.map(|it| it.trim_matches('.').to_owned()));
     words.retain(|word| {
         word.contains(char::is_alphabetic)
-            && ![&grammar().verbs, &grammar().remove, &grammar().resumed]
-                .iter()
-                .any(|it| it.contains(word))
+            && ![
+                &grammar().verbs,
+                &grammar().remove,
+                &grammar().resumed,
+                &grammar().auxiliaries,
+            ]
+            .iter()
+            .any(|it| it.contains(word))
             && !is_filler(word)
             && !read.iter().any(|it| it.has_word(word, terms))
     });

@@ -25,7 +25,7 @@ const SWAPPED_LETTERS_MIN: usize = 6;
 pub struct Grammar {
     spellings: Spellings,
     pub padding: BTreeSet<String>,
-    pub(super) auxiliaries: BTreeSet<String>,
+    pub auxiliaries: BTreeSet<String>,
     neutral: BTreeSet<String>,
     pub remove: BTreeSet<String>,
     pub(super) absent: BTreeSet<String>,
