@@ -61,6 +61,16 @@ impl CourseStage {
         Vec::from_iter(texts.map(String::as_str)).join(" ")
     }
 
+    /// Returns whether one of the `unknown` words precedes every word of the right answers, as in "explain how to keep it".
+    /// Such a word can turn the whole answer into a request.
+    pub(super) fn opens_with(&self, answer: &str, unknown: &[String]) -> bool {
+        let right = BTreeSet::from_iter(self.answers.iter().flat_map(|it| stems(&it.0)));
+        let words = split_words(answer).into_iter();
+        words
+            .take_while(|it| !right.contains(&stem(it)))
+            .any(|it| unknown.contains(&it))
+    }
+
     /// Returns the ignored words of an answer that aren't common, and that neither the right answers nor the `choices` use.
     pub(super) fn unknown_words(&self, answer: &str, choices: &[Choice]) -> Vec<String> {
         let mut known = stems(&self.explanation());

@@ -155,7 +155,9 @@ impl CourseStage {
             && open.is_none_or(|it| self.choose(text, words, it).is_none())
         {
             format!("Kvorum would {change}, which may not be what your numbers mean.")
-        } else if unknown.is_empty() || self.gives_detail(words) {
+        } else if unknown.is_empty()
+            || self.gives_detail(words) && !self.opens_with(words, &unknown)
+        {
             return reply;
         } else if let Some(next) = reply
             .pending
