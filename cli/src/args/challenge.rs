@@ -6,8 +6,8 @@ use crate::topic::parse_lesson_number;
 
 pub(super) const CHALLENGE_HELP: &str = "\
 A challenge shows a store that fails. You say what you would add, or edit the
-design's file, and a run decides whether it passes. The next challenge continues
-from your store, and `draw` asks you to draw a whole store from memory.
+design's file, and a run decides whether it passes. Each challenge opens on the
+course's store, and `draw` asks you to draw a whole store from memory.
 
 Exit codes:
   0    success, or your design passed

@@ -282,6 +282,12 @@ impl Session {
             self.acknowledge_statement(now_ms, text.trim());
             return Ok(());
         }
+        // A program for an earlier release skips the question that used to precede the design and the run.
+        if matches!(self.step(now_ms), Step::Design | Step::Run)
+            && !self.phase_has_event(|it| matches!(it, Event::Said { .. } | Event::Inquired { .. }))
+        {
+            return Ok(());
+        }
         let text = self.validate_message(text, false)?;
         if self.revisited_phase().is_some() {
             self.respond_in_revisit(now_ms, text);
