@@ -19,7 +19,7 @@ test("lesson 2 shows the ring, labs that were run, and its questions", async () 
   await lab.locator(".lab-transcript > summary").click();
   const printed = await lab.locator(".steps").innerText();
   assert.match(printed, /moved 8[23]\.\d%/);
-  assert.ok((await page.locator(".question").count()) >= 4);
+  assert.equal(await page.locator(".question").count(), 3, "each unit has a follow-up");
   assert.deepEqual(wrong, []);
   await close();
 });

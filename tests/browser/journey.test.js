@@ -143,7 +143,7 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await destination("Path");
   await shows(".path-date", new RegExp(`${DAYS_TO_INTERVIEW} days`));
   await press("3. Replication");
-  await shows(".path-unit", /A disk dies (Ready|Done)/);
+  await shows(".path-unit", /A disk dies (Learned|Not learned yet)/);
   const [figure] = await texts(".path h1");
   await goto(exercise);
   await shows(".editor", /return/);

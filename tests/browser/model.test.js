@@ -150,9 +150,12 @@ for (const [mode, home, device] of /** @type {const} */ ([
     const event = (content, finish_reason) =>
       `data: ${JSON.stringify({ choices: [{ delta: { content }, finish_reason }] })}\n\n`;
     const preview = page.locator(".iv-model-preview p");
+    // A second drill of one scenario wouldn't repeat its follow-up, and would go straight to the assessment.
+    const scenarios = ["cart", "cache", "locks"];
     /** Starts a new drill, answers, and returns the model's response once half of a question is on screen. */
     const halfway = async (...rejections) => {
-      await page.evaluate("kvorum.modules['pages/interview/main.js'].begin({ scenario: 'kv', phase: 'api' })");
+      const drill = JSON.stringify({ scenario: scenarios.shift(), phase: "api" });
+      await page.evaluate(`kvorum.modules['pages/interview/main.js'].begin(${drill})`);
       await step(page);
       const opened = new Promise((onOpen) => {
         mock.responses = [...rejections, { onOpen }];

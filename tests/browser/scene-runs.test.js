@@ -116,7 +116,9 @@ test("every frame of the challenges' answers and mistakes is readable on a phone
 test("a ring names every node, and the shares add up to 100%", async (context) => {
   const { page } = await openScenes(context, PHONE);
   const labelsOf = async (id, pick, selector) => {
-    await page.evaluate(findRunFaults, [pick(await runsOf(challenges.find((it) => it.id === id)))]);
+    const challenge = challenges.find((it) => it.id === id);
+    assert.ok(challenge);
+    await page.evaluate(findRunFaults, [pick(await runsOf(challenge))]);
     return page.locator(`.is-chosen .scene ${selector}`).allTextContents();
   };
   const names = await labelsOf("uneven-ring", (it) => it.before, "g:has(> .scene-arc) text");

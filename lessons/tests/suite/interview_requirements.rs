@@ -132,6 +132,9 @@ struct BlindException {
     requirement: String,
     result: ClaimStatus,
     why: String,
+    /// Whether the few random runs that `KVORUM_RANDOM_RUNS` allows in CI miss the counterexample.
+    #[serde(default)]
+    needs_full_search: bool,
 }
 
 pub(crate) fn scenarios() -> impl Iterator<Item = &'static Scenario> {
@@ -405,7 +408,9 @@ fn blind_designs_get_the_results_that_theory_predicts() {
         };
         topics.dedup();
         for topic in topics {
+            let is_full = std::env::var_os("KVORUM_RANDOM_RUNS").is_none();
             let exception = it.exceptions.iter().find(|it| it.requirement == topic);
+            let exception = exception.filter(|it| is_full || !it.needs_full_search);
             let (expected, why) = exception.map_or((predicted, &it.why), |it| (it.result, &it.why));
             let finding = deciding_finding(&design, 0, topic);
             checked += 1;
