@@ -136,6 +136,8 @@ test("a lab opens with its picture and choices in view, and ends with its explan
     // Each page starts at the size at which the last one ended.
     for (const viewport of viewports.reverse()) {
       await page.setViewportSize(viewport);
+      // A lab without a prediction has no "Predict again", so only a reload lets it run a second time.
+      if ((await page.locator('.lab[data-phase="why"]').count()) > 0) await page.reload();
       const found = await page.evaluate(answerEveryLab);
       problems.push(...found.problems.map((problem) => `${name}: ${problem}`));
       counts.set(viewport.width, (counts.get(viewport.width) ?? 0) + found.count);
