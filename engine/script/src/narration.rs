@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::NodeId;
 use crate::blocking::internal::{Narration, Narrator, NodeNames, RequestNarration};
 use crate::node::full_key;
 use crate::outline::outline_line;
@@ -22,14 +23,18 @@ pub struct StepNarration {
     pub decisions: String,
 }
 
-/// Joins the first sentence, and as many more as fit.
+/// Joins the first sentence, and as many more as fit. Each is said only once.
 fn join_leading(sentences: impl IntoIterator<Item = String>) -> String {
     let mut text = String::new();
     for sentence in sentences {
-        if !text.is_empty() && text.len() + sentence.len() > ADDED_CHARS_MAX {
+        let sentence = format!(" {sentence}.");
+        if text.contains(&sentence) {
+            continue;
+        }
+        if !text.is_empty() && text.len() + sentence.len() - 2 > ADDED_CHARS_MAX {
             break;
         }
-        text += &format!(" {sentence}.");
+        text += &sentence;
     }
     text
 }
@@ -59,8 +64,8 @@ pub fn narrate_steps(
     let mut steps = vec![StepNarration::default(); first_lines.len()];
     // The narrator of the current cluster, and the step that each of its narrations was about.
     let mut current: Option<(Narrator, Vec<Option<usize>>)> = None;
-    // The node that got each step's first failed read, and its first failed write.
-    let mut failed_via = BTreeMap::new();
+    // The node that got each step's first failed read, and its first failed write, and whether the attempt that is told was ambiguous.
+    let mut failed_via = BTreeMap::<_, (NodeId, bool)>::new();
     let lines = Vec::from_iter(script.lines());
     for (number, line) in (1..).zip(&lines) {
         if session.execute_typed("replay.kv", number, line).is_err() {
@@ -93,12 +98,18 @@ pub fn narrate_steps(
             if let Some(&Some(asked_in)) = told_steps.get(request.step) {
                 // The step's own caption names the node of the first attempt, and a client retries through another.
                 let kind = (asked_in, request.is_read);
-                let retry = failed_via.get(&kind).filter(|it| **it != request.via);
-                let retry = retry
-                    .map(|_| format!(" The last attempt goes through {}.", names.of(request.via)));
+                let first = failed_via.get(&kind).copied();
                 if request.has_failed {
-                    failed_via.entry(kind).or_insert(request.via);
+                    // If every attempt fails alike, the first is told, and it is the one that a scene draws.
+                    if first.is_some_and(|(_, is_ambiguous)| is_ambiguous == request.is_ambiguous) {
+                        continue;
+                    }
+                    let via = first.map_or(request.via, |it| it.0);
+                    failed_via.insert(kind, (via, request.is_ambiguous));
                 }
+                let retry = first
+                    .filter(|it| it.0 != request.via)
+                    .map(|_| format!(" The last attempt goes through {}.", names.of(request.via)));
                 steps[asked_in].evidence = retry.unwrap_or_default() + &select_evidence(request);
             }
         }

@@ -324,8 +324,7 @@ fn a_step_gets_the_evidence_of_the_request_that_it_sent() {
 
 #[test]
 fn a_step_says_when_its_evidence_is_about_a_retry_through_another_node() {
-    let script =
-        "cluster nodes=3 write=all\nkill n1\nput k v via n2\nput k v via n3\nput k w via n2";
+    let script = "cluster nodes=3\nisolate n2\nput k v via n2\nput k v via n3\nput k w via n3";
     let told = narrate_steps(script, "k", &[2, 3, 5], &NodeNames::default());
     assert!(
         told[1]
@@ -334,4 +333,21 @@ fn a_step_says_when_its_evidence_is_about_a_retry_through_another_node() {
         "{told:?}"
     );
     assert!(!told[2].evidence.contains("attempt"), "{told:?}");
+}
+
+#[test]
+fn attempts_that_fail_alike_are_told_once() {
+    let script = "cluster nodes=3 write=all\nkill n1\nput k v via n2\nput k v via n3\nrun 5s";
+    let told = narrate_steps(script, "k", &[2, 3], &NodeNames::default()).remove(1);
+    assert!(!told.evidence.contains("attempt"), "{told:?}");
+    assert!(told.evidence.contains("n2 and n3 stored v"), "{told:?}");
+}
+
+#[test]
+fn a_read_of_every_replica_is_not_credited_to_the_stores_own_r() {
+    for (level, words) in [("1", "asks every replica"), ("3", "meet R = 3")] {
+        let script = format!("cluster nodes=3 read={level}\nput k v\nget k read=all");
+        let told = narrate_steps(&script, "k", &[2, 3], &NodeNames::default());
+        assert!(told[1].evidence.contains(words), "{told:?}");
+    }
 }

@@ -293,10 +293,9 @@ impl Observed {
         const TRUE: &str = "reasons and pairings are true";
         let caption = &self.caption;
         let has_fault = self.is_cut || 2 * self.after.down.len() >= self.names.len();
-        require(
-            has_fault || !caption.contains("cannot reach a majority"),
-            TRUE,
-        )?;
+        require(has_fault || !caption.contains("reach a majority"), TRUE)?;
+        let is_write = self.reply.as_deref() == Some("ok");
+        require(!is_write || !caption.contains("The read returns"), TRUE)?;
         for it in find!(
             "NODES (?:is|are|still ha[a-z ,]*, because (?:it is|they are)) (down|unreachable)",
             caption
@@ -547,12 +546,12 @@ fn sequences_that_once_got_false_captions_now_get_the_cause() {
         (
             "async",
             "cut A, wait, put A",
-            "because it cannot reach a majority",
+            "because it hasn't heard from a majority",
         ),
         (
             "async",
             "cut A, put A, wait, heal, get A",
-            "hasn't heard from a majority of the nodes yet",
+            "hasn't heard from a majority of the nodes recently",
         ),
         (
             "siblings",

@@ -231,7 +231,8 @@ impl CallRejection {
             Self::Overloaded => "has too many requests waiting",
             Self::TooFewReplicas => "has fewer connected replicas than minreplicas requires",
             Self::OutOfMemory => "is out of memory",
-            Self::Isolated => "cannot reach a majority of the nodes",
+            // This outlasts the fault until the next heartbeat, so it can't claim that they are unreachable.
+            Self::Isolated => "hasn't heard from a majority of the nodes recently",
         }
     }
 }

@@ -71,6 +71,8 @@ pub struct RequestNarration {
     pub via: NodeId,
     pub is_read: bool,
     pub has_failed: bool,
+    /// Whether it has failed in a way that leaves its outcome unknown.
+    pub is_ambiguous: bool,
     pub claim: String,
     pub evidence: Vec<String>,
 }

@@ -8,7 +8,7 @@ use super::{Narrator, RequestNarration, Telling};
 use crate::base::id::RequestId;
 use crate::base::time::{Mono, Wall};
 use crate::clock::wall_offset_ms;
-use crate::node::{Edit, Policy, ReplicationMode};
+use crate::node::{Edit, Level, Policy, ReplicationMode};
 use crate::{Code, NodeId};
 
 /// The smallest lead of a timestamp that is worth a sentence, in milliseconds.
@@ -87,6 +87,18 @@ fn describe_counted(counted: &CountedReplies, telling: &Telling<'_>) -> String {
         (0, _) => format!("T{}", &fallbacks[1..]),
         _ => format!("{replicas} and {fallbacks}"),
     }
+}
+
+/// Returns whether a read has asked for every replica's reply, although the store's own R is lower.
+fn asks_every_replica(counted: &CountedReplies, telling: &Telling<'_>) -> bool {
+    let all = telling.replicas.len();
+    let usual = match telling.cluster.config().read {
+        Level::Count(count) => count,
+        Level::Quorum => all / 2 + 1,
+        Level::LocalOne => 1,
+        _ => all,
+    };
+    counted.needed == all && usual < all
 }
 
 impl Narrator {
@@ -192,16 +204,12 @@ impl Narrator {
                     }),
             );
         clauses.sort();
-        let subject = if counted.copies.len() == 1 {
-            "One reply meets"
-        } else {
-            "The replies meet"
+        let subject = match (counted.copies.len(), counted.needed) {
+            _ if asks_every_replica(counted, telling) => "The read asks every replica".to_owned(),
+            (1, needed) => format!("One reply meets R = {needed}"),
+            (_, needed) => format!("The replies meet R = {needed}"),
         };
-        let mut sentences = vec![format!(
-            "{subject} R = {}: {}",
-            counted.needed,
-            clauses.join(", and ")
-        )];
+        let mut sentences = vec![format!("{subject}: {}", clauses.join(", and "))];
         let repaired = counted.replicas.iter().filter_map(|node| {
             let mechanism = match self
                 .copies
@@ -301,6 +309,7 @@ impl Narrator {
             via: request.via,
             is_read,
             has_failed: request.result.as_ref()?.is_err(),
+            is_ambiguous: request.result == Some(Err(Code::Ambiguous)),
             claim,
             evidence,
         })
@@ -330,7 +339,7 @@ impl Narrator {
         let rule = match self.policy(telling) {
             _ if has_expired && values.is_empty() => Some("The value has expired"),
             Policy::Siblings if values.len() > 1 => {
-                Some("These are siblings, because no write of one had seen another")
+                Some("These are siblings, because each was written without seeing the other")
             }
             Policy::Siblings if has_loser && has_winner => {
                 Some("The version that had seen the other one wins")
@@ -450,7 +459,14 @@ impl Narrator {
         request: &OpenRequest,
         telling: &Telling<'_>,
     ) -> Option<String> {
-        let (written, holders) = (request.written(), self.holders(request, telling));
+        let (written, mut holders) = (request.written(), self.holders(request, telling));
+        // The client's next attempt can replace this one's version with the same value.
+        if let RequestedWork::Write(Some(value)) = &request.work {
+            let others = telling.replicas.iter().filter(|it| !holders.contains(it));
+            let others = others.filter(|it| self.copy_on(**it).values.contains(value));
+            let is_leaderless = !telling.cluster.mode().has_leaders();
+            holders.extend(Vec::from_iter(others.filter(|_| is_leaderless)));
+        }
         let names = telling.names.list(&holders);
         let is_unapplied = |node: &NodeId| {
             let mut logged = self.logged.iter().filter(|it| it.0 == *node);
@@ -494,6 +510,9 @@ fn explain_refusal(request: &OpenRequest, telling: &Telling<'_>) -> Vec<String> 
                 let counted = request.counted.as_ref()?;
                 let (verb, quorum) = match (counted.is_write, &request.work) {
                     (true, _) => ("confirmed it", "W is"),
+                    (false, RequestedWork::Read) if asks_every_replica(counted, telling) => {
+                        ("gave a usable reply", "this read needs all")
+                    }
                     (false, RequestedWork::Read) => ("gave a usable reply", "R is"),
                     (false, _) => (
                         "gave a usable reply to the read that precedes it",

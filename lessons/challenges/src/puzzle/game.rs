@@ -195,29 +195,9 @@ impl Game {
         moves.into_iter().try_for_each(|it| self.play(it))
     }
 
-    /// Returns the run without the remarks about the goal.
-    pub(super) fn to_plain_run(&self) -> ExperimentRun {
-        let mut run = self.experiment.to_run();
-        for played in &mut run.moves {
-            // A node's reason is what it believes, which outlasts the fault until the next heartbeat.
-            let nodes = &played.scene.nodes;
-            let running = nodes.iter().filter(|it| !it.is_down).count();
-            let is_cut = nodes
-                .iter()
-                .any(|it| it.side != nodes[0].side || !it.cut_from.is_empty());
-            if 2 * running > nodes.len() && !is_cut {
-                played.caption = played.caption.replace(
-                    "cannot reach a majority of the nodes",
-                    "hasn't heard from a majority of the nodes yet",
-                );
-            }
-        }
-        run
-    }
-
     /// Returns the run, whose captions also say how each move affects the goal.
     pub(super) fn to_run(&self) -> ExperimentRun {
-        let mut run = self.to_plain_run();
+        let mut run = self.experiment.to_run();
         for (played, remark) in run.moves.iter_mut().zip(&self.remarks) {
             played.caption = format!("{} {remark}", played.caption).trim_end().to_owned();
         }

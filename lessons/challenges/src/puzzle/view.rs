@@ -326,8 +326,8 @@ fn replay_with_fix(
     let mut game = Game::start(puzzle, &fix.store, seed)?;
     game.play_all(won.moves.iter().map(String::as_str))?;
     // These captions leave out the goal, which the learner has already reached.
-    let mut run = game.to_plain_run();
-    let difference = run.first_difference(&won.to_plain_run(), &game.experiment.names);
+    let mut run = game.experiment.to_run();
+    let difference = run.first_difference(&won.experiment.to_run(), &game.experiment.names);
     let (changed, difference) = difference.unzip();
     let verdict = match game.is_won {
         true => "Your moves still reach the goal, so that change doesn't stop them.",

@@ -28,8 +28,10 @@ impl Experiment {
         mut told: Narration,
     ) -> String {
         let last = told.requests.pop();
-        // An edit's read, or an attempt that was retried, needs no evidence of its own.
-        let mut sentences = Vec::from_iter(told.requests.into_iter().map(|it| it.claim));
+        // An attempt that was retried needs no evidence of its own. An edit's read isn't a move that the learner made.
+        let earlier = told.requests.into_iter();
+        let earlier = earlier.filter(|it| wanted.kind != MoveKind::Edit || !it.is_read);
+        let mut sentences = Vec::from_iter(earlier.map(|it| it.claim));
         match last {
             // The evidence says which replicas took part, and a single node has none to choose from.
             Some(request) if self.cluster().nodes().len() == 1 => sentences.push(request.claim),
