@@ -17,8 +17,6 @@ use kvorum_design_check::internal::{
 use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::internal::challenges::StoreBranch::{Cache, Leader, Leaderless};
 
-const RANDOM_RUNS: u64 = 100;
-
 fn scene_of(result: &RequirementResult) -> SceneRun {
     let mut run = serde_json::to_value(result).unwrap();
     run["has_letters"] = true.into();
@@ -56,8 +54,19 @@ fn check_frame(frame: &SceneFrame, cluster: &Cluster, key: &str) -> Result<(), S
         expect(&format!("the values of {node}"), &drawn, &stored)?;
     }
     if let Some(ring) = &frame.ring {
-        for (drawn, key) in ring.keys.iter().zip(sample_keys(ring.keys.len() as u64)) {
-            let real = BTreeSet::from_iter(cluster.owners(&key).iter().map(|it| it.0));
+        // Where each key has one replica and no ring places it, a card's dots stand for its share.
+        if ring.tokens.is_empty() && ring.keys.iter().all(|it| it.owners.len() == 1) {
+            for share in &ring.shares {
+                let dots = ring.keys.iter().filter(|it| it.owners == [share.node]);
+                let error = dots.count() as f64 - share.fraction * ring.keys.len() as f64;
+                expect("dots follow the share", &(error.abs() <= 1.0), &true)?;
+            }
+        }
+        let last = ring.keys.iter().map(|it| it.number).max().unwrap();
+        let keys = Vec::from_iter(sample_keys(last as u64 + 1));
+        for drawn in &ring.keys {
+            let real = cluster.owners(&keys[drawn.number]);
+            let real = BTreeSet::from_iter(real.iter().map(|it| it.0));
             expect("owners", &BTreeSet::from_iter(drawn.owners.clone()), &real)?;
         }
     }
@@ -245,12 +254,13 @@ fn random_lines(rng: &mut Rng) -> Vec<String> {
     (0..12).map(line).collect()
 }
 
+/// `EXHAUSTIVE=1` plays 100 runs instead of 25, and `SEED` replays one.
 #[test]
 fn a_random_run_draws_what_the_nodes_have() {
     use SceneLens::{Count, Inside, Ring, Trees};
     let seeds = match std::env::var("SEED") {
         Ok(seed) => seed.parse().map(|it: u64| it..=it).unwrap(),
-        Err(_) => 1..=RANDOM_RUNS,
+        Err(_) => 1..=std::env::var_os("EXHAUSTIVE").map_or(25, |_| 100),
     };
     for seed in seeds {
         let mut rng = Rng::from_seed(seed);
@@ -289,4 +299,17 @@ fn a_random_run_draws_what_the_nodes_have() {
             }
         }
     }
+}
+
+#[test]
+fn a_caption_lists_its_letters_in_order() {
+    let mut run = run_of(
+        "cluster nodes=3",
+        SceneLens::Count,
+        &["put cart milk".to_owned()],
+    );
+    run.has_letters = true;
+    run.steps[0].caption = "n3, n1 and n2 have it, and so do n2, n3 and n1.".to_owned();
+    let caption = &play(&run).steps[0].caption;
+    assert_eq!(caption, "A, B and C have it, and so do A, B and C.");
 }

@@ -23,7 +23,7 @@ fn counted(count: usize, noun: &str) -> String {
 }
 
 impl SceneFrame {
-    fn replicas(&self) -> impl Iterator<Item = &SceneNode> {
+    pub(crate) fn replicas(&self) -> impl Iterator<Item = &SceneNode> {
         self.nodes.iter().filter(|it| it.is_replica)
     }
 
@@ -176,6 +176,9 @@ fn about_versions(frame: &SceneFrame) -> Option<String> {
             .iter()
             .find(|it| it.purpose == WirePurpose::Sync)?;
         return Some(match wire.values.iter().any(|it| it.is_tombstone) {
+            true if frame.versions.last().is_some_and(|it| !it.is_held) => {
+                format!("n{from}'s tombstone replaced the old value on n{to}, and was then purged.")
+            }
             true => format!("n{from} has kept a tombstone, which replaces the old value on n{to}."),
             false if wire.values.iter().any(|it| it.text.is_some()) => {
                 format!("n{to} has no record of the delete, so it takes n{from}'s old value.")
@@ -321,18 +324,19 @@ fn about_latency(frame: &SceneFrame) -> Option<String> {
 }
 
 fn about_liveness(frame: &SceneFrame) -> Option<String> {
-    let request = frame.new_request()?;
     let dead = frame.replicas().find(|it| it.is_down)?.node;
+    let knows = |node: &&SceneNode| node.beliefs.iter().any(|it| it.peer == dead && it.is_dead);
+    let Some(request) = frame.new_request() else {
+        let told = Vec::from_iter(frame.replicas().filter(knows).map(|it| it.node));
+        return (!told.is_empty())
+            .then(|| format!("Gossip has told {} that n{dead} is dead.", list(told)));
+    };
     let coordinator = frame
         .nodes
         .iter()
         .find(|it| it.node == request.coordinator)?;
-    match coordinator
-        .beliefs
-        .iter()
-        .find(|it| it.peer == dead && it.is_dead)
-    {
-        Some(_) if request.missed.is_empty() => Some(format!(
+    match knows(&coordinator) {
+        true if request.missed.is_empty() => Some(format!(
             "n{} knows from gossip that n{dead} is dead, and skips it.",
             coordinator.node
         )),

@@ -115,18 +115,73 @@ fn count_requests(verb: &str, result: &StepResult) -> Option<OtherRequests> {
         .then_some(OtherRequests { count, failures })
 }
 
+/// Returns the number in a name such as n1.
+fn number_of(word: &str) -> Option<usize> {
+    word.strip_prefix('n')?.parse().ok()
+}
+
+/// Removes what a caption says about the nodes that its scene leaves out. The first sentence is the step's move, and stays.
+fn fit_caption(caption: &str, frame: &SceneFrame, lens: SceneLens) -> String {
+    let inside = frame.inside.as_ref().filter(|_| lens.is_inside());
+    let is_drawn = |sentence: &&str| {
+        let words = sentence.split(|it: char| !it.is_alphanumeric());
+        let mut named = words.filter_map(number_of).map(|it| it as u32);
+        match inside {
+            Some(inside) => named.all(|it| it == inside.node),
+            // Gossip involves every node, but only the ring draws those that have nothing to do with the key.
+            None if sentence.starts_with("Through gossip") && lens != SceneLens::Ring => {
+                named.all(|node| frame.replicas().any(|it| it.node == node))
+            }
+            None => true,
+        }
+    };
+    let mut sentences = caption.split_inclusive(". ");
+    let first = sentences.next();
+    let mut kept = String::from_iter(first.into_iter().chain(sentences.filter(is_drawn)));
+    for request in &frame.requests {
+        if inside.is_some_and(|it| it.node != request.via) {
+            kept = kept.replace(&format!(" through n{}.", request.via), ".");
+        }
+    }
+    kept.trim_end().to_owned()
+}
+
+/// Sorts each list such as "B, A and C".
+fn sort_lists(text: &str, names: &[String]) -> String {
+    let mut words = Vec::from_iter(text.split(' ').map(str::to_owned));
+    let name_in = |word: &str| {
+        let name = word.trim_end_matches([',', '.', ':']);
+        names.iter().find(|it| *it == name)
+    };
+    for and in 1..words.len().saturating_sub(1) {
+        if words[and] != "and" || !names.contains(&words[and - 1]) {
+            continue;
+        }
+        let is_item = |at: &usize| words[*at].ends_with(',') && name_in(&words[*at]).is_some();
+        let first = (0..and - 1).rev().take_while(is_item).last();
+        let places = Vec::from_iter((first.unwrap_or(and - 1)..and).chain([and + 1]));
+        let listed: Option<Vec<_>> = places.iter().map(|it| name_in(&words[*it])).collect();
+        let Some(listed) = listed else { continue };
+        let mut sorted = listed.clone();
+        sorted.sort_by_key(|it| (it.len(), *it));
+        for ((at, old), new) in places.into_iter().zip(listed).zip(sorted) {
+            words[at].replace_range(..old.len(), new);
+        }
+    }
+    words.join(" ")
+}
+
 /// Replaces names such as n1 in a caption.
 fn rename_nodes(text: &str, names: &[String]) -> String {
     let is_separator = |it: char| !it.is_alphanumeric();
     let rename = |piece: &str| {
         let word = piece.trim_end_matches(is_separator);
-        let number = word.strip_prefix('n')?.parse::<usize>().ok()?;
+        let number = number_of(word)?;
         Some(names.get(number.checked_sub(1)?)?.clone() + &piece[word.len()..])
     };
     let pieces = text.split_inclusive(is_separator);
-    pieces
-        .map(|it| rename(it).unwrap_or_else(|| it.to_owned()))
-        .collect()
+    let renamed = pieces.map(|it| rename(it).unwrap_or_else(|| it.to_owned()));
+    sort_lists(&String::from_iter(renamed), names)
 }
 
 /// Names the replicas from A, in their order, and then one other node of each replica's zone from X.
@@ -383,7 +438,7 @@ impl ScenePlayer {
             let claim = claim_about(lens, &frame, &self.key);
             SceneStep {
                 claim: claim.map(|it| rename_nodes(&it, &names)),
-                caption: rename_nodes(&step.caption, &names),
+                caption: rename_nodes(&fit_caption(&step.caption, &frame, lens), &names),
                 lens,
                 frame,
             }

@@ -8,7 +8,7 @@ use serde::Serialize;
 /// Positions on the ring are whole numbers below this.
 pub const RING_POSITIONS: f64 = 10_000.0;
 /// The number of sample keys that are drawn, and the most tokens.
-const DRAWN_KEYS: u64 = 120;
+const DRAWN_KEYS: usize = 120;
 const TOKENS_MAX: usize = 2_048;
 /// A node that uses more of its memory than this has no room for another value.
 const FULL_FRACTION: f64 = 0.93;
@@ -23,6 +23,9 @@ pub struct SceneRing {
     pub shares: Vec<NodeShare>,
     /// What the shares are of: "keys" or "requests".
     pub unit: String,
+    /// The replicas of each key that measures the shares.
+    #[serde(skip)]
+    sample: Vec<Vec<u32>>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -33,6 +36,9 @@ pub struct RingToken {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SampleKey {
+    /// Its index among the engine's sample keys.
+    #[serde(skip)]
+    pub number: usize,
     pub position: u32,
     pub owners: Vec<u32>,
     /// Its replicas before the latest node joined or left.
@@ -86,19 +92,16 @@ impl SceneRing {
     #[must_use]
     pub fn observe(cluster: &Cluster, first: Option<&Self>, has_few_samples: bool) -> Self {
         let (nodes, has_leaders) = (cluster.nodes(), cluster.mode().has_leaders());
-        let keys = Vec::from_iter(sample_keys(DRAWN_KEYS).enumerate().map(|(at, key)| {
-            let owners = owners_of(cluster, &key);
-            SampleKey {
-                position: ring_position(Token::of_key(&key)),
-                earlier: first.map_or(&owners, |it| &it.keys[at].owners).clone(),
-                owners,
-            }
-        }));
-        let sample = match has_few_samples {
-            true => Vec::from_iter(keys.iter().map(|it| it.owners.clone())),
-            false => sample_keys(share_sample_size(cluster))
-                .map(|it| owners_of(cluster, &it))
-                .collect(),
+        let size = match has_few_samples {
+            true => DRAWN_KEYS as u64,
+            false => share_sample_size(cluster),
+        };
+        let names = Vec::from_iter(sample_keys(size));
+        let sample = Vec::from_iter(names.iter().map(|it| owners_of(cluster, it)));
+        let earlier = |at: usize| {
+            first
+                .and_then(|it| it.sample.get(at))
+                .unwrap_or(&sample[at])
         };
         let shares = nodes.iter().map(|&node| NodeShare {
             node: node.0,
@@ -111,6 +114,21 @@ impl SceneRing {
         let ring = cluster.placement().as_ring();
         let ring = ring
             .filter(|it| !has_leaders && !is_everywhere && it.walk(Token(0)).count() <= TOKENS_MAX);
+        // A ring shows the same keys in every frame. Without one, only their numbers show, so those follow the shares.
+        let mut order = Vec::from_iter(0..sample.len());
+        match ring {
+            Some(_) => order.truncate(DRAWN_KEYS),
+            None => order.sort_by_key(|&at| (&sample[at], earlier(at))),
+        }
+        let keys = Vec::from_iter((0..DRAWN_KEYS).map(|at| {
+            let number = order[(2 * at + 1) * order.len() / (2 * DRAWN_KEYS)];
+            SampleKey {
+                number,
+                position: ring_position(Token::of_key(&names[number])),
+                owners: sample[number].clone(),
+                earlier: earlier(number).clone(),
+            }
+        }));
         let tokens = ring.into_iter().flat_map(|it| it.walk(Token(0)));
         Self {
             rule: match () {
@@ -126,6 +144,7 @@ impl SceneRing {
             shares: shares.collect(),
             keys,
             unit: "keys".to_owned(),
+            sample,
         }
     }
 }

@@ -248,7 +248,7 @@ impl StoreRun<'_> {
             }
             (node, fraction) => {
                 let percent = (fraction * 100.0).floor();
-                let caption = format!("The fullest node, {node}, stores {percent}% of the keys.");
+                let caption = format!("The fullest node stores {percent}% of the keys.");
                 self.observe(true, &caption)?;
                 let text = format!("fullest: {percent}% of keys");
                 self.add_badge(StepBadge::judged(&node.to_string(), true, &text));
