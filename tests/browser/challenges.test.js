@@ -379,7 +379,7 @@ for (const isStatic of deployments("served"))
 
     test("a node whose disk died says when it has its keys back", async () => {
       await openStep("dead-disk");
-      await draws("1 copy of this key, and none left");
+      await draws("the only copy is lost");
       await solveChallenge(page, "three replicas");
       await draws(/new disk.*milk \(copy\)/);
     });

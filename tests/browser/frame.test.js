@@ -76,11 +76,14 @@ onPage(
       ["eggs", "Correct"],
       ["It fails", "Correct"],
     ]) {
+      await page.getByRole("button", { name: choice, exact: true }).waitFor();
+      assert.equal(await page.locator(".scene-band").count(), 0, "a question shows no earlier request's quorum");
       await press(page, choice);
       await shows(page, ".tour-title", verdict);
       await press(page, "Next");
     }
     await shows(page, ".tour-text", "R + W > N");
+    await shows(page, ".tour-cluster", "in both");
     assert.deepEqual(await violations(page), []);
     await page.getByRole("link", { name: "Start unit 1" }).click();
     await shows(page, ".unit-bar", "Unit 1 of 30");

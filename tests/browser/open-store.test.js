@@ -45,6 +45,10 @@ inStore("a first visit opens on a hash map", "whiteboard.html", LAPTOP, async (p
 inStore("without Merkle trees, a store shows its stale replica", FINISHED, LAPTOP, async (page) => {
   assert.deepEqual([await seats(page, ""), await seats(page, "cart = milk")], [6, 3]);
   await shows(page, ".os-inside", /[1-9] files?/);
+  const [fill, track] = await Promise.all(
+    [".os-fill", ".os-track"].map((it) => page.locator(`.os-inside ${it}`).getAttribute("width")),
+  );
+  await shows(page, ".os-inside", fill === track ? "Full" : `${Math.floor((100 * fill) / track)}% of`);
   await shows(page, ".os-figure", "latency");
   assert.deepEqual(await violations(page), []);
   await control(page, "button", "Merkle trees").press("Enter");
@@ -266,6 +270,7 @@ inStore(
   async (page) => {
     for (const tab of await page.locator(".os-tabs button:visible").all())
       assert.ok(await tab.evaluate((it) => it.scrollWidth <= it.clientWidth && it.offsetHeight < 48));
+    await shows(page, ".os-picture", "of its 24 nodes");
     assert.deepEqual(await violations(page), []);
     await page.setViewportSize(LAPTOP.viewport);
     await shows(page, ".os-picture", `${await seats(page, "")} of its 24 nodes`);

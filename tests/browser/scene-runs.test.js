@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
-import { findFaults, PHONE, randomIndexes } from "./scenes.js";
+import { findFaults, findUntruths, PHONE, randomIndexes } from "./scenes.js";
 import { open, served } from "./served.js";
 import { EXHAUSTIVE, everyKind } from "./sweeps.js";
 
@@ -22,7 +22,9 @@ async function openScenes(context, settings) {
     .concat('export * from "./labs/cluster.js";', 'export * from "./labs/placement.js";');
   const stdin = { contents: contents.join("\n"), resolveDir: `${ROOT}book/modules` };
   const [bundle] = buildSync({ stdin, bundle: true, write: false, globalName: "scenes" }).outputFiles;
-  await page.evaluate(`${bundle.text}; Object.assign(window, { scenes, findFaults: ${findFaults} }); 0`);
+  await page.evaluate(
+    `${bundle.text}; Object.assign(window, { scenes, findFaults: ${findFaults}, findUntruths: ${findUntruths} }); 0`,
+  );
   await page.evaluate(async () => {
     document.body.innerHTML = '<div id="frames" style="position: fixed; inset: 0"></div>';
     await Promise.all(["13px", "600 13px", "700 17px"].map((it) => document.fonts.load(`${it} "Open Sans"`)));
@@ -32,7 +34,7 @@ async function openScenes(context, settings) {
 
 /** Steps through one run, or two side by side, and returns the faults of every frame. It runs in the page. */
 function findRunFaults(runs) {
-  const { scenes, findFaults } = /** @type {any} */ (window);
+  const { scenes, findFaults, findUntruths } = /** @type {any} */ (window);
   const player = scenes.createRunPlayer(runs);
   document.querySelector("#frames")?.replaceChildren(player.box);
   player.start();
@@ -43,11 +45,10 @@ function findRunFaults(runs) {
     for (let step = 0; step <= Number(position.max); step += 1) {
       position.value = step;
       position.oninput();
-      faults.push(
-        ...findFaults(player.box.querySelector(".is-chosen .scene")).map(
-          (it) => `${runs[side].title} ${step + 1}: ${it}`,
-        ),
-      );
+      const shown = player.box.querySelector(".is-chosen");
+      // Only a challenge's captions are written for its picture.
+      const found = [...findFaults(shown.querySelector(".scene")), ...(runs[side].goal ? findUntruths(shown) : [])];
+      faults.push(...found.map((it) => `${runs[side].title} ${step + 1}: ${it}`));
     }
   }
   return faults;
@@ -126,6 +127,34 @@ test("a ring names every node, and the shares add up to 100%", async (context) =
   const shares = await labelsOf("full-disk", (it) => it.after[0].run, ".scene-note");
   const total = shares.reduce((sum, it) => sum + Number.parseInt(it, 10), 0);
   assert.equal(total, 100);
+});
+
+test("a letter that isn't a replica's names one node in both pictures, and no caption is cut off", async (context) => {
+  const { page } = await openScenes(context, { viewport: { width: 820, height: 540 } });
+  for (const id of ["zone-outage", "stale-read"]) {
+    const challenge = challenges.find((it) => it.id === id);
+    assert.ok(challenge);
+    const { before, after } = await runsOf({ ...challenge, answers: challenge.answers.slice(0, 1) });
+    const found = await page.evaluate(
+      (runs) => {
+        const player = /** @type {any} */ (window).scenes.createRunPlayer(runs);
+        document.querySelector("#frames")?.replaceChildren(player.box);
+        player.box.querySelector('[aria-label="Skip to the result"]').click();
+        const [first, second] = player.box.querySelectorAll(".scene-side");
+        const differing = [..."XYZVUT"].filter((name) => {
+          const [a, b] = [first, second].map((it) => it.querySelector(`[data-seat="${name}"] .scene-card`));
+          return a && b && a.matches(".is-down") !== b.matches(".is-down");
+        });
+        const captions = [...player.box.querySelectorAll(".scene-caption")];
+        return [
+          ...differing,
+          ...captions.filter((it) => it.scrollHeight > it.clientHeight + 1).map((it) => it.textContent),
+        ];
+      },
+      [before, after[0].run],
+    );
+    assert.deepEqual(found, [], id);
+  }
 });
 
 const STORES = [
@@ -223,4 +252,29 @@ test("every step of a lab is readable on a phone", async (context) => {
     faults.push(...[...new Set(found)].map((it) => `${path}: ${it}`));
   }
   assert.deepEqual([...faults, ...wrong], []);
+});
+
+/** Returns the picture at the end of a script's recording. */
+async function showEndOf(page, script) {
+  await page.evaluate(
+    (ran) => {
+      const { createFilm, filmScene } = /** @type {any} */ (window).scenes;
+      const film = createFilm(ran.scenes[0], ran.steps, false);
+      const view = filmScene(film, {});
+      document.querySelector("#frames")?.replaceChildren(view.box);
+      view.show(film.momentAt(film.length), 0);
+    },
+    await served("run", { script, still: false }),
+  );
+  return page.locator("#frames");
+}
+
+test("an unexpected reply gets no check mark, and each node that counted toward a write has it", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  for (const [expected, tone] of Object.entries({ milk: "current", eggs: "broken" })) {
+    const picture = await showEndOf(page, `cluster nodes=3\nput cart milk\nget cart -> ${expected}`);
+    assert.equal(await picture.locator(`.scene-client .scene-mark.is-${tone}`).count(), 1, expected);
+  }
+  const picture = await showEndOf(page, "cluster nodes=3 mode=raft\nput cart milk\nrun 1s\nput cart eggs");
+  assert.ok((await picture.locator("[data-seat]", { hasText: "eggs" }).count()) >= 2);
 });

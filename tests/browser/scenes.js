@@ -25,7 +25,38 @@ export function findFaults(scene) {
       if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
         faults.push(`${a.text} overlaps ${b.text}`);
   }
+  for (const seat of svg.querySelectorAll("[data-seat]:has(.is-down):has(.scene-name)"))
+    if (!/down/.test(seat.textContent ?? "") && !svg.querySelector(".scene-key, .scene-lens .scene-fill"))
+      faults.push(`${seat.getAttribute("data-seat")} is down, and doesn't say so`);
   return faults;
+}
+
+/** Returns what a picture and its caption disagree about. It runs in the page. @param {Element} side */
+export function findUntruths(side) {
+  const caption = side.querySelector(".scene-caption")?.textContent ?? "";
+  const seats = new Map([...side.querySelectorAll("[data-seat]")].map((it) => [it.getAttribute("data-seat"), it]));
+  const labels = [...side.querySelectorAll("svg text")].map((it) => it.textContent).join("|");
+  const client = [...side.querySelectorAll(".scene-client")].map((it) => it.textContent).join("|");
+  // A can be an article, and N, R and W are the sizes of quorums.
+  const named = caption.match(/\b(?![ANRW])[A-Z]\b/g) ?? [];
+  const faults = named.filter((it) => !seats.has(it)).map((it) => `${it} isn't drawn`);
+  if (
+    /\bread (used|got)/.test(labels) &&
+    !/get|nothing|old|siblings/.test(client) &&
+    /put|delete|add/.test(client) &&
+    !client.includes("|")
+  )
+    faults.push("an earlier read is marked beside a write");
+  if (/(read used|write waited|write got)/.test(labels) && client.trim() === "Client")
+    faults.push("an earlier request is marked");
+  const hasKeptCopy = [...seats.values()].some(
+    (it) => it.querySelector(".is-down") && it.querySelector(".scene-chip.is-current"),
+  );
+  if (hasKeptCopy && /(is|are) (left|lost)/.test(labels)) faults.push("an unreachable copy is called lost");
+  for (const [, name] of caption.matchAll(/waits for ([A-Z])\./g))
+    if (/put .*ok/.test(client) && seats.get(name)?.querySelector(".scene-chip.is-old"))
+      faults.push(`${name} counted, but lacks the write`);
+  return faults.map((it) => `${it}: ${caption}`);
 }
 
 /** Returns seeded random indexes. */

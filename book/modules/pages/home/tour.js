@@ -56,5 +56,7 @@ export const STEPS = [
 
 export const CONCLUSION = {
   title: "You just learned quorums",
-  text: "Write to two of three nodes and read from two, and every read overlaps the last successful write. In an interview, you call this rule R + W > N. Next, you design a store, starting from its requirements.",
+  /** The step whose picture shows the overlap. */
+  step: 2,
+  text: "With N = 3 nodes, write to W = 2 and read from R = 2. Every read then overlaps the last successful write, because R + W > N. Next, you design a store.",
 };

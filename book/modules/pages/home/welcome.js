@@ -79,7 +79,8 @@ export function showWelcome(root, onLeave) {
     verdict.classList.add(isRight ? "is-right" : "is-wrong");
   };
 
-  const conclude = () => {
+  const conclude = async () => {
+    await run([...scriptBefore(CONCLUSION.step), STEPS[CONCLUSION.step].asked], true);
     show(STEPS.length, CONCLUSION.title, CONCLUSION.text, [firstUnit("kv-button"), wholePath("kv-button plain")]);
     shortcuts?.replaceChildren(overview());
   };

@@ -157,7 +157,7 @@ const summarizeRequest = ({ event, node, text }) => {
 const summarizeResponse = ({ event, node, text, at, start }) => {
   const took = words.time(at - start.at);
   if (event?.kind === "Rejected") return `The request fails with “${text}” after ${took}`;
-  if (event?.kind === "Acknowledged") return `n${node} acknowledges the write after ${took}`;
+  if (event?.kind === "Acknowledged") return `The store acknowledges the write through n${node}, after ${took}`;
   const isMissing = start.event?.kind === "Get" && event?.kind === "Found" && event.values.length === 0;
   return isMissing ? `n${node} finds nothing` : `n${node} returns ${text}`;
 };

@@ -38,6 +38,10 @@ function logSection({ sight, recording }, { storage, node }, width) {
   return { part: "write-ahead log", title: "Write-ahead log", medium: "disk", rows: RECORDS_MAX, shapes };
 }
 
+/** A write can take a memtable past its limit before the flush starts. @param {number} bytes @param {number} limit */
+const describeMemtable = (bytes, limit) =>
+  bytes >= limit ? "Full, and due to be flushed" : `${Math.floor((100 * bytes) / limit)}% of ${words.size(limit)}`;
+
 /** @param {StoreDrawing} drawing @param {NodeLook} look @param {number} width @returns {NodeSection} */
 function memorySection({ recording: { settings }, sight }, { storage, memoryBytes }, width) {
   const { size } = words;
@@ -49,7 +53,7 @@ function memorySection({ recording: { settings }, sight }, { storage, memoryByte
   const shapes = [
     drawn("rect", { class: "os-track", y: 2, width, height: 10, rx: 5 }),
     drawn("rect", { class: "os-fill", y: 2, width: width * Math.min(1, bytes / limit), height: 10, rx: 5 }),
-    line(`${size(bytes)}${flushes ? ", flushed at" : " of"} ${size(limit)}`, 1, width + 12),
+    line(flushes ? describeMemtable(bytes, limit) : `${size(bytes)} of ${size(limit)}`, 1, width + 12),
   ];
   return { part: "memtable", title, medium: "memory", rows: 2, shapes };
 }

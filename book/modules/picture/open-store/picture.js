@@ -12,6 +12,8 @@ import { label } from "./marks.js";
 const WIDE_PIXELS_MIN = 820;
 /** The smallest text is 13 px, which this scale keeps at 12 px. A picture scrolls in a box that is too low for it. */
 const SCALE_MIN = 0.925;
+/** The height of the line that says how many nodes a narrow picture draws. */
+const SCALE_LINE_PIXELS = 16;
 /** A picture of hash slots has no ring for these parts to describe. */
 const RING_PARTS = ["hash ring", "virtual nodes"];
 const PADDING_PIXELS = 8;
@@ -45,7 +47,12 @@ export function createStorePicture(name, options) {
     const { width, left, inside } = plan;
     const cluster = drawCluster(drawing);
     const isStacked = plan.isAlone || isStill;
-    if (plan.isNarrow && !isStacked && !showsNode) return cluster;
+    if (plan.isNarrow && !isStacked && !showsNode) {
+      if (sight.nodes.length >= (shown?.store.nodes ?? 0) || !options.showsScale) return cluster;
+      const scale = label(describeSize(sight.nodes.length), cluster.width / 2, 12, "os-note");
+      const shapes = [scale, drawn("g", { transform: `translate(0 ${SCALE_LINE_PIXELS})` }, ...cluster.shapes)];
+      return { ...cluster, shapes, height: cluster.height + SCALE_LINE_PIXELS };
+    }
     const top = plan.isNarrow && isStacked ? cluster.height : 0;
     const node = drawNode(drawing, { ...inside, y: top });
     if (plan.isNarrow)

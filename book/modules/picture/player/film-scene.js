@@ -263,7 +263,10 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
           : words.errorOf(latest.event) === "ambiguous"
             ? "timeout"
             : "error";
-    return { name: call.record === undefined ? "Client" : "Service", asked: call.text, via: call.node, result, isGood };
+    // A reply can be a success for the store and still not be what the script expects.
+    const isExpected = latest === call || latest.step?.ok !== false;
+    const name = call.record === undefined ? "Client" : "Service";
+    return { name, asked: call.text, via: call.node, result, isGood: isGood && isExpected };
   };
 
   /** @param {Moment} moment @param {number} key @returns {ShownFrame} */

@@ -62,6 +62,18 @@ function beliefChip({ node, beliefs, is_down }, { nodes }, { nameOf }) {
   return { text, tone: "work" };
 }
 
+/** Returns the write that a follower has counted toward, if it hasn't applied it yet. @param {ShownNode} node @param {ShownFrame} frame @returns {Chip[] | undefined} */
+function countedEntry({ node, values, log, is_down }, { requests, has_leaders }) {
+  const write = requests.at(-1);
+  if (!has_leaders || is_down || !write?.is_write || write.outcome !== "ok" || !write.counted.includes(node)) return;
+  const [value] = write.values;
+  const isLogged = value?.text
+    ? log.some((it) => it.text === value.text && it.state !== "discarded")
+    : log.at(-1)?.state === "logged";
+  if (!value || !isLogged || values.some((it) => it.text === value.text)) return;
+  return [{ ...valueChip(value), tag: "(in log)" }];
+}
+
 /** Returns the chips below a card's name, with the values first. @param {ShownNode} node @param {ShownFrame} frame @param {Cast} cast @param {number} lines @returns {Chip[]} */
 function chipsOf(node, frame, cast, lines) {
   const { values, hints, log, site } = node;
@@ -77,8 +89,11 @@ function chipsOf(node, frame, cast, lines) {
     (site && values.length < 2 ? { text: site, tone: "gone" } : undefined);
   // A replica doesn't fsync what it applies, so after a crash its log may be all that it has.
   const isOnlyLogged = !frame.logLegend && values[0]?.text === null && log.some((it) => it.state === "logged");
+  // A hint that is gone isn't worth putting two siblings in one chip.
+  if (state === "delivered" && values.length > 1 && values.length === lines) return values.map(valueChip);
   const room = lines - (remark ? 1 : 0);
-  const own = isOnlyLogged ? [{ text: "log only", tone: "plain" }] : values.map(valueChip);
+  const own =
+    countedEntry(node, frame) ?? (isOnlyLogged ? [{ text: "log only", tone: "plain" }] : values.map(valueChip));
   const joined = own.length > room && room > 0 ? [...own.slice(0, room - 1), valuesChip(values.slice(room - 1))] : own;
   return [...joined.slice(0, room), ...(remark ? [remark] : [])];
 }
@@ -119,12 +134,12 @@ export function drawSeat(seat, frame, cast) {
     card,
     label(x + Math.min(PADDING, width / 4), y + HEADER_Y, "scene-name", name, term && drawn("tspan", {}, term)),
     " ",
-    !note ? "" : optional(noteLabel, tone === "soft" || isNarrow),
+    !note ? "" : optional(noteLabel, tone === "soft" || (isNarrow && !node?.is_down)),
     " ",
     ...chips.map((it, row) =>
       optional(
         chip(centerOf(seat), y + VALUE_Y + row * CARD_LINE, { ...it, widthMax: width - 2 }),
-        isNarrow && row > 0,
+        isNarrow && (row > 0 || !!node?.is_down),
       ),
     ),
     node?.timer === undefined ? "" : box(timer, 1.5, "scene-fill scene-timer is-work"),

@@ -280,7 +280,14 @@ export function inside(frame, cast) {
           RIGHT,
           DISK.y + 13,
           "scene-note is-soft",
-          firstFitting([contents.filter(Boolean).join(", ") || "no writes yet", `${contents[1]}`], 260),
+          firstFitting(
+            [
+              contents.filter(Boolean).join(", ") ||
+                (inside.has_wal ? "no writes yet" : "no files until the first flush"),
+              `${contents[1]}`,
+            ],
+            260,
+          ),
         )
       : "",
     " ",

@@ -8,6 +8,7 @@ import {
   firstFitting,
   LINE_HEIGHT,
   label,
+  line,
   mark,
   optional,
   valuesChip,
@@ -32,9 +33,19 @@ function drawBands(seats, row, margin, bottom, tone) {
   });
 }
 
-/** Shades the replicas that counted toward the latest write and the latest read, and says whether the groups overlap. @type {Lens} */
+/** Joins the bands of a group whose seats aren't neighbors. @param {Seat[]} seats @param {Seat[]} row @param {number} margin @param {number} y @param {string} tone */
+const joinBands = (seats, row, margin, y, tone) =>
+  seats.slice(1).flatMap((seat, at) => {
+    const left = seats[at];
+    if (row.indexOf(seat) === row.indexOf(left) + 1) return [];
+    return line(`M${left.x + left.width + margin} ${y}H${seat.x - margin}`, `is-${tone}`);
+  });
+
+/** Shades the replicas that counted toward the client's request. A read also gets the write that it has to overlap. @type {Lens} */
 export function count(frame, { row, area }) {
-  const latest = [true, false].map((is) => frame.requests.findLast((it) => it.is_write === is));
+  // A recording's client keeps showing its latest request.
+  const last = frame.requests.findLast((it) => it.is_new || frame.exchange);
+  const latest = last ? [last, frame.requests.findLast((it) => it.is_write)] : [];
   const groups = frame.requests
     .filter((it) => latest.includes(it) && row.length > 1)
     .map((request) => ({ request, seats: row.filter((it) => it.nodes.some((it) => request.counted.includes(it))) }))
@@ -55,6 +66,7 @@ export function count(frame, { row, area }) {
     const action = isNarrow ? (outcome === "ok" ? noun : verb) : `${noun} ${verb}`;
     return [
       ...drawBands(seats, row, isNarrow ? margin / 3 : margin, bottom, tone),
+      ...joinBands(seats, row, isNarrow ? margin / 3 : margin, bottom - 10, tone),
       isLow && groups.length > 1 ? "" : label(x, bottom - 10 - LINE_HEIGHT, `is-${tone} is-light`, action),
       " ",
       label(x, bottom - 10, `is-${tone}`, quorumOf(request, frame)),
@@ -102,7 +114,10 @@ export function copies({ nodes }, { row, area, frames }) {
   const bands = zones.flatMap((zone) => {
     const [seats, isDown] = [row.filter((it) => nodeOf(it)?.zone === zone), isZoneDown(nodes, zone)];
     const tone = isDown ? "broken" : "work";
-    const text = firstFitting([`zone ${zone}${isDown ? " is down" : ""}`, `zone ${zone}`], seats[0].width + 4);
+    const text = firstFitting(
+      [`zone ${zone}${isDown ? " is down" : ""}`, `zone ${zone}`],
+      seats[0].width * (seats.length > 2 ? 2 : 1) + 4,
+    );
     const seat = seats[Math.floor((seats.length - 1) / 2)];
     return [...drawBands(seats, row, 2, bottom, tone), label(centerOf(seat), bottom - 16, `is-${tone}`, text), " "];
   });
@@ -111,7 +126,13 @@ export function copies({ nodes }, { row, area, frames }) {
   const counted = replicas.length === 1 ? "1 copy" : `${replicas.length} copies`;
   const total = `${counted} of each key`;
   const isWhole = usable === replicas.length || frames.every((it) => it.requests.length === 0);
-  const text = isWhole ? total : `${counted} of this key, and ${usable || "none"} left`;
+  // A node that is only down may come back with its copy.
+  const isWaiting = replicas.some((it) => it.is_down && !it.is_wiped);
+  const state =
+    replicas.length === 1
+      ? `the only copy is ${isWaiting ? "unreachable" : "lost"}`
+      : `${usable || "none"} of the ${counted} ${usable > 1 ? "are" : "is"} ${isWaiting ? "reachable" : "left"}`;
+  const text = isWhole ? total : state;
   const hasFault = replicas.some((it) => it.is_down || it.is_wiped);
   return [
     ...bands,

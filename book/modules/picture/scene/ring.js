@@ -75,7 +75,9 @@ function drawRing({ tokens, keys }, { nameOf }, focus) {
       ...dots,
       ...names,
     ),
-    label(NOTE_X, 30, "is-soft", "a key goes to the ", drawn("tspan", { x: NOTE_X, dy: 17 }, "next node clockwise")),
+    optional(
+      label(NOTE_X, 30, "is-soft", "a key goes to the ", drawn("tspan", { x: NOTE_X, dy: 17 }, "next node clockwise")),
+    ),
     " ",
     label(
       NOTE_X,

@@ -6,6 +6,8 @@ import { createScene } from "./scene.js";
 
 /** How long a step is shown: a base, and more for each character of its caption. */
 const [STEP_MS, CHARACTER_MS] = [1500, 22];
+/** The letters that Rust gives to the nodes that aren't the key's replicas. */
+const OTHER_LETTERS = [..."XYZVUTSQPM"];
 const ICONS = {
   Play: "M8 5v14l11-7z",
   Pause: "M7 5h4v14H7zm6 0h4v14h-4z",
@@ -67,6 +69,24 @@ function alignSteps(runs) {
   );
 }
 
+/**
+ * Gives a later run's other nodes the letters that they have in the first, so that X is one node in both pictures. A, B and C
+ * are the key's replicas in each.
+ * @param {ScenePlay} play @param {ScenePlay} first @returns {ScenePlay}
+ */
+function withLettersOf(play, first) {
+  const isOther = (/** @type {string} */ name) => OTHER_LETTERS.includes(name);
+  if (play === first || play.opening.ring) return play;
+  const free = OTHER_LETTERS.filter((it) => !first.names.includes(it));
+  const names = play.names.map((name, at) =>
+    !isOther(name) ? name : isOther(first.names[at]) ? first.names[at] : (free.shift() ?? `n${at + 1}`),
+  );
+  const rename = (/** @type {string} */ text) =>
+    text.replace(/\b[A-Z]\b/g, (name) => names[play.names.indexOf(name)] ?? name);
+  const steps = play.steps.map((it) => ({ ...it, claim: it.claim && rename(it.claim), caption: rename(it.caption) }));
+  return { ...play, names, steps };
+}
+
 /** @param {ComparedRun} run @param {ComparedRun | undefined} other */
 function createSide({ title, detail, result, play }, other) {
   const scene = createScene();
@@ -111,7 +131,7 @@ function createSide({ title, detail, result, play }, other) {
 export function createRunPlayer(runs, ...tabs) {
   const sides = runs.map((run) =>
     createSide(
-      run,
+      { ...run, play: withLettersOf(run.play, runs[0].play) },
       runs.find((it) => it !== run),
     ),
   );

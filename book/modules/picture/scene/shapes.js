@@ -109,7 +109,11 @@ export function valueChip(value) {
 /** Returns one chip for several siblings, which is current if any of them is. @param {SceneValue[]} values @returns {Chip} */
 export const valuesChip = (values) => ({
   ...valueChip(values.find((it) => it.age !== "old") ?? values[0]),
-  text: values.map(valueText).join(values.some((it) => it.text?.includes(",")) ? " | " : ", "),
+  // Each attempt of a write can leave a sibling with the same value.
+  text:
+    values.length > 1 && values.every((it) => it.text && it.text === values[0].text)
+      ? `${values[0].text} ×${values.length}`
+      : values.map(valueText).join(values.some((it) => it.text?.includes(",")) ? " | " : ", "),
 });
 
 /** @param {Chip} chip */
