@@ -139,7 +139,7 @@ export function drawSeat(seat, frame, cast) {
     ...chips.map((it, row) =>
       optional(
         chip(centerOf(seat), y + VALUE_Y + row * CARD_LINE, { ...it, widthMax: width - 2 }),
-        isNarrow && (row > 0 || !!node?.is_down),
+        node?.is_down ? isNarrow || !node.is_replica : isNarrow && row > 0,
       ),
     ),
     node?.timer === undefined ? "" : box(timer, 1.5, "scene-fill scene-timer is-work"),
