@@ -82,6 +82,8 @@ async function answerEveryLab() {
     dispatchEvent(new PopStateEvent("popstate"));
     const step = document.documentElement.classList.contains("is-stepped");
     await waitFor(".lab-picture");
+    // A reload restores the prediction that was made at the other size.
+    if (lab.dataset.phase === "why") all(".lab-actions button")[0].click();
     const [player] = all(".lab-player");
     if (!step) {
       // Which bars cover the screen depends on the scroll position.
@@ -137,7 +139,7 @@ test("a lab opens with its picture and choices in view, and ends with its explan
     for (const viewport of viewports.reverse()) {
       await page.setViewportSize(viewport);
       // A lab without a prediction has no "Predict again", so only a reload lets it run a second time.
-      if ((await page.locator('.lab[data-phase="why"]').count()) > 0) await page.reload();
+      if ((await page.locator('.lab[data-phase="why"]').count()) > 0) await page.reload({ waitUntil: "networkidle" });
       const found = await page.evaluate(answerEveryLab);
       problems.push(...found.problems.map((problem) => `${name}: ${problem}`));
       counts.set(viewport.width, (counts.get(viewport.width) ?? 0) + found.count);
