@@ -18,7 +18,8 @@ const inPuzzle = (title, address, device, body) =>
   });
 const settled = (page) => page.locator('.puzzle[aria-busy="false"] [data-seat]').first().waitFor();
 const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-const seat = (page, name) => page.locator("[data-seat]", { has: page.getByText(name, { exact: true }) });
+// A lesson's hidden steps have pictures too, such as a dial's, so every part of a picture is looked up inside the puzzle.
+const seat = (page, name) => page.locator(".puzzle [data-seat]", { has: page.getByText(name, { exact: true }) });
 const trail = (page) => page.locator(".puzzle-trail li").allTextContents();
 /** Selects a node, presses a move, and waits for its caption. */
 const play = async (page, node, move, caption) => {
@@ -79,7 +80,10 @@ inPuzzle(
     await shows(page, ".puzzle-caption", "Raft needs a majority");
     await assertAllInView(page);
     for (const name of ["A", "B"]) assert.match(await seat(page, name).textContent(), /down milk \(old\)/);
-    assert.deepEqual(await page.locator(".scene-bands .is-waiting text").allTextContents(), ["#4 eggs", "#4 eggs"]);
+    assert.deepEqual(await page.locator(".puzzle .scene-bands .is-waiting text").allTextContents(), [
+      "#4 eggs",
+      "#4 eggs",
+    ]);
     assert.match(await seat(page, "C").textContent(), / milk \(old\)\s*$/);
   },
 );
@@ -103,8 +107,8 @@ inPuzzle(
     await play(page, "B", "Get via", "had acknowledged eggs");
     await shows(page, ".puzzle h2", /^Solved$/);
     assert.equal((await trail(page)).at(-1), "4. get via B → milk");
-    assert.equal(await page.locator(".scene-result").textContent(), "get: milk (old)");
-    assert.equal(await page.locator(".scene-client .is-current").count(), 0, "a stale value isn't green");
+    assert.equal(await page.locator(".puzzle .scene-result").textContent(), "get: milk (old)");
+    assert.equal(await page.locator(".puzzle .scene-client .is-current").count(), 0, "a stale value isn't green");
 
     await press(page, "Replay on another store");
     await shows(page, ".puzzle-trail [aria-current]", "2. put eggs via A → ok timeout");
@@ -130,9 +134,12 @@ inPuzzle("a replica with a concurrent version isn't stale", "review.html?puzzle=
   assert.doesNotMatch(await seat(page, "A").textContent(), /old/);
   for (const label of ["Heal", "Wait"]) await move("", label);
   await move("B", "Get via");
-  for (const part of [seat(page, "A"), page.locator(".scene-client"), page.locator(".puzzle-trail")])
+  for (const part of [seat(page, "A"), page.locator(".puzzle .scene-client"), page.locator(".puzzle-trail")])
     assert.match(await part.textContent(), /eggs(,| and)? tea/);
-  assert.match(await page.locator(".scene-bands").textContent(), /eggs \[A:2 B:0\].*tea \[A:1 B:1\].*both stay/);
+  assert.match(
+    await page.locator(".puzzle .scene-bands").textContent(),
+    /eggs \[A:2 B:0\].*tea \[A:1 B:1\].*both stay/,
+  );
 });
 
 inPuzzle(
@@ -143,7 +150,7 @@ inPuzzle(
     for (const caption of ["C is down", "One day passes", "A keeps no hint for C"])
       await play(page, "", "Hint", caption);
     assert.match(await seat(page, "A").textContent(), /no hint for C/);
-    assert.equal(await page.locator("[data-seat] .scene-chip.is-work").count(), 0);
+    assert.equal(await page.locator(".puzzle [data-seat] .scene-chip.is-work").count(), 0);
     for (const caption of ["running again", "Nothing is left"]) await play(page, "", "Hint", caption);
     await shows(page, ".puzzle h2", "Solved, with hints");
   },
