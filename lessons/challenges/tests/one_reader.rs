@@ -1,6 +1,9 @@
 //! A sentence means the same in an author's notes, a challenge, the drill, the whiteboard and a design file's list of parts.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+#[path = "../../../tests/runner/sample.rs"]
+mod sample;
+
 use kvorum_challenges::internal::{answer_from_memory, apply_answer, course_words, empty_store};
 use kvorum_design::internal::Stance::{self, Affirmed, Denied, Planned};
 use kvorum_design::internal::{
@@ -8,6 +11,12 @@ use kvorum_design::internal::{
 };
 use kvorum_design_board::internal::handle_page_call;
 use serde_json::json;
+
+use crate::sample::OneIn as _;
+
+fn is_exhaustive() -> bool {
+    std::env::var_os("EXHAUSTIVE").is_some()
+}
 
 fn stance(text: &str, part: &str) -> Option<Stance> {
     let mut mentions = mentioned_parts(text).into_iter();
@@ -53,7 +62,7 @@ fn every_caller_reads_a_sentence_in_the_same_way() {
 
 #[test]
 fn a_denial_applies_to_every_name_of_every_part() {
-    let (mut flaws, is_exhaustive) = (Vec::new(), std::env::var_os("EXHAUSTIVE").is_some());
+    let mut flaws = Vec::new();
     for part in &part_table().parts {
         for name in part.names.iter().chain([&part.name]) {
             for denial in ["We don't use", "There is no", "We dropped the"] {
@@ -61,7 +70,7 @@ fn a_denial_applies_to_every_name_of_every_part() {
                 // In an answer, to drop the least recently used is to describe eviction.
                 let is_answer = !part.is_built_in && !words.contains("dropped the least");
                 let is_kept = is_answer
-                    && (is_exhaustive || *name == part.name)
+                    && (is_exhaustive() || *name == part.name)
                     && is_added(&words, &part.name) != [false; 3];
                 flaws.extend(
                     (is_kept || stance(&words, &part.name) != Some(Denied)).then_some(words),
@@ -135,7 +144,8 @@ fn words_that_add_a_part_in_a_drawing_from_memory_add_it_on_the_whiteboard() {
     let lines = answers.iter().flat_map(|it| it.lines());
     let replicated = answer_from_memory(&empty_store(), "hash ring, replicas", 10).text;
     let (mut flaws, mut count) = (Vec::new(), 0);
-    for words in lines.filter_map(|it| it.split(" | ").nth(1)) {
+    let step = if is_exhaustive() { 1 } else { 4 };
+    for words in lines.filter_map(|it| it.split(" | ").nth(1)).one_in(step) {
         for text in [&empty_store(), &replicated] {
             let mut added = part_names(&answer_from_memory(text, words, 10).text);
             added.retain(|it| !part_names(text).contains(it));
@@ -150,7 +160,7 @@ fn words_that_add_a_part_in_a_drawing_from_memory_add_it_on_the_whiteboard() {
         }
     }
     assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-    assert!(count > 100, "only {count} answers added a part");
+    assert!(count > 100 / step, "only {count} answers added a part");
 }
 
 #[test]
