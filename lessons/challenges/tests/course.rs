@@ -505,7 +505,11 @@ fn answers_in_other_words_make_the_changes_that_they_mean() {
             confirmed.extend(was_asked.then_some(words));
             reply.edit.message
         };
-        if !message.starts_with(expected) {
+        // A description of fallback nodes shares words with one of W = 1, which would hide what they do.
+        let is_mixed = id == "accept-writes"
+            && message.contains("Sloppy quorums")
+            && message.contains("W = 1");
+        if !message.starts_with(expected) || is_mixed {
             flaws.push(format!("{line}\n    {message}"));
         }
     }
@@ -1367,4 +1371,35 @@ fn a_number_per_zone_is_not_the_number_of_zones() {
     let edit = converse(&challenge, [words]).edit;
     assert_eq!(edit.message, "Added: Zones. The store now has 3 zones.");
     assert!(!apply_answer(&edit.text, "2 per zone").is_changed);
+}
+
+/// A description of another challenge's part may be a chance match, as "the most free space" is for eviction.
+#[test]
+fn a_wrong_part_that_the_learner_did_not_name_never_runs_unasked() {
+    let lines = include_str!("answers.txt").lines();
+    let answers = Vec::from_iter(lines.filter_map(|it| it.split(" | ").nth(1)));
+    let mut flaws = Vec::new();
+    for id in ["power-failure", "full-disk"] {
+        let challenge = Learner::default().open(id);
+        let right = stage(id).answers.iter();
+        let right =
+            Vec::from_iter(right.flat_map(|it| parts(&converse(&challenge, [&*it.0]).edit.text)));
+        for words in &answers {
+            let explicit = kvorum_design::internal::readings(
+                words,
+                id,
+                1,
+                kvorum_challenges::internal::course_words(),
+            );
+            if !explicit[0].is_empty() || !mentioned_parts(words).is_empty() {
+                continue;
+            }
+            let mut added = parts(&converse(&challenge, [*words]).edit.text);
+            added.retain(|it| !parts(&challenge.opening().text).contains(it));
+            if !added.is_empty() && added.iter().all(|it| !right.contains(it)) {
+                flaws.push(format!("{id}: {words}: {added:?}"));
+            }
+        }
+    }
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 }

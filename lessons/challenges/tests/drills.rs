@@ -10,10 +10,11 @@ use kvorum::base::rng::Rng;
 use kvorum_challenges::internal::{
     ChallengeProgress, ClaimStatus, DesignChallenge, Drill, DrillAnswers, DrillId, DrillResult,
     OpenSearch, PartNote, PartStanding, RequestTrace, answer_from_memory, empty_store, judge_store,
-    store_sheets,
+    part_origins, store_sheets,
 };
 use kvorum_design::internal::{DesignDrawing, part_table};
 use kvorum_design_check::internal::CheckEffort;
+use kvorum_quiz::internal::challenges::StoreBranch;
 use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
 use kvorum_quiz::internal::path::{mark_unit_read, units};
 use kvorum_quiz::learner::ItemState;
@@ -298,7 +299,8 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
         ("wal, and don't use gossip and replicas", "write-ahead log"),
         ("any node can coordinate, W=2 R=2", "replication, quorums"),
         ("Dynamo", ""),
-        ("I'd use an LSM tree", ""),
+        ("I'd use an LSM tree", "sstables"),
+        ("wal, no LSM tree", "write-ahead log"),
         (
             "an LSM tree with compaction and bloom filters",
             "sstables, compaction, bloom filters",
@@ -308,7 +310,7 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
             "replication, zones",
         ),
         ("Dynamo with read repair", "read repair"),
-        ("gossip, RocksDB", "gossip"),
+        ("gossip, RocksDB", "sstables, gossip"),
         ("a Raft group per partition", "replication, raft"),
     ] {
         assert_eq!(parts(&draw(words)).join(", "), expected, "{words}");
@@ -653,4 +655,37 @@ fn a_number_that_sets_nothing_is_reported() {
             "{said}"
         );
     }
+}
+
+#[test]
+fn a_units_own_recommendation_adds_a_part_that_the_unit_taught() {
+    let origins = part_origins(StoreBranch::Leaderless);
+    let mut text = empty_store();
+    for unit in units().iter().filter(|it| it.is_short) {
+        let mut taught = origins.clone();
+        taught.retain(|name, id| unit.challenges().any(|it| it == *id) && *name != "hash mod n");
+        if taught.is_empty() {
+            continue;
+        }
+        // A learner may remember only the first sentence.
+        let first = unit.say.split_inclusive(". ").next().unwrap();
+        text = answer_from_memory(&text, first, 8).text;
+        if !parts(&text).iter().any(|it| taught.contains_key(it)) {
+            assert!(!first.starts_with("I'd"), "{first}: {:?}", parts(&text));
+        }
+    }
+}
+
+#[test]
+fn the_headline_counts_the_requirements_that_the_result_lists() {
+    let result = grade(&open("carts", 8), draw("wal, ring, replicas"));
+    let held = result
+        .goals
+        .iter()
+        .filter(|it| it.status == ClaimStatus::Held);
+    let (met, all) = (held.count(), result.goals.len());
+    assert_eq!(
+        result.headline,
+        format!("Your store meets {met} of {all} requirements")
+    );
 }

@@ -197,3 +197,17 @@ fn a_failed_story_ends_with_the_effect_of_its_cause() {
         assert!(last.caption.ends_with(words), "{id}: {}", last.caption);
     }
 }
+
+/// A figure is measured in a run of its own, but the picture shows it beside the story's count.
+#[test]
+fn a_percentage_of_rejected_writes_agrees_with_the_count_in_the_picture() {
+    let run = replay("full-cache", &[]);
+    let mut badges = run.steps.iter().flat_map(|it| &it.badges);
+    let count = badges.find_map(|it| it.text.strip_suffix(" puts rejected")?.split_once(" of "));
+    let [rejected, all] = <[_; 2]>::from(count.unwrap()).map(|it| it.parse::<f64>().unwrap());
+    let percent = run.steps.last().unwrap().gauge.as_ref().unwrap().value;
+    assert!(
+        (100.0 * rejected / all - percent).abs() < 2.0,
+        "{rejected} of {all} isn't {percent}%"
+    );
+}

@@ -32,7 +32,7 @@ fn find_bundle(words: &[&str]) -> Option<&'static PartBundle> {
         .filter(|_| parts.len() > words.len())
 }
 
-/// Drops each name of a bundle, apart from any word that is a part itself. Returns those bundles.
+/// Drops each name of a bundle, apart from its main part and any word that is a part itself. Returns those bundles.
 fn drop_bundles(phrase: &mut String) -> Vec<&'static PartBundle> {
     let (mut kept, mut bundles) = (Vec::from_iter(phrase.split_whitespace()), Vec::new());
     for length in 1..=BUNDLE_WORDS_MAX.min(kept.len()) {
@@ -44,6 +44,9 @@ fn drop_bundles(phrase: &mut String) -> Vec<&'static PartBundle> {
                     .iter_mut()
                     .filter(|it| find_part(&it.to_lowercase()).is_none());
                 others.for_each(|it| *it = "");
+                if let Some(main) = find_main_part(bundle) {
+                    window[0] = main;
+                }
                 // "LSM" matches before "LSM tree" does, which would leave "tree" behind.
                 let ending = bundle.title.rsplit(' ').next().unwrap_or_default();
                 if let Some(next) = kept.get_mut(start + length)
@@ -59,23 +62,12 @@ fn drop_bundles(phrase: &mut String) -> Vec<&'static PartBundle> {
     bundles
 }
 
-/// Returns the parts that the named ones need from a bundle in one group, as "an LSM tree with compaction" has SSTables.
-fn implied_parts(design: &StoreDesign, bundles: &[&PartBundle]) -> Vec<String> {
-    let group = |name: &String| find_part(name).map(|it| &it.group);
-    let is_component = |it: &&&PartBundle| {
-        it.parts
-            .iter()
-            .all(|name| group(name) == group(&it.parts[0]))
-    };
-    let bundled = Vec::from_iter(bundles.iter().filter(is_component).flat_map(|it| &it.parts));
-    let idle = design
-        .listed_parts()
-        .into_iter()
-        .filter(|it| it.idle.is_some());
-    let needs = idle.flat_map(|it| &it.part.needs).flat_map(|it| &it.parts);
-    let mut implied = Vec::from_iter(needs.filter(|it| bundled.contains(it)).cloned());
-    implied.dedup();
-    implied
+/// Returns the part for which a challenge accepts a bundle's name, as it accepts "an LSM tree" for SSTables.
+fn find_main_part(bundle: &PartBundle) -> Option<&'static str> {
+    let is_named = |it: &(String, String)| it.0.ends_with(&bundle.title);
+    let mut stages = COURSE.challenges.values();
+    let stage = stages.find(|it| it.answers.iter().any(is_named))?;
+    Some(&named_parts(&stage.answers[0].0).0.first()?.name)
 }
 
 /// Adds the parts that another one brings, because `lesson` hasn't taught them yet.
@@ -116,12 +108,6 @@ pub fn answer_from_memory(text: &str, words: &str, lesson: u8) -> AnswerEdit {
     let mut phrases = Vec::from_iter(words.split([',', ';']).map(str::to_owned));
     let bundles = Vec::from_iter(phrases.iter_mut().flat_map(drop_bundles));
     let mut edit = apply_answer(text, &phrases.join(", "));
-    if let Ok(read) = StoreDesign::parse(&edit.text, "")
-        && let implied @ [_, ..] = &implied_parts(&read, &bundles)[..]
-    {
-        phrases.extend_from_slice(implied);
-        edit = apply_answer(text, &phrases.join(", "));
-    }
     if let [Ok(before), Ok(read)] = [text, &edit.text].map(|it| StoreDesign::parse(it, "")) {
         let mut after = read.clone();
         let unread = after.add_entries(&before, &phrases, course_words());

@@ -129,17 +129,9 @@ impl Drill {
                 steps: trace.steps,
             },
         ));
-        let is_met = |id: &str| {
-            goals
-                .iter()
-                .any(|it| it.id == id && it.status == ClaimStatus::Held)
-        };
-        let met = self
-            .need_goals
-            .iter()
-            .filter(|ids| ids.iter().all(|it| is_met(it)))
-            .count();
-        let is_passed = goals.iter().all(|it| it.status == ClaimStatus::Held);
+        let held = goals.iter().filter(|it| it.status == ClaimStatus::Held);
+        let met = held.count();
+        let is_passed = met == goals.len();
         let awaits_search = *effort == CheckEffort::WithoutRandomRuns;
         Ok(DrillResult {
             is_passed,
@@ -147,7 +139,7 @@ impl Drill {
             headline: match is_passed {
                 true if awaits_search => "Your store meets the brief so far".to_owned(),
                 true => "Your store meets the brief".to_owned(),
-                false => format!("Your store meets {met} of {} needs", self.need_goals.len()),
+                false => format!("Your store meets {met} of {} requirements", goals.len()),
             },
             scores: format!(
                 "Parts recalled: {} of {}. Requests traced: {} of {}. Parts explained: {} of {}.",

@@ -1,6 +1,8 @@
 //! The questions in `data/store-course.toml`, and the comparison of a reply with their choices.
 
-use kvorum_design::internal::{has_negation, is_padding, phrase_key, split_answer};
+use kvorum_design::internal::{
+    PartSpec, has_negation, is_padding, named_parts, phrase_key, split_answer, stem,
+};
 use serde::{Deserialize, Serialize};
 
 use super::course::COURSE;
@@ -138,6 +140,36 @@ pub(super) fn match_choice<'a>(
     let covered = telling.iter().filter(|it| said.contains(it)).count();
     let is_clear = 2 * covered > telling.len();
     (is_clear && fitting.next().is_none()).then_some(choice)
+}
+
+/// Returns the only wrong choice whose words are all in a reply. That changes no store, so a loose match is enough.
+pub(super) fn find_wrong_choice<'a>(reply: &str, choices: &'a [Choice]) -> Option<&'a Choice> {
+    let stems = |text: &str| {
+        // "Use" only makes a choice an instruction.
+        let words = split_answer(text.trim_start_matches("Use "))
+            .concat()
+            .into_iter();
+        Vec::from_iter(words.filter(|it| !is_padding(it)).map(|it| stem(&it)))
+    };
+    let said = stems(reply);
+    let mut fitting = choices
+        .iter()
+        .filter(|it| it.means.is_none() && stems(&it.text).iter().all(|word| said.contains(word)));
+    fitting
+        .next()
+        .filter(|_| fitting.next().is_none() && !has_negation(reply))
+}
+
+/// Returns the text of a challenge's choice that adds one of the parts without naming it.
+pub(super) fn describe_parts(parts: &[&PartSpec]) -> Option<String> {
+    let questions = COURSE.challenges.keys().filter_map(|id| find_question(id));
+    let adds_part = |choice: &Choice| {
+        let means = choice.means.as_ref().filter(|it| **it != choice.text);
+        let added = means.and_then(|it| it.strip_prefix("Add "));
+        added.is_some_and(|it| named_parts(it).0.iter().any(|it| parts.contains(it)))
+    };
+    let mut choices = questions.flat_map(|it| it.choices());
+    choices.find(adds_part).map(|it| it.text)
 }
 
 /// Returns the choices that follow those of every question.

@@ -1,17 +1,26 @@
-//! Finds the answers that Kvorum shouldn't apply without asking: questions, and names among words that it doesn't understand.
+//! Finds the answers that Kvorum shouldn't apply without asking: questions, names among words that it doesn't understand,
+//! and descriptions that resemble a part from another challenge.
 //!
 //! No list decides this. The known words and the ways to start a question both come from the challenges' own texts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{ignored_words, phrase_key, split_words, stem};
+use kvorum_design::internal::{
+    PartSpec, has_negation, ignored_words, mentioned_parts, phrase_key, readings, split_words,
+    stem, with_substitutes,
+};
 
 use super::choice::{Choice, key_words, standing_choices};
 use super::course::{COURSE, CourseStage, course_words};
+use super::design::StoreDesign;
 
 /// A word that this many challenges use, such as "each" or "node", says nothing about an idea.
 const COMMON_CHALLENGES_MIN: usize = 6;
+
+/// An answer of this many words, with this many for each unknown one, has explained itself.
+const EXPLAINED_WORDS_MIN: usize = 10;
+const WORDS_PER_UNKNOWN_MIN: usize = 5;
 
 static COMMON_STEMS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let mut counts = BTreeMap::<String, usize>::new();
@@ -48,7 +57,46 @@ pub(super) fn without_ambiguous_names(reply: &str) -> Option<String> {
     (!ambiguous.is_empty()).then(|| others.join(" "))
 }
 
+/// Returns whether an answer is so long that its `unknown` words are unlikely to change its meaning.
+pub(super) fn is_mostly_known(answer: &str, unknown: &[String]) -> bool {
+    let words = split_words(answer);
+    // The first word can turn the whole answer into a request, as "explain" does, and a negation can take it back.
+    words.len() >= EXPLAINED_WORDS_MIN.max(WORDS_PER_UNKNOWN_MIN * unknown.len())
+        && !unknown.contains(&words[0])
+        && !has_negation(answer)
+}
+
 impl CourseStage {
+    /// Returns whether the `added` parts are only Kvorum's guess: the answer names none of them, and no right answer adds one.
+    ///
+    /// The right answers include those of another challenge that measures the same figure.
+    pub(super) fn is_guess(&self, answer: &str, before: &StoreDesign, added: &[&PartSpec]) -> bool {
+        let is_named = || {
+            let readings = readings(answer, &self.id, before.replication(), course_words());
+            let mut named = before.clone();
+            named.apply_in_challenge(&with_substitutes(&readings[0], &self.id).0, &self.id);
+            !named.changes_since(before).is_empty()
+                || mentioned_parts(answer)
+                    .iter()
+                    .any(|it| added.contains(&it.part))
+        };
+        let is_added_by = |words: &str| {
+            let mut right = before.clone();
+            right.answer(words, &self.id);
+            added.iter().any(|it| right.has(&it.name))
+        };
+        let figure = |stage: &Self| COURSE.goals[&stage.goals[0]].figure.as_deref();
+        let is_alike = |it: &&Self| {
+            it.id == self.id || figure(it).is_some_and(|other| figure(self) == Some(other))
+        };
+        let alike = COURSE.challenges.values().filter(is_alike);
+        !added.is_empty()
+            && !is_named()
+            && !alike
+                .flat_map(|it| &it.answers)
+                .any(|it| is_added_by(&it.0))
+    }
+
     /// Returns the question, and the sentences that describe its right answers.
     fn explanation(&self) -> String {
         let answers = self.answers.iter().flat_map(|it| [&it.0, &it.1]);

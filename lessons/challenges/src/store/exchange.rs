@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 
 use super::answer::{AnswerEdit, answer_in};
 use super::choice::{
-    Choice, HelpRequest, find_question, match_choice, match_standing_choice, standing_choices,
+    Choice, HelpRequest, describe_parts, find_question, find_wrong_choice, match_choice,
+    match_standing_choice, standing_choices,
 };
 use super::course::CourseStage;
 use super::design::StoreDesign;
-use super::doubt::{is_question, without_ambiguous_names};
+use super::doubt::{is_mostly_known, is_question, without_ambiguous_names};
 
 /// The IDs of the questions that confirm an answer, and a removal.
 const INTENT_QUESTION: &str = "intent";
@@ -134,7 +135,14 @@ impl CourseStage {
         let reply = self.read(text, words, open);
         let others = without_ambiguous_names(words);
         // A remark that the store can't have hinted handoff is no reply to a request for a hint either.
-        let is_acted_on = reply.edit.is_changed || others.is_some() && reply.pending.is_none();
+        // One that depends on the other words, as in "keep the hints longer", shows that they are about the part.
+        let is_about_name = |others: &String| {
+            let mut names = Vec::from_iter(words.split_whitespace());
+            names.retain(|name| others.split(' ').all(|it| it != *name));
+            self.read(text, &names.join(" "), open).edit.message == reply.edit.message
+        };
+        let is_acted_on = reply.edit.is_changed
+            || reply.pending.is_none() && others.as_ref().is_some_and(is_about_name);
         let edited = match StoreDesign::parse(&reply.edit.text, &self.id) {
             Ok(edited) if is_acted_on => edited,
             _ => return reply,
@@ -155,7 +163,19 @@ impl CourseStage {
             && open.is_none_or(|it| self.choose(text, words, it).is_none())
         {
             format!("Kvorum would {change}, which may not be what your numbers mean.")
+        } else if self.is_guess(words, &design, &edited.parts_beyond(&design))
+            && [open, Some(&self.question(&self.id))]
+                .into_iter()
+                .flatten()
+                .all(|it| self.choose(text, words, it).is_none())
+        {
+            // The learner may not know the part by its name yet.
+            match describe_parts(&edited.parts_beyond(&design)) {
+                Some(idea) => format!("The nearest idea that Kvorum found is \"{idea}\"."),
+                None => format!("The nearest change that Kvorum found is to {change}."),
+            }
         } else if unknown.is_empty()
+            || self.then.is_none() && is_mostly_known(words, &unknown)
             || self.gives_detail(words) && !self.opens_with(words, &unknown)
         {
             return reply;
@@ -373,6 +393,14 @@ impl CourseStage {
         if !self.is_missing_from(&text) {
             return edit.into();
         }
+        if let Some(Choice {
+            text,
+            reply: Some(reply),
+            ..
+        }) = find_wrong_choice(words, &own.choices())
+        {
+            edit.message = format!("That sounds like \"{text}\". {reply}");
+        }
         let offered = Vec::from_iter(own.choices().into_iter().filter_map(|it| it.means));
         let offered = Vec::from_iter(offered.iter().map(|it| self.apply(&text, it).text));
         own.nearest = core::mem::take(&mut edit.suggestions);
@@ -408,7 +436,10 @@ impl CourseStage {
         let removal = Some(self.apply(text, &answer)).filter(|it| it.is_changed)?;
         Some(match is_plain {
             true => removal.into(),
-            false => confirm(&answer, "The store already has that."),
+            false => {
+                let titles = Vec::from_iter(parts.iter().map(|it| it.title.clone()));
+                confirm(&answer, &format!("You named {}.", join_with_and(&titles)))
+            }
         })
     }
 }

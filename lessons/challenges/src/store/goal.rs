@@ -27,7 +27,7 @@ pub(crate) struct StoreGoal {
     #[serde(skip)]
     pub(crate) id: String,
     pub(crate) text: String,
-    figure: Option<String>,
+    pub(super) figure: Option<String>,
     limit: f64,
     claim: Option<String>,
     operations: BTreeMap<String, String>,

@@ -278,7 +278,7 @@ impl StoreChallenge {
         let [own, ..] = design.quorum_sizes()?;
         let [usual, ..] = build_model(&self.path).quorum_sizes()?;
         (own != usual).then(|| {
-            format!("The answers below are for the course's store, with N = {usual}. Your store has N = {own}.")
+            format!("The course's answers are for its own store, with N = {usual}. Your store has N = {own}.")
         })
     }
 
