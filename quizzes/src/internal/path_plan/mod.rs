@@ -253,16 +253,22 @@ impl PathPlan {
     }
 
     /// Returns the time for the units that aren't done, in minutes. While a learner with only two hours is on the short
-    /// path, this counts only its units.
+    /// path, this counts only its units and the overview that ends it.
     #[must_use]
     pub fn minutes_left(&self) -> u32 {
         let left = units()
             .iter()
             .filter(|unit| self.units_done.iter().all(|it| it.0.id != unit.id));
-        let is_short = self.settings.is_short && left.clone().any(|unit| unit.is_short);
-        left.filter(|unit| unit.is_short || !is_short)
-            .map(|unit| unit.minutes)
-            .sum()
+        let overview = Task::overview();
+        let has_overview = self.settings.is_short
+            && self
+                .today
+                .iter()
+                .any(|it| it.id == overview.id && it.is_open());
+        let is_short =
+            has_overview || self.settings.is_short && left.clone().any(|unit| unit.is_short);
+        let counted = left.filter(|unit| unit.is_short || !is_short);
+        counted.map(|unit| unit.minutes).sum::<u32>() + u32::from(has_overview) * overview.minutes
     }
 
     /// Returns whether none of today's tasks is open.

@@ -464,3 +464,41 @@ proptest! {
         }
     }
 }
+
+/// A formula can choose between cases by multiplying with zero, which nobody can read as a calculation.
+#[test]
+fn no_shown_calculation_multiplies_by_a_difference_of_equal_numbers() {
+    for question in super::bank().questions() {
+        if !["numeric", "predict"].contains(&question.body.kind()) {
+            continue;
+        }
+        for seed in 0..4 {
+            let verdict = DrawnQuestion::new(question, seed).grade(&AnswerInput::Number(1.0));
+            let Some(way) = verdict.ok().and_then(|it| it.way) else {
+                break;
+            };
+            assert!(
+                (0..10).all(|it| !way.contains(&format!("* ({it} - {it})"))),
+                "{way}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_explanation_of_a_stale_replica_names_only_the_repair_that_ran() {
+    let bank = super::bank();
+    let question = super::question(&bank, "from n3 alone return?");
+    for seed in 0..20 {
+        let asked = DrawnQuestion::new(question, seed);
+        let told = asked
+            .grade(&AnswerInput::Choice(vec![1]))
+            .unwrap()
+            .explanation;
+        assert_eq!(
+            told.contains("anti-entropy"),
+            asked.stem().contains("anti-entropy"),
+            "{told}"
+        );
+    }
+}

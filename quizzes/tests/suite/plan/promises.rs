@@ -330,7 +330,7 @@ fn two_hours_are_the_twelve_short_units_and_then_the_overview() {
         let plan = follower.look();
         assert_eq!(finished(&plan.today), numbers(|it| it.is_short));
         assert_eq!(names(&plan.today)[11..], ["unit", "overview"]);
-        assert_eq!(plan.minutes_left(), minutes_of(|it| it.is_short));
+        assert_eq!(plan.minutes_left(), total_minutes(&plan.today));
         assert!((110..=140).contains(&total_minutes(&plan.today)));
         follower.finish_day(0);
         let next = follower.look().next_task();
