@@ -218,7 +218,7 @@ for (const isStatic of deployments("served"))
     test("an answer with more parts passes, but it solves no later challenge", async () => {
       await openStep("node-joins");
       await solveChallenge(page, "consistent hashing with virtual nodes");
-      await shows(".challenge-notes", "The course continues with only Hash ring");
+      await shows(".challenge-lead", "The course continues with only Hash ring");
       await openStep("uneven-ring");
       await draws("has this one arc");
       await press(page, "Parts");
@@ -264,7 +264,19 @@ for (const isStatic of deployments("served"))
         await openStep(`${id}&review=1`);
         assert.deepEqual(await scene().evaluate(findFaults), [], id);
         await isInView(caption().locator("b"));
+        await isInView(page.locator(".challenge-goals b"));
       }
+    });
+
+    test("a store can't run while a question about the answer is open", async () => {
+      await openStep("deleted-key&review=1");
+      await answerChallenge(page, "keep a note that it was deleted, for one minute");
+      await press(page, /Until a majority has seen it/);
+      await shows(".challenge-ask", "still came back");
+      assert.doesNotMatch(await page.locator(".challenge-buttons").innerText(), /Run/);
+      await press(page, /Until every replica has seen it/);
+      await reaches("passed");
+      assert.doesNotMatch(await screen(), /How long must/);
     });
 
     test("a system challenge offers only its own settings, and a review has other numbers", async () => {

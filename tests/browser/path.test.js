@@ -9,8 +9,6 @@ import { EXHAUSTIVE } from "./sweeps.js";
 import { mainButton, playUnit, pressMain } from "./units.js";
 
 const LESSON = "03-replication.html";
-/** Before this lesson, every unit ends on a challenge, a dial or a puzzle. */
-const MOCK_LESSON = 10;
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 /** The most questions and spoken answers to skip between two units. */
@@ -60,7 +58,7 @@ onPage("Continue alone finishes the path, and passes its challenges", "index.htm
     assert.deepEqual(anchors.slice(-2), [`follow-up-${unit.id}`, `end-${unit.id}`]);
     await shows(page, ".unit-standing", `0 of ${units.length} learned`);
     if (unit.challenges.length > 0) await shows(page, ".unit-gain", "✓");
-    if (unit.lesson < MOCK_LESSON) await page.locator(".unit-outcome svg").first().waitFor();
+    await page.locator(".unit-end .step-picture svg").first().waitFor();
   }
   const after = (await readPath(page)).units.filter(({ is_done }) => is_done);
   assert.deepEqual(
@@ -143,7 +141,12 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
       await study("answer", { id, seed, answer: null });
     }
   });
-  await page.goto(`${server.home}five-minutes.html?task=overview`);
+  await page.reload();
+  await shows(page, ".path-plan", "· 5 min left");
+  await shows(page, ".path-note", "two-hour path");
+  await page.locator(".path-next").getByText("Continue").click();
+  await shows(page, ".lesson-end", "Finished the overview?");
+  assert.doesNotMatch(await page.locator("main").innerText(), /start lesson 1/);
   await page.getByRole("button", { name: "Mark as read" }).first().click();
   await shows(page, ".path-farewell", "You have finished the two-hour path");
   assert.doesNotMatch(await page.locator(".path").innerText(), /Skipped|whole path/);
@@ -183,7 +186,7 @@ onPage("a unit ends on its passing run, and records nothing", `${LESSON}#end-rep
   await shows(page, ".unit-gain", "✓");
   const first = await page.locator(".unit-gain p").innerText();
   await page.getByRole("region", { name: "After, which passes" }).locator("[data-seat]").first().waitFor();
-  await page.locator(".unit-tabs button").last().click();
+  await page.locator(".unit-tabs button").first().click();
   await page.locator('.unit-outcome[aria-busy="false"]').waitFor();
   assert.notEqual(await page.locator(".unit-gain p").innerText(), first);
   const sentence = page.locator(".unit-end blockquote");
@@ -192,6 +195,44 @@ onPage("a unit ends on its passing run, and records nothing", `${LESSON}#end-rep
   await mainButton(page).dblclick();
   await shows(page, ".step-buttons", "Continue: The leader dies");
   assert.deepEqual([await sentence.isVisible(), (await readPath(page)).is_new], [true, true]);
+});
+
+onPage("every unit ends on a picture, which is of its last challenge if it has any", LESSON, LAPTOP, async (page) => {
+  for (const { href, challenges, id } of (await readPath(page)).units) {
+    if (!EXHAUSTIVE && !["ring", "hints", "whole-answer"].includes(id)) continue;
+    await page.goto(server.home + href.replace("#unit-", "#end-"));
+    await page.locator(".unit-end .step-picture svg").first().waitFor();
+    if (challenges.length > 1)
+      assert.equal(await page.locator(".unit-tabs button").last().getAttribute("aria-pressed"), "true", id);
+  }
+});
+
+onPage("a banner names only the parts that the course keeps", `${LESSON}#unit-replicas`, PHONE, async (page) => {
+  await solveChallenge(page, "three replicas in different zones");
+  await shows(page, ".challenge-lead:not(.is-below)", "continues with only Replication");
+  await pressMain(page);
+  await shows(page, ".unit-notice.is-good", "continues with only Replication");
+  assert.doesNotMatch(await page.locator(".unit-notice.is-good").innerText(), /Zones/);
+});
+
+onPage(
+  "the remark on a wrong number precedes the right answer",
+  `${LESSON}#follow-up-regions`,
+  LAPTOP,
+  async (page) => {
+    const text = await page.evaluate(() => {
+      const notes = [{ about: "75", right: false, text: "That is one way." }];
+      const verdict = { line: "75", key: "150 ms", way: "2 * 75 = 150 ms", notes, explanation: "", interview: "" };
+      return window.kvorum.modules["lesson/questions.js"].feedback({ kind: "numeric", options: [] }, verdict)
+        .textContent;
+    });
+    assert.match(text, /Not quite.*That is one way.*Answer: 150 ms.*Calculation/);
+  },
+);
+
+onPage("a unit has time left for its drawing", "10-mock-interview.html#drill-operations", LAPTOP, async (page) => {
+  await shows(page, "h2", "Draw it from memory");
+  assert.ok(Number.parseInt(await page.locator(".unit-time").innerText(), 10) >= 5);
 });
 
 onPage("a checked question keeps its choices in place, and its hint after a reload", LESSON, LAPTOP, async (page) => {
@@ -280,6 +321,6 @@ onPage("the chapter has every step, and leads to the path and back", LESSON, LAP
   await shows(page, ".unit-bar", "Optional step");
   await mainButton(page).getByText("Skip and watch").click();
   await mainButton(page).getByText("Back to the unit").click();
-  await shows(page, "h3", "How would you say that in an interview?");
+  await shows(page, "h3", "How would you sum up the whole unit in an interview?");
   assert.equal(anchorOf(page), "end-quorums");
 });

@@ -30,13 +30,14 @@ const CONFIRMED = "Kvorum also searched for other ways to break these requiremen
 const firstUnmet = ({ goals }) => goals.find((it) => it.status === "missed" || it.status === "unknown");
 
 /**
- * Returns a reply without the sentences that `changes` cover. After several answers, "Added: A and B." covers "Added: B."
+ * Returns a reply without its question, and without the sentences that `changes` cover.
+ * After several answers, "Added: A and B." covers "Added: B."
  * @param {string} reply @param {string[]} changes
  */
 function withoutChanges(reply, changes) {
   const opening = (/** @type {string} */ sentence) => sentence.split(/[:=]/)[0];
   const sentences = reply.split(/(?<=\.) /);
-  return sentences.filter((it) => !changes.map(opening).includes(opening(it))).join(" ");
+  return sentences.filter((it) => !it.endsWith("?") && !changes.map(opening).includes(opening(it))).join(" ");
 }
 
 /**
@@ -62,6 +63,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   let failure;
   /** What Kvorum remembers of its last question. @type {ChallengeRequest["pending"]} */
   let pending;
+  /** Whether that question is about a change that the answer has already made. */
+  let isIncomplete = false;
   let [busy, error] = ["", ""];
   /** The model answer, if it made the latest change, and the reply to that change. */
   let [modelWords, lastReply] = ["", ""];
@@ -183,7 +186,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   const goOn = () => {
     if (state === "passed" && latest) {
       const total = latest.verdict.goals.length;
-      options.onPassed?.({ change: describeChange(latest.verdict), met: total, total, isProvisional });
+      // The next steps are about the course's store, which lacks any other parts of this answer.
+      const change = latest.verdict.debrief?.note ?? describeChange(latest.verdict);
+      options.onPassed?.({ change, met: total, total, isProvisional });
     }
     options.onContinue();
   };
@@ -226,7 +231,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       await store.setText(text);
       lastReply = message;
     }
-    pending = next;
+    [pending, isIncomplete] = [next, choices.length > 0 && (is_changed || isIncomplete)];
     if (state === "edited" && choices.length === 0) await run();
   };
   /** @param {string} words */
@@ -314,12 +319,14 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       ...(isSettled ? opening : []),
       headline(isProvisional ? `${isSettled ? "Passed" : title} so far` : title, "good"),
       element("p", { className: "challenge-change" }, `${model}${describeChange(latest.verdict)}`),
-      note(remarks),
+      note(`${remarks} ${latest.verdict.debrief.note ?? ""}`),
     ];
   };
 
+  /** Returns whether the store can run. It can't while a question about the answer's own change is open. */
+  const canRun = () => state === "edited" && !(form.hasChoices() && isIncomplete);
   /** Returns whether the main button sends the field's words, because there are some or Kvorum has asked back. */
-  const isAnswering = () => !!form.typed().trim() || (form.hasChoices() && state !== "edited");
+  const isAnswering = () => !!form.typed().trim() || (form.hasChoices() && !canRun());
   /** Returns the main button, and whether it has to wait for the current task. @returns {[...Command, boolean]} */
   const mainCommand = () => {
     if (!isAsking()) return ["Continue", goOn, state !== "passed" && !isSolved];
@@ -339,7 +346,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
         offersHelp &&
         (isAnswering() || state === "edited") &&
         (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
-      run: isAsking() && isAnswering() && state === "edited" && ["Run", () => task(RUNNING, run)],
+      run: isAsking() && isAnswering() && canRun() && ["Run", () => task(RUNNING, run)],
       // A failed try needs no undoing, because the next answer replaces it.
       restart: canRestart && (state === "edited" || state === "passed") && ["Start over", restart],
       skip: isAsking() && isTaught && ["Skip", options.onContinue],
@@ -378,11 +385,11 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   for (const part of [lead, stage, dock]) sizes.observe(part);
   root.addEventListener("scroll", showBelow, { signal });
   signal.addEventListener("abort", () => sizes.disconnect());
-  lead.replaceChildren(warning.line, outcome);
+  lead.replaceChildren(warning.line, outcome, requirements.open);
   const toWhiteboard = element("a", { className: "challenge-note" }, "Open this store on the whiteboard");
   // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
   const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
-  notes.replaceChildren(toSay, searchStatus, requirements.box, more, toWhiteboard);
+  notes.replaceChildren(toSay, searchStatus, requirements.fold, more, toWhiteboard);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 
   /** Replaces children only if their text changes, so that a screen reader doesn't repeat them. @param {HTMLElement} box @param {Children} parts */
@@ -403,7 +410,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     store.setEditable(isAsking());
     warning.update();
     fill(outcome, leadParts());
-    fill(toSay, state === "passed" && verdict?.debrief ? sentenceToSay(verdict.debrief) : []);
+    fill(toSay, state === "passed" && verdict?.debrief ? sentenceToSay({ ...verdict.debrief, note: null }) : []);
     fill(searchStatus, state === "passed" ? [note(searchNote)] : []);
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
     [more.hidden, toWhiteboard.hidden] = [state !== "passed", state !== "passed" && draft.text !== solved];

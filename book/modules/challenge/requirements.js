@@ -16,7 +16,9 @@ export function createRequirements({ requirements, given_up }, watcherOf) {
   const fold = element("details", { className: "challenge-fold" }, summary, folded);
 
   return {
-    box: element("div", { className: "challenge-requirements" }, open, fold),
+    /** Those that need work. They follow the story, because a phone's dock covers whatever is below the picture. */
+    open,
+    fold,
     /** @param {ChallengeGoal[]} results The results for the current store, if it has run. @param {boolean} isProvisional */
     show(results, isProvisional) {
       /** A figure has no finding, and no search. @type {(goal: ChallengeGoal) => ChallengeGoal} */

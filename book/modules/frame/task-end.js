@@ -37,6 +37,8 @@ function showPageEnd(task) {
   if (task === "model-answer") return [...document.querySelectorAll('[data-part="Interview"]')].at(-1)?.append(box);
   const main = document.querySelector("main");
   main?.insertBefore(box, main.querySelector(":scope > :is(#optional-labs, .pager, .ledger)"));
+  // The overview's own advice on what to do next is for a reader who isn't on the path.
+  if (task === "overview") main?.querySelector(':scope > p:has(a[href^="01-"]):has(+ .lesson-end)')?.remove();
   // A reader who goes on to the optional labs has left the box far behind.
   if (document.getElementById("optional-labs"))
     main?.insertBefore(element("p", {}, done()), main.querySelector(":scope > :is(.pager, .ledger)"));

@@ -181,10 +181,12 @@ export const feedback = (question, verdict, regrade) => {
   return div(
     "verdict-box",
     heading,
+    // A note is about the learner's answer, and says "That is…", so it can't follow the right one.
+    ...notes,
     // The learner has already seen the points of a short answer, unless they gave up.
     question.isKeyMarked || (question.kind === "short" && !isUnanswered) ? "" : keyOf(question, verdict.key),
     verdict.way ? titled("", "Calculation: ", verdict.way) : "",
-    ...(notes.length > 0 ? notes : [explanation]),
+    notes.length > 0 ? "" : explanation,
     fold(
       "More about this",
       notes.length > 0 ? explanation : "",

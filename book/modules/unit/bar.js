@@ -1,6 +1,8 @@
 // The bar above a unit: the way back to the path, the unit's phases, the time that is left, and "I know this".
 import { drawn, element } from "../core/elements.js";
 
+/** The time for a drawing from memory, as in `quizzes/src/internal/drills.rs`. */
+const DRILL_MINUTES = 5;
 /** The kinds of step in each phase. @type {[string, UnitStep["kind"][]][]} */
 const PHASES = [
   ["Fix the failure", ["challenge"]],
@@ -22,6 +24,15 @@ function phaseLinks(route, step) {
       name + position,
     );
   });
+}
+
+/** A drawing has its own time, and the other steps share the rest. @param {UnitOutline} unit @param {UnitStep[]} steps @param {number} index */
+function minutesLeft({ minutes }, steps, index) {
+  const [all, left] = [steps, steps.slice(index)].map((list) => {
+    const drills = list.filter(({ kind }) => kind === "drill").length;
+    return { drillMinutes: drills * DRILL_MINUTES, others: list.length - drills };
+  });
+  return left.drillMinutes + Math.ceil(((minutes - all.drillMinutes) * left.others) / all.others);
 }
 
 /** @param {() => void} showChapter */
@@ -56,7 +67,7 @@ export function createUnitBar(showChapter) {
       place.replaceChildren(element("span", {}, `${unit.chapter} · `), `Unit ${unit.number} of ${unit.count}`);
       title.textContent = unit.title;
       phases.replaceChildren(...phaseLinks(route, step));
-      const minutes = Math.ceil((unit.minutes * (last - index)) / last);
+      const minutes = minutesLeft(unit, route.slice(0, last), index);
       time.textContent = step.kind === "optional" ? "Optional step" : minutes > 0 ? `${minutes} min left` : "";
       skip.href = `#${route[last - 1].anchor}`;
       skip.hidden = index >= last - 1;

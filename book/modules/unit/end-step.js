@@ -4,6 +4,8 @@ import { button, div, element, prose } from "../core/elements.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 const HOME = "index.html?path";
+/** The sentence is about the whole unit, of which the picture shows only a part. */
+const QUESTION = "How would you sum up the whole unit in an interview?";
 
 /** Returns what Continue opens. A learner who has jumped ahead goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
 function nextTask({ next, units, is_short }, unit) {
@@ -30,11 +32,19 @@ function findControl({ steps }) {
   return dial ?? steps.find(({ kind }) => kind === "puzzle");
 }
 
+/** Returns a copy of the unit's last picture. @param {UnitOutline} unit */
+function copyLastPicture({ steps }) {
+  const headings = steps.map((step) => (step.kind === "section" ? document.getElementById(step.id) : null));
+  const pictures = headings.map((it) => it?.closest(".lesson-step")?.querySelector(".step-picture"));
+  return pictures.findLast(Boolean)?.cloneNode(true);
+}
+
 /** @param {UnitOutline} unit @returns {UnitStep} */
 export function createEndStep(unit) {
   const challenges = unit.steps.flatMap((step) => (step.kind === "challenge" ? step : []));
   const control = findControl(unit);
-  const hasPicture = challenges.length > 0 || !!control;
+  const hasRun = challenges.length > 0 || !!control;
+  const still = hasRun ? undefined : copyLastPicture(unit);
   const [summary, picture] = [div("unit-gain"), div("step-picture unit-outcome")];
   const sentence = element("blockquote", { tabIndex: -1, hidden: true }, element("p", {}, ...prose(unit.say)));
   const standing = element("span", { ariaLive: "polite" });
@@ -51,14 +61,14 @@ export function createEndStep(unit) {
   };
   const cover = button("Say it aloud, and then tap to compare.", reveal, { className: "unit-cover" });
   const section = createSection(
-    ...(hasPicture
+    ...(hasRun
       ? [
           element("h2", {}, challenges.length > 0 ? "What the store gained" : "What this unit showed"),
           summary,
           picture,
-          element("h3", {}, "How would you say that in an interview?"),
+          element("h3", {}, QUESTION),
         ]
-      : [element("h2", {}, "How would you sum up this unit in an interview?")]),
+      : [element("h2", {}, QUESTION), still ?? ""]),
     cover,
     sentence,
     element(
@@ -71,7 +81,7 @@ export function createEndStep(unit) {
     actions,
   );
   section.classList.add("unit-end");
-  section.classList.toggle("has-picture", hasPicture);
+  section.classList.toggle("has-picture", hasRun || !!still);
   let visit = new AbortController();
 
   /** @param {AbortSignal} signal */
@@ -89,7 +99,7 @@ export function createEndStep(unit) {
   const enter = async () => {
     visit = new AbortController();
     // The picture may need the simulator, so nothing else waits for it.
-    if (hasPicture) showOutcome(visit.signal).catch((error) => picture.replaceChildren(failureMessage(error)));
+    if (hasRun) showOutcome(visit.signal).catch((error) => picture.replaceChildren(failureMessage(error)));
     onward = [mainAction("Loading…", () => {})];
     render();
     try {

@@ -21,7 +21,8 @@ async function runAnswer(id) {
 }
 
 /**
- * Plays the first challenge's run in `picture`, and says in `summary` what changed. Any others get a button.
+ * Plays the last challenge's run in `picture`, and says in `summary` what changed. The earlier ones get a button, since a
+ * later challenge can replace their parts.
  * @param {{ id: string, title: string }[]} challenges @param {HTMLElement} summary @param {HTMLElement} picture
  * @param {AbortSignal} signal
  */
@@ -59,7 +60,7 @@ export function playPassingRuns(challenges, summary, picture, signal) {
   const tabs = challenges.map(({ title }, at) => button(title, () => choose(at), { className: "" }));
   summary.replaceChildren(tabs.length > 1 ? div("unit-tabs", ...tabs) : "", told);
   signal.addEventListener("abort", () => player?.destroy());
-  choose(0);
+  choose(challenges.length - 1);
 }
 
 /** @param {HTMLElement} summary @param {string} goal @param {string} detail */

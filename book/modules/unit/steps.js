@@ -29,7 +29,7 @@ function createDrillStep(unit, controls) {
       "p",
       {},
       "In the interview, you start with an empty whiteboard. Read a product's requirements, put your store together ",
-      "from memory, and see which failures it survives. This takes about seven minutes.",
+      "from memory, and see which failures it survives.",
     ),
     element("p", {}, element("button", { className: "unit-link", onclick: controls.advance }, "Skip the drawing")),
     mainAction("Start drawing", () => location.assign(`drill.html?${new URLSearchParams({ then })}`)),

@@ -144,8 +144,10 @@ fn continue_alone_finishes_the_path() {
         let survived = learner.screen.matches('✓').count();
         assert!(survived >= unit.challenges().count(), "{}", learner.screen);
         // Before the mock interview, every unit has a challenge, a dial or a puzzle to talk about.
+        let (_, ending) = learner.screen.split_once("· End").unwrap();
+        let (outcome, _) = ending.split_once("How would you sum up").unwrap();
         assert!(
-            unit.lesson == 10 || learner.shows("say that"),
+            unit.lesson == 10 || outcome.contains(char::is_alphabetic),
             "{}",
             learner.screen
         );

@@ -134,7 +134,7 @@ export const drillResult = async (drill, result, store, board, onward) => {
     ...(forgotten.length > 0
       ? [
           heading("Parts that you left out"),
-          aside("Your next drawings bring these back."),
+          aside("Some are needed only once you have the others. Your next drawings bring these back."),
           list(forgotten.map(forgottenItem)),
         ]
       : []),

@@ -6,11 +6,12 @@ import { parts } from "../../study/parts.js";
 /** @type {Record<PathUnit["state"], string>} */
 const STATES = { new: "Not started", done: "Not learned yet", learned: "Learned" };
 
-/** Returns whether the two-hour path has a unit left. After that, Continue opens the other units. @param {StudyPath} path */
-export const hasShortUnitsLeft = ({ units }) => units.some((unit) => unit.is_short && !unit.is_done);
+/** Returns whether the two-hour path has a unit or its overview left. After that, Continue opens the other units. @param {StudyPath} path */
+export const hasShortPathLeft = ({ units, next, is_short }) =>
+  units.some((unit) => unit.is_short && !unit.is_done) || (is_short && next.href.endsWith("task=overview"));
 
 /** @param {StudyPath} path @param {PathUnit} unit */
-const isSkipped = (path, unit) => path.is_short && hasShortUnitsLeft(path) && !unit.is_short && unit.state === "new";
+const isSkipped = (path, unit) => path.is_short && hasShortPathLeft(path) && !unit.is_short && unit.state === "new";
 
 /** @param {PathUnit["state"] | "next" | "skipped"} state */
 function dot(state) {

@@ -4,7 +4,7 @@ import { call } from "../../core/call.js";
 import { canGoOffline } from "../../core/capabilities.js";
 import { button, div, element } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
-import { hasShortUnitsLeft, lessonList, nextCard } from "./lessons.js";
+import { hasShortPathLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { createStorePanel } from "./store-panel.js";
 
@@ -127,8 +127,8 @@ export function createPathView(path) {
     timeLeft.textContent = describeTimeLeft(path);
     shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
     note.textContent = path.is_short ? describeShortPath(path) : path.is_short_first ? SHORT_FIRST_NOTE : "";
-    shortButton.hidden = note.hidden = !hasShortUnitsLeft(path);
-    const hasEndedShortPath = path.is_short_first && !hasShortUnitsLeft(path) && path.minutes_left > 0;
+    shortButton.hidden = note.hidden = !hasShortPathLeft(path);
+    const hasEndedShortPath = path.is_short_first && !hasShortPathLeft(path) && path.minutes_left > 0;
     if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
     else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
     placement.replaceChildren(...placementOffer(path));

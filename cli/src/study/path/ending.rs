@@ -34,25 +34,22 @@ pub(super) fn print_outcome(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     print_rule(&format!("Unit {} · End", unit.number), terminal)?;
-    let has_outcome = match unit.challenges().next() {
-        Some(_) => print_store(unit, record, terminal).map(|()| true)?,
+    match unit.challenges().next() {
+        Some(_) => print_store(unit, record, terminal)?,
         None => print_control(unit, bank, terminal)?,
-    };
-    terminal.title(match has_outcome {
-        true => "How would you say that in an interview?",
-        false => "How would you sum up this unit in an interview?",
-    })
+    }
+    terminal.title("How would you sum up the whole unit in an interview?")
 }
 
-/// Returns whether the unit has a dial or a puzzle to show.
-fn print_control(unit: &Unit, bank: &Bank, terminal: &mut Terminal) -> Result<bool, Stop> {
+/// Shows the unit's dial or puzzle, if it has one.
+fn print_control(unit: &Unit, bank: &Bank, terminal: &mut Terminal) -> Result<(), Stop> {
     for step in unit.steps.iter().filter(|it| is_reading(it)) {
         let pages = step_pages(unit.lesson, step, bank, terminal.columns())?;
         if let Some(dial) = pages.iter().find_map(|it| it.dial.as_ref()) {
             terminal.print_prose(&dial.goal)?;
             print_position(dial, dial.goal_index, terminal)?;
             writeln!(terminal)?;
-            return Ok(true);
+            return Ok(());
         }
     }
     if let Some(puzzle) = solve_unit_puzzle(unit).map_err(Stop::Environment)? {
@@ -63,9 +60,8 @@ fn print_control(unit: &Unit, bank: &Bank, terminal: &mut Terminal) -> Result<bo
         let caption = moves.last().map_or("", |it| &it.caption);
         terminal.print_item("  ", 2, Style::new(), caption)?;
         writeln!(terminal)?;
-        return Ok(true);
     }
-    Ok(false)
+    Ok(())
 }
 
 /// Runs the course's answer to each challenge, and says which of the failures it survives.
