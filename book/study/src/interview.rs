@@ -104,7 +104,10 @@ mod tests {
                 _ => json!([{ "id": "cart-1", "entries": entries }]),
             };
             let reply = handle_call(name, &request, &uptime).unwrap();
-            entries.extend(reply["store"]["append"].as_array().unwrap().clone());
+            // No question is open when the empty reply arrives, so it stores nothing.
+            let appended = reply["store"]["append"].as_array();
+            assert_eq!(appended.is_none(), name == "say", "{name}");
+            entries.extend(appended.cloned().unwrap_or_default());
         }
         let transcript = Transcript {
             entries: serde_json::from_value(entries.into()).unwrap(),
