@@ -82,7 +82,8 @@ pub(super) fn grade_number(
         text,
     });
     let mut accepted = told.clone();
-    if scale.is_estimate {
+    // A known mistake is wrong even within that factor, so the rule would contradict its verdict.
+    if scale.is_estimate && !(known.is_some() && is_good_estimate) {
         accepted.push_str(&format!(
             "; an estimate within a factor of {MAGNITUDE_FACTOR} also counts"
         ));

@@ -78,6 +78,28 @@ fn a_prediction_is_compared_by_its_meaning() {
 }
 
 #[test]
+fn a_wrong_estimate_is_never_told_that_it_counts() {
+    let (bank, mut rejected) = (super::bank(), 0);
+    for question in bank.questions() {
+        let asked = DrawnQuestion::new(question, 0);
+        let grade = |number: f64| asked.grade(&asked.parse(&number.to_string()).ok()?).ok();
+        let Some(told) = grade(0.0).filter(|it| it.key.contains("also counts")) else {
+            continue;
+        };
+        let digits = told.key.split([' ', '%', ';']).next().unwrap();
+        let key: f64 = digits.replace(',', "").parse().unwrap();
+        let near = (51..200).map(|percent| (key * f64::from(percent) / 100.0).round());
+        for given in near.filter(|it| (0.51 * key..1.99 * key).contains(it)) {
+            if let Some(verdict) = grade(given).filter(|it| !it.right) {
+                rejected += 1;
+                assert!(!verdict.key.contains("also counts"), "{given}: {verdict:?}");
+            }
+        }
+    }
+    assert!(rejected > 0);
+}
+
+#[test]
 fn typed_answers_get_their_expected_grades() {
     let bank = super::bank();
     let mut otherwise = Vec::new();
