@@ -8,7 +8,7 @@ use kvorum_design::internal::{
     DesignDrawing, DesignGraph, ReplicaLevel, StoreArchitecture, StoreReadRepair, SystemClaim,
     SystemGuarantee,
 };
-use kvorum_design_check::internal::design_choices;
+use kvorum_design_check::internal::{CheckEffort, RANDOM_RUNS, design_choices};
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_lessons::interview::design::{Claim, Design};
 use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
@@ -276,13 +276,19 @@ fn a_long_counterexample_tells_the_hops_of_a_request_in_one_step() {
     let store = drawing.box_index("store").unwrap();
     (drawing.boxes[store].settings).insert("durability".to_owned(), "memory".to_owned());
     let design = Design::read(&drawing.to_toml()).unwrap();
-    let found = findings(&design, 0, |it| it == "deletes").next().unwrap();
+    let requirements = Requirements::new(design.scenario, 0);
+    let mut checks = requirements.checks().iter();
+    let check = checks.find(|it| it.requirement_id() == "deletes").unwrap();
+    // The counterexample needs more random runs than CI makes by default.
+    let effort = CheckEffort::Full {
+        runs: RANDOM_RUNS,
+        seed: 0,
+    };
+    let found = check.check(&design, effort, &mut || {});
+    let summary = found.summary();
     assert!(
-        found
-            .summary
-            .contains("Object storage ran with 3 nodes and 1 partition."),
-        "{}",
-        found.summary
+        summary.contains("Object storage ran with 3 nodes and 1 partition."),
+        "{summary}"
     );
     let script = found.example.unwrap().script;
     assert!(script.contains("receive the delete in turn."));
@@ -311,6 +317,29 @@ fn a_store_with_more_nodes_than_replicas_of_partitions_is_told_to_add_partitions
 }
 
 #[test]
+fn a_full_node_is_blamed_on_an_uneven_ring_if_an_even_one_would_fit() {
+    let design = one_store("kv", "nodes = 57, vnodes = 1");
+    let checks = Requirements::new(design.scenario, 0).checks().to_vec();
+    let about_load = checks
+        .iter()
+        .filter(|it| it.name().contains("stores the data"));
+    let summaries = Vec::from_iter(about_load.map(|it| it.run(&design, &mut |_| {}).summary));
+    assert!(!summaries.is_empty());
+    for summary in summaries {
+        assert!(
+            summary.contains("The lack of virtual nodes caused this."),
+            "{summary}"
+        );
+    }
+}
+
+#[test]
+fn a_store_that_loses_writes_is_not_told_without_a_limit_that_it_keeps_its_values() {
+    let design = one_store("kv", "nodes = 57, durability = 'memory'");
+    assert_requirement(&design, 0, "retention", Held, "only expiry and eviction");
+}
+
+#[test]
 fn a_slow_election_that_only_the_load_run_notices_gets_its_cause_and_its_fix() {
     let mut drawing =
         DesignDrawing::parse(&reference_design(scenario::find("cache").unwrap(), 0)).unwrap();
@@ -326,7 +355,7 @@ fn a_slow_election_that_only_the_load_run_notices_gets_its_cause_and_its_fix() {
     assert!(
         first
             .summary
-            .contains("The long election timeout caused the errors."),
+            .contains("The long election timeout caused this."),
         "{}",
         first.summary
     );
@@ -435,7 +464,7 @@ fn names_a_shortage(finding: &ClaimFinding) -> bool {
 }
 
 fn is_blamed_on_a_choice(finding: &ClaimFinding) -> bool {
-    let mut phrases = [" caused it.", " caused the errors.", " was one cause of "].into_iter();
+    let mut phrases = [" caused it.", " caused this.", " was one cause of "].into_iter();
     phrases.any(|it| finding.summary.contains(it))
 }
 

@@ -21,6 +21,9 @@ pub struct ResultAccount {
     /// Sentences about what the verdict relies on, or about how to read it.
     pub caveats: Vec<String>,
     pub waivers: Vec<WaivedFault>,
+    /// What a pass is limited to, if the claim's words suggest more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scope: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -109,6 +112,7 @@ impl ResultAccount {
             self.describe_changed_settings(),
             self.outages.iter().map(MeasuredOutages::describe).collect(),
             self.caveats.clone(),
+            Vec::from_iter(self.scope.clone()),
             Vec::from_iter(self.describe_waivers()),
             Vec::from_iter(self.describe_equivalents()),
         ];
@@ -132,6 +136,7 @@ impl ResultAccount {
         let longest = faults.map(|it| it.0).max().filter(|it| *it > 0);
         let sentences = [
             longest.map(|it| format!("Requests failed for about {it} s after a fault.")),
+            self.scope.clone(),
             self.describe_equivalents(),
             (!waived.is_empty()).then(|| format!("Not covered: {}", waived.join(" "))),
         ];
@@ -141,11 +146,9 @@ impl ResultAccount {
 
     fn describe_violation(&self) -> Vec<String> {
         let Some(violation) = &self.violation else {
-            // Only a load run that rejects requests has a cause without an anomaly.
+            // Only a load run has a cause without an anomaly.
             let cause = self.cause.iter();
-            return Vec::from_iter(
-                cause.map(|it| it.explain("the errors") + &it.describe_others()),
-            );
+            return Vec::from_iter(cause.map(|it| it.explain("this") + &it.describe_others()));
         };
         let reason = match (&self.cause, &violation.facts) {
             // The run's own facts say more than the choice's general effect does.

@@ -97,6 +97,10 @@ pub fn check(
     if result.status != Fell {
         result.account.waivers = context.waivers(claim);
     }
+    if matches!(claim.guarantee, Retained(_)) && result.status == Held {
+        let scope = "This covers only expiry and eviction, and not failures.";
+        result.account.scope = Some(scope.to_owned());
+    }
     if claim.guarantee == Linearizable
         && result.status == Fell
         && !matches!(context.effort, CheckEffort::Replay(_))

@@ -54,7 +54,7 @@ pub mod internal {
     pub use crate::finding::*;
     pub use crate::fix::{
         DesignFix, EditableDesign, FixableDesign, GoalPriority, complete_fix, describe_edits,
-        find_fix, reroute_by_name,
+        find_fix, find_shared_fix, reroute_by_name,
     };
     pub use crate::load::{
         LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,

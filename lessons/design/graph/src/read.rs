@@ -15,6 +15,7 @@ use crate::options::{
 };
 use crate::part::{DrawnStore, PARTS_SETTING, list_drawn_parts};
 use crate::product::BoxProduct;
+use crate::recent::RecentResults;
 use crate::setting::{OptionSpec, check_names, suggest};
 use crate::zookeeper::ENSEMBLE_KIND;
 use crate::{direction, flow, homes};
@@ -23,6 +24,12 @@ use crate::{direction, flow, homes};
 const PRIMARY_REPLICAS_MAX: usize = 16;
 const QUORUM_REPLICAS_MAX: usize = 9;
 const OPEN_LIMITER_TIMEOUT: &str = "200ms";
+
+/// The number of graphs to remember. A design is read again for each of its requirements.
+const RECENT_GRAPHS_MAX: usize = 8;
+
+static RECENT_GRAPHS: RecentResults<DesignDrawing, DesignGraph> =
+    RecentResults::new(RECENT_GRAPHS_MAX);
 
 /// A setting, whether it has an effect, and what it needs in order to have one.
 type Precondition = (&'static str, bool, &'static str);
@@ -90,6 +97,13 @@ impl DesignDrawing {
 
     /// Reads the drawing as an interviewer would, or returns the first reason why it has no sensible reading.
     pub fn read(&self) -> Result<DesignGraph, DrawingError> {
+        if let Some(graph) = RECENT_GRAPHS.get(self) {
+            return Ok(graph);
+        }
+        Ok(RECENT_GRAPHS.insert(self.clone(), self.derive_graph()?))
+    }
+
+    fn derive_graph(&self) -> Result<DesignGraph, DrawingError> {
         let MergedDrawing {
             mut drawing,
             mut parts,

@@ -35,6 +35,17 @@ pub(crate) fn review_run(
     let is_final = *effort != CheckEffort::WithoutRandomRuns;
     let find = |name: &str| findings.iter().find(|it| it.claim == name);
     let lacks_disk = find(DISK_CLAIM).is_some_and(|it| it.status == ClaimStatus::Fell);
+    let is_peak = |it: &&CheckResult| {
+        let fault = it
+            .example
+            .as_ref()
+            .map(|it| it.fault.strip_prefix(LOAD_FAULT_PREFIX));
+        fault == Some(Some("peak"))
+    };
+    let peak_cause = findings
+        .iter()
+        .filter(is_peak)
+        .find_map(|it| it.account.cause.as_ref());
     for check in session.requirements().checks() {
         let Some(finding) = find(check.name()) else {
             continue;
@@ -48,7 +59,7 @@ pub(crate) fn review_run(
             requirement: check.requirement_id().to_owned(),
             status: finding.status,
             cause: (has_failed && is_final)
-                .then(|| find_failure_cause(design, check, finding, lacks_disk))
+                .then(|| find_failure_cause(design, check, finding, lacks_disk, peak_cause))
                 .flatten(),
             account: finding.account.clone(),
         });
@@ -83,6 +94,7 @@ fn find_failure_cause(
     check: &RequirementCheck,
     finding: &CheckResult,
     lacks_disk: bool,
+    peak_cause: Option<&NamedCause>,
 ) -> Option<NamedCause> {
     let harm = match check.test() {
         RequirementTest::Claim(claim) => harm_of(claim.guarantee),
@@ -98,7 +110,9 @@ fn find_failure_cause(
         })
     };
     match example.fault.strip_prefix(LOAD_FAULT_PREFIX) {
+        // If a choice explains why the plain peak fails, the shortage in a harder run isn't one of machines.
         Some(case) if finding.account.cause.is_none() => find_shortage(case, example, lacks_disk)
+            .filter(|_| peak_cause.is_none())
             .or_else(|| (case == "zone").then(by_experiment)?),
         _ => finding.account.cause.clone(),
     }

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use kvorum_design::internal::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignGraph, GraphBox, PartRule, PartSpec, ReplicaLevel,
-    SettingsByName, SystemGuarantee, WrittenSettings, part_table,
+    SettingsByName, SystemClaim, SystemGuarantee, WrittenSettings, part_table,
 };
 use serde::Deserialize;
 
@@ -196,10 +196,13 @@ impl DesignChoice {
         self.harms.contains(&harm) && !self.name.is_empty()
     }
 
-    /// Returns whether to suspect this choice when a load run rejects requests. Such runs are slow, so the suspects are
-    /// only the settings that are known to cause outages.
-    pub(crate) fn may_reject_load(&self) -> bool {
-        self.is_named_cause_of(DesignHarm::Outage)
+    /// Returns whether to suspect this choice when a load run fails a claim, or a requirement that is none. Such runs are
+    /// slow, so the suspects are only the settings that are known to cause an overload, or an outage if the claim is about one.
+    pub(crate) fn may_fail_load(&self, claim: Option<&SystemClaim>) -> bool {
+        let is_outage =
+            claim.is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Available(_)));
+        (self.is_named_cause_of(DesignHarm::Overload)
+            || is_outage && self.is_named_cause_of(DesignHarm::Outage))
             && !self.risky.is_empty()
             && !self.safe.contains_key("architecture")
     }

@@ -258,9 +258,14 @@ fn describe_places(places: &[(String, PlaceEdits)]) -> Vec<String> {
             .set
             .iter()
             .map(|(name, value)| format!("{name} = \"{value}\""));
+        // A setting can have the same name as a part, as `replication` does.
+        let remove = match edits.removed.len() {
+            1 => "remove the setting",
+            _ => "remove the settings",
+        };
         let lists = [
             ("set", &set.collect(), "on"),
-            ("remove", &edits.removed, "from"),
+            (remove, &edits.removed, "from"),
         ];
         for (verb, list, preposition) in lists.into_iter().filter(|it| !it.1.is_empty()) {
             let edit = format!("{verb} {} {preposition}", join_with_and(list));

@@ -10,15 +10,15 @@ mod instructions;
 
 use core::cmp::Reverse;
 
-use kvorum_design::internal::{
-    DesignDrawing, DesignGraph, PartSpec, SystemClaim, SystemGuarantee, WrittenSettings,
-};
+use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
 
 pub(crate) use edits::apply_edit;
 pub use edits::reroute_by_name;
 pub use instructions::describe_edits;
 
-use crate::choice::{DesignHarm, design_choices, name_cause_among, name_cause_of_run};
+use crate::choice::{
+    DesignChoice, DesignHarm, design_choices, name_cause_among, name_cause_of_run,
+};
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimStatus::{Fell, Held};
 use crate::verdict::{CheckResult, RefutingRun};
@@ -83,7 +83,7 @@ pub trait FixableDesign: EditableDesign {
         progress: &mut dyn FnMut(),
     ) -> CheckResult;
 
-    /// Checks a goal for a reader. A full check also looks for the cause of a counterexample, or of a load run's errors.
+    /// Checks a goal for a reader. A full check also looks for the cause of a counterexample, or of a failed load run.
     fn check_and_explain(
         &self,
         goal: usize,
@@ -92,13 +92,13 @@ pub trait FixableDesign: EditableDesign {
     ) -> CheckResult {
         let mut result = self.check_goal(goal, effort.clone(), progress);
         let harm = self.claim(goal).map(|it| DesignHarm::of(it.guarantee));
-        if let (Some(harm), CheckEffort::Full { .. }) = (harm, effort) {
+        if let CheckEffort::Full { .. } = effort {
             let check = &mut |it: &Self, effort| Some(it.check_goal(goal, effort, &mut || {}));
-            if result.account.violation.is_some() {
+            if let Some(harm) = harm.filter(|_| result.account.violation.is_some()) {
                 result.account.cause = name_cause_of_run(self, &result, harm, check);
-            } else if is_outage_under_load(self.claim(goal), result.refuting_run.as_ref()) {
-                result.account.cause =
-                    name_cause_among(self, &result, &|it, _| it.may_reject_load(), check);
+            } else if result.refuting_run == Some(RefutingRun::Load) {
+                let is_suspect = |it: &DesignChoice, _| it.may_fail_load(self.claim(goal));
+                result.account.cause = name_cause_among(self, &result, &is_suspect, check);
             }
         }
         result
@@ -113,11 +113,6 @@ pub trait FixableDesign: EditableDesign {
         let result = self.check_goal(goal, CheckEffort::WithoutRandomRuns, progress);
         result.status == Held
     }
-}
-
-fn is_outage_under_load(claim: Option<&SystemClaim>, refuting: Option<&RefutingRun>) -> bool {
-    refuting == Some(&RefutingRun::Load)
-        && claim.is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Available(_)))
 }
 
 pub struct DesignFix<D> {
@@ -136,10 +131,73 @@ pub fn find_fix<D: FixableDesign>(
     effort: &CheckEffort,
     progress: &mut dyn FnMut(),
 ) -> Option<DesignFix<D>> {
+    search_fix(design, goal, hints, effort, effort, progress)
+}
+
+/// Fixes several goals with one design, because separate fixes can contradict each other. It also returns the goals
+/// whose fixes would break a claim, which it leaves out.
+pub fn find_shared_fix<D: FixableDesign>(
+    design: &D,
+    failed: &[usize],
+    hints: &[WrittenSettings],
+    effort: &CheckEffort,
+    progress: &mut dyn FnMut(usize),
+) -> (Option<D>, Vec<usize>) {
+    let mut build = |for_requirements: &CheckEffort| {
+        let (mut fixed, mut costly) = (None, Vec::new());
+        for &goal in failed {
+            let (base, count) = (fixed.as_ref().unwrap_or(design), &mut || progress(goal));
+            match search_fix(base, goal, hints, effort, for_requirements, count) {
+                Some(fix) if fix.broken.is_empty() => fixed = Some(fix.design),
+                Some(_) => costly.push(goal),
+                None => {}
+            }
+        }
+        (fixed, costly)
+    };
+    // Only the last design is shown, so the others need no random runs, unless it turns out to break a requirement.
+    let (fixed, costly) = build(&CheckEffort::WithoutRandomRuns);
+    let holds = |it: &D, goal| it.check_goal(goal, effort.clone(), &mut || {}).status == Held;
+    let breaks_requirement = fixed.as_ref().is_some_and(|fixed| {
+        let others = (0..design.goal_count()).filter(|it| !failed.contains(it));
+        let mut required = others.filter(|&it| design.priority(it) == GoalPriority::Required);
+        required.any(|it| !holds(fixed, it) && holds(design, it))
+    });
+    let (fixed, costly) = match breaks_requirement {
+        true => build(effort),
+        false => (fixed, costly),
+    };
+    (fixed.map(|it| restore_unused_boxes(design, it)), costly)
+}
+
+/// Takes back the edits of any cache that a later edit has taken off the requests' paths.
+fn restore_unused_boxes<D: EditableDesign>(original: &D, fixed: D) -> D {
+    let (graph, mut drawing) = (fixed.graph(), fixed.drawing().clone());
+    for (edited, written) in drawing.boxes.iter_mut().zip(&original.drawing().boxes) {
+        let index = graph.find_box(&edited.id);
+        if index.is_some_and(|it| graph.boxes[it].as_cache().is_some() && !graph.is_reached(it)) {
+            edited.clone_from(written);
+        }
+    }
+    let restored = (drawing != *fixed.drawing()).then(|| fixed.edited(&drawing));
+    restored.flatten().unwrap_or(fixed)
+}
+
+fn search_fix<D: FixableDesign>(
+    design: &D,
+    goal: usize,
+    hints: &[WrittenSettings],
+    effort: &CheckEffort,
+    for_requirements: &CheckEffort,
+    progress: &mut dyn FnMut(),
+) -> Option<DesignFix<D>> {
     let &CheckEffort::Full { runs, seed } = effort else {
         return None;
     };
     let first = design.check_goal(goal, effort.clone(), progress);
+    if first.status != Fell {
+        return None;
+    }
     let mut required = Vec::from_iter(0..design.goal_count());
     required.retain(|&it| it != goal && design.priority(it) == GoalPriority::Required);
     let mut search = FixSearch {
@@ -149,6 +207,7 @@ pub fn find_fix<D: FixableDesign>(
         progress,
         // The usual seeds matter too, because the user will check the edited file with them.
         verification: [seed + 1, seed].map(|seed| CheckEffort::Full { runs, seed }),
+        for_requirements,
         queue: Vec::new(),
         listings: 0,
         known: vec![design.drawing().clone()],
@@ -214,6 +273,8 @@ struct FixSearch<'a, D> {
     hints: &'a [WrittenSettings],
     progress: &'a mut dyn FnMut(),
     verification: [CheckEffort; 2],
+    /// The effort of the last check of the other requirements.
+    for_requirements: &'a CheckEffort,
     /// The candidates in the order of their arrival.
     queue: Vec<FixCandidate<D>>,
     listings: usize,
@@ -292,8 +353,8 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             }
             runs = result.runs;
         }
-        let [_, usual] = self.verification.clone();
-        self.keeps_requirements(candidate, &usual).then_some(runs)
+        self.keeps_requirements(candidate, self.for_requirements)
+            .then_some(runs)
     }
 
     /// If a candidate breaks a requirement, this also queues the edits that may repair that.
@@ -360,8 +421,8 @@ impl<D: FixableDesign> FixSearch<'_, D> {
         let (written, graph) = (base.drawing(), base.graph());
         self.listings += 1;
         let mut drawings = edits::candidates(written, graph, claim, self.hints, is_about_load);
-        if is_outage_under_load(claim, Some(&refuting)) {
-            for choice in design_choices().iter().filter(|it| it.may_reject_load()) {
+        if is_about_load {
+            for choice in design_choices().iter().filter(|it| it.may_fail_load(claim)) {
                 let undone = (0..graph.boxes.len()).filter_map(|it| choice.undone(base, it));
                 drawings.extend(undone.map(|it| (edits::SETTING_SIZE, it.drawing().clone())));
             }

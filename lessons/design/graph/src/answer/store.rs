@@ -124,6 +124,9 @@ impl EditedStore {
             if old.get(name) != new.get(name) && !covered.contains(&name.as_str()) {
                 sentences.push(match (name.as_str(), new.get(name).map(|it| &it[..])) {
                     ("read", Some("replica")) => "Any replica can now answer a read.".to_owned(),
+                    ("placement", Some("allocated")) => {
+                        "The nodes are now spaced evenly around the ring.".to_owned()
+                    }
                     ("zones", Some(count)) if count != "1" => {
                         format!("The store now has {count} zones.")
                     }

@@ -7,7 +7,7 @@ use kvorum_design::internal::{
 };
 use kvorum_design_check::internal::{
     CheckContext, CheckEffort, CheckResult, DesignFix, EditableDesign, FaultClass, FixableDesign,
-    GoalPriority, SettingEdit, check, describe_edits, find_fix, join_with_and,
+    GoalPriority, SettingEdit, check, describe_edits, find_fix, find_shared_fix, join_with_and,
 };
 use kvorum_estimator::Catalog;
 
@@ -136,7 +136,7 @@ impl<'a> DesignUnderTest<'a> {
         in_older_keys.unwrap_or_else(|| self.fix_together(failed, progress))
     }
 
-    /// Separate fixes can contradict each other. So each one builds on the earlier ones, and all offer the same edits.
+    /// All of the fixes offer the same edits.
     fn fix_together(
         &self,
         failed: &[usize],
@@ -151,15 +151,15 @@ impl<'a> DesignUnderTest<'a> {
             return cures;
         }
         let sizes = self.reference_sizes();
-        let (mut fixed, mut costly, effort) = (None, Vec::new(), self.effort.clone());
-        for &goal in failed {
-            let count = &mut count_runs(self.goals[goal].name(), true, progress);
-            match find_fix(fixed.as_ref().unwrap_or(self), goal, &sizes, &effort, count) {
-                Some(fix) if fix.broken.is_empty() => fixed = Some(fix.design),
-                Some(_) => costly.push(goal),
-                None => {}
-            }
-        }
+        let (mut runs, effort) = (vec![0; self.goals.len()], self.effort.clone());
+        let (fixed, costly) = find_shared_fix(self, failed, &sizes, &effort, &mut |goal| {
+            runs[goal] += 1;
+            progress(SearchProgress {
+                claim: self.goals[goal].name().to_owned(),
+                curing: true,
+                runs: runs[goal],
+            });
+        });
         let mut cured = Vec::new();
         if let Some(fixed) = &fixed {
             for &goal in failed {
