@@ -3544,7 +3544,7 @@ type GivenHint = {
   phase: string;
   /** The question that was open. */
   question: string;
-  /** The hint, starting with its step, as in `Hint 1 of 3:`. */
+  /** The hint, starting with its step if it has several, as in `Hint 1 of 3:`. */
   text: string;
 };
 

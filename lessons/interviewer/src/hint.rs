@@ -13,6 +13,7 @@ use crate::{agenda, probe, requirements};
 
 const NO_MORE: &str =
     "That's all the hints I have for this question. Give it your best try, or skip it.";
+const FIXES: &str = "Hint: Any fix that I found for the last run is now shown with its check.";
 /// The last hint has at least this many words, so that it's more than "No."
 const OPENING_WORDS_MIN: usize = 6;
 
@@ -43,7 +44,7 @@ pub struct GivenHint {
     pub phase: &'static str,
     /// The question that was open.
     pub question: String,
-    /// The hint, starting with its step, as in `Hint 1 of 3:`.
+    /// The hint, starting with its step if it has several, as in `Hint 1 of 3:`.
     pub text: String,
 }
 
@@ -74,6 +75,9 @@ pub fn hints_received(session: &Session) -> Vec<GivenHint> {
 
 /// Gives the next hint for the open question, or for the design if no question is open.
 pub(crate) fn give_next_hint(session: &mut Session, now_ms: i64) {
+    if session.unanswered_question().is_none() && session.is_fixing_alone() {
+        return session.tell_with_role(now_ms, LineRole::Hint, FIXES.to_owned());
+    }
     let starts_task = |event: &Event| {
         matches!(
             event,
@@ -92,6 +96,7 @@ pub(crate) fn give_next_hint(session: &mut Session, now_ms: i64) {
     let given = task
         .zip(session.transcript.line_roles().rev())
         .filter(|(_, role)| *role == Some(LineRole::Hint))
+        .filter(|(event, _)| !matches!(event, Event::Told { say } if say == FIXES))
         .count();
     let steps = match session.unanswered_question() {
         Some(question) => hints_for_question(session, session.discussed_phase(), question),

@@ -11,6 +11,7 @@ use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
 
 const CONFIRMED: &str = "Then that's what I'll test.";
+const CONFIRMED_WITHOUT_PART: &str = "Then the checks that depend on that part stay untested. You can still change the design before I run it.";
 const REDRAW: &str = "Then show me on the board. An arrow goes from the caller to the box that it calls. To limit an arrow to some operations, label it with their names.";
 const REWORD: &str = "Then change the design. For a part that I left out, use other words or the nearest part that I can run. If you keep it, the checks that it could affect are not tested.";
 const LAST_WRITE_WINS: &str = "Of two writes to one key, the later timestamp wins.\n";
@@ -207,15 +208,17 @@ impl Session {
             return true;
         }
         self.record_event(now_ms, Event::Said { text });
+        let reading = self.design().and_then(|it| PathReading::new(self, &it));
+        let lacks_part = reading.is_some_and(|it| it.lacks_part);
         match agrees {
             Some(false) => {
-                let reading = self.design().and_then(|it| PathReading::new(self, &it));
-                let say = match reading.is_some_and(|it| it.lacks_part) {
+                let say = match lacks_part {
                     true => REWORD,
                     false => REDRAW,
                 };
                 self.tell_with_role(now_ms, LineRole::AsksToRedraw, say.to_owned());
             }
+            _ if lacks_part => self.tell(now_ms, CONFIRMED_WITHOUT_PART),
             _ => self.tell(now_ms, CONFIRMED),
         }
         true

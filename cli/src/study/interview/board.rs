@@ -374,13 +374,22 @@ impl InterviewDialog<'_> {
                 self.print_with_hanging_indent(INDENT, ASIDE, limits)?;
             }
         }
-        for claim in explained {
+        for (position, claim) in explained.iter().enumerate() {
             let (style, word) = match claim.is_refuted() {
                 true => (BAD, "FAILED"),
                 false => (if claim.held { GOOD } else { ASIDE }, claim.outcome()),
             };
-            self.write("\n")?;
+            // Checks that weren't tested for the same reason share it.
+            let shares_reason = |other: Option<&&Claimed>| {
+                other.is_some_and(|it| !it.held && !it.is_refuted() && it.why == claim.why)
+            };
+            if !shares_reason(position.checked_sub(1).and_then(|it| explained.get(it))) {
+                self.write("\n")?;
+            }
             self.print_labeled(style, word, &claim.claim)?;
+            if shares_reason(explained.get(position + 1)) {
+                continue;
+            }
             self.print_with_hanging_indent(INDENT, Style::new(), &claim.why)?;
             fell += usize::from(claim.is_refuted());
             if let Some(steps) = run.steps(claim) {
@@ -507,7 +516,7 @@ impl InterviewDialog<'_> {
             return Ok(());
         }
         self.write("\n")?;
-        self.print_styled(TITLE, "Before and after your change")?;
+        self.print_styled(TITLE, "The previous run and this one")?;
         // The journal stores a failure as "fell".
         let mut changes = changes.to_vec();
         let values = changes

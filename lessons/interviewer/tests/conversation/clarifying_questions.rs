@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use kvorum_interviewer::facts::{self, AskedIn, ClarificationKind, Clarified, FactSheet};
+use kvorum_interviewer::internal::WorkedInterview;
 use kvorum_interviewer::phase::Phase;
 use kvorum_interviewer::scenario;
 
@@ -338,5 +339,19 @@ fn the_first_half_of_an_either_or_question_names_its_topic() {
             matches!(replies[0].kind, ClarificationKind::Fact(it) if it.id == "consistency"),
             "{replies:?}"
         );
+    }
+}
+
+#[test]
+fn the_worked_interviews_own_questions_are_understood() {
+    let worked = WorkedInterview::for_scenario(scenario::find("kv").unwrap()).unwrap();
+    let opening = worked.beats.iter().filter(|it| it.branch.is_none());
+    let spoken = opening.filter(|it| it.phase == Phase::Requirements);
+    let sentences = spoken.flat_map(|it| it.strong.split_inclusive(['.', '?']));
+    let questions = Vec::from_iter(sentences.filter(|it| it.ends_with('?')));
+    assert!(questions.len() >= 4, "{questions:?}");
+    for question in questions {
+        let got = ids(&ask("kv", question.trim(), &OPENING));
+        assert!(!got.is_empty() && !got.contains(&"?"), "{question} {got:?}");
     }
 }

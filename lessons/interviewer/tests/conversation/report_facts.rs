@@ -246,6 +246,30 @@ fn a_question_about_the_failures_to_survive_covers_durability() {
 }
 
 #[test]
+fn a_request_for_a_fix_is_not_reported_as_a_hint_about_the_design() {
+    let mut session = drill("kv", Level::Senior, Phase::Failures, "").session;
+    for _ in 0..2 {
+        let text = reference_design(session.scenario, 0);
+        session.record_event(0, Event::Designed { text });
+        let claims = vec![Claimed {
+            claim: "no acknowledged put is lost".to_owned(),
+            held: false,
+            why: String::new(),
+            script: "cluster".to_owned(),
+            instead: Some("Set W = 2.".to_owned()),
+        }];
+        let changes = Vec::new();
+        session.record_event(0, Event::Tried { claims, changes });
+    }
+    session.clarify(0, "Can I have a hint?").unwrap();
+    session.advance(0);
+    assert!(!measure::runs(&session)[1].hides_cures);
+    let hints = kvorum_interviewer::report::hints_received(&session);
+    assert_eq!(hints.len(), 1);
+    assert!(hints[0].text.contains("Any fix that I found"), "{hints:?}");
+}
+
+#[test]
 fn a_second_failed_run_shows_its_fixes_only_on_request() {
     let mut session = drill("kv", Level::Senior, Phase::Failures, "").session;
     let run = |session: &mut Session, held: bool| {
