@@ -334,6 +334,19 @@ fn a_full_node_is_blamed_on_an_uneven_ring_if_an_even_one_would_fit() {
 }
 
 #[test]
+fn a_load_run_with_several_shortages_gets_one_fix_for_all_of_them() {
+    let parts = "'wal', 'sstables', 'compaction', 'tombstones', 'hash ring', 'replication', 'zones', 'quorums', \
+        'version vectors', 'gossip', 'merkle trees'";
+    let found = check_requirements(&one_store("kv", &format!("nodes = 20, parts = [{parts}]")));
+    let failed = Vec::from_iter(found.iter().filter(|it| it.status == Fell));
+    assert!(failed.iter().all(|it| is_load_run(it) && it.cure.is_some()));
+    let advice = &failed[0].cure.as_ref().unwrap().text;
+    for edit in ["Virtual nodes", "Bloom filters", "nodes = \"57\""] {
+        assert!(advice.contains(edit), "{advice}");
+    }
+}
+
+#[test]
 fn a_store_that_loses_writes_is_not_told_without_a_limit_that_it_keeps_its_values() {
     let design = one_store("kv", "nodes = 57, durability = 'memory'");
     assert_requirement(&design, 0, "retention", Held, "only expiry and eviction");

@@ -258,11 +258,11 @@ pub fn judge_latency(name: &str, metrics: &LoadMetrics, when: &str, limit: f64) 
                 format_latency(p99_ms)
             ),
         ),
+        // The check of availability gives the percentage, which it measures in its own run.
         _ => (
             false,
             format!(
-                "{:.0}% of the {name} requests fail{when}, so fewer than 99% are served within {limit_text}.",
-                100.0 * error_ratio
+                "More than 1% of the {name} requests fail{when}, so fewer than 99% are served within {limit_text}."
             ),
         ),
     }

@@ -30,6 +30,8 @@ const EDITS_MAX: usize = 5;
 const RUNS_MAX: u32 = 2_000;
 /// The number of runs that one load run counts as, and that listing the further edits of a candidate does.
 const LOAD_RUN_WEIGHT: u32 = 100;
+/// The most combinations of choices to undo for one load run.
+const LOAD_COMBINATIONS_MAX: usize = 15;
 const LISTING_WEIGHT: u32 = 50;
 /// The number of fixes of either kind to compare, if each breaks something else.
 const ALTERNATIVES_MAX: usize = 3;
@@ -240,6 +242,28 @@ pub fn complete_fix<D: FixableDesign>(
         .find(|it| meets(it, CheckEffort::WithoutRandomRuns) && meets(it, CheckEffort::default()))
 }
 
+/// Undoes every combination of the choices that can fail a load run, and returns each design with the size of its edits.
+///
+/// A load run fails until its last shortage is gone, so it can't select one edit at a time, as a counterexample does.
+fn undo_load_choices<D: EditableDesign>(design: &D, claim: Option<&SystemClaim>) -> Vec<(u32, D)> {
+    let mut designs = Vec::<(u32, D)>::new();
+    for choice in design_choices().iter().filter(|it| it.may_fail_load(claim)) {
+        let bases = [(0, design)]
+            .into_iter()
+            .chain(designs.iter().map(|it| (it.0, &it.1)));
+        let undone = Vec::from_iter(bases.flat_map(|(size, base)| {
+            let boxes = 0..base.graph().boxes.len();
+            boxes.filter_map(move |it| Some((size + edits::SETTING_SIZE, choice.undone(base, it)?)))
+        }));
+        designs.extend(
+            undone
+                .into_iter()
+                .take(LOAD_COMBINATIONS_MAX.saturating_sub(designs.len())),
+        );
+    }
+    designs
+}
+
 /// An edited design that may be a fix.
 struct FixCandidate<D> {
     design: D,
@@ -422,9 +446,11 @@ impl<D: FixableDesign> FixSearch<'_, D> {
         self.listings += 1;
         let mut drawings = edits::candidates(written, graph, claim, self.hints, is_about_load);
         if is_about_load {
-            for choice in design_choices().iter().filter(|it| it.may_fail_load(claim)) {
-                let undone = (0..graph.boxes.len()).filter_map(|it| choice.undone(base, it));
-                drawings.extend(undone.map(|it| (edits::SETTING_SIZE, it.drawing().clone())));
+            for (size, undone) in undo_load_choices(base, claim) {
+                drawings.push((size, undone.drawing().clone()));
+                let resized =
+                    edits::candidates(undone.drawing(), undone.graph(), claim, self.hints, true);
+                drawings.extend(resized.into_iter().map(|it| (size + it.0, it.1)));
             }
         }
         for (added, drawing) in drawings {

@@ -152,7 +152,7 @@ impl StoreRun<'_> {
                 &format!("But the nodes have evicted {evicted} other values."),
             )
         } else if self.cluster().hints().iter().any(|it| it.2 > 0) {
-            self.observe(false, "But the replicas have rejected the later writes, which pile up as hints on other nodes.")
+            self.observe(false, "But the replicas of other keys are full, so their later writes pile up as hints on other nodes.")
         } else if missing > 0 {
             self.observe(
                 false,
