@@ -407,10 +407,12 @@ fn cost_rows(session: &Session, design: &Design) -> Vec<CostRow> {
         ),
         ("stored data".to_owned(), format_quantity(cost.bytes, "B")),
     ];
-    let latencies = cost
-        .took
-        .iter()
-        .map(|(name, took)| (format!("{name} latency"), Pretty(*took).to_string()));
+    let latencies = cost.took.iter().map(|(name, took)| {
+        (
+            format!("{name} latency when idle"),
+            Pretty(*took).to_string(),
+        )
+    });
     let bill = monthly_cost_usd(session)
         .map(|it| ("monthly bill".to_owned(), format!("${}", format_count(it))));
     sizes

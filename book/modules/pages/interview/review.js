@@ -114,7 +114,7 @@ export const createReview = (review, drafts, signal) => {
         "div",
         {},
         element("h3", {}, "Your answers"),
-        ...(answers.length > 0 ? answers : [parts.aside("You gave no written answer.")]),
+        ...(answers.length > 0 ? answers : [parts.aside("You typed no explanation in this phase.")]),
       ),
       div(
         "iv-model",

@@ -332,3 +332,15 @@ fn a_choice_gets_its_result_at_once_and_a_wrong_one_is_a_thing_to_practice() {
     say(&mut start, "The log is on the disk.");
     assert!(asked_questions(&start.transcript)[0].result_entry.is_some());
 }
+
+#[test]
+fn a_question_that_states_the_write_quorum_also_says_whether_it_is_sloppy() {
+    let questions = |words: &'static str| {
+        let stated = TEMPLATES.assumption.iter();
+        (stated.filter(move |it| it.say.contains(words))).flat_map(|it| &it.questions)
+    };
+    assert!(questions("{writers}").count() > 0);
+    for id in questions("{writers}") {
+        assert!(questions("fallback nodes").any(|it| it == id), "{id}");
+    }
+}

@@ -307,7 +307,7 @@ pub(super) fn describe_comparisons(session: &Session) -> Option<ReportSection> {
     let (shown, ticks) = (shown_answers(session).len(), recorded_ticks(session));
     let mut sentences = Vec::from_iter((shown > 0).then(|| {
         format!(
-            "You saw a strong answer after {shown} of the questions, and a later answer may draw on it. The transcript has each one."
+            "The interviewer gave a strong answer after {shown} of the questions, and a later answer may draw on it. The transcript has each one."
         )
     }));
     let made: usize = ticks.iter().map(|it| it.ticked.len()).sum();

@@ -156,6 +156,20 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
         groups.retain(|it| it[0].cause.is_some() || !explained.contains(&it[0].evidence));
     }
     groups.sort_by_key(|it| (it[0].rank, it[0].cause.is_none(), Reverse(it.len())));
+    if session.rules().compares_answers {
+        // A second cause of the same failures comes after the failures that have no advice yet.
+        let (mut covered, mut repeats) = (Vec::new(), Vec::new());
+        for group in std::mem::take(&mut groups) {
+            let subjects = Vec::from_iter(group.iter().map(|it| it.subject.clone()));
+            match subjects.iter().all(|it| covered.contains(it)) && group[0].cause.is_some() {
+                true => repeats.push(group),
+                false => groups.push(group),
+            }
+            covered.extend(subjects);
+        }
+        groups.extend(repeats);
+        groups.sort_by_key(|it| it[0].rank);
+    }
     let mut fixes: Vec<NextFix> = Vec::new();
     for fix in groups.iter().filter_map(|it| describe_fix(session, it)) {
         let is_repeat = |it: &NextFix| match session.rules().reports_facts {

@@ -208,8 +208,12 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
             [] => "The interview moved on before the design ran for this.".to_owned(),
             [only] => format!("The design ran once, and {}.", only.describe_tally()),
             [first, ref between @ .., last] => format!(
-                "In the first of {} runs, {}.{} In the last of them, {}.",
+                "In the first of {} runs{}, {}.{} In the last of them, {}.",
                 runs.len(),
+                match session.rules().compares_answers && round < session.twist_count() {
+                    true => " before the next requirement",
+                    false => "",
+                },
                 first.describe_tally(),
                 String::from_iter(between.iter().map(|it| format!(" In the next, {}.", it.describe_tally()))),
                 last.describe_tally()

@@ -195,7 +195,7 @@ fn a_reader_is_told_which_strong_answers_the_candidate_saw() {
         let line = report.lines().rfind(|it| it.contains(strong)).unwrap();
         assert_eq!(line.contains("then saw"), is_practice, "{line}");
         assert_eq!(
-            report.contains("You saw a strong answer after 3"),
+            report.contains("The interviewer gave a strong answer after 3"),
             is_practice
         );
         assert_eq!(prompt.contains(strong), is_practice, "{prompt}");
