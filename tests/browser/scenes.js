@@ -49,6 +49,9 @@ export function findUntruths(side) {
     faults.push("an earlier read is marked beside a write");
   if (/(read used|write waited|write got)/.test(labels) && client.trim() === "Client")
     faults.push("an earlier request is marked");
+  const chips = [...side.querySelectorAll("[data-seat] .scene-chip")].map((it) => it.textContent.trim());
+  if (/stale/.test(caption) && chips.length > 0 && chips.every((it) => it === "nothing"))
+    faults.push("stale keys are drawn as no data");
   const hasKeptCopy = [...seats.values()].some(
     (it) => it.querySelector(".is-down") && it.querySelector(".scene-chip.is-current"),
   );

@@ -26,7 +26,7 @@ export const drillResult = async (drill, result, store, board, onward) => {
   const play = ({ text, run, status }) => {
     observer.disconnect();
     if (!run) return;
-    playing.textContent = `This run uses a sample key${status === "met" ? "" : ", and fails at its last step"}.`;
+    playing.textContent = `This run uses a small cluster${status === "met" ? "" : ", and its last caption has the failure"}.`;
     store.play({ title: "Your store", detail: text, result: run });
   };
   const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");

@@ -102,7 +102,7 @@ export function createStorePanel() {
   const legend = element(
     "small",
     { className: "path-legend" },
-    "A part turns from amber to green once you have learned its unit. ",
+    "A part turns green once you have learned its unit. ",
     toWhiteboard,
   );
   const box = element("section", { className: "path-store" }, header, picture, legend, runLink);

@@ -256,7 +256,7 @@ const situation = (film) => {
   const key = keys.find((it) => !words.isGenerated(it));
   let layout = nodes.length === 1 ? "One node stores all the data" : `The cluster has ${nodes.length} nodes`;
   if (leader) layout = `n${leader} is the ${leaders?.mode === "raft" ? "leader" : "primary"}`;
-  else if (nodes.length > 1 && key) layout = `${key.name} is stored on ${words.nodes(key.owners)}`;
+  else if (nodes.length > 1 && key) layout = `The replicas of ${key.name} are ${words.nodes(key.owners)}`;
   return [layout, describeLatestFault(moment.faults)].filter(Boolean).join(". ");
 };
 

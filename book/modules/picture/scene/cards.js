@@ -74,6 +74,11 @@ function countedEntry({ node, values, log, is_down }, { requests, has_leaders })
   return [{ ...valueChip(value), tag: "(in log)" }];
 }
 
+/** Returns whether a run uses only keys that its scene doesn't follow, so that no node may be said to have nothing. @param {ShownFrame[]} frames */
+const isAboutOtherKeys = (frames) =>
+  frames.some((it) => it.others) &&
+  frames.every((it) => it.requests.length === 0 && it.nodes.every(({ values }) => values.every((it) => !it.text)));
+
 /** Returns the chips below a card's name, with the values first. @param {ShownNode} node @param {ShownFrame} frame @param {Cast} cast @param {number} lines @returns {Chip[]} */
 function chipsOf(node, frame, cast, lines) {
   const { values, hints, log, site } = node;
@@ -92,8 +97,8 @@ function chipsOf(node, frame, cast, lines) {
   // A hint that is gone isn't worth putting two siblings in one chip.
   if (state === "delivered" && values.length > 1 && values.length === lines) return values.map(valueChip);
   const room = lines - (remark ? 1 : 0);
-  const own =
-    countedEntry(node, frame) ?? (isOnlyLogged ? [{ text: "log only", tone: "plain" }] : values.map(valueChip));
+  const held = isAboutOtherKeys(cast.frames) ? [] : values.map(valueChip);
+  const own = countedEntry(node, frame) ?? (isOnlyLogged ? [{ text: "log only", tone: "plain" }] : held);
   const joined = own.length > room && room > 0 ? [...own.slice(0, room - 1), valuesChip(values.slice(room - 1))] : own;
   return [...joined.slice(0, room), ...(remark ? [remark] : [])];
 }
@@ -194,7 +199,8 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
   const drawOne = (seat) => {
     const client = describeClient(seat, frame, isOver);
     const { name, via, texts, result, isDone, isActive } = client;
-    const isGood = client.isGood && !(isWrong && isActive && isOver);
+    // What goes wrong inside a node needn't be the fault of the request that the picture still shows.
+    const isGood = client.isGood && !(isWrong && isActive && isOver && !frame.inside);
     const isSpare = cast.clients.length > 1 || cast.lens === "handoff" || cast.lens === "trees";
     if (isSpare && name === "Client" && texts.length === 0 && frame.requests.length > 0) return "";
     const verdict = (/** @type {number} */ x, /** @type {number} */ y) => (isDone ? mark(x, y, isGood) : "");

@@ -131,7 +131,7 @@ export function copies({ nodes }, { row, area, frames }) {
   const state =
     replicas.length === 1
       ? `the only copy is ${isWaiting ? "unreachable" : "lost"}`
-      : `${usable || "none"} of the ${counted} ${usable > 1 ? "are" : "is"} ${isWaiting ? "reachable" : "left"}`;
+      : `${usable || "none"} of the ${replicas.length} replicas ${usable > 1 ? "are" : "is"} ${isWaiting ? "reachable" : "left"}`;
   const text = isWhole ? total : state;
   const hasFault = replicas.some((it) => it.is_down || it.is_wiped);
   return [

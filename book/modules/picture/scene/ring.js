@@ -65,6 +65,7 @@ function drawRing({ tokens, keys }, { nameOf }, focus) {
     return drawKey(x, y, hasMoved(key), 2);
   });
   const name = nameOf(focus.node);
+  const isReplicated = keys.some((it) => it.owners.length > 1);
   return [
     drawn(
       "g",
@@ -84,6 +85,7 @@ function drawRing({ tokens, keys }, { nameOf }, focus) {
       92,
       "is-work",
       own.length === 1 ? `${name} has this one arc` : `${name} has ${own.length} small arcs`,
+      isReplicated ? drawn("tspan", { x: NOTE_X, dy: 17 }, " and copies of others") : "",
     ),
     " ",
   ];

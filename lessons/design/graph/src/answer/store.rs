@@ -125,7 +125,8 @@ impl EditedStore {
                 sentences.push(match (name.as_str(), new.get(name).map(|it| &it[..])) {
                     ("read", Some("replica")) => "Any replica can now answer a read.".to_owned(),
                     ("placement", Some("allocated")) => {
-                        "The nodes are now spaced evenly around the ring.".to_owned()
+                        "Positions on the ring are now allocated evenly, and not at random."
+                            .to_owned()
                     }
                     ("zones", Some(count)) if count != "1" => {
                         format!("The store now has {count} zones.")
