@@ -122,18 +122,24 @@ inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(st
   await press(page, "Remove");
   await shows(page, ".os-reply", "Removed: SSTables, Compaction, Bloom filters.");
   await add(page, "snapshots");
-  await press(page, "SSTables");
+  // The picture has a button of this name too, until the store has run without the part.
+  await control(page.locator(".os-reply"), "button", "SSTables").tap();
   await press(page, "All parts");
   await press(page, /^Replication /);
-  await press(page, "Cluster");
+  // An edit plays the chosen requirement's run again, which replaces the map.
+  const showMapAfterRun = async (hasText) => {
+    await page.locator(".os-chip", { hasText }).waitFor({ state: "attached" });
+    await page.locator(".open-store:not(.is-stale)").waitFor();
+    await press(page, "Cluster");
+  };
+  await showMapAfterRun("N=3");
   await press(page, "Replication: N=3");
   const factor = control(page, "textbox", "Replication factor");
   await factor.fill("many").then(() => factor.press("Enter"));
   await shows(page, "dialog .os-reply", "many");
   await factor.fill("2").then(() => factor.press("Enter"));
   await press(page, "Close");
-  await page.locator(".os-chip", { hasText: "N=2" }).waitFor({ state: "attached" });
-  await press(page, "Cluster");
+  await showMapAfterRun("N=2");
   assert.equal(await seats(page, ""), 2);
   assert.match(await source(page), /parts = \[\s*"write-ahead log",\s+"sstables",\s+"replication",?\s*\]/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));

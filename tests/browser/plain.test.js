@@ -251,8 +251,8 @@ onPage("a prediction gets its feedback, is there after a reload, and goes into t
   await shows(prediction, ".outcome", "Correct");
   await page.locator(".poll[data-vote] summary").first().click();
   await shows(page, ".kept", "Saved in this browser");
-  const question = page.locator('.question[data-kind="single"]').first();
-  await question.locator("input").first().check();
+  const question = page.locator('.question[data-kind="numeric"]').first();
+  await question.locator("input").first().fill("1");
   await press(question, "Check");
   await shows(question, ".verdict", /Correct|Not quite/);
 
