@@ -1,7 +1,7 @@
 //! Tests that scores come only from readers, and that mistakes are traced to their causes.
 
 use kvorum_design::internal::DesignDocument;
-use kvorum_design_check::internal::describe_edits;
+use kvorum_design_check::internal::DrawingEdits;
 use kvorum_interviewer::actions::ModelScore;
 use kvorum_interviewer::internal::{
     InterviewReader, ReaderScore, describe_outcome, next_fixes, offers_topics,
@@ -378,7 +378,7 @@ fn a_fix_names_the_listed_levels_that_it_resets_and_not_those_that_it_keeps() {
         let mut after = before.clone();
         after.add_part("db", "zones").unwrap();
         after.set_store_settings("db", reset).unwrap();
-        describe_edits(&before, &after)
+        DrawingEdits::find(&before, &after).to_string()
     };
     let reset = advice("1", &[("read", "quorum"), ("write", "quorum")]);
     assert!(reset.contains("remove \"R = 1\" and \"W = 1\""), "{reset}");
@@ -394,7 +394,7 @@ fn a_fix_names_the_listed_settings_that_it_drops() {
     let before = DesignDocument::parse(&text).unwrap().drawing;
     let mut after = before.clone();
     after.add_part_with_needs("db", "raft").unwrap();
-    let advice = describe_edits(&before, &after);
+    let advice = DrawingEdits::find(&before, &after).to_string();
     assert!(
         advice.contains("remove \"R=1\" from the parts of db"),
         "{advice}"

@@ -9,8 +9,8 @@ use kvorum_design::internal::{
 };
 use kvorum_design_check::internal::ClaimStatus::{Fell, Held};
 use kvorum_design_check::internal::{
-    CheckEffort, CheckResult, DesignChoice, DesignHarm, FoundCause, LOAD_FAULT_PREFIX,
-    SYSTEM_FAULT_PREFIX, describe_edits, find_cause, find_cause_of_run, find_fix, join_with_and,
+    CheckEffort, CheckResult, DesignChoice, DesignHarm, DrawingEdits, FoundCause,
+    LOAD_FAULT_PREFIX, SYSTEM_FAULT_PREFIX, find_cause, find_cause_of_run, find_fix, join_with_and,
 };
 use kvorum_load_model::internal::run_or_reuse;
 
@@ -464,8 +464,8 @@ impl<'a> GoalOutcome<'a> {
         if fixed.drawing.arrows == subject.drawing.arrows {
             edited.arrows.clone_from(&subject.graph.drawing.arrows);
         }
-        let edits = Vec::from_iter(added.chain([describe_edits(&subject.graph.drawing, &edited)]))
-            .join(", and ");
+        let edits = DrawingEdits::find(&subject.graph.drawing, &edited).to_string();
+        let edits = Vec::from_iter(added.chain([edits])).join(", and ");
         sentences.push(match fix.holds {
             true => format!("The check passes if you {edits}."),
             false => {

@@ -1,7 +1,10 @@
-//! Words the difference between two drawings as edits that their author can make.
+//! A fix as a list of edits that the design's author can make. The search applies the list to the author's own drawing
+//! and verifies the result, so a message that prints the list describes what ran.
 //!
 //! An entry in a store's list of parts can stand for settings, as "2 replicas" does, and editing the list rewrites those.
 //! So the edits of such a store are applied to the author's own list, and completed until they give the same store.
+
+use core::fmt;
 
 use kvorum_design::internal::{
     DesignDrawing, DrawnArrow, DrawnBox, GraphBox, PartChange, PartSpec, SettingsByName,
@@ -50,6 +53,53 @@ impl PlaceEdits {
         }
         edits
     }
+
+    fn apply_to_settings(&self, settings: &mut WrittenSettings) {
+        settings.retain(|name, _| !self.removed.contains(name));
+        settings.extend(self.set.clone());
+    }
+
+    /// Returns `None` if the store can't have a part that the edits add.
+    fn apply_to_box(&self, drawing: &mut DesignDrawing, index: usize) -> Option<()> {
+        if let Some(kind) = self.set.get(KIND) {
+            drawing.boxes[index].kind.clone_from(kind);
+        }
+        if self.parts != PartChange::default() || !self.dropped.is_empty() {
+            self.apply_to_list(drawing, index)?;
+        }
+        let settings = &mut drawing.boxes[index].settings;
+        self.apply_to_settings(settings);
+        settings.remove(KIND);
+        Some(())
+    }
+
+    fn apply_to_list(&self, drawing: &mut DesignDrawing, index: usize) -> Option<()> {
+        let before = drawing.boxes[index].clone();
+        let mut kept = Vec::from_iter(list_entries(&before));
+        kept.retain(|entry| self.dropped.iter().all(|it| it != entry));
+        let PartChange { added, removed, .. } = &self.parts;
+        let names_removed = |entry: &str| parts_of(entry).iter().any(|it| removed.contains(it));
+        // A name such as "Cassandra" has no entry to delete for one of its parts, so the whiteboard has to spell it out.
+        let is_bundle =
+            |entry: &&str| names_removed(entry) && parts_of(entry).len() > ENTRY_PARTS_MAX;
+        let is_spelled_out = kept.iter().any(is_bundle);
+        if !is_spelled_out {
+            // An entry with a number is more than a part's name, so it goes only if the edits say so.
+            kept.retain(|it| !names_removed(it) || it.contains(|it: char| it.is_ascii_digit()));
+            kept.extend(added.iter().map(|it| it.name.as_str()));
+        }
+        drawing.boxes[index].settings.set(PARTS, kept.join(", "));
+        if is_spelled_out {
+            for part in added {
+                drawing.add_part(&before.id, &part.title).ok()?;
+            }
+            for part in removed {
+                // A new part may have replaced it.
+                drawing.remove_part(&before.id, &part.title).ok();
+            }
+        }
+        Some(())
+    }
 }
 
 /// Tries edits on a store as its author wrote it.
@@ -64,6 +114,11 @@ fn running_store(drawing: &DesignDrawing, id: &str) -> Option<GraphBox> {
     let mut graph = drawing.read().ok()?;
     let index = graph.find_box(id)?;
     Some(graph.boxes.swap_remove(index))
+}
+
+fn list_entries(store: &DrawnBox) -> impl Iterator<Item = &str> {
+    let entries = store.settings.text(PARTS).split(',');
+    entries.map(str::trim).filter(|it| !it.is_empty())
 }
 
 fn parts_of(entry: &str) -> Vec<&'static PartSpec> {
@@ -89,7 +144,7 @@ impl<'a> ListEditor<'a> {
             ..written.clone()
         };
         edits.set.remove(PARTS);
-        for entry in editor.entries() {
+        for entry in list_entries(before) {
             editor.improve(&mut edits, &|it| it.dropped.push(entry.to_owned()));
         }
         for name in editor.wrong_settings(&editor.apply(&edits)?) {
@@ -97,7 +152,7 @@ impl<'a> ListEditor<'a> {
             editor.improve(&mut edits, &|it| it.set.set(&name, &value));
         }
         editor.is_complete(&edits).then_some(())?;
-        for entry in editor.entries().filter(|it| it.contains('=')) {
+        for entry in list_entries(before).filter(|it| it.contains('=')) {
             edits = editor.drop_if_overruled(entry, &edits).unwrap_or(edits);
         }
         // Editing a list writes out the settings that its entries stand for, and most of those don't change.
@@ -111,43 +166,12 @@ impl<'a> ListEditor<'a> {
         Some(edits)
     }
 
-    fn entries(&self) -> impl Iterator<Item = &'a str> + use<'a> {
-        let entries = self.before.settings.text(PARTS).split(',');
-        entries.map(str::trim).filter(|it| !it.is_empty())
-    }
-
     /// Returns the store that runs after the edits, or `None` if they make it invalid.
     fn apply(&self, edits: &PlaceEdits) -> Option<GraphBox> {
-        let (id, mut drawing) = (&self.before.id, self.new.clone());
-        let mut kept = Vec::from_iter(self.entries());
-        kept.retain(|entry| edits.dropped.iter().all(|it| it != entry));
-        let PartChange { added, removed, .. } = &edits.parts;
-        let names_removed = |entry: &str| parts_of(entry).iter().any(|it| removed.contains(it));
-        // A name such as "Cassandra" has no entry to delete for one of its parts, so the whiteboard has to spell it out.
-        let is_bundle =
-            |entry: &&str| names_removed(entry) && parts_of(entry).len() > ENTRY_PARTS_MAX;
-        let is_spelled_out = kept.iter().any(is_bundle);
-        if !is_spelled_out {
-            // An entry with a number is more than a part's name, so it goes only if the edits say so.
-            kept.retain(|it| !names_removed(it) || it.contains(|it: char| it.is_ascii_digit()));
-            kept.extend(added.iter().map(|it| it.title.as_str()));
-        }
-        let settings = &mut drawing.boxes[self.index].settings;
-        settings.clone_from(&self.before.settings);
-        settings.set(PARTS, kept.join(", "));
-        if is_spelled_out {
-            for part in added {
-                drawing.add_part(id, &part.title).ok()?;
-            }
-            for part in removed {
-                // A new part may have replaced it. If it stays, the store differs from the wanted one.
-                drawing.remove_part(id, &part.title).ok();
-            }
-        }
-        let settings = &mut drawing.boxes[self.index].settings;
-        settings.retain(|name, _| !edits.removed.contains(name));
-        settings.extend(edits.set.clone());
-        running_store(&drawing, id)
+        let mut drawing = self.new.clone();
+        drawing.boxes[self.index].settings = self.before.settings.clone();
+        edits.apply_to_box(&mut drawing, self.index)?;
+        running_store(&drawing, &self.before.id)
     }
 
     fn wrong_settings(&self, store: &GraphBox) -> Vec<String> {
@@ -178,9 +202,8 @@ impl<'a> ListEditor<'a> {
     fn drop_if_overruled(&self, entry: &str, edits: &PlaceEdits) -> Option<PlaceEdits> {
         let mut shorter = edits.clone();
         shorter.dropped.push(entry.to_owned());
-        let kept = self
-            .entries()
-            .filter(|it| shorter.dropped.iter().all(|own| own != it));
+        let kept =
+            list_entries(self.before).filter(|it| shorter.dropped.iter().all(|own| own != it));
         let mut known = Vec::from_iter(kept.flat_map(parts_of));
         known.extend(edits.parts.added.iter().chain(&edits.parts.removed));
         let lost = parts_of(entry).into_iter().filter(|it| !known.contains(it));
@@ -200,50 +223,102 @@ impl<'a> ListEditor<'a> {
     fn is_complete(&self, edits: &PlaceEdits) -> bool {
         let wanted = &self.wanted;
         self.apply(edits).is_some_and(|it| {
-            it.behavior == wanted.behavior
+            (&it.behavior, &it.common, &it.machines)
+                == (&wanted.behavior, &wanted.common, &wanted.machines)
                 && it.unrun.len() == wanted.unrun.len()
                 && self.wrong_settings(&it).is_empty()
         })
     }
 }
 
-/// Lists every difference between two drawings, as instructions.
-#[must_use]
-pub fn describe_edits(old: &DesignDrawing, new: &DesignDrawing) -> String {
-    let name = |id: &str| {
-        let drawn = old.box_index(id).map(|it| &old.boxes[it]);
-        drawn.map_or(id, DrawnBox::name).to_owned()
-    };
-    let mut places = Vec::new();
-    for (index, before) in old.boxes.iter().take(new.boxes.len()).enumerate() {
-        places.push((name(&before.id), PlaceEdits::for_box(before, new, index)));
-    }
-    for (before, after) in old.tables.iter().zip(&new.tables) {
-        let edits = PlaceEdits::between(&before.1, &after.1);
-        places.push((format!("the table {}", before.0), edits));
-    }
-    let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
-    let mut added = Vec::from_iter(new.arrows.iter().filter(|it| !old.arrows.contains(it)));
-    let mut rerouted = Vec::new();
-    for before in old.arrows.iter().filter(|it| !new.arrows.contains(it)) {
-        let is_same = |it: &mut &DrawnArrow| it.from == before.from && it.to == before.to;
-        match added.extract_if(.., is_same).next() {
-            Some(after) => {
-                let edits = PlaceEdits::between(&before.settings, &after.settings);
-                places.push((title(before), edits));
+/// The edits of one drawing. It prints as instructions, such as `set read = "quorum" on db`.
+pub struct DrawingEdits {
+    /// These three lists have an item for each box, table and arrow. A removed arrow has `None`.
+    boxes: Vec<PlaceEdits>,
+    tables: Vec<PlaceEdits>,
+    arrows: Vec<Option<PlaceEdits>>,
+    added_arrows: Vec<DrawnArrow>,
+    written: DesignDrawing,
+}
+
+impl DrawingEdits {
+    /// Finds the edits with which the author of `written` can get the design that `wanted` runs.
+    #[must_use]
+    pub fn find(written: &DesignDrawing, wanted: &DesignDrawing) -> Self {
+        let boxes = written.boxes.iter().take(wanted.boxes.len()).enumerate();
+        let tables = written.tables.iter().zip(&wanted.tables);
+        let mut added_arrows = wanted.arrows.clone();
+        added_arrows.retain(|it| !written.arrows.contains(it));
+        let arrows = Vec::from_iter(written.arrows.iter().map(|before| {
+            if wanted.arrows.contains(before) {
+                return Some(PlaceEdits::default());
             }
-            None => rerouted.push(format!("remove {}", title(before))),
+            let is_same = |it: &mut DrawnArrow| it.from == before.from && it.to == before.to;
+            let after = added_arrows.extract_if(.., is_same).next()?;
+            Some(PlaceEdits::between(&before.settings, &after.settings))
+        }));
+        Self {
+            boxes: Vec::from_iter(boxes.map(|it| PlaceEdits::for_box(it.1, wanted, it.0))),
+            tables: Vec::from_iter(tables.map(|it| PlaceEdits::between(&it.0.1, &it.1.1))),
+            arrows,
+            added_arrows,
+            written: written.clone(),
         }
     }
-    rerouted.extend(added.iter().map(|it| match it.settings.get("operations") {
-        Some(operations) => format!("add {} for {operations}", title(it)),
-        None => format!("add {} (change data capture)", title(it)),
-    }));
-    [describe_places(&places), rerouted].concat().join(", and ")
+
+    /// Makes the edits as the author would. Returns `None` if a store can't have a part that they add.
+    #[must_use]
+    pub fn apply(&self) -> Option<DesignDrawing> {
+        let mut drawing = self.written.clone();
+        for (table, edits) in drawing.tables.iter_mut().zip(&self.tables) {
+            edits.apply_to_settings(&mut table.1);
+        }
+        let kept = drawing.arrows.drain(..).zip(&self.arrows);
+        let kept = kept.filter_map(|(mut arrow, edits)| {
+            edits.as_ref()?.apply_to_settings(&mut arrow.settings);
+            Some(arrow)
+        });
+        drawing.arrows = kept.chain(self.added_arrows.clone()).collect();
+        for (index, edits) in self.boxes.iter().enumerate() {
+            edits.apply_to_box(&mut drawing, index)?;
+        }
+        Some(drawing)
+    }
+}
+
+impl fmt::Display for DrawingEdits {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let written = &self.written;
+        let name = |id: &str| {
+            let drawn = written.box_index(id).map(|it| &written.boxes[it]);
+            drawn.map_or(id, DrawnBox::name).to_owned()
+        };
+        let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
+        let boxes = written.boxes.iter().map(|it| name(&it.id));
+        let tables = written
+            .tables
+            .iter()
+            .map(|it| format!("the table {}", it.0));
+        let mut places = Vec::from_iter(boxes.zip(&self.boxes).chain(tables.zip(&self.tables)));
+        let mut rerouted = Vec::new();
+        for (arrow, edits) in written.arrows.iter().zip(&self.arrows) {
+            match edits {
+                Some(edits) => places.push((title(arrow), edits)),
+                None => rerouted.push(format!("remove {}", title(arrow))),
+            }
+        }
+        for arrow in &self.added_arrows {
+            rerouted.push(match arrow.settings.get("operations") {
+                Some(operations) => format!("add {} for {operations}", title(arrow)),
+                None => format!("add {} (change data capture)", title(arrow)),
+            });
+        }
+        formatter.write_str(&[describe_places(&places), rerouted].concat().join(", and "))
+    }
 }
 
 /// Words the edits of the parts, and then those of the settings. Places with the same edit share a phrase.
-fn describe_places(places: &[(String, PlaceEdits)]) -> Vec<String> {
+fn describe_places(places: &[(String, &PlaceEdits)]) -> Vec<String> {
     let (mut phrases, mut shared) = (Vec::new(), Vec::<(String, Vec<&str>)>::new());
     for (place, edits) in places {
         phrases.extend(edits.parts.describe().map(|it| format!("{it} in {place}")));

@@ -14,7 +14,7 @@ use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim,
 
 pub(crate) use edits::apply_edit;
 pub use edits::reroute_by_name;
-pub use instructions::describe_edits;
+pub use instructions::DrawingEdits;
 
 use crate::choice::{
     DesignChoice, DesignHarm, design_choices, name_cause_among, name_cause_of_run,
@@ -117,7 +117,23 @@ pub trait FixableDesign: EditableDesign {
     }
 }
 
+/// A list of edits, and the design that results from making them in the author's own file.
+pub struct EditedDesign<D> {
+    pub edits: DrawingEdits,
+    pub design: D,
+}
+
+impl<D: EditableDesign> EditedDesign<D> {
+    fn new(original: &D, wanted: &DesignDrawing) -> Option<Self> {
+        let edits = DrawingEdits::find(original.drawing(), wanted);
+        let design = original.edited(&edits.apply()?)?;
+        Some(Self { edits, design })
+    }
+}
+
 pub struct DesignFix<D> {
+    pub edits: DrawingEdits,
+    /// The author's design after the edits.
     pub design: D,
     /// The number of runs that the edited design passed.
     pub runs: u32,
@@ -144,9 +160,9 @@ pub fn find_shared_fix<D: FixableDesign>(
     hints: &[WrittenSettings],
     effort: &CheckEffort,
     progress: &mut dyn FnMut(usize),
-) -> (Option<D>, Vec<usize>) {
+) -> (Option<EditedDesign<D>>, Vec<usize>) {
     let mut build = |for_requirements: &CheckEffort| {
-        let (mut fixed, mut costly) = (None, Vec::new());
+        let (mut fixed, mut costly) = (None::<D>, Vec::new());
         for &goal in failed {
             let (base, count) = (fixed.as_ref().unwrap_or(design), &mut || progress(goal));
             match search_fix(base, goal, hints, effort, for_requirements, count) {
@@ -155,7 +171,8 @@ pub fn find_shared_fix<D: FixableDesign>(
                 None => {}
             }
         }
-        (fixed, costly)
+        let wanted = fixed.map(|it| restore_unused_boxes(design.drawing(), &it));
+        (wanted.and_then(|it| EditedDesign::new(design, &it)), costly)
     };
     // Only the last design is shown, so the others need no random runs, unless it turns out to break a requirement.
     let (fixed, costly) = build(&CheckEffort::WithoutRandomRuns);
@@ -163,26 +180,24 @@ pub fn find_shared_fix<D: FixableDesign>(
     let breaks_requirement = fixed.as_ref().is_some_and(|fixed| {
         let others = (0..design.goal_count()).filter(|it| !failed.contains(it));
         let mut required = others.filter(|&it| design.priority(it) == GoalPriority::Required);
-        required.any(|it| !holds(fixed, it) && holds(design, it))
+        required.any(|it| !holds(&fixed.design, it) && holds(design, it))
     });
-    let (fixed, costly) = match breaks_requirement {
+    match breaks_requirement {
         true => build(effort),
         false => (fixed, costly),
-    };
-    (fixed.map(|it| restore_unused_boxes(design, it)), costly)
+    }
 }
 
 /// Takes back the edits of any cache that a later edit has taken off the requests' paths.
-fn restore_unused_boxes<D: EditableDesign>(original: &D, fixed: D) -> D {
+fn restore_unused_boxes(original: &DesignDrawing, fixed: &impl EditableDesign) -> DesignDrawing {
     let (graph, mut drawing) = (fixed.graph(), fixed.drawing().clone());
-    for (edited, written) in drawing.boxes.iter_mut().zip(&original.drawing().boxes) {
+    for (edited, written) in drawing.boxes.iter_mut().zip(&original.boxes) {
         let index = graph.find_box(&edited.id);
         if index.is_some_and(|it| graph.boxes[it].as_cache().is_some() && !graph.is_reached(it)) {
             edited.clone_from(written);
         }
     }
-    let restored = (drawing != *fixed.drawing()).then(|| fixed.edited(&drawing));
-    restored.flatten().unwrap_or(fixed)
+    drawing
 }
 
 fn search_fix<D: FixableDesign>(
@@ -316,10 +331,15 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             let budget = &mut self.budgets[usize::from(candidate.has_other_architecture)];
             if let Some(broken) = candidate.broken.take() {
                 budget.alternatives -= 1;
+                let Some(edited) = EditedDesign::new(self.original, candidate.design.drawing())
+                else {
+                    continue;
+                };
+                candidate.design = edited.design;
                 if let Some(runs) = self.verify(&candidate) {
-                    let design = candidate.design;
                     return Some(DesignFix {
-                        design,
+                        edits: edited.edits,
+                        design: candidate.design,
                         runs,
                         broken,
                     });

@@ -5,7 +5,7 @@ use core::cell::Cell;
 use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
 use kvorum_design_check::internal::{
     CheckContext, CheckEffort, CheckResult, ClaimStatus, EditableDesign, FixableDesign, check,
-    describe_edits, find_fix,
+    find_fix,
 };
 
 use crate::search;
@@ -68,10 +68,8 @@ pub(crate) fn fix_for(written: &DesignDrawing, claims: &[&str]) -> Option<(Strin
     let parse = |it: &&str| SystemClaim::parse(it, &graph).expect("the claim must be valid");
     let claims = Vec::from_iter(claims.iter().map(parse));
     let design = ClaimedGraph(graph, claims, written.clone());
-    let fixed = find_fix(&design, 0, &[], &CheckEffort::default(), &mut || {})?
-        .design
-        .2;
-    Some((describe_edits(written, &fixed), fixed))
+    let fix = find_fix(&design, 0, &[], &CheckEffort::default(), &mut || {})?;
+    Some((fix.edits.to_string(), fix.design.2))
 }
 
 fn store(settings: &str) -> DesignDrawing {
@@ -209,6 +207,8 @@ fn a_hash_map_gets_several_parts_before_it_gets_raft() {
         advice.contains("Quorums") && !advice.contains("Raft"),
         "{advice}"
     );
+    // Without this edit, all three replicas would be in one zone.
+    assert!(advice.to_lowercase().contains("zones"), "{advice}");
 }
 
 #[test]
@@ -279,4 +279,16 @@ fn a_sloppy_store_with_uneven_quorums_gets_strict_majorities_and_not_raft() {
     for claim in claims {
         assert_eq!(search(&graph, claim).status, ClaimStatus::Held, "{advice}");
     }
+}
+
+#[test]
+fn the_verified_design_is_the_authors_own_file_after_the_edits() {
+    let written = store("nodes = 6, parts = ['consistent hashing', 'WAL', 'N = 3']");
+    let (advice, fixed) = fix_for(&written, &["a read that follows a write sees it"]).unwrap();
+    let parts = fixed.boxes.iter().find_map(|it| it.settings.get("parts"));
+    let parts = parts.unwrap();
+    assert!(
+        parts.starts_with("consistent hashing, WAL, N = 3"),
+        "{advice}: {parts}"
+    );
 }

@@ -1,12 +1,13 @@
 //! Someone who edits their file exactly as a fix says gets the store that was verified.
 
 use kvorum_design::internal::{DesignDrawing, SettingsByName, part_table};
-use kvorum_design_check::internal::describe_edits;
+use kvorum_design_check::internal::DrawingEdits;
 
 use crate::sample::OneIn as _;
 
 /// Lists whose entries stand for settings.
-const LISTS: [&str; 6] = [
+const LISTS: [&str; 7] = [
+    "write-ahead log, 3 replicas",
     "sharding, LRU, 2 replicas",
     "hash ring, 5 replicas, W = 3, R = 3",
     "hash ring, N=2, R=1, W=1",
@@ -14,7 +15,8 @@ const LISTS: [&str; 6] = [
     "Raft per partition, 5 replicas",
     "Cassandra",
 ];
-const SETTINGS: [(&str, &str); 6] = [
+const SETTINGS: [(&str, &str); 7] = [
+    ("zones", "3"),
     ("replication", "3"),
     ("replication", "5"),
     ("read", "quorum"),
@@ -96,10 +98,15 @@ fn the_advice_names_every_edit_and_keeps_the_authors_list() {
             if fixed.add_part_with_needs("db", &part.name).is_err() {
                 continue;
             }
-            let advice = describe_edits(&written, &fixed);
-            let behavior = |it: &DesignDrawing| Some(it.read().ok()?.boxes[0].behavior.clone());
+            let edits = DrawingEdits::find(&written, &fixed);
+            let advice = edits.to_string();
+            let behavior = |it: &DesignDrawing| {
+                let store = it.read().ok()?.boxes.swap_remove(0);
+                Some((store.behavior, store.common, store.machines))
+            };
             if advice.contains("parts = ")
                 || behavior(&follow(&advice, &written)) != behavior(&fixed)
+                || edits.apply().and_then(|it| behavior(&it)) != behavior(&fixed)
             {
                 wrong.push(format!("{list}: {advice}"));
             }

@@ -6,8 +6,8 @@ use kvorum_design::internal::{
     DesignDrawing, DesignGraph, SystemClaim, WrittenSettings, to_settings,
 };
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, DesignFix, EditableDesign, FaultClass, FixableDesign,
-    GoalPriority, SettingEdit, check, describe_edits, find_fix, find_shared_fix, join_with_and,
+    CheckContext, CheckEffort, CheckResult, DesignFix, EditableDesign, EditedDesign, FaultClass,
+    FixableDesign, GoalPriority, SettingEdit, check, find_fix, find_shared_fix, join_with_and,
 };
 use kvorum_estimator::Catalog;
 
@@ -161,7 +161,11 @@ impl<'a> DesignUnderTest<'a> {
             });
         });
         let mut cured = Vec::new();
-        if let Some(fixed) = &fixed {
+        if let Some(EditedDesign {
+            edits,
+            design: fixed,
+        }) = &fixed
+        {
             for &goal in failed {
                 let result = fixed.check_goal(
                     goal,
@@ -177,11 +181,8 @@ impl<'a> DesignUnderTest<'a> {
                         "The fix for \"{}\" fixes this too.",
                         self.goals[first].name()
                     ),
-                    (_, 0) => format!("The claim holds if you {}.", describe_edits(before, after)),
-                    (_, more) => format!(
-                        "This claim and {more} more hold if you {}.",
-                        describe_edits(before, after)
-                    ),
+                    (_, 0) => format!("The claim holds if you {edits}."),
+                    (_, more) => format!("This claim and {more} more hold if you {edits}."),
                 };
                 let cure = VerifiedCure {
                     text,
@@ -198,7 +199,8 @@ impl<'a> DesignUnderTest<'a> {
             .into_iter()
             .filter(|goal| cured.iter().all(|it| it.0 != *goal))
         {
-            if let Some(mut cure) = fixed.as_ref().unwrap_or(self).fix(goal, progress) {
+            let base = fixed.as_ref().map_or(self, |it| &it.design);
+            if let Some(mut cure) = base.fix(goal, progress) {
                 cure.changes.retain(|_| !has_edits);
                 has_edits |= !cure.changes.is_empty();
                 if let Some(&(first, _)) = cured.first() {
@@ -230,9 +232,8 @@ impl<'a> DesignUnderTest<'a> {
     fn fix(&self, goal: usize, progress: &mut dyn FnMut(SearchProgress)) -> Option<VerifiedCure> {
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
         let fix = find_fix(self, goal, &self.reference_sizes(), &self.effort, progress)?;
-        let (before, after) = (self.drawing(), fix.design.drawing());
-        let text = format!("The claim holds if you {}.", describe_edits(before, after));
-        let changes = cure_edits(before, after);
+        let text = format!("The claim holds if you {}.", fix.edits);
+        let changes = cure_edits(self.drawing(), fix.design.drawing());
         Some(describe_cure(self.goals, &fix, text, changes))
     }
 }
