@@ -64,7 +64,7 @@ pub fn narrate_steps(
     let mut steps = vec![StepNarration::default(); first_lines.len()];
     // The narrator of the current cluster, and the step that each of its narrations was about.
     let mut current: Option<(Narrator, Vec<Option<usize>>)> = None;
-    // The node that got each step's first failed read, and its first failed write, and whether the attempt that is told was ambiguous.
+    // The node that got each step's first failed read, and its first failed write, and whether the narrated attempt was ambiguous.
     let mut failed_via = BTreeMap::<_, (NodeId, bool)>::new();
     let lines = Vec::from_iter(script.lines());
     for (number, line) in (1..).zip(&lines) {
@@ -100,7 +100,7 @@ pub fn narrate_steps(
                 let kind = (asked_in, request.is_read);
                 let first = failed_via.get(&kind).copied();
                 if request.has_failed {
-                    // If every attempt fails alike, the first is told, and it is the one that a scene draws.
+                    // If every attempt fails alike, the caption describes the first, which is the one that a scene draws.
                     if first.is_some_and(|(_, is_ambiguous)| is_ambiguous == request.is_ambiguous) {
                         continue;
                     }

@@ -211,3 +211,39 @@ fn a_percentage_of_rejected_writes_agrees_with_the_count_in_the_picture() {
         "{rejected} of {all} isn't {percent}%"
     );
 }
+
+/// With W = 3, a write times out in most stories, long before they test what they are about.
+#[test]
+fn a_run_that_ends_with_a_failed_write_is_an_outage_with_the_cause_of_one() {
+    let challenge = open("hinted-handoff");
+    let text = answer(&challenge, &challenge.opening().text, &["set W = 3"]);
+    let goals = challenge.judge_without_search(&text).goals;
+    let times_out = |it: &RequirementResult| it.summary.ends_with("The request times out.");
+    let failed = Vec::from_iter(
+        goals
+            .iter()
+            .filter(|it| it.run.as_ref().is_some_and(times_out)),
+    );
+    assert!(failed.len() > 1 && failed[0].id == "minute");
+    for goal in &failed {
+        let summary = &goal.finding.as_ref().unwrap().summary;
+        assert!(
+            summary.contains("This is an outage."),
+            "{}: {summary}",
+            goal.id
+        );
+    }
+    let run = failed[0].run.as_ref().unwrap();
+    let caption = &run.steps.last().unwrap().caption;
+    assert!(
+        caption.contains("One replica that is down then stops the request"),
+        "{caption}"
+    );
+    // The store has idempotency keys, so the client's retries must not become siblings.
+    let write = run
+        .script
+        .lines()
+        .rfind(|it| it.starts_with("put "))
+        .unwrap();
+    assert!(write.contains(" token="), "{write}");
+}

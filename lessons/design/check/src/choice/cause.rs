@@ -80,6 +80,18 @@ pub fn name_cause_of_run<D: EditableDesign>(
     // One claim can fail in several ways. For example, a write that should count once can also be lost.
     let violation = shown.account.violation.as_ref();
     let seen = violation.map_or(harm, |it| DesignHarm::of_anomaly(&it.anomaly));
+    // An outage has ended this run before its own test. That test may fail too, but for another reason.
+    if seen == DesignHarm::Outage && harm != seen {
+        let is_suspect = |it: &DesignChoice, _| it.is_named_cause_of(seen);
+        return name_cause_among(design, shown, &is_suspect, &mut |changed, effort| {
+            let mut result = check(changed, effort)?;
+            let own = result.account.violation.as_ref();
+            if own.is_some_and(|it| DesignHarm::of_anomaly(&it.anomaly) != seen) {
+                result.status = Held;
+            }
+            Some(result)
+        });
+    }
     let is_suspect =
         |it: &DesignChoice, _| it.is_named_cause_of(harm) || it.is_named_cause_of(seen);
     name_cause_among(design, shown, &is_suspect, check)

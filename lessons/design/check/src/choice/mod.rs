@@ -47,7 +47,7 @@ impl DesignHarm {
         Self::of_anomaly(guarantee.wording().anomaly)
     }
 
-    fn of_anomaly(anomaly: &str) -> Self {
+    pub(crate) fn of_anomaly(anomaly: &str) -> Self {
         let mut harms = TABLE.harms.iter();
         let found = harms.find(|(_, anomalies)| anomalies.iter().any(|it| it == anomaly));
         found.map_or(Self::Other, |(harm, _)| *harm)

@@ -51,6 +51,7 @@ use kvorum_design_search::internal::node_name_prefix;
 pub const SCALE_NOTE: &str = "These runs use a few nodes in one region, and scale sizes and times down: kilobytes stand for gigabytes, and a day takes about a minute.";
 /// The number of seeds in a full check.
 const SEEDS: u64 = 5;
+const OUTAGE: &str = "an outage";
 
 static FILE: LazyLock<RequirementFile> = LazyLock::new(|| {
     toml::from_str(STORE_REQUIREMENTS_FILE).expect("requirements.toml must be valid")
@@ -122,6 +123,9 @@ pub struct RequirementResult {
     pub story: Option<String>,
     #[serde(skip)]
     is_narrated: bool,
+    /// Whether a failed write ended the run, which then shows an outage, whatever its requirement is about.
+    #[serde(skip)]
+    is_outage: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -257,16 +261,28 @@ impl StoreRequirement {
         if told.status != Fell || play(graph).is_none_or(|it| it.script != told.script) {
             return;
         }
-        let harm = DesignHarm::of(SystemGuarantee::Store(StoreClaim(&self.id)));
+        let expected = DesignHarm::of(SystemGuarantee::Store(StoreClaim(&self.id)));
+        let harm = DesignHarm::of_anomaly(self.anomaly_of(told));
         // The words for a part without a row name that part.
         let is_suspect = |it: &DesignChoice, index| {
             index == store && it.is_named_cause_of(harm) && it.price != Some(EditPrice::Part)
         };
         let cause = find_cause(graph, &is_suspect, &mut |changed| {
-            play(changed).is_some_and(|it| it.status == Held)
+            play(changed).is_some_and(|it| match it.status {
+                Fell => harm != expected && !it.is_outage,
+                status => status == Held,
+            })
         });
         if let Some((cause, last)) = cause.zip(told.steps.last_mut()) {
             last.caption = format!("{} {}", last.caption, cause.choice.why);
+        }
+    }
+
+    fn anomaly_of(&'static self, failed: &RequirementResult) -> &'static str {
+        let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
+        match failed.is_outage {
+            true => OUTAGE,
+            false => guarantee.wording().anomaly,
         }
     }
 
@@ -389,9 +405,8 @@ impl StoreRequirement {
                 drawn_nodes: BTreeMap::new(),
             }),
         };
-        let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
         let account = match has_failed {
-            true => ResultAccount::from_violation(guarantee.wording().anomaly),
+            true => ResultAccount::from_violation(self.anomaly_of(result)),
             false => ResultAccount::from_evidence(&result.summary),
         };
         CheckResult {
@@ -467,6 +482,7 @@ impl RequirementResult {
             lens: None,
             story: None,
             is_narrated: true,
+            is_outage: false,
         }
     }
 }

@@ -25,6 +25,13 @@ pub(super) fn describe_answer(result: &StepResult) -> String {
     }
 }
 
+fn lacks_nodes(result: &StepResult) -> bool {
+    matches!(
+        result.error_code(),
+        Some(Code::Ambiguous | Code::Unavailable)
+    )
+}
+
 /// Returns the positions of the keys of a batch whose result `is_right`.
 fn right_positions(result: &StepResult, is_right: impl Fn(&StepResult) -> bool) -> Vec<usize> {
     match result {
@@ -47,6 +54,7 @@ impl StoreRun<'_> {
         let result = self
             .recorder
             .assert_response(line, "ok", |it| !must_succeed || is_success(it))?;
+        self.is_outage = must_succeed && lacks_nodes(&result);
         // A write that times out may still take effect.
         let outcome = match result.error_code() {
             Some(Code::Ambiguous) => "The request times out",
@@ -69,7 +77,11 @@ impl StoreRun<'_> {
             "step",
             &format!("A client writes {key} = {value} through {via}."),
         );
-        let options = self.replacing();
+        let mut options = self.replacing();
+        // Without its idempotency key, each retry of a write that times out would leave another sibling.
+        if self.store.is_idempotent && self.store.merge_style() == MergeStyle::Versions {
+            options += &format!(" token={}", self.recorder.line_count());
+        }
         let line = format!("put {key} {value}{options} via {via} as ${value}");
         match self.send(&line, must_succeed)? {
             true => {
@@ -113,6 +125,7 @@ impl StoreRun<'_> {
                 .assert_response(&line, &["ok"; BATCH_KEYS].join("; "), |it| {
                     !must_succeed || is_success(it)
                 })?;
+        self.is_outage = must_succeed && !right_positions(&result, lacks_nodes).is_empty();
         let written = right_positions(&result, is_success);
         self.other_keys
             .extend(written.iter().map(|&it| keys[it].clone()));

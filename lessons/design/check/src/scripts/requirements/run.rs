@@ -68,6 +68,8 @@ pub(super) struct StoreRun<'a> {
     /// Whether nodes may be installed in other zones than usual, and whether that could make this run fail.
     pub(super) may_rezone: bool,
     pub(super) could_rezone: bool,
+    /// Whether the run ends because a write that had to succeed reached too few nodes.
+    pub(super) is_outage: bool,
     pub(super) load: Option<LoadReport>,
     pub(super) mark: Counters,
     pub(super) figures: BTreeMap<&'static str, f64>,
@@ -94,6 +96,7 @@ impl<'a> StoreRun<'a> {
             buyer: None,
             may_rezone: false,
             could_rezone: false,
+            is_outage: false,
             load: None,
             mark: Counters::default(),
             figures: BTreeMap::new(),
@@ -327,6 +330,7 @@ impl<'a> StoreRun<'a> {
             lens: self.script.lens,
             story: None,
             is_narrated: false,
+            is_outage: self.is_outage,
         }
     }
 }
