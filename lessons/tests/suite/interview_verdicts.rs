@@ -3,6 +3,8 @@
 //! A learner's design is a model answer with one to three mistakes. `EXHAUSTIVE=1` checks 200 of them, `DESIGNS=N` checks
 //! that many, and `SEED=` replays one. `SAVE_DESIGNS=FOLDER` writes them there instead, for the benchmark.
 
+use std::collections::BTreeMap;
+
 use kvorum::base::rng::Rng;
 use kvorum_design::internal::{
     DesignDrawing, DesignGraph, ReplicaLevel, StoreArchitecture, StoreReadRepair, SystemClaim,
@@ -340,6 +342,7 @@ fn a_load_run_with_several_shortages_gets_one_fix_for_all_of_them() {
     let found = check_requirements(&one_store("kv", &format!("nodes = 20, parts = [{parts}]")));
     let failed = Vec::from_iter(found.iter().filter(|it| it.status == Fell));
     assert!(failed.iter().all(|it| is_load_run(it) && it.cure.is_some()));
+    assert_eq!(conflicting_error_rates(&found), [""; 0]);
     let advice = &failed[0].cure.as_ref().unwrap().text;
     for edit in ["Virtual nodes", "Bloom filters", "nodes = \"57\""] {
         assert!(advice.contains(edit), "{advice}");
@@ -387,6 +390,17 @@ fn a_slow_election_is_not_mistaken_for_full_replicas() {
         .find(|it| it.claim.contains("fits in memory"))
         .unwrap();
     assert_eq!(kept.status, Held, "{}", kept.explanation());
+}
+
+#[test]
+fn a_list_of_parts_can_place_one_replica_per_zone_in_a_second_entry() {
+    let design = one_store(
+        "kv",
+        "nodes = 6, parts = ['hash ring', '3 replicas, one per zone']",
+    );
+    let graph = design.graph_at_scenario_load().unwrap();
+    let store = &graph.boxes[graph.main_store().unwrap()];
+    assert!(store.unrun.is_empty() && store.zones().len() == 3);
 }
 
 #[test]
@@ -556,10 +570,28 @@ fn ignores_quorums(graph: &DesignGraph, claim: &SystemClaim) -> bool {
         && quorums.is_some_and(|(read, write)| read + write <= store.replication)
 }
 
+/// Returns the failures that two rows give different percentages, although they describe the same run.
+fn conflicting_error_rates(found: &[ClaimFinding]) -> Vec<String> {
+    let (mut rates, mut conflicts) = (BTreeMap::new(), Vec::new());
+    for run in found.iter().filter_map(|it| it.example.as_ref()) {
+        let Some((start, end)) = run.why.split_once("% of the ") else {
+            continue;
+        };
+        let (before, rate) = start.rsplit_once(' ').unwrap_or(("", start));
+        if let Some((operation, _)) = end.split_once(" requests fail")
+            && !before.ends_with(" than")
+            && *rates.entry((&run.title, operation)).or_insert(rate) != rate
+        {
+            conflicts.push(format!("{} {operation} has two error rates", run.title));
+        }
+    }
+    conflicts
+}
+
 fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
     let design = Design::read(&drawing.to_toml()).unwrap();
     let graph = design.graph_at_scenario_load().unwrap();
-    let mut broken = Vec::new();
+    let mut broken = conflicting_error_rates(found);
     let requirements = Requirements::new(design.scenario, 0);
     for (check, finding) in requirements.checks().iter().zip(found) {
         if finding.status == Held && check.claim().is_some_and(|it| ignores_quorums(&graph, it)) {

@@ -244,6 +244,18 @@ fn every_unit_before_the_worked_interview_has_something_to_move() {
     }
 }
 
+/// A scene says "timeout". Only a script's output has the code `error ambiguous`.
+#[test]
+fn a_step_that_names_the_code_of_a_timeout_also_uses_the_word_in_its_pictures() {
+    for unit in units() {
+        for anchor in step_anchors(unit) {
+            let text = step_text(lesson(unit.lesson).unwrap(), &anchor).unwrap_or_default();
+            let is_explained = !text.contains("error ambiguous") || text.contains("timeout");
+            assert!(is_explained, "{}: {anchor}", unit.id);
+        }
+    }
+}
+
 #[test]
 fn the_path_has_thirty_units_and_takes_at_most_five_hours() {
     let minutes: u32 = units().iter().map(|it| it.minutes).sum();

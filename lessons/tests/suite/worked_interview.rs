@@ -130,3 +130,16 @@ fn an_unknown_or_repeated_name_is_rejected() {
             .contains("two beats")
     );
 }
+
+#[test]
+fn each_write_on_the_board_has_the_idempotency_key_that_the_answer_promises() {
+    let board = include_str!("../../10-mock-interview/diagrams.toml");
+    let calls = ["put(", "delete("]
+        .into_iter()
+        .flat_map(|it| board.split(it).skip(1));
+    let arguments = Vec::from_iter(calls.filter_map(|it| Some(it.split_once(')')?.0)));
+    assert!(!arguments.is_empty());
+    for list in arguments {
+        assert!(list.contains("idempotency key"), "{list}");
+    }
+}

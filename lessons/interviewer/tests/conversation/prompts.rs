@@ -203,6 +203,19 @@ fn a_reader_is_told_which_strong_answers_the_candidate_saw() {
 }
 
 #[test]
+fn the_report_counts_the_strong_answers_that_its_transcript_has_wherever_the_interview_ends() {
+    for phase in [Phase::Estimation, Phase::Api] {
+        let mut session = begin(&json!({ "minutes": 45 }), &[]);
+        play(&mut session, "", phase, 0);
+        session.end(0).unwrap();
+        let report = report::markdown(&session);
+        let count = report.matches("then saw").count();
+        let stated = format!("a strong answer after {count} of the questions");
+        assert!(count > 0 && report.contains(&stated), "{report}");
+    }
+}
+
+#[test]
 fn the_report_lists_the_points_that_were_not_ticked() {
     let mut session = begin(&json!({ "minutes": 45 }), &[]);
     play(&mut session, "", Phase::Api, 0);

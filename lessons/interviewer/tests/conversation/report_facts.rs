@@ -24,6 +24,9 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
     assert!(start.session.should_hide_fixes());
     let first = measure::runs(&start.session).remove(0);
     let mut costs = first.details.unwrap().costs.iter();
+    // These times come from single requests, and the checks beside them give the times under load.
+    let times = Vec::from_iter(costs.clone().filter(|it| it.value.ends_with("ms")));
+    assert!(!times.is_empty() && times.iter().all(|it| it.what.ends_with("when idle")));
     let bill = &costs.find(|it| it.what == "monthly bill").unwrap().value;
     let judged = format!("The design costs {bill} per month");
     assert!(
