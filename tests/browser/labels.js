@@ -37,9 +37,9 @@ export const unreadableLabels = () => {
 };
 
 // A store's map has moved groups, so its labels are measured on the screen.
-export const unreadableStoreLabels = () => {
+export const unreadableStoreLabels = (/** @type {Element | undefined} */ map) => {
   const [FONT_PIXELS_MIN, SLACK_PIXELS] = [11.99, 1];
-  const svg = /** @type {SVGSVGElement} */ (document.querySelector(".os-picture > svg"));
+  const svg = /** @type {SVGSVGElement} */ (map ?? document.querySelector(".os-picture > svg"));
   const labels = [...svg.querySelectorAll("text")].filter((text) => text.textContent?.trim());
   const inks = labels.map((text) => {
     const { left, right, top, height } = text.getBoundingClientRect();

@@ -1,7 +1,7 @@
 // Labs: the choices and then the explanation are in view, and the reader can change the run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findFaults } from "./scenes.js";
+import { findFaults, findUnshown } from "./scenes.js";
 import { open, servedLink, violations } from "./served.js";
 import { everyKind, roleOf } from "./sweeps.js";
 
@@ -74,6 +74,7 @@ async function answerEveryLab() {
         if (!isInside(boxOf(part), boxOf(picture))) report(`the picture cuts off “${part.textContent}”`);
       const lines = Math.round(boxOf(caption).height / Number.parseFloat(getComputedStyle(caption).lineHeight));
       if (lines < 1 || lines > CAPTION_LINES_MAX) report(`the caption “${caption.textContent}” has ${lines} lines`);
+      /** @type {any} */ (window).findUnshown(caption.textContent, picture).forEach(report);
     };
 
     // This opens the lab's step if a unit has it, and otherwise the whole chapter.
@@ -140,6 +141,7 @@ test("a lab opens with its picture and choices in view, and ends with its explan
       await page.setViewportSize(viewport);
       // A lab without a prediction has no "Predict again", so only a reload lets it run a second time.
       if ((await page.locator('.lab[data-phase="why"]').count()) > 0) await page.reload({ waitUntil: "networkidle" });
+      await page.evaluate(`window.findUnshown = ${findUnshown}; 0`);
       const found = await page.evaluate(answerEveryLab);
       problems.push(...found.problems.map((problem) => `${name}: ${problem}`));
       counts.set(viewport.width, (counts.get(viewport.width) ?? 0) + found.count);

@@ -126,20 +126,23 @@ inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(st
   await control(page.locator(".os-reply"), "button", "SSTables").tap();
   await press(page, "All parts");
   await press(page, /^Replication /);
-  // An edit plays the chosen requirement's run again, which replaces the map.
-  const showMapAfterRun = async (hasText) => {
-    await page.locator(".os-chip", { hasText }).waitFor({ state: "attached" });
-    await page.locator(".open-store:not(.is-stale)").waitFor();
-    await press(page, "Cluster");
-  };
-  await showMapAfterRun("N=3");
+  await press(page, "Cluster");
   await press(page, "Replication: N=3");
   const factor = control(page, "textbox", "Replication factor");
   await factor.fill("many").then(() => factor.press("Enter"));
   await shows(page, "dialog .os-reply", "many");
+  // An edit plays the chosen requirement's run again. It must not replace a map that the user has opened meanwhile.
+  await page.locator(".open-store:not(.is-stale)").waitFor();
+  let release = (_) => {};
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route("**/scenes", (route) => released.then(() => route.continue()));
   await factor.fill("2").then(() => factor.press("Enter"));
   await press(page, "Close");
-  await showMapAfterRun("N=2");
+  await page.locator(".os-chip", { hasText: "N=2" }).waitFor({ state: "attached" });
+  await press(page, "Cluster");
+  release(undefined);
+  await page.locator(".open-store:not(.is-stale)").waitFor();
+  assert.equal(await page.locator(".shows-run").count(), 0);
   assert.equal(await seats(page, ""), 2);
   assert.match(await source(page), /parts = \[\s*"write-ahead log",\s+"sstables",\s+"replication",?\s*\]/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { solveChallenge } from "./boards.js";
 import { host, staticSite } from "./programs.js";
+import { findUnshown } from "./scenes.js";
 import { folder, open, revealed, violations } from "./served.js";
 import { EXHAUSTIVE } from "./sweeps.js";
 import { mainButton, playUnit, pressMain } from "./units.js";
@@ -154,10 +155,28 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
 
 onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {
   await solveChallenge(page, "keep three copies");
+  await page.setViewportSize({ width: 390, height: 600 });
+  // The dock covers a part of the sentence to say, so a button leads to its end.
+  const [more, sentence] = [".challenge-below", ".is-below blockquote"].map((it) => page.locator(it));
+  await more.click();
+  await more.waitFor({ state: "hidden" });
+  const [said, dock] = await Promise.all([sentence, page.locator(".challenge-dock")].map((it) => it.boundingBox()));
+  assert.ok(said.y + said.height < dock.y + 8);
+  await page.setViewportSize(PHONE.viewport);
   await pressMain(page);
   await shows(page, ".unit-notice.is-good", "Replay the run");
   const { anchors } = await playUnit(page);
   assert.ok(!anchors.includes("challenge-dead-disk"), anchors.join());
+  await page.goto(`${server.home}index.html`);
+  await shows(page, ".path-legend", /green|amber/);
+  await page.evaluate(`window.findUnshown = ${findUnshown}; 0`);
+  const unshown = await page.evaluate(() =>
+    /** @type {any} */ (window).findUnshown(
+      document.querySelector(".path-legend")?.textContent,
+      document.querySelector(".path-picture"),
+    ),
+  );
+  assert.deepEqual(unshown, []);
 });
 
 onPage("I know this goes to the follow-up, and a miss is explained", `${LESSON}#unit-regions`, PHONE, async (page) => {

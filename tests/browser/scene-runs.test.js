@@ -1,10 +1,11 @@
-// Every frame of the challenges, the labs and random runs is readable on a phone. The Rust tests of the replays compare the
-// frames' values with the engine. SCENE_SHOTS=FOLDER also saves the last frames of each challenge's two runs.
+// Every frame of the challenges, the labs and random runs is readable on a phone, and a lab's frames match the engine. The
+// Rust tests of the replays compare the other frames with it. SCENE_SHOTS=FOLDER also saves the last frames of each challenge's two runs.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
+import { compareFrames, comparePlacement, readScene } from "./lab-states.js";
 import { findFaults, findUntruths, PHONE, randomIndexes } from "./scenes.js";
 import { open, served } from "./served.js";
 import { EXHAUSTIVE, everyKind } from "./sweeps.js";
@@ -17,13 +18,13 @@ const RANDOM_RUNS = EXHAUSTIVE ? 100 : 8;
 async function openScenes(context, settings) {
   const { page, wrong, close } = await open("glossary.html", settings);
   context.after(close);
-  const contents = ["scene/run", "scene/scene", "player/film", "player/film-scene"]
+  const contents = ["scene/run", "scene/scene", "player/film", "player/film-scene", "replay"]
     .map((it) => `export * from "./picture/${it}.js";`)
     .concat('export * from "./labs/cluster.js";', 'export * from "./labs/placement.js";');
   const stdin = { contents: contents.join("\n"), resolveDir: `${ROOT}book/modules` };
   const [bundle] = buildSync({ stdin, bundle: true, write: false, globalName: "scenes" }).outputFiles;
   await page.evaluate(
-    `${bundle.text}; Object.assign(window, { scenes, findFaults: ${findFaults}, findUntruths: ${findUntruths} }); 0`,
+    `${bundle.text}; Object.assign(window, { scenes, findFaults: ${findFaults}, findUntruths: ${findUntruths}, readScene: ${readScene} }); 0`,
   );
   await page.evaluate(async () => {
     document.body.innerHTML = '<div id="frames" style="position: fixed; inset: 0"></div>';
@@ -112,6 +113,38 @@ test("every frame of the challenges' answers and mistakes is readable on a phone
     }
   }
   assert.deepEqual([...faults, ...wrong], []);
+});
+
+const DRAWN_PARTS =
+  "wal, sstables, compaction, bloom filters, tombstones, ring, vnodes, replication, zones, quorums, sloppy quorums, " +
+  "vector clocks, request ids, gossip, hints, read repair, merkle trees";
+
+// A drill plays each requirement's own run, which no challenge shows, on a store that no challenge has.
+test("each failure of a drawing that lacks a part is drawn as its caption says", async (context) => {
+  const { page, wrong } = await openScenes(context, PHONE);
+  const [parts, faults] = [DRAWN_PARTS.split(", "), []];
+  const { id, text: empty } = await served("study/drill-open", { brief: "carts", lesson: 8 });
+  for (const missing of EXHAUSTIVE ? parts : ["sstables", "vnodes", "read repair"]) {
+    const words = parts.filter((it) => it !== missing).join(", ");
+    const { text } = await served("study/drill-edit", { text: empty, words, lesson: id.lesson });
+    const { goals } = await served("study/drill-check", { id, text, traces: [[], []], failures: [], elapsed_ms: 0 });
+    const failed = goals.filter((it) => it.status === "missed" && it.run?.steps.length > 0);
+    assert.ok(EXHAUSTIVE || failed.length > 0, missing);
+    for (const { id: goal, run: result } of failed) {
+      const play = await served("internal/scenes", { ...result, has_letters: true });
+      const found = await page.evaluate(findRunFaults, [{ title: goal, detail: "", goal, result, play }]);
+      faults.push(...found.map((it) => `without ${missing}, ${it}`));
+      if (process.env.SCENE_SHOTS) await page.screenshot({ path: `${process.env.SCENE_SHOTS}/${missing}-${goal}.png` });
+    }
+  }
+  assert.deepEqual([...faults, ...wrong], []);
+});
+
+test("a client's partition map leaves room for a leader's messages", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  const { after } = await runsOf({ id: "fast-reads", answers: ["Add a partition map"] });
+  assert.deepEqual(await page.evaluate(findRunFaults, [after[0].run]), []);
+  assert.match(await page.locator(".is-chosen .scene-client").textContent(), /map says A/);
 });
 
 test("a ring names every node, and the shares add up to 100%", async (context) => {
@@ -208,17 +241,17 @@ const labs = readdirSync(`${ROOT}lessons`)
   .filter((it) => /^\d\d-/.test(it))
   .flatMap((folder) => {
     const lesson = read(`lessons/${folder}/lesson.md`);
-    const text = EXHAUSTIVE ? lesson : lesson.split("\n## In the interview")[0];
-    return [...text.matchAll(/\{\{#lab (\S+)([^}]*)/g)].map(([, path, settings]) => {
+    const [essentials] = lesson.split("\n## In the interview");
+    return [...(EXHAUSTIVE ? lesson : essentials).matchAll(/\{\{#lab (\S+)([^}]*)/g)].map(([text, path, settings]) => {
       const [focus = "", lens, sites] = ["ask", "lens", "sites"].map((it) => settings.match(` ${it}=(\\S+)`)?.[1]);
-      return { path, focus, lens, sites };
+      return { path, focus, lens, sites, isOnPath: folder < "11" && essentials.includes(text) };
     });
   });
 // Lesson 10's essentials get their labs from the worked interview.
 for (const run of read("lessons/10-mock-interview/interview/kv/worked.toml").split("[beat.run]").slice(1)) {
   const table = run.split("\n\n")[0];
   const [path = "", focus = "", lens] = ["script", "ask", "lens"].map((it) => table.match(`\n${it} = "(.+)"`)?.[1]);
-  labs.push({ path, focus, lens, sites: undefined });
+  labs.push({ path, focus, lens, sites: undefined, isOnPath: true });
 }
 
 test("every step of a lab is readable on a phone", async (context) => {
@@ -252,6 +285,75 @@ test("every step of a lab is readable on a phone", async (context) => {
     faults.push(...[...new Set(found)].map((it) => `${path}: ${it}`));
   }
   assert.deepEqual([...faults, ...wrong], []);
+});
+
+/** Draws each step of a lab, and the end of each line. It runs in the page. */
+function readLabFrames({ ran, lens }) {
+  const { scenes, readScene } = /** @type {any} */ (window);
+  return ran.scenes.flatMap((scene, at) => {
+    const film = scenes.createFilm(scene, ran.steps, false);
+    const { views, steps } = scenes.clusterAnimation(ran, at, { lens, hasAnswer: false }, () => {});
+    const lines = [...new Set(film.frames.flatMap((it) => it.step?.line ?? []))];
+    const ends = lines.map((line) => scenes.placeAfter(film, line));
+    return [views.Cluster, views.Storage].filter(Boolean).flatMap((view) => {
+      const { box, draw } = view();
+      document.querySelector("#frames")?.replaceChildren(box);
+      return [...ends, ...steps.slice(1).map((it) => it.place)].map((place, index) => {
+        const moment = film.momentAt(place);
+        const line = moment.past.findLast((it) => it.step)?.step.line;
+        draw(place);
+        return {
+          at: Math.round(moment.at),
+          line,
+          next: lines.find((it) => it > line),
+          isEnd: index < ends.length,
+          key: scene.keys[scenes.keyAt(moment)]?.name,
+          picture: readScene(box),
+        };
+      });
+    });
+  });
+}
+
+/** Returns the first and the last picture of a lab about placement. It runs in the page. */
+function readPlacement({ focus, steps }) {
+  const { scenes, readScene } = /** @type {any} */ (window);
+  const { result } = steps.find((it) => it.line === focus.line);
+  const { views, length, steps: captions } = scenes.placementAnimation(focus.placement, result);
+  const { box, draw } = views.Ring();
+  document.querySelector("#frames")?.replaceChildren(box);
+  return [0, length].map((place) => {
+    draw(place);
+    return { ...readScene(box), caption: captions.findLast((it) => it.place <= place).caption };
+  });
+}
+
+test("a picture that misplaces a lab's value, or shows a node before it joins, is caught", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  const script = "cluster nodes=3\nput cart milk write=3\njoin n4\nexpect moved within=60s\n";
+  const frames = await page.evaluate(readLabFrames, { ran: await served("run", { script, still: false }) });
+  assert.deepEqual(compareFrames(script, frames).wrong, []);
+  const { seats } = frames.find((it) => it.isEnd && it.line === 2).picture;
+  seats.find((it) => it.name === "n1").chips = ["eggs"];
+  seats.find((it) => it.name === "n4").isAbsent = false;
+  assert.deepEqual(compareFrames(script, frames).wrong.sort(), [
+    "after line 2, cart: n1 has eggs",
+    "after line 2, cart: n4 is up",
+  ]);
+});
+
+test("every frame of a lab on the path draws what the nodes have", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  const [faults, onPath] = [[], labs.filter((it) => it.isOnPath)];
+  for (const { path, focus, lens } of everyKind(onPath, (it) => [it.path.slice(0, 2)])) {
+    const script = read(`lessons/${path}`);
+    const ran = await served("run", { script, still: false, focus });
+    const { count, wrong } = ran.focus?.placement
+      ? comparePlacement(script, ran.focus, await page.evaluate(readPlacement, ran))
+      : compareFrames(script, await page.evaluate(readLabFrames, { ran, lens }));
+    faults.push(...[...wrong, ...(count > 0 ? [] : ["nothing was compared"])].map((it) => `${path}: ${it}`));
+  }
+  assert.deepEqual(faults, []);
 });
 
 /** Returns the picture at the end of a script's recording. */

@@ -39,7 +39,9 @@ export function findUntruths(side) {
   const client = [...side.querySelectorAll(".scene-client")].map((it) => it.textContent).join("|");
   // A can be an article, and N, R and W are the sizes of quorums.
   const named = caption.match(/\b(?![ANRW])[A-Z]\b/g) ?? [];
-  const faults = named.filter((it) => !seats.has(it)).map((it) => `${it} isn't drawn`);
+  const faults = named
+    .filter((it) => ![...seats.keys()].join(", ").split(", ").includes(it))
+    .map((it) => `${it} isn't drawn`);
   if (
     /\bread (used|got)/.test(labels) &&
     !/get|nothing|old|siblings/.test(client) &&
@@ -50,8 +52,24 @@ export function findUntruths(side) {
   if (/(read used|write waited|write got)/.test(labels) && client.trim() === "Client")
     faults.push("an earlier request is marked");
   const chips = [...side.querySelectorAll("[data-seat] .scene-chip")].map((it) => it.textContent.trim());
-  if (/stale/.test(caption) && chips.length > 0 && chips.every((it) => it === "nothing"))
+  if (/stale/.test(caption) && !side.querySelector(".scene-key") && chips.every((it) => it === "nothing"))
     faults.push("stale keys are drawn as no data");
+  const read = side.querySelector(".scene-client .scene-result.is-broken")?.textContent?.match(/^get: (\w+)$/)?.[1];
+  const current = [...side.querySelectorAll(".scene-chip.is-current:not(.is-struck)")].map((it) =>
+    it.textContent.trim(),
+  );
+  if (read && current.length > 0 && current.every((it) => it.replace(/.* = /, "") === read) && !caption.includes(read))
+    faults.push("a read of the current value is marked as wrong");
+  if (/: ok$/.test(side.querySelector(".scene-client .scene-result.is-broken")?.textContent ?? ""))
+    faults.push("a success is marked as a failure");
+  const copies = Number(labels.match(/of the (\d+) copies/)?.[1]);
+  if (copies > chips.filter((it) => it !== "nothing").length) faults.push("an empty replica counts as a copy");
+  // With one copy of each key, the node with the most keys must have the arc that its bar suggests.
+  const [arc, ring] = ["path", "circle"].map((it) => side.querySelector(`${it}.scene-arc`));
+  const times = Number(labels.match(/has ([\d.]+)× the average of the keys/)?.[1]);
+  if (arc instanceof SVGPathElement && ring instanceof SVGCircleElement && !labels.includes("copies of others"))
+    if (Math.abs((seats.size * arc.getTotalLength()) / ring.getTotalLength() - times) > 0.2 * times)
+      faults.push("a bar doesn't match its node's arcs");
   const hasKeptCopy = [...seats.values()].some(
     (it) => it.querySelector(".is-down") && it.querySelector(".scene-chip.is-current"),
   );
@@ -60,6 +78,28 @@ export function findUntruths(side) {
     if (/put .*ok/.test(client) && seats.get(name)?.querySelector(".scene-chip.is-old"))
       faults.push(`${name} counted, but lacks the write`);
   return faults.map((it) => `${it}: ${caption}`);
+}
+
+/** Returns what a text says about a picture that the picture doesn't show. It runs in the page. @param {string} text @param {Element} picture */
+export function findUnshown(text, picture) {
+  const COLORS = { green: "held", amber: "mended", red: "wrong", blue: "accent", purple: "client" };
+  const styles = [...picture.querySelectorAll("*")].map((it) => getComputedStyle(it));
+  const used = new Set(styles.flatMap((it) => [it.fill, it.stroke, it.borderTopColor]));
+  const faults = Object.entries(COLORS).flatMap(([word, name]) => {
+    const sample = document.body.appendChild(document.createElement("i"));
+    sample.style.color = `var(--kv-${name})`;
+    const isUsed = used.has(getComputedStyle(sample).color);
+    sample.remove();
+    return new RegExp(`\\b${word}\\b`).test(text) && !isUsed ? `nothing is ${word}` : [];
+  });
+  const chips = [...picture.querySelectorAll("[data-seat] .scene-chip:not(.is-gone)")];
+  if (
+    /\b(is stored|stores|holds)\b/.test(text) &&
+    chips.length > 1 &&
+    chips.every((it) => it.textContent?.trim() === "nothing")
+  )
+    faults.push("no node has a value");
+  return faults.map((it) => `${it}: ${text}`);
 }
 
 /** Returns seeded random indexes. */

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
 import { bookOption, KVORUM, launch, limitRandomRuns } from "./programs.js";
+import { EXHAUSTIVE } from "./sweeps.js";
 
 export { KVORUM };
 
@@ -118,20 +119,40 @@ export const visit = async (names, settings, check) => {
 
 // The rules of the web content accessibility guidelines that a page breaks, and where.
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+const runAxe = async (page, options) => {
+  const { violations } = await page.evaluate(
+    (options) =>
+      /** @type {any} */ (window).axe.run(document, {
+        ...options,
+        // Building a selector for each element that passes takes longer than checking the rules.
+        resultTypes: ["violations"],
+        preload: location.protocol !== "file:",
+      }),
+    options,
+  );
+  return violations.map(({ id, nodes }) => `${id} at ${nodes.map((node) => node.target.join(" ")).join(", ")}`);
+};
+
+// The two themes have the same markup, so only the contrast can differ.
+const contrastInOtherTheme = async (page) => {
+  const isDark = await page.evaluate(() => matchMedia("(prefers-color-scheme: dark)").matches);
+  const switchTo = async (colorScheme) => {
+    await page.emulateMedia({ colorScheme });
+    await page.evaluate(async () => {
+      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+      for (const it of document.getAnimations()) if (it instanceof CSSTransition) it.finish();
+    });
+  };
+  await switchTo(isDark ? "light" : "dark");
+  const found = await runAxe(page, { runOnly: { type: "rule", values: ["color-contrast"] } });
+  await switchTo(isDark ? "dark" : "light");
+  return found.map((it) => `in the other theme, ${it}`);
+};
+
 export const violations = async (page, /** @type {string[]} */ extraRules = []) => {
   await revealed(page);
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe);
   const rules = Object.fromEntries(["label-content-name-mismatch", ...extraRules].map((id) => [id, { enabled: true }]));
-  const { violations } = await page.evaluate(
-    (rules) =>
-      /** @type {any} */ (window).axe.run(document, {
-        runOnly: ["wcag2a", "wcag2aa"],
-        // Building a selector for each element that passes takes longer than checking the rules.
-        resultTypes: ["violations"],
-        rules,
-        preload: location.protocol !== "file:",
-      }),
-    rules,
-  );
-  return violations.map(({ id, nodes }) => `${id} at ${nodes.map((node) => node.target.join(" ")).join(", ")}`);
+  const found = await runAxe(page, { runOnly: ["wcag2a", "wcag2aa"], rules });
+  return EXHAUSTIVE || process.env.BOTH_THEMES ? [...found, ...(await contrastInOtherTheme(page))] : found;
 };

@@ -154,7 +154,7 @@ for (const isStatic of deployments("static"))
       const whole = await timeLeft();
       await press("I only have two hours");
       await shows(".path-note", "It skips Raft");
-      assert.match(await timeLeft(), /· (1 h|2 h|\d+ min)/);
+      assert.match(await timeLeft(), /· (About 2 h|1 h|\d+ min)/);
       await press("9. TTL & Eviction");
       const skipped = page.getByRole("link", { name: "The cache is full Skipped" });
       assert.equal(await skipped.getAttribute("href"), "09-expiry.html#unit-eviction");

@@ -374,21 +374,22 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     return made;
   });
   const buttons = element("div", { className: "challenge-buttons" }, main, ...others);
-  const coveredPx = () => stage.getBoundingClientRect().bottom - dock.getBoundingClientRect().top;
+  // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
+  const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
+  const coveredPx = () =>
+    (toSay.querySelector("blockquote") ?? stage).getBoundingClientRect().bottom - dock.getBoundingClientRect().top;
   const scrollDown = () => root.scrollBy({ top: Math.min(coveredPx(), root.clientHeight - dock.offsetHeight) });
   const below = button("More ↓", scrollDown, { className: "challenge-below", tabIndex: -1, ariaHidden: "true" });
-  // On a phone the dock covers whatever doesn't fit, so a button shows that the run continues under it.
+  // On a phone the dock covers whatever doesn't fit, so a button shows that the run, or the sentence to say, continues under it.
   const showBelow = () => {
     below.hidden = coveredPx() < COVERED_PX_MIN;
   };
   const sizes = new ResizeObserver(showBelow);
-  for (const part of [lead, stage, dock]) sizes.observe(part);
+  for (const part of [lead, stage, toSay, dock]) sizes.observe(part);
   root.addEventListener("scroll", showBelow, { signal });
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome, requirements.open);
   const toWhiteboard = element("a", { className: "challenge-note" }, "Open this store on the whiteboard");
-  // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
-  const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
   notes.replaceChildren(toSay, searchStatus, requirements.fold, more, toWhiteboard);
   dock.replaceChildren(below, advice, form.box, progress, buttons);
 

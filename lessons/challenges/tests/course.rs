@@ -756,7 +756,11 @@ fn another_right_answer_passes_and_the_course_says_how_it_continues() {
             "Raft",
             "Your answer works. The course continues with Quorums.",
         ),
-        ("accept-writes", "sloppy quorums", "W = 1 and R = 2."),
+        (
+            "accept-writes",
+            "sloppy quorums",
+            "continues with W = 1 and R = 2.",
+        ),
         (
             "zone-outage",
             "zones, N = 5",

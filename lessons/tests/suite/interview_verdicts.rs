@@ -168,6 +168,13 @@ fn the_traps_of_the_other_scenarios_fail_a_requirement() {
     assert!(traps.is_empty(), "{traps:?}");
 }
 
+/// The first model answer relies on its broker, and the twist then asks for exactly one effect.
+#[test]
+fn a_broker_alone_does_not_run_a_job_exactly_once() {
+    let design = Design::read(&reference_design(scenario::find("jobs").unwrap(), 0)).unwrap();
+    assert_requirement(&design, 1, "retries", Fell, "a duplicate");
+}
+
 #[test]
 fn a_trap_that_only_overstates_fails_its_own_claim_and_meets_the_requirement() {
     for (id, sample, requirement, claim, fault) in OVERSTATED_TRAPS {

@@ -8,6 +8,7 @@ import { hasShortPathLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { createStorePanel } from "./store-panel.js";
 
+const EXACT_MINUTES_MAX = 120;
 const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so the two-hour path's units come first.";
 /** Below this width the path is above the store, as in main.css. */
 const narrow = matchMedia("(width < 900px)");
@@ -15,9 +16,11 @@ const narrow = matchMedia("(width < 900px)");
 /** @param {StudyPath} path */
 function describeTimeLeft({ minutes_left: minutes, interview }) {
   if (minutes === 0) return "No units left";
-  const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
   // Beside "Interview today", "left" would read as a countdown.
   const ending = interview?.days === 0 ? "of units to go" : "left";
+  // The units' lengths are estimates, so a long sum is rounded to half an hour.
+  if (minutes >= EXACT_MINUTES_MAX) return `About ${Math.round(minutes / 30) / 2} h ${ending}`;
+  const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
   return `${hours > 0 ? `${hours} h ` : ""}${rest > 0 ? `${rest} min ` : ""}${ending}`;
 }
 

@@ -12,6 +12,12 @@ const STORES = [
   ["cache", "Cache"],
 ];
 
+/** The legend explains only the colors that the picture has. */
+const LEGEND = [
+  ["good", "You have learned the green parts."],
+  ["warning", "An amber part waits for its unit's follow-up."],
+];
+
 /** A narrower picture has the inside of a node below the cluster, so that its labels stay readable. */
 const WIDE_PIXELS_MIN = 700;
 /** On a laptop, the picture has to fit the window's height. In a box that is flatter than this, the wide one is larger. */
@@ -67,6 +73,7 @@ export function createStorePanel() {
       const { mountLearnerStore } = await import("../../challenge/main.js");
       const own = await mountLearnerStore(box, { store, challengeMarks, isNarrow: prefersNarrow(picture) });
       if (box.isConnected) [toWhiteboard.href, toWhiteboard.hidden] = [own ?? "", !own];
+      if (box.isConnected) explainColors();
       status.remove();
     } catch (error) {
       status.replaceChildren(
@@ -99,12 +106,12 @@ export function createStorePanel() {
     tabs[index].focus();
   };
   const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList);
-  const legend = element(
-    "small",
-    { className: "path-legend" },
-    "A part turns green once you have learned its unit. ",
-    toWhiteboard,
-  );
+  const colors = element("span");
+  const legend = element("small", { className: "path-legend" }, colors, toWhiteboard);
+  const explainColors = () => {
+    const shown = LEGEND.filter(([state]) => picture.querySelector(`.os-chip[data-state="${state}"]`));
+    colors.textContent = shown.map((it) => `${it[1]} `).join("");
+  };
   const box = element("section", { className: "path-store" }, header, picture, legend, runLink);
 
   return {

@@ -250,7 +250,7 @@ const describeLatestFault = (faults) => {
 /** @type {Narrator["situation"]} */
 const situation = (film) => {
   const { nodes, keys, leaders } = film.scene;
-  if (film.services) return "The services (blue) keep their data in a Raft cluster (green)";
+  if (film.services) return "The services keep their data in the Raft cluster below them";
   const moment = film.momentAt(film.length);
   const leader = leaderOf(moment.view);
   const key = keys.find((it) => !words.isGenerated(it));

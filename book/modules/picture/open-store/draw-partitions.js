@@ -163,7 +163,7 @@ function drawEntry(drawing, { client, entry, table, database, left, isNarrow, ki
       drawn("path", { class: "os-arrow", d: `${start}H${entry.x - 2}m-7-5 7 5-7 5` }),
       box(entry),
       label("Router", to.x, to.y - 2, "os-bold"),
-      fitted("to any node", to.x, to.y + 14, "os-note", entry.width - 6),
+      fitted("to any node", to.x, to.y + 14, "os-note", entry.width - 6, "any node"),
     ];
   const wire = isNarrow ? [] : [drawn("path", { class: "os-arrow", d: `${start}H${entry.x + 2}m-7-5 7 5-7 5` })];
   if (!database || !showsCacheAside(drawing)) return wire;

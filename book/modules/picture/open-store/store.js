@@ -34,6 +34,8 @@ export function createOpenStore(options) {
   /** The design that is described, and the run that is shown. A reply for any other is dropped. @type {{ text?: string, run?: string }} */
   const wanted = {};
   let [isLoading, showsList, showsRun] = [true, false, false];
+  /** Whether the user has chosen the map while a run was loading. That run then waits behind its tab. */
+  let keepsMap = false;
   const requirements = () => store?.requirements.filter((it) => options.requirements?.includes(it.id) ?? true) ?? [];
 
   const render = () => {
@@ -83,10 +85,12 @@ export function createOpenStore(options) {
     experiments.box.hidden = !!labels || !options.hasExperiments;
     problem.replaceChildren();
     box.classList.remove("is-stale");
-    showsRun = !isAtRest;
-    if (showsRun) picture.box.after(playback.picture);
+    showsRun = !isAtRest && !keepsMap;
+    if (!isAtRest) picture.box.after(playback.picture);
     bottom.append(playback.box);
     playback.start(!labels);
+    if (keepsMap) playback.pause();
+    keepsMap = false;
     render();
     if (hadFocus) box.focus({ preventScroll: true });
   };
@@ -171,7 +175,7 @@ export function createOpenStore(options) {
   experiments.box.addEventListener("click", parts.clearReply);
   const list = createRequirementList(checks, (requirement) => {
     if (showsList) box.focus({ preventScroll: true });
-    showsList = false;
+    showsList = keepsMap = false;
     parts.clearReply();
     select(requirement);
   });
@@ -182,6 +186,7 @@ export function createOpenStore(options) {
       "",
       () => {
         [showsList, showsRun] = [view === 0, view === 0 ? showsRun : view === 3];
+        keepsMap = (view === 1 || view === 2) && (isLoading || design.isBusy() || box.matches(".is-stale"));
         playback?.pause();
         picture.lookInside(view === 2);
       },

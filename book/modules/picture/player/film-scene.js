@@ -227,9 +227,14 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
   /** A node that replaces another takes its zone. @type {Map<number, number>} */
   const inherited = new Map();
   const zoneOf = (/** @type {number} */ node) => inherited.get(node) ?? ((node - 1) % zones) + 1;
-  for (const { kind, step } of film.frames) {
-    const [, old, fresh] = (kind === "line" && step.command.match(/^replace n(\d+) n(\d+)/)) || [];
-    if (fresh) inherited.set(Number(fresh), zoneOf(Number(old)));
+  /** The place at which a line adds each new node. Until then, its seat is empty. @type {Map<number, number>} */
+  const arrivals = new Map();
+  for (const { kind, step, place } of film.frames) {
+    const [, old, fresh] = (kind === "line" && step.command.match(/^(?:join|replace n(\d+)) n(\d+)/)) || [];
+    const node = Number(fresh);
+    if (old) inherited.set(node, zoneOf(Number(old)));
+    const isKnown = () => film.frames.some((it) => it.place < place && it.node === node && it.kind !== "sight");
+    if (fresh && !arrivals.has(node) && !isKnown()) arrivals.set(node, place);
   }
   /** @param {number} node */
   const siteOf = (node) =>
@@ -450,7 +455,8 @@ export function filmScene(film, { choose, lens: firstLens = usualLens(film), isS
     },
     show(moment, key, chosen) {
       const frame = frameAt(moment, key);
-      scene.showMoment(castFor(frame, key), frame, isStill ? [] : flightsAt(moment));
+      const present = frame.nodes.filter((it) => (arrivals.get(it.node) ?? 0) <= moment.place);
+      scene.showMoment(castFor(frame, key), { ...frame, nodes: present }, isStill ? [] : flightsAt(moment));
       if (chosen !== undefined || choose) scene.select((name) => name === `n${chosen?.node}`);
     },
   };

@@ -184,7 +184,7 @@ function describeClient(seat, { requests, others, exchange, is_merged }, isOver)
     const all = count === 1 ? "1 request" : `${count} requests`;
     const texts = failures > 0 ? [`${failures} of ${all} fail`, `${failures} failed`] : [`${all}: ok`, all];
     if (count === 1 && failures > 0) texts[0] = "error";
-    return { name: "Client", texts, isGood: failures === 0, isDone: true, isActive: true };
+    return { name: "Client", texts, isGood: failures === 0, isDone: true };
   }
   const name = seat?.name || request?.client || "Client";
   // A client that the run doesn't name has no story of its own, so its earlier request would only distract.
@@ -192,6 +192,8 @@ function describeClient(seat, { requests, others, exchange, is_merged }, isOver)
   const isDone = isOver || !request.is_new;
   return { name, via: request.via, ...describeRequest(request, isDone, is_merged), isDone, isActive: request.is_new };
 }
+
+const mapTexts = (/** @type {string} */ node) => [`Client's map says ${node}`, `map says ${node}`];
 
 /** @param {ShownFrame} frame @param {Cast} cast @param {boolean} isOver @param {StepRemarks} remarks */
 export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
@@ -219,7 +221,8 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
     const [title, text] = frame.exchange
       ? [shortened(texts[0] || name, room), result && shortened(result, room)]
       : [
-          firstFitting([...(clientNote ? [`${name} ${clientNote}`, clientNote] : []), name], room),
+          // The only note that a client can have is its partition map.
+          firstFitting([...(clientNote && via ? mapTexts(cast.nameOf(via)) : []), name], room),
           texts.length > 0 && firstFitting(texts, room),
         ];
     return drawn(
@@ -234,12 +237,7 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
     );
   };
   if (cast.lens === "ring" || cast.hasNoClient) return [];
-  const [[first], via] = [cast.clients, frame.requests.at(-1)?.via];
-  // The only note that a client can have is its partition map.
-  const hasMap = clientNote && via && first && cast.lens === "latency" && cast.seats.every((it) => !it.isTop);
-  const map = hasMap && { text: `its map: this key is on ${cast.nameOf(via)}`, tone: "work" };
-  const clients = first ? cast.clients.map(drawOne) : [drawOne()];
-  return [...clients, map ? chip(centerOf(first) + 40, first.y + first.height + 16, map) : ""];
+  return cast.clients.length > 0 ? cast.clients.map(drawOne) : [drawOne()];
 }
 
 /** Outlines each side of a partition, apart from the largest. @param {ShownFrame} frame @param {Cast} cast */

@@ -41,7 +41,7 @@ function seatRow(groups, nameOf, y, height, widthMax = CARD_WIDTH) {
   const width = Math.min(widthMax, WIDTH / groups.length - (groups.length > 2 * ROW_SEATS_MAX ? 2 : GAP));
   return groups.map((nodes, column) => ({
     nodes,
-    name: nodes.length > 1 ? `${nodes.length} others` : nameOf(nodes[0]),
+    name: nodes.length > 2 ? `${nodes.length} others` : nodes.map(nameOf).join(", "),
     isTop: y === TOP,
     x: columnX(column, groups.length) - width / 2,
     y,

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::brief::PartNote;
 use super::{Drill, EXPLAINED_PARTS};
 use crate::store::design::StoreDesign;
-use crate::store::judge_store;
+use crate::store::{judge_store, retell_missed_figures};
 use crate::trace::TraceStep;
 use crate::verdict::GoalResult;
 
@@ -105,7 +105,8 @@ impl Drill {
             .map(grade_explanation)
             .collect::<Result<Vec<_>, _>>()?;
         let design = StoreDesign::parse(&answers.text, "")?;
-        let goals = judge_store(&answers.text, &self.goal_ids(), effort)?;
+        let mut goals = judge_store(&answers.text, &self.goal_ids(), effort)?;
+        retell_missed_figures(&design, &mut goals);
         let (forgotten, completed) = self.find_forgotten(&design, &goals)?;
         let recalled = Vec::from_iter(
             self.model

@@ -90,6 +90,18 @@ impl StoreGoal {
         GoalResult { is_new, ..result }
     }
 
+    /// A figure is measured over many keys, which no scene can draw, so a missed one gets the story of a single key.
+    pub(super) fn retell_missed_figure(&self, design: &StoreDesign, result: &mut GoalResult) {
+        if let Some(run) = &mut result.run
+            && self.figure.is_some()
+            && result.status == ClaimStatus::Fell
+            && let Some(told) = self.retell(design, run)
+        {
+            *run = told;
+            run.narrate();
+        }
+    }
+
     fn retell(&self, design: &StoreDesign, run: &RequirementResult) -> Option<RequirementResult> {
         let result = (run, self.figure.is_some());
         let mut stories = self.stories.iter();

@@ -103,6 +103,13 @@ pub fn judge_store(
     ids.iter().map(judge).collect()
 }
 
+/// Gives the missed goals among the results of [`judge_store`] runs that a scene can draw.
+pub(crate) fn retell_missed_figures(design: &StoreDesign, results: &mut [GoalResult]) {
+    for result in results {
+        COURSE.goals[&result.id].retell_missed_figure(design, result);
+    }
+}
+
 impl StoreChallenge {
     /// `designs` are those that the learner has run in this challenge, oldest first.
     pub(crate) fn new(
@@ -266,7 +273,12 @@ impl StoreChallenge {
         };
         let has_more =
             model.parts_beyond(design).is_empty() && !design.parts_beyond(&model).is_empty();
-        let only = if has_more { "only " } else { "" };
+        // Other quorum sizes replace the learner's answer, and aren't a part of it.
+        let only = if has_more && !added.is_empty() {
+            "only "
+        } else {
+            ""
+        };
         let is_same =
             model.parts() == design.parts() && model.quorum_sizes() == design.quorum_sizes();
         (!is_same)

@@ -254,7 +254,7 @@ pub fn measure_figure(
             format!("{}: {}, over all replicas.", figure.title, figure.text)
         }
         Some(_) => format!("{}: {}.", figure.title, figure.text),
-        None => "Some of the requests fail.".to_owned(),
+        None => "Some requests in this run have failed, so there is nothing to measure.".to_owned(),
     };
     let gauge = figure.value.map(|value| StepGauge {
         text: figure.text.clone(),

@@ -110,10 +110,7 @@ impl StoreRun<'_> {
     }
 
     pub(super) fn write_other_keys(&mut self, via: &str, must_succeed: bool) -> Played {
-        self.begin_step(
-            "step",
-            &format!("Clients write {BATCH_KEYS} other keys through {via}."),
-        );
+        self.begin_step("step", &format!("Clients write {BATCH_KEYS} other keys."));
         let first = self.other_keys.len() + 1;
         let names = (first..).map(|it| format!("k{it}"));
         let unused = names.filter(|it| !self.other_keys.contains(it));
