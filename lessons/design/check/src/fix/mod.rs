@@ -124,9 +124,13 @@ pub struct EditedDesign<D> {
 }
 
 impl<D: EditableDesign> EditedDesign<D> {
-    fn new(original: &D, wanted: &DesignDrawing) -> Option<Self> {
-        let edits = DrawingEdits::find(original.drawing(), wanted);
-        let design = original.edited(&edits.apply()?)?;
+    fn new(original: &D, wanted: D) -> Option<Self> {
+        let edits = DrawingEdits::find(original.drawing(), wanted.drawing());
+        let design = match edits.apply()? {
+            // A file in an older format may be able to express several edits only one at a time.
+            drawing if drawing == *wanted.drawing() => wanted,
+            drawing => original.edited(&drawing)?,
+        };
         Some(Self { edits, design })
     }
 }
@@ -171,8 +175,8 @@ pub fn find_shared_fix<D: FixableDesign>(
                 None => {}
             }
         }
-        let wanted = fixed.map(|it| restore_unused_boxes(design.drawing(), &it));
-        (wanted.and_then(|it| EditedDesign::new(design, &it)), costly)
+        let wanted = fixed.map(|it| restore_unused_boxes(design, it));
+        (wanted.and_then(|it| EditedDesign::new(design, it)), costly)
     };
     // Only the last design is shown, so the others need no random runs, unless it turns out to break a requirement.
     let (fixed, costly) = build(&CheckEffort::WithoutRandomRuns);
@@ -189,15 +193,16 @@ pub fn find_shared_fix<D: FixableDesign>(
 }
 
 /// Takes back the edits of any cache that a later edit has taken off the requests' paths.
-fn restore_unused_boxes(original: &DesignDrawing, fixed: &impl EditableDesign) -> DesignDrawing {
+fn restore_unused_boxes<D: EditableDesign>(original: &D, fixed: D) -> D {
     let (graph, mut drawing) = (fixed.graph(), fixed.drawing().clone());
-    for (edited, written) in drawing.boxes.iter_mut().zip(&original.boxes) {
+    for (edited, written) in drawing.boxes.iter_mut().zip(&original.drawing().boxes) {
         let index = graph.find_box(&edited.id);
         if index.is_some_and(|it| graph.boxes[it].as_cache().is_some() && !graph.is_reached(it)) {
             edited.clone_from(written);
         }
     }
-    drawing
+    let restored = (drawing != *fixed.drawing()).then(|| fixed.edited(&drawing));
+    restored.flatten().unwrap_or(fixed)
 }
 
 fn search_fix<D: FixableDesign>(
@@ -331,8 +336,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             let budget = &mut self.budgets[usize::from(candidate.has_other_architecture)];
             if let Some(broken) = candidate.broken.take() {
                 budget.alternatives -= 1;
-                let Some(edited) = EditedDesign::new(self.original, candidate.design.drawing())
-                else {
+                let Some(edited) = EditedDesign::new(self.original, candidate.design) else {
                     continue;
                 };
                 candidate.design = edited.design;
