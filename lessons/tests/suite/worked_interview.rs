@@ -150,7 +150,6 @@ fn each_run_of_the_raft_answer_reads_as_that_answer_says() {
     let worked = include_str!("../../10-mock-interview/interview/kv/worked.toml");
     let paths = worked.lines().filter_map(|it| it.strip_prefix("script = "));
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    #[expect(clippy::disallowed_methods, reason = "the scripts are real files")]
     let scripts = paths.map(|it| std::fs::read_to_string(folder.join(it.trim_matches('"'))));
     let raft = Vec::from_iter(
         scripts
