@@ -88,7 +88,7 @@ function claimsOfSeat({ name, isDown, header, chips, isInLog, log }, key) {
   return [...claims, [`has ${values.join(", ")}${isInLog ? " in its log" : ""}`, matches, true]];
 }
 
-/** Returns the claims of a picture. @param {{ source: string, printed: string } | undefined} ended The line that it shows the end of. */
+/** Returns the claims of a picture. `ended` is the state after the line that it shows the end of. */
 function claimsOf({ seats, client, lens }, key, ended) {
   const nodes = seats.filter((it) => /^n\d+$/.test(it.name) && !it.isAbsent);
   const claims = nodes.flatMap((seat) =>

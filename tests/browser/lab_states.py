@@ -5,6 +5,8 @@ The standard input has the script, the keys to look up, and the moments in nanos
 
 import json
 import sys
+from collections.abc import Iterator
+from typing import Any
 
 import kvorum
 
@@ -12,7 +14,7 @@ import kvorum
 WAITING_VERBS = ("run", "settle", "wait", "expect")
 
 
-def describe_key(cluster, node, key):
+def describe_key(cluster: kvorum.Cluster, node: str, key: str) -> dict[str, Any]:
     held = {"values": [it.decode() for it in cluster.peek(node, key)]}
     if cluster.mode != "leaderless":
         for replica in cluster.partition_of(key).replicas:
@@ -22,7 +24,7 @@ def describe_key(cluster, node, key):
     return held
 
 
-def describe_cluster(cluster, keys):
+def describe_cluster(cluster: kvorum.Cluster, keys: list[str]) -> dict[str, Any]:
     running = [it for it in cluster.nodes if cluster.is_up(it)]
     state = {
         "at": round(cluster.now * 1e9),
@@ -35,12 +37,12 @@ def describe_cluster(cluster, keys):
     return state
 
 
-def describe_within(earlier_lines, source, moments, keys):
+def describe_within(earlier_lines: list[str], source: str, moments: list[int], keys: list[str]) -> Iterator[Any]:
     """Stops at moments within one line. A line that can't run in the background, such as `load`, has no such states."""
     cluster = kvorum.Cluster()
     for line in earlier_lines:
         cluster.script(line)
-    if source.split()[0] not in WAITING_VERBS:
+    if source.split(maxsplit=1)[0] not in WAITING_VERBS:
         try:
             cluster.script(f"start within: {source}")
         except kvorum.KvorumError:
@@ -50,7 +52,7 @@ def describe_within(earlier_lines, source, moments, keys):
         yield describe_cluster(cluster, keys)
 
 
-def main():
+def main() -> None:
     request = json.load(sys.stdin)
     cluster, keys, played, states = kvorum.Cluster(), request["keys"], [], []
     for number, line in enumerate(request["script"].splitlines(), 1):

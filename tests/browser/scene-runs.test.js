@@ -122,7 +122,8 @@ const DRAWN_PARTS =
 // A drill plays each requirement's own run, which no challenge shows, on a store that no challenge has.
 test("each failure of a drawing that lacks a part is drawn as its caption says", async (context) => {
   const { page, wrong } = await openScenes(context, PHONE);
-  const [parts, faults] = [DRAWN_PARTS.split(", "), []];
+  const parts = DRAWN_PARTS.split(", ");
+  const faults = [];
   const { id, text: empty } = await served("study/drill-open", { brief: "carts", lesson: 8 });
   for (const missing of EXHAUSTIVE ? parts : ["sstables", "vnodes", "read repair"]) {
     const words = parts.filter((it) => it !== missing).join(", ");
@@ -344,7 +345,8 @@ test("a picture that misplaces a lab's value, or shows a node before it joins, i
 
 test("every frame of a lab on the path draws what the nodes have", async (context) => {
   const { page } = await openScenes(context, PHONE);
-  const [faults, onPath] = [[], labs.filter((it) => it.isOnPath)];
+  const onPath = labs.filter((it) => it.isOnPath);
+  const faults = [];
   for (const { path, focus, lens } of everyKind(onPath, (it) => [it.path.slice(0, 2)])) {
     const script = read(`lessons/${path}`);
     const ran = await served("run", { script, still: false, focus });
