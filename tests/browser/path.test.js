@@ -155,7 +155,7 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
 
 onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {
   await solveChallenge(page, "keep three copies");
-  await page.setViewportSize({ width: 390, height: 600 });
+  await page.setViewportSize({ width: 390, height: 560 });
   // The dock covers a part of the sentence to say, so a button leads to its end.
   const [more, sentence] = [".challenge-below", ".is-below blockquote"].map((it) => page.locator(it));
   await more.click();
@@ -168,6 +168,7 @@ onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#
   const { anchors } = await playUnit(page);
   assert.ok(!anchors.includes("challenge-dead-disk"), anchors.join());
   await page.goto(`${server.home}index.html`);
+  await page.locator(".path-store").scrollIntoViewIfNeeded();
   await shows(page, ".path-legend", /green|amber/);
   await page.evaluate(`window.findUnshown = ${findUnshown}; 0`);
   const unshown = await page.evaluate(() =>

@@ -385,7 +385,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     below.hidden = coveredPx() < COVERED_PX_MIN;
   };
   const sizes = new ResizeObserver(showBelow);
-  for (const part of [lead, stage, toSay, dock]) sizes.observe(part);
+  for (const part of [root, lead, stage, toSay, dock]) sizes.observe(part);
   root.addEventListener("scroll", showBelow, { signal });
   signal.addEventListener("abort", () => sizes.disconnect());
   lead.replaceChildren(warning.line, outcome, requirements.open);
