@@ -200,9 +200,12 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
   /** @param {Seat} [seat] */
   const drawOne = (seat) => {
     const client = describeClient(seat, frame, isOver);
-    const { name, via, texts, result, isDone, isActive } = client;
+    const { name, via, result, isDone, isActive } = client;
     // What goes wrong inside a node needn't be the fault of the request that the picture still shows.
     const isGood = client.isGood && !(isWrong && isActive && isOver && !frame.inside);
+    // A success can be the failure, as when two buyers both get the last item. A red "ok" alone would contradict itself.
+    const isWrongSuccess = client.isGood && !isGood && client.texts[0]?.endsWith(": ok");
+    const texts = isWrongSuccess ? [`${client.texts[0]} (wrongly)`, "ok (wrongly)"] : client.texts;
     const isSpare = cast.clients.length > 1 || cast.lens === "handoff" || cast.lens === "trees";
     if (isSpare && name === "Client" && texts.length === 0 && frame.requests.length > 0) return "";
     const verdict = (/** @type {number} */ x, /** @type {number} */ y) => (isDone ? mark(x, y, isGood) : "");
