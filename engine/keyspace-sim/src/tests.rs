@@ -64,6 +64,23 @@ fn damage_at_the_end_of_a_scenario_is_repaired_before_the_replicas_are_compared(
 }
 
 #[test]
+fn a_follower_catches_up_if_the_leader_misses_the_end_of_its_snapshot() {
+    let script = "table raft nodes=3 shards=1 seed=905
+        client subscribe via n3 keys=2 every=80ms
+        run 399ms
+        kill follower
+        run 800ms
+        fill 24
+        heal
+        await-snapshot 8
+        start-bulk
+        disk-full sender
+        run 1082ms";
+    // The follower doesn't need a second copy of the data.
+    assert!(passes(&script.parse().unwrap()).snapshot_pieces < 2 * 24);
+}
+
+#[test]
 fn a_restarted_node_that_leads_again_counts_the_subscribers_of_other_nodes() {
     let script = "table raft nodes=3 shards=2 seed=1
         client subscribe via n3 keys=0 every=1s

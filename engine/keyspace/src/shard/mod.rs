@@ -404,6 +404,9 @@ impl ShardReplica {
     ) -> Option<TransferMessage> {
         match message {
             TransferMessage::Piece(piece) if self.raft.status().leader == Some(from) => {
+                if !self.is_write_stalled() {
+                    piece.acknowledge_if_installed(now, from, &mut self.raft);
+                }
                 return self.receiver.on_piece(now, from, *piece);
             }
             TransferMessage::Piece(_) => {}

@@ -58,6 +58,18 @@ impl SnapshotPiece {
             .map(Bytes::len)
             .sum()
     }
+
+    /// Has Raft acknowledge the last piece of a snapshot again, if the replica has already committed that far.
+    ///
+    /// A follower forgets what it has acknowledged when it times out. If the leader missed the acknowledgment, it sends
+    /// nothing but this piece and heartbeats, so the follower would never catch up.
+    pub(super) fn acknowledge_if_installed(&self, now: Mono, leader: ReplicaId, raft: &mut Raft) {
+        if let Some((last, config)) = &self.end
+            && last.index <= raft.status().commit
+        {
+            raft.install_staged_snapshot(now, leader, self.transfer[0], *last, config.clone());
+        }
+    }
 }
 
 #[derive(Debug)]
