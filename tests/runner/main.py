@@ -30,7 +30,7 @@ from pathlib import Path
 
 from plan import Plan, Stage, load_plan
 from sample import choose_sample
-from schedule import Result, run_stages
+from schedule import Result, run_stages, start_early
 from tools import ALWAYS_NEEDED, FOLDER, Tool, load_tools, provide
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -147,13 +147,16 @@ def main(names: list[str]) -> int:
     skipped = [stage for stage in stages if not names and stage.skip_without and not tools[stage.skip_without].find()]
     stages = [stage for stage in stages if stage not in skipped]
     notes = [f"{stage.name}, which needs {tools[stage.skip_without].describe()}" for stage in skipped]
-    if missing := provide(needed_tools(stages, tools), LOGS):
-        print_list("Install these tools, and then run tests/run again:", missing)
-        print_list("These optional stages will be skipped:", notes)
-        return 1
-
-    print(describe_replay(names), flush=True)
-    results = run_stages(stages, LOGS)
+    missing = [tool for tool in needed_tools(stages, tools) if not tool.find()]
+    # The build needs only the compilers, so it runs while the other tools are installed.
+    can_build = all(tool.installers() and tool.name != "cc" for tool in missing)
+    with start_early([stage for stage in stages if stage.name == "build" and can_build], LOGS) as early:
+        if problems := provide(missing, LOGS):
+            print_list("Install these tools, and then run tests/run again:", problems)
+            print_list("These optional stages will be skipped:", notes)
+            return 1
+        print(describe_replay(names), flush=True)
+        results = run_stages(stages, LOGS, early)
     print_results(stages, results)
     processor_seconds = sum(result.processor_seconds for result in results.values())
     print(f"{'total':<21} {time.monotonic() - started:>8.0f} {processor_seconds:>12.0f}\n")

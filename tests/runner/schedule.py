@@ -8,6 +8,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -68,10 +69,22 @@ def failure_excerpt(log: Path) -> str:
     return "\n".join([*errors[:ERROR_LINES_MAX], f"-- the end of {os.path.relpath(log)}:", *tail])
 
 
-def run_stages(stages: list[Stage], logs: Path) -> dict[str, Result]:
+@contextlib.contextmanager
+def start_early(stages: list[Stage], logs: Path) -> Iterator[list[RunningStage]]:
+    """Starts stages before the others are ready, and stops those that `run_stages` hasn't finished by the end."""
+    early = [RunningStage(stage, logs) for stage in stages]
+    try:
+        yield early
+    finally:
+        for stage in early:
+            if stage.process.returncode is None:
+                stage.stop()
+
+
+def run_stages(stages: list[Stage], logs: Path, early: Sequence[RunningStage] = ()) -> dict[str, Result]:
     """Returns the result of each stage that finished. The others were stopped, or depend on one that failed."""
-    waiting = list(stages)
-    running: dict[int, RunningStage] = {}
+    waiting = [stage for stage in stages if all(other.stage != stage for other in early)]
+    running = {stage.process.pid: stage for stage in early}
     results: dict[str, Result] = {}
     try:
         while True:

@@ -13,7 +13,7 @@ import pytest
 from main import ROOT, describe_ci_additions, describe_replay, set_environment
 from plan import Stage, load_plan
 from sample import choose_sample, read_browser_turns, select_browser_files
-from schedule import run_stages
+from schedule import run_stages, start_early
 from tools import Tool, load_tools, provide
 
 
@@ -41,6 +41,22 @@ def test_a_failed_gate_stops_running_and_waiting_stages(tmp_path):
     ]
     assert verdicts(stages, tmp_path) == {"lint": False}
     subprocess.run(f"until test -f {stopped}; do sleep 0.01; done", shell=True, check=True, timeout=60)
+
+
+def test_a_stage_that_started_early_runs_once_and_still_has_to_pass(tmp_path):
+    build = Stage("build", "cargo", [f"echo started >>{tmp_path}/starts; false"])
+    with start_early([build], tmp_path) as early:
+        # The installers start and reap other processes in the meantime.
+        subprocess.run(f"until test -f {tmp_path}/starts; do sleep 0.01; done", shell=True, check=True, timeout=60)
+        results = run_stages([build, Stage("book", "side", ["true"], after=["build"])], tmp_path, early)
+    assert {name: result.passed for name, result in results.items()} == {"build": False}
+    assert (tmp_path / "starts").read_text() == "started\n"
+
+
+def test_a_stage_that_started_early_is_stopped_if_the_run_never_begins(tmp_path):
+    with start_early([Stage("build", "cargo", ["while :; do sleep 0.05; done"])], tmp_path) as (build,):
+        pass
+    assert build.process.wait(60) != 0
 
 
 def test_a_stage_is_charged_for_its_orphans(tmp_path):
