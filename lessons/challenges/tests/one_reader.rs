@@ -144,7 +144,7 @@ fn words_that_add_a_part_in_a_drawing_from_memory_add_it_on_the_whiteboard() {
     let lines = answers.iter().flat_map(|it| it.lines());
     let replicated = answer_from_memory(&empty_store(), "hash ring, replicas", 10).text;
     let (mut flaws, mut count) = (Vec::new(), 0);
-    let step = if is_exhaustive() { 1 } else { 4 };
+    let step = if is_exhaustive() { 1 } else { 10 };
     for words in lines.filter_map(|it| it.split(" | ").nth(1)).one_in(step) {
         for text in [&empty_store(), &replicated] {
             let mut added = part_names(&answer_from_memory(text, words, 10).text);

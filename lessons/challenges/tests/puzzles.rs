@@ -1,6 +1,9 @@
 //! Plays the "Show me" puzzles.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+#[path = "../../../tests/runner/sample.rs"]
+mod sample;
+
 use kvorum::base::rng::Rng;
 use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
 use kvorum_quiz::internal::path::{
@@ -8,8 +11,15 @@ use kvorum_quiz::internal::path::{
 };
 use kvorum_quiz::{Attempt, AttemptKind, Bank, MemoryStudyStore, StudyStore as _};
 
+use crate::sample::OneIn as _;
+
 const DAY_MS: i64 = 86_400_000;
 const NOW_MS: i64 = 20_000 * DAY_MS + DAY_MS / 2;
+
+/// Returns ten seeds with `EXHAUSTIVE=1`, and otherwise a sample of them.
+fn seeds() -> impl Iterator<Item = u64> {
+    (1..=10).one_in(std::env::var_os("EXHAUSTIVE").map_or(5, |_| 1))
+}
 
 fn request(id: &str, moves: &str) -> PuzzleRequest {
     let moves = moves.split(", ").filter(|it| !it.is_empty());
@@ -57,7 +67,7 @@ fn the_units_have_every_puzzle_once_and_in_order() {
 #[test]
 fn each_solution_wins_on_ten_seeds_and_loses_with_its_fix() {
     for puzzle in with_moves() {
-        for seed in 1..=10 {
+        for seed in seeds() {
             let wanted = request(&puzzle.id, &solution(puzzle));
             let view = wanted.play_with_seed(seed).unwrap();
             let story = format!("{}, seed {seed}: {}", puzzle.id, captions(&view));
@@ -112,7 +122,7 @@ fn a_pointing_question_has_one_answer_on_ten_seeds_and_plays_a_wrong_choice() {
     ];
     assert_eq!(keys.len(), puzzles().len() - with_moves().count());
     for (id, key) in keys {
-        for seed in 1..=10 {
+        for seed in seeds() {
             let view = point(id, key).play_with_seed(seed).unwrap();
             assert_eq!(
                 view.status,
