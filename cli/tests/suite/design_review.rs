@@ -1,5 +1,6 @@
 //! `kvorum design` asks about a drawing, and then reviews it.
 
+use kvorum_design::internal::DesignDocument;
 use kvorum_quiz::Record;
 use kvorum_quiz::internal::designs::{self, SaveMode};
 use serde_json::Value;
@@ -302,6 +303,40 @@ fn a_fix_can_change_a_path() {
         fix.contains("check passes") && fix.contains("API -> Spanner"),
         "{fix}"
     );
+}
+
+#[test]
+fn a_fix_names_each_setting_that_was_tested_and_the_drawn_box_that_has_it() {
+    let mut settings = 0;
+    for (drawing, options) in [
+        (
+            "graph LR\nUsers --> API --> DynamoDB",
+            "--problem shortener --rate 50k --reads 90% --data 1GB",
+        ),
+        ("graph LR\nUsers --> API --> Redis", SMALL_LINKS),
+        (RING, "--problem kv --rate 100 --data 1GB"),
+    ] {
+        let review = review("", drawing, options);
+        let read = |file| DesignDocument::parse(text(file)).unwrap().drawing;
+        let drawn = read(&review["design"]);
+        for finding in review["findings"].as_array().unwrap() {
+            let fix = text(&finding["fix"]);
+            for tested in read(&finding["fixed_design"]).boxes {
+                let own = drawn.boxes.iter().find(|it| it.id == tested.id);
+                for (name, value) in &tested.settings {
+                    if own.and_then(|it| it.settings.get(name)) != Some(value) {
+                        settings += 1;
+                        assert!(
+                            fix.contains(&format!("{name} = \"{value}\"")),
+                            "{name}: {fix}"
+                        );
+                        assert!(fix.contains(tested.name()), "{}: {fix}", tested.name());
+                    }
+                }
+            }
+        }
+    }
+    assert!(settings >= 6, "only {settings} settings were changed");
 }
 
 #[test]

@@ -103,7 +103,7 @@ pub fn judge_store(
     ids.iter().map(judge).collect()
 }
 
-/// Gives the missed goals among the results of [`judge_store`] runs that a scene can draw.
+/// Replaces the run of each missed figure in the results of [`judge_store`] with one that a scene can draw.
 pub(crate) fn retell_missed_figures(design: &StoreDesign, results: &mut [GoalResult]) {
     for result in results {
         COURSE.goals[&result.id].retell_missed_figure(design, result);

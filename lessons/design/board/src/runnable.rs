@@ -2,7 +2,7 @@
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
 use kvorum_design_check::internal::{
-    CheckEffort, GoalPriority, StoreRequirement, store_requirements,
+    CheckEffort, DrawingEdits, GoalPriority, StoreRequirement, store_requirements,
 };
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
@@ -223,7 +223,7 @@ impl RunnableDesign<'_> {
     ) -> DesignUnderTest<'g> {
         DesignUnderTest {
             design: self.design.clone(),
-            written: self.written.clone(),
+            written: DrawingEdits::new(&self.written),
             graph: self.graph.clone(),
             goals,
             catalog: Some(self.catalog),

@@ -53,8 +53,8 @@ pub mod internal {
     pub use crate::experiment::*;
     pub use crate::finding::*;
     pub use crate::fix::{
-        DesignFix, DrawingEdits, EditableDesign, EditedDesign, FixableDesign, GoalPriority,
-        complete_fix, find_fix, find_shared_fix, reroute_by_name,
+        DesignFix, DrawingEdits, EditableDesign, EditedPlace, FixableDesign, GoalPriority,
+        complete_fix, find_fix, find_shared_fix,
     };
     pub use crate::load::{
         LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,

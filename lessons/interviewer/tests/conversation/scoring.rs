@@ -375,10 +375,10 @@ fn a_fix_names_the_listed_levels_that_it_resets_and_not_those_that_it_keeps() {
         let parts = format!("'hash ring', 'sloppy quorum', 'N = 3', 'R = {level}', 'W = {level}'");
         let text = store("kv", &format!("nodes = 6, parts = [{parts}]"));
         let before = DesignDocument::parse(&text).unwrap().drawing;
-        let mut after = before.clone();
-        after.add_part("db", "zones").unwrap();
-        after.set_store_settings("db", reset).unwrap();
-        DrawingEdits::find(&before, &after).to_string()
+        let mut edits = DrawingEdits::new(&before);
+        edits.add_part("db", "zones").unwrap();
+        edits.set_store_settings("db", reset).unwrap();
+        edits.in_authors_lists().unwrap().to_string()
     };
     let reset = advice("1", &[("read", "quorum"), ("write", "quorum")]);
     assert!(reset.contains("remove \"R = 1\" and \"W = 1\""), "{reset}");
@@ -392,9 +392,9 @@ fn a_fix_names_the_listed_settings_that_it_drops() {
         "nodes = 6, parts = ['hash ring', 'replication', 'quorums', 'R=1']",
     );
     let before = DesignDocument::parse(&text).unwrap().drawing;
-    let mut after = before.clone();
-    after.add_part_with_needs("db", "raft").unwrap();
-    let advice = DrawingEdits::find(&before, &after).to_string();
+    let mut edits = DrawingEdits::new(&before);
+    edits.add_part("db", "raft").unwrap();
+    let advice = edits.in_authors_lists().unwrap().to_string();
     assert!(
         advice.contains("remove \"R=1\" from the parts of db"),
         "{advice}"

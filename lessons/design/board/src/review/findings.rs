@@ -9,7 +9,7 @@ use kvorum_design::internal::{
 };
 use kvorum_design_check::internal::ClaimStatus::{Fell, Held};
 use kvorum_design_check::internal::{
-    CheckEffort, CheckResult, DesignChoice, DesignHarm, DrawingEdits, FoundCause,
+    CheckEffort, CheckResult, DesignChoice, DesignHarm, EditableDesign, FoundCause,
     LOAD_FAULT_PREFIX, SYSTEM_FAULT_PREFIX, find_cause, find_cause_of_run, find_fix, join_with_and,
 };
 use kvorum_load_model::internal::run_or_reuse;
@@ -148,7 +148,7 @@ impl<'a> GoalOutcome<'a> {
         let [condition, advice, question] = [&choice.condition, &choice.advice, &choice.question]
             .map(|it| subject.fill(it, Some(index)));
         Some(FailureCause {
-            kind: CauseKind::Choice(choice, Box::new(undone)),
+            kind: CauseKind::Choice(choice, Box::new(undone.into_worded()?)),
             index,
             is_stated: subject.states(index, &choice.setting) && !choice.is_never_stated,
             condition,
@@ -423,7 +423,7 @@ impl<'a> GoalOutcome<'a> {
         let mut partial = None;
         for repaired in repairs
             .into_iter()
-            .filter_map(|it| ReviewSubject::new(it, self.subject.catalog).ok())
+            .filter_map(|it| self.subject.edited(&it))
         {
             let mut passes = |effort| self.goal.check(&repaired, effort, progress).status == Held;
             if passes(CheckEffort::default()) {
@@ -457,15 +457,7 @@ impl<'a> GoalOutcome<'a> {
         progress: &mut dyn FnMut(),
     ) -> String {
         let (subject, fixed, mut sentences) = (&self.subject, &fix.design, fix.advice.clone());
-        let added = fixed.drawing.boxes.iter().skip(subject.drawing.boxes.len());
-        let added = added.map(|it| format!("add a {} named {}", it.kind, it.id));
-        let mut edited = fixed.graph.drawing.clone();
-        // The arrows to a store's drawn nodes merge differently for each architecture, which is no edit of the user's.
-        if fixed.drawing.arrows == subject.drawing.arrows {
-            edited.arrows.clone_from(&subject.graph.drawing.arrows);
-        }
-        let edits = DrawingEdits::find(&subject.graph.drawing, &edited).to_string();
-        let edits = Vec::from_iter(added.chain([edits])).join(", and ");
+        let edits = fixed.edits();
         sentences.push(match fix.holds {
             true => format!("The check passes if you {edits}."),
             false => {

@@ -5,8 +5,8 @@ use kvorum_design::internal::{
     SystemGuarantee, format_count, part_table,
 };
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, DesignHarm, EditableDesign, FaultClass, FixableDesign,
-    LoadDemand, check, judge_load_run, running_value,
+    CheckContext, CheckEffort, CheckResult, DesignHarm, DrawingEdits, EditableDesign, FaultClass,
+    FixableDesign, LoadDemand, check, judge_load_run, running_value,
 };
 use kvorum_design_scenarios::internal::methods::*;
 use kvorum_load_model::LoadResult;
@@ -245,13 +245,17 @@ impl EditableDesign for FailingDesign<'_> {
         &self.subject.graph
     }
 
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
+    fn edits(&self) -> DrawingEdits {
+        self.subject.edits()
+    }
+
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
         let ends = |it: &DesignDrawing| {
             Vec::from_iter(it.arrows.iter().map(|it| [it.from.clone(), it.to.clone()]))
         };
-        (self.may_reroute || ends(drawing) == ends(&self.subject.drawing)).then_some(())?;
+        (self.may_reroute || ends(edits.drawing()) == ends(&self.subject.drawing)).then_some(())?;
         Some(Self {
-            subject: self.subject.edited(drawing)?,
+            subject: self.subject.edited(edits)?,
             goal: self.goal.clone(),
             may_reroute: self.may_reroute,
         })

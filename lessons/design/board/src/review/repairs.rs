@@ -1,7 +1,8 @@
 //! Proposes the fixes that the judge's search lacks, because they add a box or change its kind. The caller tests each one before it offers it.
 
 use kvorum_design::internal::BehaviorKind::{Client, Service, Worker};
-use kvorum_design::internal::{BoxIndex, DesignDrawing, find_preset, to_settings};
+use kvorum_design::internal::{BoxIndex, find_preset};
+use kvorum_design_check::internal::{DrawingEdits, EditableDesign, EditedPlace};
 
 use super::shapes::PathShape;
 use super::subject::ReviewSubject;
@@ -37,21 +38,19 @@ impl ReviewSubject<'_> {
         index: BoxIndex,
         kind: Option<&str>,
         settings: &[(&str, &str)],
-    ) -> DesignDrawing {
-        let mut drawing = self.drawing.clone();
-        for drawn in drawing
-            .boxes
-            .iter_mut()
-            .filter(|it| self.is_drawn_as(&it.id, index))
-        {
-            drawn.kind = kind.unwrap_or(&drawn.kind).to_owned();
-            drawn.settings.extend(to_settings(settings));
+    ) -> DrawingEdits {
+        let (mut edits, boxes) = (self.edits(), self.drawing.boxes.iter().enumerate());
+        for (position, drawn) in boxes.filter(|it| self.is_drawn_as(&it.1.id, index)) {
+            edits.set_kind(position, kind.unwrap_or(&drawn.kind));
+            for (name, value) in settings {
+                edits.set(EditedPlace::Box(position), name, value);
+            }
         }
-        drawing
+        edits
     }
 
     /// Returns drawings in which the box no longer has this place on the paths.
-    pub(super) fn repair_shape(&self, shape: PathShape, index: BoxIndex) -> Vec<DesignDrawing> {
+    pub(super) fn repair_shape(&self, shape: PathShape, index: BoxIndex) -> Vec<DrawingEdits> {
         let graph = &self.graph;
         match shape {
             PathShape::Unawaited | PathShape::Queued | PathShape::QueuedClaim => Vec::new(),
@@ -69,7 +68,7 @@ impl ReviewSubject<'_> {
     }
 
     /// Returns drawings that take a hot key's load off a box, by batching, caching or splitting it.
-    pub(super) fn repair_hot_spot(&self, index: BoxIndex) -> Vec<DesignDrawing> {
+    pub(super) fn repair_hot_spot(&self, index: BoxIndex) -> Vec<DrawingEdits> {
         let (graph, mut drawings) = (&self.graph, Vec::new());
         for consumer in graph
             .arrows
@@ -86,7 +85,7 @@ impl ReviewSubject<'_> {
                 .callers(index)
                 .filter(|&it| matches!(graph.boxes[it].kind(), Client | Service))
             {
-                let mut cached = self.drawing.clone();
+                let mut cached = self.edits();
                 let kind = if graph.boxes[caller].kind() == Client {
                     "cache"
                 } else {

@@ -155,8 +155,8 @@ impl ReviewDraft<'_> {
             let mut drawings = subject
                 .repair_shape(PathShape::OnlyCache, cache)
                 .into_iter();
-            match drawings.find(|it| it.read().is_ok()) {
-                Some(drawing) => self.document.drawing = drawing,
+            match drawings.find(|it| it.drawing().read().is_ok()) {
+                Some(edits) => self.document.drawing = edits.drawing().clone(),
                 None if field.is_stated => {
                     return Err(format!(
                         "{}: this cache can't run with replicas; answer no",

@@ -4,7 +4,7 @@ use kvorum_design::internal::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignDrawing, DesignGraph, DrawnBox, GraphBox,
     WrittenSettings, part_table,
 };
-use kvorum_design_check::internal::{DesignChoice, DesignHarm, EditableDesign};
+use kvorum_design_check::internal::{DesignChoice, DesignHarm, DrawingEdits, EditableDesign};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::internal::validate_graph;
 
@@ -23,6 +23,8 @@ pub(super) struct ReviewSubject<'a> {
     pub(super) drawing: DesignDrawing,
     pub(super) graph: DesignGraph,
     pub(super) catalog: &'a Catalog,
+    /// The edits that have led to the drawing, unless it is the author's own.
+    edits: Option<DrawingEdits>,
 }
 
 pub(super) fn problem_of(drawing: &DesignDrawing) -> &str {
@@ -77,8 +79,14 @@ impl EditableDesign for ReviewSubject<'_> {
         &self.graph
     }
 
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
-        Self::new(drawing.clone(), self.catalog).ok()
+    fn edits(&self) -> DrawingEdits {
+        (self.edits.clone()).unwrap_or_else(|| DrawingEdits::new(&self.drawing))
+    }
+
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
+        let mut edited = Self::new(edits.drawing().clone(), self.catalog).ok()?;
+        edited.edits = Some(edits.clone());
+        Some(edited)
     }
 }
 
@@ -96,6 +104,7 @@ impl<'a> ReviewSubject<'a> {
             drawing,
             graph,
             catalog,
+            edits: None,
         })
     }
 

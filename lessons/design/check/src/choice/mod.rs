@@ -7,14 +7,14 @@ use std::sync::LazyLock;
 
 use kvorum_design::internal::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignGraph, GraphBox, PartRule, PartSpec, ReplicaLevel,
-    SettingsByName, SystemClaim, SystemGuarantee, WrittenSettings, part_table,
+    SystemClaim, SystemGuarantee, WrittenSettings, part_table,
 };
 use serde::Deserialize;
 
 pub(crate) use cause::name_cause_among;
 pub use cause::{FoundCause, NamedCause, find_cause, find_cause_of_run, name_cause_of_run};
 
-use crate::fix::{EditableDesign, apply_edit};
+use crate::fix::{EditableDesign, EditedPlace, apply_edit};
 
 const NODES: &str = "nodes";
 
@@ -256,12 +256,12 @@ impl DesignChoice {
             true => edit.remove(NODES).filter(|_| each.node_range.is_none()),
             false => None,
         };
-        let mut drawing = apply_edit(written, graph, each, &edit).unwrap_or(written.clone());
+        let base = design.edits();
+        let mut edits = apply_edit(&base, graph, each, &edit).unwrap_or(base);
         if wanted.is_some_and(|it| it.parse().unwrap_or(usize::MAX) > each.machines.nodes) {
-            let position = drawing.box_index(&first_node?.id)?;
-            let settings = &mut drawing.boxes[position].settings;
-            settings.set(NODES, AUTO_NODES);
+            let position = written.box_index(&first_node?.id)?;
+            edits.set(EditedPlace::Box(position), NODES, AUTO_NODES);
         }
-        (drawing != *written).then(|| design.edited(&drawing))?
+        (edits.drawing() != written).then(|| design.edited(&edits))?
     }
 }

@@ -9,6 +9,7 @@ use kvorum_design::internal::{
     WrittenSettings, find_preset, part_table,
 };
 
+use super::record::{DrawingEdits, EditedPlace};
 use crate::choice::{EditPrice, design_choices};
 use crate::scripts::format_seconds;
 
@@ -71,32 +72,33 @@ fn edits_for_claim(guarantee: SystemGuarantee) -> Vec<(&'static [BehaviorKind], 
 /// Returns the drawings to try next, each with the size of its edit. A load run is slow, so only `hints` are tried
 /// against one.
 pub(super) fn candidates(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     claim: Option<&SystemClaim>,
     hints: &[WrittenSettings],
     is_about_load: bool,
-) -> Vec<(u32, DesignDrawing)> {
+) -> Vec<(u32, DrawingEdits)> {
     use EditPrice::{Availability, Consensus, Consistency, Leader, Logic, Part};
     use SystemGuarantee::{Available, EvenLoad, FewVersions, Latency};
-    let mut drawings = Vec::<(u32, DesignDrawing)>::new();
-    let mut add = |size: u32, all: Vec<DesignDrawing>| {
-        for drawing in all {
-            if drawings.iter().all(|it| it.1 != drawing) {
-                drawings.push((size.max(size_in_parts(written, &drawing)), drawing));
+    let mut drawings = Vec::<(u32, DrawingEdits)>::new();
+    let mut add = |size: u32, all: Vec<DrawingEdits>| {
+        for edits in all {
+            if drawings.iter().all(|it| it.1.drawing() != edits.drawing()) {
+                let parts = size_in_parts(base.drawing(), edits.drawing());
+                drawings.push((size.max(parts), edits));
             }
         }
     };
     if let Some(claim) = claim.filter(|_| !is_about_load) {
         let set = |kinds: &[BehaviorKind], text: &str| {
             change_settings(
-                written,
+                base,
                 graph,
                 &|it| kinds.contains(&it.kind()),
                 &parse_edit(text),
             )
         };
-        add(SETTING_SIZE, change_indexes(written, graph));
+        add(SETTING_SIZE, change_indexes(base, graph));
         for (kinds, text) in edits_for_claim(claim.guarantee) {
             add(SETTING_SIZE, set(kinds, &text));
         }
@@ -125,7 +127,7 @@ pub(super) fn candidates(
                 let edits = narrow_read_level(graph, claim, &choice.safe).into_iter();
                 let suits = |it: &GraphBox| choice.suits(graph, it);
                 let edits = edits.chain([choice.safe.clone()]);
-                Vec::from_iter(edits.flat_map(|it| change_settings(written, graph, &suits, &it)))
+                Vec::from_iter(edits.flat_map(|it| change_settings(base, graph, &suits, &it)))
             }))
         };
         add(SETTING_SIZE, undo_choices(Logic..=Consensus));
@@ -145,18 +147,18 @@ pub(super) fn candidates(
             let edit = parse_edit(&format!("replication={}", each.zones().len()));
             let drawing = each
                 .as_store()
-                .and_then(|_| apply_to_box(written, graph, each, &edit));
+                .and_then(|_| apply_to_box(base, graph, each, &edit));
             add(SETTING_SIZE, Vec::from_iter(drawing));
         }
-        add(PART_SIZE, add_parts(written, graph));
+        add(PART_SIZE, add_parts(base, graph));
         // An edit that gives up a guarantee comes after a part that does the same job.
         add(PART_SIZE, undo_choices(Part..=Leader));
-        let routes = reroute(written, graph).into_iter().map(|it| it.1);
+        let routes = reroute(base, graph).into_iter().map(|it| it.1);
         add(ARROW_SIZE, routes.collect());
         add(LAST_RESORT_SIZE, undo_choices(Availability..=Availability));
     }
     if let Some(main) = graph.main_store().map(|it| &graph.boxes[it]) {
-        let mut hinted = Vec::from_iter(hints.iter().map(|it| apply(written, graph, &[main], it)));
+        let mut hinted = Vec::from_iter(hints.iter().map(|it| apply(base, graph, &[main], it)));
         if claim.is_none() {
             let clients = Vec::from_iter(graph.boxes.iter().filter(|it| it.kind() == Client));
             let with_key = |it| apply(&it, graph, &clients, &parse_edit("idempotent=on"));
@@ -167,7 +169,7 @@ pub(super) fn candidates(
     // Siblings would keep both of two claims on one key, such as two URLs for one short code.
     let mut effects = graph.operations.iter().map(|it| it.effect);
     if claim.is_some() && effects.any(|it| it == OperationEffect::Take) {
-        drawings.retain(|it| !adds_siblings(written, &it.1));
+        drawings.retain(|it| !adds_siblings(base.drawing(), it.1.drawing()));
     }
     drawings
 }
@@ -211,23 +213,21 @@ fn size_in_parts(old: &DesignDrawing, new: &DesignDrawing) -> u32 {
 
 /// Returns the drawings in which an edit changes one box that it suits, and the one in which it changes them all.
 fn change_settings(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     suits: &dyn Fn(&GraphBox) -> bool,
     edit: &WrittenSettings,
-) -> Vec<DesignDrawing> {
+) -> Vec<DrawingEdits> {
     let (mut drawings, mut changed) = (Vec::new(), Vec::new());
     for each in graph.boxes.iter().filter(|it| suits(it)) {
-        if let Some(drawing) = apply_to_box(written, graph, each, edit) {
+        if let Some(drawing) = apply_to_box(base, graph, each, edit) {
             drawings.push(drawing);
             changed.push(each);
         }
     }
     if changed.len() > 1 {
-        let step = |drawing: DesignDrawing, each| {
-            apply_to_box(&drawing, graph, each, edit).unwrap_or(drawing)
-        };
-        drawings.push(changed.into_iter().fold(written.clone(), step));
+        let step = |edits, each| apply_to_box(&edits, graph, each, edit).unwrap_or(edits);
+        drawings.push(changed.into_iter().fold(base.clone(), step));
     }
     drawings
 }
@@ -243,46 +243,51 @@ fn adds_siblings(old: &DesignDrawing, new: &DesignDrawing) -> bool {
 
 /// Applies an edit to a box, or one such as `route=await` to the first arrow that it suits, unless that changes nothing.
 pub(crate) fn apply_edit(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     each: &GraphBox,
     edit: &WrittenSettings,
-) -> Option<DesignDrawing> {
+) -> Option<DrawingEdits> {
     match edit.get("route") {
-        Some(name) if name == AROUND_CACHE => route_around_cache(written, graph, each),
-        Some(name) if name == BEHIND_CACHE => route_misses_to_store(written, graph, each),
-        Some(name) => reroute_by_name(written, graph, name),
-        None => apply_to_box(written, graph, each, edit),
+        Some(name) if name == AROUND_CACHE => route_around_cache(base, graph, each),
+        Some(name) if name == BEHIND_CACHE => route_misses_to_store(base, graph, each),
+        Some(name) => {
+            let mut routes = reroute(base, graph).into_iter();
+            routes.find_map(|(route, edits)| (route == name).then_some(edits))
+        }
+        None => apply_to_box(base, graph, each, edit),
     }
 }
 
 /// Sends the requests for a cache that passes its misses on, such as a CDN, straight to the box behind it.
 fn route_around_cache(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     cache: &GraphBox,
-) -> Option<DesignDrawing> {
-    let behind = &written.arrows.iter().find(|it| it.from == cache.id)?.to;
-    let mut drawing = written.clone();
-    drawing
-        .arrows
-        .retain(|it| it.to != cache.id && it.from != cache.id);
+) -> Option<DrawingEdits> {
+    let (arrows, mut edits) = (&base.drawing().arrows, base.clone());
+    let behind = &arrows.iter().find(|it| it.from == cache.id)?.to;
+    for (position, arrow) in arrows.iter().enumerate().rev() {
+        if arrow.to == cache.id || arrow.from == cache.id {
+            edits.remove_arrow(position);
+        }
+    }
     for arrow in (0..graph.arrows.len()).filter(|&it| graph.target(it).id == cache.id) {
         let uses = |&it: &usize| graph.arrows_of_operation(it).contains(&arrow);
         let operations = (0..graph.operations.len()).filter(uses);
         let names = Vec::from_iter(operations.map(|it| graph.operations[it].name.as_str()));
         let from = &graph.source(arrow).id;
-        drawing.add_arrow(from, behind, &[("operations", &names.join(", "))]);
+        edits.add_arrow(from, behind, &[("operations", &names.join(", "))]);
     }
-    Some(drawing)
+    Some(edits)
 }
 
 /// Lets the callers of a cache read from the main store too, if some read ends at that cache.
 fn route_misses_to_store(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     cache: &GraphBox,
-) -> Option<DesignDrawing> {
+) -> Option<DrawingEdits> {
     let (index, store) = (graph.find_box(&cache.id)?, graph.main_store()?);
     let mut reads = graph.reads();
     reads.find(|&it| graph.reaches(it, index) && !graph.reaches(it, store))?;
@@ -292,57 +297,48 @@ fn route_misses_to_store(
         graph.arrows[*it].to == index
             && reads.any(|read| graph.arrows_of_operation(read).contains(it))
     })?;
-    let [from, to] = [graph.arrows[from].from, store]
-        .map(|index| written.boxes.iter().find(|it| is_drawn_as(&it.id, index)));
-    let mut drawing = written.clone();
-    drawing.add_arrow(&from?.id, &to?.id, &[("operations", "reads")]);
-    Some(drawing)
-}
-
-/// Applies a rerouting such as `no-cache` to the first arrow that it suits.
-#[must_use]
-pub fn reroute_by_name(
-    written: &DesignDrawing,
-    graph: &DesignGraph,
-    name: &str,
-) -> Option<DesignDrawing> {
-    let mut routes = reroute(written, graph).into_iter();
-    routes.find_map(|(route, drawing)| (route == name).then_some(drawing))
+    let [from, to] = [graph.arrows[from].from, store].map(|index| {
+        base.drawing()
+            .boxes
+            .iter()
+            .find(|it| is_drawn_as(&it.id, index))
+    });
+    let mut edits = base.clone();
+    edits.add_arrow(&from?.id, &to?.id, &[("operations", "reads")]);
+    Some(edits)
 }
 
 /// Returns the drawings in which an index that can lag gets its writes in another way.
-fn change_indexes(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
+fn change_indexes(base: &DrawingEdits, graph: &DesignGraph) -> Vec<DrawingEdits> {
     let mut drawings = Vec::new();
-    for position in (0..written.tables.len()).filter(|&it| graph.tables[it].can_lag()) {
-        for edit in ["updates=atomic", "updates=separate", "updates=async"] {
-            let mut drawing = written.clone();
-            drawing.tables[position].1.extend(parse_edit(edit));
+    for position in (0..base.drawing().tables.len()).filter(|&it| graph.tables[it].can_lag()) {
+        for updates in ["atomic", "separate", "async"] {
+            let (mut edits, table) = (base.clone(), EditedPlace::Table(position));
+            edits.set(table, "updates", updates);
             // A table that the caller writes needs a unique key, which an index may lack.
-            if drawing.read().is_err() {
+            if edits.drawing().read().is_err() {
                 let sort = graph.tables[position].key_in_partition();
                 let names =
                     Vec::from_iter(sort.iter().map(|&it| graph.attributes[it].name.as_str()));
-                drawing.tables[position]
-                    .1
-                    .insert("sort".to_owned(), names.join(", "));
+                edits.set(table, "sort", &names.join(", "));
             }
-            drawings.push(drawing);
+            drawings.push(edits);
         }
     }
     drawings
 }
 
 /// Returns the drawings in which an open store has one more part, and the parts that this one needs.
-fn add_parts(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing> {
+fn add_parts(base: &DrawingEdits, graph: &DesignGraph) -> Vec<DrawingEdits> {
     let mut drawings = Vec::new();
     for store in graph.boxes.iter().filter(|it| it.is_open()) {
-        let listed = written.list_parts(&store.id).unwrap_or_default();
+        let listed = base.drawing().list_parts(&store.id).unwrap_or_default();
         let is_new =
             |part: &&PartSpec| !part.is_built_in && listed.iter().all(|it| it.part != *part);
         for part in part_table().parts.iter().filter(is_new) {
-            let mut drawing = written.clone();
-            let change = drawing.add_part_with_needs(&store.id, &part.name);
-            drawings.extend(change.is_ok().then_some(drawing));
+            let mut edits = base.clone();
+            let is_added = edits.add_part(&store.id, &part.name).is_ok();
+            drawings.extend(is_added.then_some(edits));
         }
     }
     drawings
@@ -351,12 +347,12 @@ fn add_parts(written: &DesignDrawing, graph: &DesignGraph) -> Vec<DesignDrawing>
 /// Applies an edit to one box, unless that changes nothing. An open store's list stays as it was written if a setting
 /// alone will do.
 fn apply_to_box(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     each: &GraphBox,
     edit: &WrittenSettings,
-) -> Option<DesignDrawing> {
-    let plain = Some(apply(written, graph, &[each], edit)).filter(|it| it != written);
+) -> Option<DrawingEdits> {
+    let plain = Some(apply(base, graph, &[each], edit)).filter(|it| it.drawing() != base.drawing());
     let Some(store) = each.as_store().filter(|_| each.is_open()) else {
         return plain;
     };
@@ -375,14 +371,14 @@ fn apply_to_box(
     let may_change_parts = |&(name, value): &(&str, &str)| {
         part_table().has_setting(name) && each.settings.get(name).is_none_or(|it| it != value)
     };
-    let mut with_parts = apply(written, graph, &[each], &machines);
+    let mut with_parts = apply(base, graph, &[each], &machines);
     if !settings.iter().any(may_change_parts)
         || with_parts.set_store_settings(&each.id, &settings).is_err()
     {
         return plain;
     }
-    let behavior = |drawing: &DesignDrawing| {
-        let graph = drawing.read().ok()?;
+    let behavior = |edits: &DrawingEdits| {
+        let graph = edits.drawing().read().ok()?;
         Some(graph.boxes[graph.find_box(&each.id)?].behavior.clone())
     };
     let wanted = behavior(&with_parts)?;
@@ -392,17 +388,17 @@ fn apply_to_box(
 
 /// Applies an edit to some boxes, and removes the settings that would contradict or override it.
 fn apply(
-    written: &DesignDrawing,
+    base: &DrawingEdits,
     graph: &DesignGraph,
     boxes: &[&GraphBox],
     edit: &WrittenSettings,
-) -> DesignDrawing {
-    let mut drawing = written.clone();
-    for drawn in &mut drawing.boxes {
+) -> DrawingEdits {
+    let (written, mut edits) = (base.drawing(), base.clone());
+    for (position, drawn) in written.boxes.iter().enumerate() {
         let Some(each) = boxes.iter().find(|it| takes_edit(written, it, drawn, edit)) else {
             continue;
         };
-        let is_whole = drawn.id == each.id;
+        let (is_whole, place) = (drawn.id == each.id, EditedPlace::Box(position));
         let architecture = edit.get("architecture").filter(|it| {
             each.as_store()
                 .is_some_and(|store| store.architecture.word() != *it)
@@ -421,16 +417,16 @@ fn apply(
             architecture.is_some() && is_protocol(name)
                 || reads.is_some() && edit.contains_key(name)
         };
-        drawn.settings.retain(|name, _| !is_replaced(name));
+        edits.remove_if(place, &|name, _| is_replaced(name));
         // Raft accepts only a write level that is a majority, which "all" or 1 no longer is with more replicas.
         let replicas = edit.get("replication").and_then(|it| it.parse().ok());
         if each.as_store().is_some_and(|it| {
             it.architecture == StoreArchitecture::Raft && replicas > Some(it.replication)
         }) {
-            (drawn.settings).retain(|name, level| name != "write" || level == "quorum");
+            edits.remove_if(place, &|name, level| name == "write" && level != "quorum");
         }
         if is_whole && each.preset.settings.keys().any(|it| is_replaced(it)) {
-            "store".clone_into(&mut drawn.kind);
+            edits.set_kind(position, "store");
         }
         let counts = [
             each.machines.nodes,
@@ -443,7 +439,7 @@ fn apply(
                 .kind()
                 .find_setting(name)
                 .filter(|_| !name.contains('.'));
-            let default = spec.map(|it| it.default);
+            let (default, drawn) = (spec.map(|it| it.default), &edits.drawing().boxes[position]);
             let preset = find_preset(&drawn.kind).and_then(|it| it.settings.get(name));
             let current = drawn.settings.get(name).or(preset);
             let is_met = match COUNTS.iter().position(|it| it == name) {
@@ -451,18 +447,17 @@ fn apply(
                 None => current.map(String::as_str).or(default) == Some(value),
             };
             if value.is_empty() {
-                drawn.settings.remove(name);
+                edits.write(place, name, None);
             } else if !is_met {
-                drawn.settings.insert(name.clone(), value.clone());
+                edits.set(place, name, value);
             }
         }
-        for arrow in drawing.arrows.iter_mut().filter(|it| it.to == drawn.id) {
-            arrow
-                .settings
-                .retain(|name, _| !is_replaced(name) && !edit.contains_key(name));
+        for arrow in (0..written.arrows.len()).filter(|&it| written.arrows[it].to == drawn.id) {
+            let overrides = |name: &str, _: &str| is_replaced(name) || edit.contains_key(name);
+            edits.remove_if(EditedPlace::Arrow(arrow), &overrides);
         }
     }
-    drawing
+    edits
 }
 
 /// Returns whether an edit of `whole` changes a drawn box. A store that has no box of its own is edited on its nodes.
@@ -481,20 +476,20 @@ fn takes_edit(
 }
 
 /// Returns the edits that reroute a request: without a dashed arrow, through a change stream, or around a copy or a queue.
-fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<(&'static str, DesignDrawing)> {
+fn reroute(base: &DrawingEdits, graph: &DesignGraph) -> Vec<(&'static str, DrawingEdits)> {
     let mut drawings = Vec::new();
-    for (position, arrow) in written.arrows.iter().enumerate() {
+    for (position, arrow) in base.drawing().arrows.iter().enumerate() {
         let Some((from, to)) = graph.find_box(&arrow.from).zip(graph.find_box(&arrow.to)) else {
             continue;
         };
         if !matches!(graph.boxes[from].kind(), Client | Service | Worker) {
             continue;
         }
-        let mut drawing = written.clone();
-        if drawing.arrows[position].settings.remove("async").is_some() {
-            drawings.push(("await", drawing.clone()));
+        let (mut edits, place) = (base.clone(), EditedPlace::Arrow(position));
+        if arrow.settings.contains_key("async") {
+            edits.write(place, "async", None);
+            drawings.push(("await", edits.clone()));
         }
-        drawing.arrows.remove(position);
         let stores_from = |start| {
             graph
                 .writes()
@@ -506,7 +501,7 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<(&'static str, D
             .map(|it| graph.arrows[it].to);
         let name = match (direct, graph.boxes[to].kind(), stores_from(to).next()) {
             (Some(store), Store | Queue, _) if store != to => {
-                drawing.add_arrow(&graph.boxes[store].id, &arrow.to, &[]);
+                edits.add_arrow(&graph.boxes[store].id, &arrow.to, &[]);
                 // The caller still reads the copy, if its arrow said so.
                 let named = ["operations", "label"]
                     .into_iter()
@@ -515,12 +510,15 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<(&'static str, D
                 let reads = graph.reads().filter(is_named);
                 let reads = Vec::from_iter(reads.map(|it| graph.operations[it].name.as_str()));
                 if !reads.is_empty() {
-                    drawing.add_arrow(&arrow.from, &arrow.to, &[("operations", &reads.join(", "))]);
+                    edits.remove_if(place, &|_, _| true);
+                    edits.set(place, "operations", &reads.join(", "));
+                    drawings.push(("stream", edits));
+                    continue;
                 }
                 "stream"
             }
             (None, Queue, Some(behind)) => {
-                drawing.add_arrow(
+                edits.add_arrow(
                     &arrow.from,
                     &graph.target(behind).id,
                     &[("operations", "writes")],
@@ -532,7 +530,8 @@ fn reroute(written: &DesignDrawing, graph: &DesignGraph) -> Vec<(&'static str, D
             (Some(_), Store, _) if arrow.to != graph.boxes[to].id => "no-replica",
             _ => continue,
         };
-        drawings.push((name, drawing));
+        edits.remove_arrow(position);
+        drawings.push((name, edits));
     }
     drawings
 }

@@ -1,8 +1,8 @@
-//! A fix as a list of edits that the design's author can make. The search applies the list to the author's own drawing
-//! and verifies the result, so a message that prints the list describes what ran.
+//! Words the edits of a fix as instructions for the design's author.
 //!
-//! An entry in a store's list of parts can stand for settings, as "2 replicas" does, and editing the list rewrites those.
-//! So the edits of such a store are applied to the author's own list, and completed until they give the same store.
+//! The store's editor rewrites a whole list of parts, and writes out the settings that an entry such as "2 replicas" stands
+//! for. An author would only add and remove entries. So the edits of such a store are made again in the author's own list,
+//! and completed until they give the same store. The search then verifies that drawing.
 
 use core::fmt;
 
@@ -12,64 +12,21 @@ use kvorum_design::internal::{
 };
 use kvorum_design_search::internal::join_with_and;
 
+use super::record::{DrawingEdits, PARTS, PlaceEdits};
 use crate::choice::running_value;
 
-const PARTS: &str = "parts";
 /// The most parts in an entry that isn't a bundle: its own, and the one that this brings along.
 const ENTRY_PARTS_MAX: usize = 2;
-const KIND: &str = "kind";
-
-/// The edits of one box, table or arrow.
-#[derive(Clone, Default)]
-struct PlaceEdits {
-    parts: PartChange,
-    /// The entries to remove from the list of parts, as the author wrote them.
-    dropped: Vec<String>,
-    set: WrittenSettings,
-    removed: Vec<String>,
-}
 
 impl PlaceEdits {
-    fn between(before: &WrittenSettings, after: &WrittenSettings) -> Self {
-        let mut set = after.clone();
-        set.retain(|name, value| before.get(name) != Some(value));
-        let removed = before.keys().filter(|it| !after.contains_key(*it));
-        Self {
-            set,
-            removed: removed.cloned().collect(),
-            ..Self::default()
-        }
-    }
-
-    fn for_box(before: &DrawnBox, new: &DesignDrawing, index: usize) -> Self {
-        let after = &new.boxes[index];
-        let mut edits = Self::between(&before.settings, &after.settings);
-        if edits.set.contains_key(PARTS) {
-            // If no smaller edits give the same store, the advice is to replace the whole list.
-            edits = ListEditor::find_edits(before, new, index, &edits).unwrap_or(edits);
-        }
-        if before.kind != after.kind {
-            edits.set.set(KIND, &after.kind);
-        }
-        edits
-    }
-
-    fn apply_to_settings(&self, settings: &mut WrittenSettings) {
-        settings.retain(|name, _| !self.removed.contains(name));
-        settings.extend(self.set.clone());
-    }
-
-    /// Returns `None` if the store can't have a part that the edits add.
+    /// Makes the edits in a box that has the author's settings. Returns `None` if the store can't have a part that they add.
     fn apply_to_box(&self, drawing: &mut DesignDrawing, index: usize) -> Option<()> {
-        if let Some(kind) = self.set.get(KIND) {
-            drawing.boxes[index].kind.clone_from(kind);
-        }
         if self.parts != PartChange::default() || !self.dropped.is_empty() {
             self.apply_to_list(drawing, index)?;
         }
         let settings = &mut drawing.boxes[index].settings;
-        self.apply_to_settings(settings);
-        settings.remove(KIND);
+        settings.retain(|name, _| !self.removed.contains(name));
+        settings.extend(self.set.clone());
         Some(())
     }
 
@@ -131,7 +88,7 @@ impl<'a> ListEditor<'a> {
         before: &'a DrawnBox,
         new: &'a DesignDrawing,
         index: usize,
-        written: &PlaceEdits,
+        recorded: &PlaceEdits,
     ) -> Option<PlaceEdits> {
         let editor = Self {
             before,
@@ -139,10 +96,7 @@ impl<'a> ListEditor<'a> {
             index,
             wanted: running_store(new, &before.id)?,
         };
-        let mut edits = PlaceEdits {
-            parts: PartChange::from_settings(&before.settings, &new.boxes[index].settings)?,
-            ..written.clone()
-        };
+        let mut edits = recorded.clone();
         edits.set.remove(PARTS);
         for entry in list_entries(before) {
             editor.improve(&mut edits, &|it| it.dropped.push(entry.to_owned()));
@@ -231,66 +185,38 @@ impl<'a> ListEditor<'a> {
     }
 }
 
-/// The edits of one drawing. It prints as instructions, such as `set read = "quorum" on db`.
-pub struct DrawingEdits {
-    /// These three lists have an item for each box, table and arrow. A removed arrow has `None`.
-    boxes: Vec<PlaceEdits>,
-    tables: Vec<PlaceEdits>,
-    arrows: Vec<Option<PlaceEdits>>,
-    added_arrows: Vec<DrawnArrow>,
-    written: DesignDrawing,
-}
-
 impl DrawingEdits {
-    /// Finds the edits with which the author of `written` can get the design that `wanted` runs.
+    /// Makes the edits of each list of parts as its author would. Returns `None` if no list needs that.
     #[must_use]
-    pub fn find(written: &DesignDrawing, wanted: &DesignDrawing) -> Self {
-        let boxes = written.boxes.iter().take(wanted.boxes.len()).enumerate();
-        let tables = written.tables.iter().zip(&wanted.tables);
-        let mut added_arrows = wanted.arrows.clone();
-        added_arrows.retain(|it| !written.arrows.contains(it));
-        let arrows = Vec::from_iter(written.arrows.iter().map(|before| {
-            if wanted.arrows.contains(before) {
-                return Some(PlaceEdits::default());
+    pub fn in_authors_lists(&self) -> Option<Self> {
+        let mut worded = None;
+        for (index, recorded) in self.boxes.iter().enumerate() {
+            if !recorded.set.contains_key(PARTS) {
+                continue;
             }
-            let is_same = |it: &mut DrawnArrow| it.from == before.from && it.to == before.to;
-            let after = added_arrows.extract_if(.., is_same).next()?;
-            Some(PlaceEdits::between(&before.settings, &after.settings))
-        }));
-        Self {
-            boxes: Vec::from_iter(boxes.map(|it| PlaceEdits::for_box(it.1, wanted, it.0))),
-            tables: Vec::from_iter(tables.map(|it| PlaceEdits::between(&it.0.1, &it.1.1))),
-            arrows,
-            added_arrows,
-            written: written.clone(),
+            let (before, all) = (
+                &self.written.boxes[index],
+                worded.get_or_insert_with(|| self.clone()),
+            );
+            // If no smaller edits give the same store, the advice is to replace the whole list.
+            let edits = ListEditor::find_edits(before, &self.drawing, index, recorded);
+            let edits = edits.unwrap_or_else(|| PlaceEdits {
+                parts: PartChange::default(),
+                ..recorded.clone()
+            });
+            all.drawing.boxes[index].settings = before.settings.clone();
+            edits.apply_to_box(&mut all.drawing, index)?;
+            all.boxes[index] = edits;
         }
-    }
-
-    /// Makes the edits as the author would. Returns `None` if a store can't have a part that they add.
-    #[must_use]
-    pub fn apply(&self) -> Option<DesignDrawing> {
-        let mut drawing = self.written.clone();
-        for (table, edits) in drawing.tables.iter_mut().zip(&self.tables) {
-            edits.apply_to_settings(&mut table.1);
-        }
-        let kept = drawing.arrows.drain(..).zip(&self.arrows);
-        let kept = kept.filter_map(|(mut arrow, edits)| {
-            edits.as_ref()?.apply_to_settings(&mut arrow.settings);
-            Some(arrow)
-        });
-        drawing.arrows = kept.chain(self.added_arrows.clone()).collect();
-        for (index, edits) in self.boxes.iter().enumerate() {
-            edits.apply_to_box(&mut drawing, index)?;
-        }
-        Some(drawing)
+        worded
     }
 }
 
 impl fmt::Display for DrawingEdits {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let written = &self.written;
+        let (written, drawing) = (&self.written, &self.drawing);
         let name = |id: &str| {
-            let drawn = written.box_index(id).map(|it| &written.boxes[it]);
+            let drawn = drawing.box_index(id).map(|it| &drawing.boxes[it]);
             drawn.map_or(id, DrawnBox::name).to_owned()
         };
         let title = |it: &DrawnArrow| format!("the arrow {} -> {}", name(&it.from), name(&it.to));
@@ -307,7 +233,15 @@ impl fmt::Display for DrawingEdits {
                 None => rerouted.push(format!("remove {}", title(arrow))),
             }
         }
-        for arrow in &self.added_arrows {
+        for new in &drawing.boxes[self.boxes.len()..] {
+            let settings = join_with_and(&list_assignments(&new.settings));
+            let with = if settings.is_empty() { "" } else { " with " };
+            rerouted.push(format!(
+                "add a {} named {}{with}{settings}",
+                new.kind, new.id
+            ));
+        }
+        for arrow in &drawing.arrows[self.arrows.iter().flatten().count()..] {
             rerouted.push(match arrow.settings.get("operations") {
                 Some(operations) => format!("add {} for {operations}", title(arrow)),
                 None => format!("add {} (change data capture)", title(arrow)),
@@ -315,6 +249,10 @@ impl fmt::Display for DrawingEdits {
         }
         formatter.write_str(&[describe_places(&places), rerouted].concat().join(", and "))
     }
+}
+
+fn list_assignments(settings: &WrittenSettings) -> Vec<String> {
+    Vec::from_iter(settings.iter().map(|it| format!("{} = \"{}\"", it.0, it.1)))
 }
 
 /// Words the edits of the parts, and then those of the settings. Places with the same edit share a phrase.
@@ -329,21 +267,19 @@ fn describe_places(places: &[(String, &PlaceEdits)]) -> Vec<String> {
                 join_with_and(&entries)
             ));
         }
-        let set = edits
-            .set
-            .iter()
-            .map(|(name, value)| format!("{name} = \"{value}\""));
+        let mut set = edits.set.clone();
+        set.extend(edits.kind.clone().map(|it| ("kind".to_owned(), it)));
         // A setting can have the same name as a part, as `replication` does.
         let remove = match edits.removed.len() {
             1 => "remove the setting",
             _ => "remove the settings",
         };
         let lists = [
-            ("set", &set.collect(), "on"),
-            (remove, &edits.removed, "from"),
+            ("set", list_assignments(&set), "on"),
+            (remove, Vec::from_iter(edits.removed.clone()), "from"),
         ];
         for (verb, list, preposition) in lists.into_iter().filter(|it| !it.1.is_empty()) {
-            let edit = format!("{verb} {} {preposition}", join_with_and(list));
+            let edit = format!("{verb} {} {preposition}", join_with_and(&list));
             match shared.iter_mut().find(|it| it.0 == edit) {
                 Some((_, places)) => places.push(place),
                 None => shared.push((edit, vec![place])),

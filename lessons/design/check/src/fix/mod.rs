@@ -7,14 +7,14 @@
 
 mod edits;
 mod instructions;
+mod record;
 
 use core::cmp::Reverse;
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
 
 pub(crate) use edits::apply_edit;
-pub use edits::reroute_by_name;
-pub use instructions::DrawingEdits;
+pub use record::{DrawingEdits, EditedPlace};
 
 use crate::choice::{
     DesignChoice, DesignHarm, design_choices, name_cause_among, name_cause_of_run,
@@ -56,10 +56,21 @@ pub trait EditableDesign: Sized {
     /// Returns the design as its author wrote it.
     fn drawing(&self) -> &DesignDrawing;
     fn graph(&self) -> &DesignGraph;
-    /// Opens the file again with this drawing. Returns `None` if that is invalid, or if the file can't express it.
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self>;
+    /// Returns the edits that have led to this design, to which more can be added.
+    fn edits(&self) -> DrawingEdits;
+    /// Opens the file again after these edits. Returns `None` if the result is invalid, or if the file can't express it.
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self>;
+
+    /// Returns the design that the author gets by following the edits as they are worded.
+    fn into_worded(self) -> Option<Self> {
+        match self.edits().in_authors_lists() {
+            Some(worded) => self.edited(&worded),
+            None => Some(self),
+        }
+    }
 }
 
+/// A graph keeps no edits, so it can have a cause but no fix.
 impl EditableDesign for DesignGraph {
     fn drawing(&self) -> &DesignDrawing {
         &self.drawing
@@ -69,8 +80,12 @@ impl EditableDesign for DesignGraph {
         self
     }
 
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
-        drawing.read().ok()
+    fn edits(&self) -> DrawingEdits {
+        DrawingEdits::new(&self.drawing)
+    }
+
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
+        edits.drawing().read().ok()
     }
 }
 
@@ -117,27 +132,8 @@ pub trait FixableDesign: EditableDesign {
     }
 }
 
-/// A list of edits, and the design that results from making them in the author's own file.
-pub struct EditedDesign<D> {
-    pub edits: DrawingEdits,
-    pub design: D,
-}
-
-impl<D: EditableDesign> EditedDesign<D> {
-    fn new(original: &D, wanted: D) -> Option<Self> {
-        let edits = DrawingEdits::find(original.drawing(), wanted.drawing());
-        let design = match edits.apply()? {
-            // A file in an older format may be able to express several edits only one at a time.
-            drawing if drawing == *wanted.drawing() => wanted,
-            drawing => original.edited(&drawing)?,
-        };
-        Some(Self { edits, design })
-    }
-}
-
 pub struct DesignFix<D> {
-    pub edits: DrawingEdits,
-    /// The author's design after the edits.
+    /// The author's design after the fix. Its edits are the instructions.
     pub design: D,
     /// The number of runs that the edited design passed.
     pub runs: u32,
@@ -164,7 +160,7 @@ pub fn find_shared_fix<D: FixableDesign>(
     hints: &[WrittenSettings],
     effort: &CheckEffort,
     progress: &mut dyn FnMut(usize),
-) -> (Option<EditedDesign<D>>, Vec<usize>) {
+) -> (Option<D>, Vec<usize>) {
     let mut build = |for_requirements: &CheckEffort| {
         let (mut fixed, mut costly) = (None::<D>, Vec::new());
         for &goal in failed {
@@ -175,8 +171,7 @@ pub fn find_shared_fix<D: FixableDesign>(
                 None => {}
             }
         }
-        let wanted = fixed.map(|it| restore_unused_boxes(design, it));
-        (wanted.and_then(|it| EditedDesign::new(design, it)), costly)
+        (fixed.map(restore_unused_boxes), costly)
     };
     // Only the last design is shown, so the others need no random runs, unless it turns out to break a requirement.
     let (fixed, costly) = build(&CheckEffort::WithoutRandomRuns);
@@ -184,7 +179,7 @@ pub fn find_shared_fix<D: FixableDesign>(
     let breaks_requirement = fixed.as_ref().is_some_and(|fixed| {
         let others = (0..design.goal_count()).filter(|it| !failed.contains(it));
         let mut required = others.filter(|&it| design.priority(it) == GoalPriority::Required);
-        required.any(|it| !holds(&fixed.design, it) && holds(design, it))
+        required.any(|it| !holds(fixed, it) && holds(design, it))
     });
     match breaks_requirement {
         true => build(effort),
@@ -193,15 +188,15 @@ pub fn find_shared_fix<D: FixableDesign>(
 }
 
 /// Takes back the edits of any cache that a later edit has taken off the requests' paths.
-fn restore_unused_boxes<D: EditableDesign>(original: &D, fixed: D) -> D {
-    let (graph, mut drawing) = (fixed.graph(), fixed.drawing().clone());
-    for (edited, written) in drawing.boxes.iter_mut().zip(&original.drawing().boxes) {
-        let index = graph.find_box(&edited.id);
+fn restore_unused_boxes<D: EditableDesign>(fixed: D) -> D {
+    let (graph, mut edits) = (fixed.graph(), fixed.edits());
+    for (position, drawn) in fixed.drawing().boxes.iter().enumerate() {
+        let index = graph.find_box(&drawn.id);
         if index.is_some_and(|it| graph.boxes[it].as_cache().is_some() && !graph.is_reached(it)) {
-            edited.clone_from(written);
+            edits.restore_box(position);
         }
     }
-    let restored = (drawing != *fixed.drawing()).then(|| fixed.edited(&drawing));
+    let restored = (edits.drawing() != fixed.drawing()).then(|| fixed.edited(&edits));
     restored.flatten().unwrap_or(fixed)
 }
 
@@ -255,7 +250,7 @@ pub fn complete_fix<D: FixableDesign>(
     if hints.is_empty() || meets(design, CheckEffort::WithoutRandomRuns) {
         return None;
     }
-    let drawings = edits::candidates(design.drawing(), design.graph(), None, hints, true);
+    let drawings = edits::candidates(&design.edits(), design.graph(), None, hints, true);
     drawings
         .iter()
         .filter_map(|it| design.edited(&it.1))
@@ -336,13 +331,12 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             let budget = &mut self.budgets[usize::from(candidate.has_other_architecture)];
             if let Some(broken) = candidate.broken.take() {
                 budget.alternatives -= 1;
-                let Some(edited) = EditedDesign::new(self.original, candidate.design) else {
+                let Some(worded) = candidate.design.into_worded() else {
                     continue;
                 };
-                candidate.design = edited.design;
+                candidate.design = worded;
                 if let Some(runs) = self.verify(&candidate) {
                     return Some(DesignFix {
-                        edits: edited.edits,
                         design: candidate.design,
                         runs,
                         broken,
@@ -466,19 +460,24 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             return;
         };
         let (claim, is_about_load) = (self.original.claim(goal), refuting == RefutingRun::Load);
-        let (written, graph) = (base.drawing(), base.graph());
         self.listings += 1;
-        let mut drawings = edits::candidates(written, graph, claim, self.hints, is_about_load);
+        let mut drawings = edits::candidates(
+            &base.edits(),
+            base.graph(),
+            claim,
+            self.hints,
+            is_about_load,
+        );
         if is_about_load {
             for (size, undone) in undo_load_choices(base, claim) {
-                drawings.push((size, undone.drawing().clone()));
+                drawings.push((size, undone.edits()));
                 let resized =
-                    edits::candidates(undone.drawing(), undone.graph(), claim, self.hints, true);
+                    edits::candidates(&undone.edits(), undone.graph(), claim, self.hints, true);
                 drawings.extend(resized.into_iter().map(|it| (size + it.0, it.1)));
             }
         }
-        for (added, drawing) in drawings {
-            if let Some(design) = base.edited(&drawing) {
+        for (added, edited) in drawings {
+            if let Some(design) = base.edited(&edited) {
                 let [old, new] = [self.original, &design].map(|it| architectures(it.graph()));
                 self.queue.push(FixCandidate {
                     has_other_architecture: old != new,
@@ -486,7 +485,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
                     size: size + added,
                     edit_count,
                     listing: self.listings,
-                    added_parts: edits::added_parts(written, &drawing),
+                    added_parts: edits::added_parts(base.drawing(), edited.drawing()),
                     refuted_goal: goal,
                     refuting: refuting.clone(),
                     runs_to_refute: result.runs,

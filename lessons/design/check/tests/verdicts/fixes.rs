@@ -4,8 +4,8 @@ use core::cell::Cell;
 
 use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, ClaimStatus, EditableDesign, FixableDesign, check,
-    find_fix,
+    CheckContext, CheckEffort, CheckResult, ClaimStatus, DrawingEdits, EditableDesign,
+    FixableDesign, check, find_fix,
 };
 
 use crate::search;
@@ -15,19 +15,27 @@ thread_local! {
 }
 
 /// A graph, its claims, and the drawing as it was written.
-struct ClaimedGraph(DesignGraph, Vec<SystemClaim>, DesignDrawing);
+struct ClaimedGraph(DesignGraph, Vec<SystemClaim>, DrawingEdits);
 
 impl EditableDesign for ClaimedGraph {
     fn drawing(&self) -> &DesignDrawing {
-        &self.2
+        self.2.drawing()
     }
 
     fn graph(&self) -> &DesignGraph {
         &self.0
     }
 
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
-        Some(Self(drawing.read().ok()?, self.1.clone(), drawing.clone()))
+    fn edits(&self) -> DrawingEdits {
+        self.2.clone()
+    }
+
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
+        Some(Self(
+            edits.drawing().read().ok()?,
+            self.1.clone(),
+            edits.clone(),
+        ))
     }
 }
 
@@ -58,7 +66,7 @@ impl FixableDesign for ClaimedGraph {
 /// Checks a claim, and looks for the cause of its failure.
 pub(crate) fn diagnose(graph: &DesignGraph, claim: &str) -> CheckResult {
     let claim = SystemClaim::parse(claim, graph).expect("the claim must be valid");
-    let design = ClaimedGraph(graph.clone(), vec![claim], graph.drawing.clone());
+    let design = ClaimedGraph(graph.clone(), vec![claim], graph.edits());
     design.check_and_explain(0, &CheckEffort::default(), &mut || {})
 }
 
@@ -67,9 +75,9 @@ pub(crate) fn fix_for(written: &DesignDrawing, claims: &[&str]) -> Option<(Strin
     let graph = written.read().expect("the drawing must be valid");
     let parse = |it: &&str| SystemClaim::parse(it, &graph).expect("the claim must be valid");
     let claims = Vec::from_iter(claims.iter().map(parse));
-    let design = ClaimedGraph(graph, claims, written.clone());
+    let design = ClaimedGraph(graph, claims, DrawingEdits::new(written));
     let fix = find_fix(&design, 0, &[], &CheckEffort::default(), &mut || {})?;
-    Some((fix.edits.to_string(), fix.design.2))
+    Some((fix.design.2.to_string(), fix.design.drawing().clone()))
 }
 
 fn store(settings: &str) -> DesignDrawing {

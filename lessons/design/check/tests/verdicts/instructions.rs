@@ -1,7 +1,7 @@
 //! Someone who edits their file exactly as a fix says gets the store that was verified.
 
 use kvorum_design::internal::{DesignDrawing, SettingsByName, part_table};
-use kvorum_design_check::internal::DrawingEdits;
+use kvorum_design_check::internal::{DrawingEdits, EditedPlace};
 
 use crate::sample::OneIn as _;
 
@@ -79,12 +79,15 @@ fn the_advice_names_every_edit_and_keeps_the_authors_list() {
         written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
         written.add_box("users", "client", &[]);
         written.add_arrow("users", "db", &[]);
-        let mut starts = vec![written.clone()];
-        starts.extend(SETTINGS.into_iter().filter_map(|setting| {
-            let mut drawing = written.clone();
-            drawing.set_store_settings("db", &[setting]).ok()?;
-            Some(drawing)
-        }));
+        let mut starts = vec![DrawingEdits::new(&written)];
+        for setting in SETTINGS {
+            let mut edits = DrawingEdits::new(&written);
+            if edits.set_store_settings("db", &[setting]).is_ok() {
+                // A fix for several goals goes on from edits that are already worded.
+                starts.extend(edits.in_authors_lists());
+                starts.push(edits);
+            }
+        }
         let parts = || part_table().parts.iter();
         let pairs = starts
             .iter()
@@ -95,22 +98,45 @@ fn the_advice_names_every_edit_and_keeps_the_authors_list() {
             5
         }) {
             let mut fixed = start.clone();
-            if fixed.add_part_with_needs("db", &part.name).is_err() {
+            if fixed.add_part("db", &part.name).is_err() {
                 continue;
             }
-            let edits = DrawingEdits::find(&written, &fixed);
+            let edits = fixed.in_authors_lists().unwrap_or(fixed.clone());
             let advice = edits.to_string();
             let behavior = |it: &DesignDrawing| {
                 let store = it.read().ok()?.boxes.swap_remove(0);
                 Some((store.behavior, store.common, store.machines))
             };
             if advice.contains("parts = ")
-                || behavior(&follow(&advice, &written)) != behavior(&fixed)
-                || edits.apply().and_then(|it| behavior(&it)) != behavior(&fixed)
+                || behavior(&follow(&advice, &written)) != behavior(fixed.drawing())
+                || behavior(edits.drawing()) != behavior(fixed.drawing())
             {
                 wrong.push(format!("{list}: {advice}"));
             }
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_advice_leaves_out_an_edit_that_a_later_one_takes_back() {
+    let mut written = DesignDrawing::default();
+    let list = "hash ring, replication";
+    written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
+    written.add_box("users", "client", &[]);
+    written.add_arrow("users", "db", &[]);
+    let mut edits = DrawingEdits::new(&written);
+    for nodes in ["12", "9"] {
+        edits.set(EditedPlace::Box(0), "nodes", nodes);
+    }
+    for kind in ["service", "client"] {
+        edits.set_kind(1, kind);
+    }
+    assert_eq!(edits.to_string(), "");
+    // The second part replaces the first.
+    for part in ["primary", "raft"] {
+        edits.add_part("db", part).unwrap();
+    }
+    let advice = edits.in_authors_lists().unwrap().to_string();
+    assert_eq!(advice, "add the part Raft in db");
 }

@@ -7,7 +7,7 @@ use super::list::{ListedPart, PartList, split_list};
 use super::signs::{is_level, shown_parts, value_of};
 use super::table::{PartSpec, named_parts, part_table};
 use super::wording::describe_unclear;
-use crate::drawing::{DesignDrawing, DrawingError, WrittenSettings, to_settings};
+use crate::drawing::{DesignDrawing, DrawingError, SettingsByName, WrittenSettings, to_settings};
 use crate::file::assignment;
 use crate::format::join_with_and;
 use crate::preset::StorePart;
@@ -21,6 +21,8 @@ pub struct PartChange {
     pub notes: Vec<String>,
     /// Only the reasons in those notes, for a caller that lists the changes itself.
     pub reasons: Vec<String>,
+    /// What the edit wrote in the drawing, in order: a box's index, a setting, and its value unless it was removed.
+    pub writes: Vec<(usize, String, Option<String>)>,
 }
 
 impl PartChange {
@@ -321,12 +323,11 @@ impl DesignDrawing {
         if store.listed.is_some() {
             return self.edit_store(id, &|it| it.set(&settings));
         }
-        self.write_settings(
-            &members,
-            &store.written,
-            &overlay(&store.written, &settings),
-        );
-        Ok(PartChange::default())
+        let new = overlay(&store.written, &settings);
+        Ok(PartChange {
+            writes: self.write_settings(&members, &store.written, &new),
+            ..PartChange::default()
+        })
     }
 
     /// Returns a store, and the IDs of the boxes that it is drawn as.
@@ -394,7 +395,7 @@ impl DesignDrawing {
         }
         let (mut written, mut edited) = (editor.store.written, self.clone());
         written.insert(PARTS_SETTING.to_owned(), editor.list.to_text());
-        edited.write_settings(&members, &store.written, &written);
+        change.writes = edited.write_settings(&members, &store.written, &written);
         match edited.read() {
             Err(error) if self.read().is_ok() => return Err(error),
             _ => *self = edited,
@@ -403,7 +404,13 @@ impl DesignDrawing {
     }
 
     /// Applies the difference between two versions of a store's settings. New values go to the first of its boxes.
-    fn write_settings(&mut self, members: &[String], old: &WrittenSettings, new: &WrittenSettings) {
+    fn write_settings(
+        &mut self,
+        members: &[String],
+        old: &WrittenSettings,
+        new: &WrittenSettings,
+    ) -> Vec<(usize, String, Option<String>)> {
+        let mut writes = Vec::new();
         let mut boxes = Vec::from_iter(members.iter().filter_map(|it| self.box_index(it)));
         boxes.sort_by_key(|&it| {
             self.boxes[it]
@@ -416,11 +423,14 @@ impl DesignDrawing {
             .filter(|it| old.get(*it) != new.get(*it))
         {
             for &index in &boxes {
-                self.boxes[index].settings.remove(name);
+                let value = new.get(name).filter(|_| index == boxes[0]).cloned();
+                match &value {
+                    Some(value) => self.boxes[index].settings.set(name, value),
+                    None => drop(self.boxes[index].settings.remove(name)),
+                }
+                writes.push((index, name.clone(), value));
             }
-            self.boxes[boxes[0]]
-                .settings
-                .extend(new.get(name).map(|it| (name.clone(), it.clone())));
         }
+        writes
     }
 }

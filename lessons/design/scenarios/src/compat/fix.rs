@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{DesignDrawing, WrittenSettings};
-use kvorum_design_check::internal::{FixableDesign, complete_fix, find_fix};
+use kvorum_design::internal::WrittenSettings;
+use kvorum_design_check::internal::{DrawingEdits, FixableDesign, complete_fix, find_fix};
 use kvorum_estimator::Catalog;
 
 use super::{OlderDesign, OlderFormat, SETTINGS, older_design};
@@ -25,7 +25,8 @@ impl OlderFormat {
     ) -> Option<BTreeMap<usize, VerifiedCure>> {
         self.file.as_ref()?;
         let mut subject = subject.clone();
-        (subject.written, subject.reopen) = (subject.graph.drawing.clone(), reopen_older_file);
+        (subject.written, subject.reopen) =
+            (DrawingEdits::new(&subject.graph.drawing), reopen_older_file);
         let cure = |&goal: &usize| Some((goal, fix(&subject, goal, progress)?));
         Some(failed.iter().filter_map(cure).collect())
     }
@@ -63,10 +64,11 @@ fn fix(
 /// Returns `None` if the file's keys can't express the edit.
 fn reopen_older_file<'a>(
     subject: &DesignUnderTest<'a>,
-    drawing: &DesignDrawing,
+    edits: &DrawingEdits,
 ) -> Option<DesignUnderTest<'a>> {
     let design = subject.design.as_ref()?;
-    let mut file = older_design(design).with_graph_changes(&subject.written, drawing)?;
+    let mut file =
+        older_design(design).with_graph_changes(subject.written.drawing(), edits.drawing())?;
     // A program may have changed this public field.
     file.load = design.load;
     let design = file.convert(design.clone());
@@ -75,7 +77,8 @@ fn reopen_older_file<'a>(
         .ok()?;
     Some(DesignUnderTest {
         design: Some(design),
-        written: graph.drawing.clone(),
+        // Such a file has no boxes or arrows, so its fix is worded in its own keys instead.
+        written: DrawingEdits::new(&graph.drawing),
         graph,
         effort: subject.effort.clone(),
         ..*subject

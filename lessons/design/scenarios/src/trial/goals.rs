@@ -6,7 +6,7 @@ use kvorum_design::internal::{
     DesignDrawing, DesignGraph, SystemClaim, WrittenSettings, to_settings,
 };
 use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, DesignFix, EditableDesign, EditedDesign, FaultClass,
+    CheckContext, CheckEffort, CheckResult, DesignFix, DrawingEdits, EditableDesign, FaultClass,
     FixableDesign, GoalPriority, SettingEdit, check, find_fix, find_shared_fix, join_with_and,
 };
 use kvorum_estimator::Catalog;
@@ -75,15 +75,15 @@ pub fn count_runs<'a>(
 pub struct DesignUnderTest<'a> {
     /// The answer to a scenario, if the file names one.
     pub design: Option<Design>,
-    /// The drawing as it is written.
-    pub written: DesignDrawing,
+    /// The drawing as it is written, with the edits of any fix.
+    pub written: DrawingEdits,
     pub graph: DesignGraph,
     pub goals: &'a [DesignGoal<'a>],
     pub catalog: Option<&'a Catalog>,
     /// The effort of its tests. Only a full search looks for fixes.
     pub effort: CheckEffort,
     /// Opens the file again with an edited drawing.
-    pub reopen: for<'b> fn(&DesignUnderTest<'b>, &DesignDrawing) -> Option<DesignUnderTest<'b>>,
+    pub reopen: for<'b> fn(&DesignUnderTest<'b>, &DrawingEdits) -> Option<DesignUnderTest<'b>>,
 }
 
 impl<'a> DesignUnderTest<'a> {
@@ -93,7 +93,7 @@ impl<'a> DesignUnderTest<'a> {
             .map_err(|error| format!("The whole design can't run: {error}."))?;
         Ok(Self {
             design: Some(design.clone()),
-            written: design.written_drawing().unwrap_or(&graph.drawing).clone(),
+            written: DrawingEdits::new(design.written_drawing().unwrap_or(&graph.drawing)),
             graph,
             goals,
             catalog: design.has_machines.then(Catalog::built_in),
@@ -161,11 +161,7 @@ impl<'a> DesignUnderTest<'a> {
             });
         });
         let mut cured = Vec::new();
-        if let Some(EditedDesign {
-            edits,
-            design: fixed,
-        }) = &fixed
-        {
+        if let Some(fixed) = &fixed {
             for &goal in failed {
                 let result = fixed.check_goal(
                     goal,
@@ -174,7 +170,7 @@ impl<'a> DesignUnderTest<'a> {
                 );
                 cured.extend((result.status == ClaimStatus::Held).then_some((goal, result.runs)));
             }
-            let (before, after) = (self.drawing(), fixed.drawing());
+            let (before, after, edits) = (self.drawing(), fixed.drawing(), &fixed.written);
             for &(goal, runs) in &cured {
                 let text = match (cured[0].0, cured.len() - 1) {
                     (first, _) if first != goal => format!(
@@ -195,11 +191,12 @@ impl<'a> DesignUnderTest<'a> {
         }
         // A fix that breaks something else is still described, but only one set of edits is offered.
         let mut has_edits = !cured.is_empty();
+        let mut base = fixed.unwrap_or_else(|| self.clone());
+        base.written = DrawingEdits::new(base.drawing());
         for goal in costly
             .into_iter()
             .filter(|goal| cured.iter().all(|it| it.0 != *goal))
         {
-            let base = fixed.as_ref().map_or(self, |it| &it.design);
             if let Some(mut cure) = base.fix(goal, progress) {
                 cure.changes.retain(|_| !has_edits);
                 has_edits |= !cure.changes.is_empty();
@@ -232,7 +229,7 @@ impl<'a> DesignUnderTest<'a> {
     fn fix(&self, goal: usize, progress: &mut dyn FnMut(SearchProgress)) -> Option<VerifiedCure> {
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
         let fix = find_fix(self, goal, &self.reference_sizes(), &self.effort, progress)?;
-        let text = format!("The claim holds if you {}.", fix.edits);
+        let text = format!("The claim holds if you {}.", fix.design.written);
         let changes = cure_edits(self.drawing(), fix.design.drawing());
         Some(describe_cure(self.goals, &fix, text, changes))
     }
@@ -261,15 +258,19 @@ pub(crate) fn describe_cure<D>(
 
 impl EditableDesign for DesignUnderTest<'_> {
     fn drawing(&self) -> &DesignDrawing {
-        &self.written
+        self.written.drawing()
     }
 
     fn graph(&self) -> &DesignGraph {
         &self.graph
     }
 
-    fn edited(&self, drawing: &DesignDrawing) -> Option<Self> {
-        let edited = (self.reopen)(self, drawing)?;
+    fn edits(&self) -> DrawingEdits {
+        self.written.clone()
+    }
+
+    fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
+        let edited = (self.reopen)(self, edits)?;
         let catalog = self.catalog.unwrap_or(Catalog::built_in());
         kvorum_load_model::internal::validate_graph(&edited.graph, catalog).ok()?;
         Some(edited)
@@ -278,8 +279,9 @@ impl EditableDesign for DesignUnderTest<'_> {
 
 pub fn reopen_graph_file<'a>(
     subject: &DesignUnderTest<'a>,
-    drawing: &DesignDrawing,
+    edits: &DrawingEdits,
 ) -> Option<DesignUnderTest<'a>> {
+    let drawing = edits.drawing();
     let catalog = subject.catalog.unwrap_or(Catalog::built_in());
     let design = match &subject.design {
         Some(design) => Some(design.with_drawing(drawing)?),
@@ -290,7 +292,7 @@ pub fn reopen_graph_file<'a>(
         .map_or_else(|| drawing.read(), |it| it.to_graph(catalog));
     Some(DesignUnderTest {
         design,
-        written: drawing.clone(),
+        written: edits.clone(),
         graph: graph.ok()?,
         effort: subject.effort.clone(),
         ..*subject
