@@ -28,8 +28,10 @@ export const readLesson = async (browser, server, name) => {
     for (const lab of await page.locator(".lab").all())
       await lab.locator(".note", { hasText: "trace" }).waitFor({ state: "attached" });
 
-    const question = page.locator('.question:is([data-kind="single"], [data-kind="multiple"])').first();
-    await question.locator("input").first().check();
+    const kinds = ["single", "multiple", "numeric"].map((kind) => `[data-kind="${kind}"]`);
+    const question = page.locator(`.question:is(${kinds.join(", ")})`).first();
+    const input = question.locator("input").first();
+    await ((await question.getAttribute("data-kind")) === "numeric" ? input.fill("1") : input.check());
     await question.locator("[type=submit]").click();
     await question.locator(".verdict").waitFor();
 
