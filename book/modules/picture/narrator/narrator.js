@@ -45,10 +45,14 @@ const MESSAGES = {
 /** A caption of more characters would push a phone's controls down. */
 const CAPTION_CHARACTERS_MAX = 125;
 
-/** Adds as much of a response's evidence as fits. @param {string} claim @param {Frame} answer */
-const withEvidence = (claim, { evidence = [] }) => {
-  const captions = evidence.map((_, at) => [claim, ...evidence.slice(0, at + 1)].join(". "));
-  return captions.findLast((it, at) => at === 0 || it.length <= CAPTION_CHARACTERS_MAX) ?? claim;
+/**
+ * Adds as much of a response's evidence as fits. Its first sentence always stays, and can take the place of the duration.
+ * @param {string} claim @param {string} duration @param {Frame} answer
+ */
+const withEvidence = (claim, duration, { evidence = [] }) => {
+  const captions = evidence.map((_, at) => [claim + duration, ...evidence.slice(0, at + 1)].join(". "));
+  const shortest = evidence.length > 0 ? `${claim}. ${evidence[0]}` : claim + duration;
+  return captions.findLast((it) => it.length <= CAPTION_CHARACTERS_MAX) ?? shortest;
 };
 
 /** A digest read is a read too. @param {Frame} message */
@@ -154,12 +158,14 @@ const summarizeRequest = ({ event, node, text }) => {
 };
 
 /** @param {Frame} answer */
-const summarizeResponse = ({ event, node, text, at, start }) => {
-  const took = words.time(at - start.at);
-  if (event?.kind === "Rejected") return `The request fails with “${text}” after ${took}`;
-  if (event?.kind === "Acknowledged") return `The store acknowledges the write through n${node}, after ${took}`;
+const summarizeResponse = (answer) => {
+  const { event, node, text, at, start } = answer;
+  const after = ` after ${words.time(at - start.at)}`;
+  if (event?.kind === "Rejected") return withEvidence(`The request fails with “${text}”`, after, answer);
+  if (event?.kind === "Acknowledged")
+    return withEvidence(`The store acknowledges the write through n${node}`, `,${after}`, answer);
   const isMissing = start.event?.kind === "Get" && event?.kind === "Found" && event.values.length === 0;
-  return isMissing ? `n${node} finds nothing` : `n${node} returns ${text}`;
+  return withEvidence(isMissing ? `n${node} finds nothing` : `n${node} returns ${text}`, "", answer);
 };
 
 /** @param {Frame} message @param {Frame[]} batch The messages that leave at the same moment. */
@@ -205,7 +211,7 @@ const summarizer = (film) => {
       case "call":
         return summarizeRequest(frame);
       case "answer":
-        return isBulk(start.step) ? undefined : withEvidence(summarizeResponse(frame), frame);
+        return isBulk(start.step) ? undefined : summarizeResponse(frame);
       case "send":
         return summarizeMessage(frame, batches.get(frame.place) ?? []);
       case "lose":
