@@ -98,6 +98,8 @@ impl<'a> ListEditor<'a> {
         };
         let mut edits = recorded.clone();
         edits.set.remove(PARTS);
+        // An entry such as "W = 3" names a part only beside some other entries, so the editor's steps don't add up.
+        edits.parts = PartChange::from_settings(&before.settings, &new.boxes[index].settings)?;
         for entry in list_entries(before) {
             editor.improve(&mut edits, &|it| it.dropped.push(entry.to_owned()));
         }
@@ -200,10 +202,7 @@ impl DrawingEdits {
             );
             // If no smaller edits give the same store, the advice is to replace the whole list.
             let edits = ListEditor::find_edits(before, &self.drawing, index, recorded);
-            let edits = edits.unwrap_or_else(|| PlaceEdits {
-                parts: PartChange::default(),
-                ..recorded.clone()
-            });
+            let edits = edits.unwrap_or_else(|| recorded.clone());
             all.drawing.boxes[index].settings = before.settings.clone();
             edits.apply_to_box(&mut all.drawing, index)?;
             all.boxes[index] = edits;

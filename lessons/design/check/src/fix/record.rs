@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use kvorum_design::internal::{
-    DesignDrawing, DrawingError, PartChange, PartSpec, SettingsByName, WrittenSettings,
+    DesignDrawing, DrawingError, PartChange, SettingsByName, WrittenSettings,
 };
 
 pub(super) const PARTS: &str = "parts";
@@ -159,28 +159,11 @@ impl DrawingEdits {
     fn record_store_edit(&mut self, change: &PartChange) {
         for (index, name, value) in &change.writes {
             self.write(EditedPlace::Box(*index), name, value.as_deref());
-            let Some(edits) = self.boxes.get_mut(*index).filter(|_| name == PARTS) else {
-                continue;
-            };
-            // The store's editor has rewritten the whole list.
-            edits.dropped.clear();
-            if edits.set.contains_key(PARTS) {
-                let PartChange { added, removed, .. } = &mut edits.parts;
-                record_parts(&change.added, added, removed);
-                record_parts(&change.removed, removed, added);
-            } else {
+            if let Some(edits) = self.boxes.get_mut(*index).filter(|_| name == PARTS) {
+                // The store's editor has rewritten the whole list, which replaces the edits of single entries.
                 edits.parts = PartChange::default();
+                edits.dropped.clear();
             }
         }
     }
-}
-
-/// Adds each part to a list, unless it only takes back an entry of the opposite list.
-fn record_parts(
-    parts: &[&'static PartSpec],
-    list: &mut Vec<&'static PartSpec>,
-    opposite: &mut Vec<&'static PartSpec>,
-) {
-    list.extend(parts.iter().filter(|it| !opposite.contains(it)));
-    opposite.retain(|it| !parts.contains(it));
 }

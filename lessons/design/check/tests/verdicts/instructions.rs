@@ -71,14 +71,33 @@ fn follow(advice: &str, drawing: &DesignDrawing) -> DesignDrawing {
     edited
 }
 
+fn draw_store(list: &str) -> DesignDrawing {
+    let mut written = DesignDrawing::default();
+    written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
+    written.add_box("users", "client", &[]);
+    written.add_arrow("users", "db", &[]);
+    written
+}
+
+/// Returns the advice if it replaces the author's list, or if following it gives another store than `fixed` has.
+fn wrong_advice(written: &DesignDrawing, fixed: &DrawingEdits) -> Option<String> {
+    let edits = fixed.in_authors_lists().unwrap_or(fixed.clone());
+    let advice = edits.to_string();
+    let behavior = |it: &DesignDrawing| {
+        let store = it.read().ok()?.boxes.swap_remove(0);
+        Some((store.behavior, store.common, store.machines))
+    };
+    let is_wrong = advice.contains("parts = ")
+        || behavior(&follow(&advice, written)) != behavior(fixed.drawing())
+        || behavior(edits.drawing()) != behavior(fixed.drawing());
+    is_wrong.then_some(advice)
+}
+
 #[test]
 fn the_advice_names_every_edit_and_keeps_the_authors_list() {
     let mut wrong = Vec::new();
     for list in LISTS {
-        let mut written = DesignDrawing::default();
-        written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
-        written.add_box("users", "client", &[]);
-        written.add_arrow("users", "db", &[]);
+        let written = draw_store(list);
         let mut starts = vec![DrawingEdits::new(&written)];
         for setting in SETTINGS {
             let mut edits = DrawingEdits::new(&written);
@@ -98,20 +117,8 @@ fn the_advice_names_every_edit_and_keeps_the_authors_list() {
             5
         }) {
             let mut fixed = start.clone();
-            if fixed.add_part("db", &part.name).is_err() {
-                continue;
-            }
-            let edits = fixed.in_authors_lists().unwrap_or(fixed.clone());
-            let advice = edits.to_string();
-            let behavior = |it: &DesignDrawing| {
-                let store = it.read().ok()?.boxes.swap_remove(0);
-                Some((store.behavior, store.common, store.machines))
-            };
-            if advice.contains("parts = ")
-                || behavior(&follow(&advice, &written)) != behavior(fixed.drawing())
-                || behavior(edits.drawing()) != behavior(fixed.drawing())
-            {
-                wrong.push(format!("{list}: {advice}"));
+            if fixed.add_part("db", &part.name).is_ok() {
+                wrong.extend(wrong_advice(&written, &fixed).map(|it| format!("{list}: {it}")));
             }
         }
     }
@@ -119,12 +126,19 @@ fn the_advice_names_every_edit_and_keeps_the_authors_list() {
 }
 
 #[test]
+fn the_advice_keeps_a_part_that_a_later_edit_brings_back() {
+    // Raft removes the quorums. With a primary in its place, "W = 3" names them again.
+    let written = draw_store("hash ring, 5 replicas, W = 3, R = 3");
+    let mut edits = DrawingEdits::new(&written);
+    edits.add_part("db", "raft").unwrap();
+    let mut edits = edits.in_authors_lists().unwrap();
+    edits.add_part("db", "primary").unwrap();
+    assert_eq!(wrong_advice(&written, &edits), None);
+}
+
+#[test]
 fn the_advice_leaves_out_an_edit_that_a_later_one_takes_back() {
-    let mut written = DesignDrawing::default();
-    let list = "hash ring, replication";
-    written.add_box("db", "store", &[("parts", list), ("nodes", "9")]);
-    written.add_box("users", "client", &[]);
-    written.add_arrow("users", "db", &[]);
+    let written = draw_store("hash ring, replication");
     let mut edits = DrawingEdits::new(&written);
     for nodes in ["12", "9"] {
         edits.set(EditedPlace::Box(0), "nodes", nodes);
