@@ -55,12 +55,15 @@ impl AttemptLog {
     }
 
     /// Forgets a write whose client has its result, unless it may take effect twice.
-    pub(crate) fn finish_write(&mut self, id: RequestId, number: Option<usize>, history: &History) {
-        if let Some(write) = self
-            .writes
-            .remove(&id)
-            .filter(|it| it.possible > 1 && number.is_some())
-        {
+    pub(crate) fn finish_write(
+        &mut self,
+        id: RequestId,
+        number: Option<usize>,
+        history: &mut History,
+    ) {
+        let retried = self.writes.remove(&id).filter(|it| it.possible > 1);
+        if let Some((write, known)) = retried.zip(number) {
+            history.mark_retried_write(known);
             self.writes.insert(id, WriteAttempts { number, ..write });
         }
         if self.writes.len() > 2 * HISTORY_OPERATIONS_MAX {

@@ -205,6 +205,26 @@ fn a_retry_passes_through_the_cache() {
 }
 
 #[test]
+fn no_check_blames_a_delete_whose_first_response_was_lost() {
+    let mut repeated = 0;
+    for seed in 1..=30 {
+        for purge in ["purge=off", "purge=safe purgeevery=1s"] {
+            let cluster = passes(&format!(
+                "cluster nodes=3 seed={seed} conflict=siblings {purge}; put k v via n1 session=s0; run 1s; \
+                 clients retries=9 backoff=1ms idempotent=on; network loss=30%; delete k via n2 session=s0 -> ok; \
+                 network loss=0%; run 20s; get k session=s0 -> (nothing); \
+                 expect no-lost-writes; expect sessions; expect causal; expect no-resurrection"
+            ));
+            let [put, delete, _] = cluster.history().operations() else {
+                panic!("seed {seed} should have three requests");
+            };
+            repeated += usize::from(!delete.supersedes().unwrap().covers(put.dot().unwrap()));
+        }
+    }
+    assert!(repeated > 0, "no replica recognized a retry");
+}
+
+#[test]
 fn options_that_cannot_take_effect_are_rejected() {
     for line in [
         "clients retries=11",

@@ -732,7 +732,7 @@ impl Cluster {
             self.world
                 .services
                 .attempts
-                .finish_write(id, open.place, &self.history);
+                .finish_write(id, open.place, &mut self.history);
             if let Some(number) = open.request {
                 self.history.close_request(
                     number,

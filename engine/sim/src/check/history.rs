@@ -275,6 +275,8 @@ pub struct History {
     orphaned: BTreeSet<u64>,
     /// The call events of the reads that went through the cache.
     cached: BTreeSet<u64>,
+    /// The call events of the writes of which several attempts may have taken effect.
+    retried: BTreeSet<u64>,
     /// The client's region for each request in a cluster that has a router, by its call event.
     regions: BTreeMap<u64, RegionId>,
     /// The TTL of each write that has one, by its call event.
@@ -383,6 +385,7 @@ impl History {
             halvings: self.halvings,
             orphaned: self.orphaned.clone(),
             cached: self.cached.clone(),
+            retried: self.retried.clone(),
             ttls: self.ttls.clone(),
             skew: self.skew.clone(),
             ..Self::default()
@@ -437,8 +440,9 @@ impl History {
             .retain(|call, _| self.events.binary_search_by_key(call, |it| it.0).is_ok());
         self.regions
             .retain(|call, _| self.events.binary_search_by_key(call, |it| it.0).is_ok());
-        self.cached
-            .retain(|call| self.events.binary_search_by_key(call, |it| it.0).is_ok());
+        for marked in [&mut self.cached, &mut self.retried] {
+            marked.retain(|call| self.events.binary_search_by_key(call, |it| it.0).is_ok());
+        }
         self.orphaned = calls.filter(|call| self.orphaned.contains(call)).collect();
         self.bytes = self.operations.iter().map(Operation::memory_bytes).sum();
     }
@@ -531,6 +535,22 @@ impl History {
     /// Whether a read went through the cache, so that its result is no evidence of what the store held at that time.
     pub(crate) fn is_cached_read(&self, place: usize) -> bool {
         self.cached.contains(&self.events[place].0)
+    }
+
+    pub(crate) fn mark_retried_write(&mut self, number: usize) {
+        if let Some(place) = self.index_of(number) {
+            self.retried.insert(self.events[place].0);
+        }
+    }
+
+    /// Whether an operation is a retried delete without a context. Its response doesn't list the versions that an earlier
+    /// attempt read and removed. `places` holds the indexes of the key's operations.
+    pub(super) fn may_hide_removals(&self, place: usize, places: &[usize]) -> bool {
+        let delete = &self[place];
+        let is_attempt = |other: &usize| *other != place && self[*other].token == delete.token;
+        delete.asked == Asked::Delete { context: None }
+            && (self.retried.contains(&self.events[place].0)
+                || delete.token.is_some() && places.iter().any(is_attempt))
     }
 
     /// Whether an operation ended because its coordinator crashed.

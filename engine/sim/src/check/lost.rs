@@ -104,8 +104,8 @@ impl LostWriteCheck<'_> {
         let superseded = if self.resolve.keeps_siblings() {
             let called = self.history.called(self.first_attempt_index(place)).at;
             self.other_operation_indexes(place).any(|other| {
-                let other = &self.history[other];
-                could_supersede(other, dot, called)
+                let is_listed = !self.history.may_hide_removals(other, self.places);
+                could_supersede(&self.history[other], is_listed, dot, called)
             })
         } else {
             if let Some(earlier) = self.find_wrong_winner(place, answer.context.stamp) {
@@ -227,6 +227,8 @@ impl LostWriteCheck<'_> {
                 _ => true,
             };
             other.dot() == Some(dot)
+                || self.history.may_hide_removals(*place, self.places)
+                    && !self.history.precedes(*place, written)
                 || other
                     .supersedes()
                     .is_none_or(|seen| copies.iter().any(|copy| seen.covers(*copy)))
@@ -250,8 +252,8 @@ impl LostWriteCheck<'_> {
 }
 
 /// Returns whether `write` could have legitimately removed the version with `dot`, whose own write was called at
-/// `called`.
-fn could_supersede(write: &Operation, dot: Dot, called: Mono) -> bool {
+/// `called`. `is_listed` says whether a delete's response lists all that it removed.
+fn could_supersede(write: &Operation, is_listed: bool, dot: Dot, called: Mono) -> bool {
     let context = match &write.asked {
         Asked::Put { context, .. }
         | Asked::Delete {
@@ -259,9 +261,9 @@ fn could_supersede(write: &Operation, dot: Dot, called: Mono) -> bool {
         } => context,
         Asked::Delete { context: None } => {
             return match (write.effect(), write.answer()) {
-                // The response to a delete lists the versions that it read and removed. Without a response, the delete
+                // The response to a delete lists the versions that it read and removed. Without that list, the delete
                 // may have removed any version that it could have read before its client stopped waiting.
-                (Effect::Certain, Some(answer)) => {
+                (Effect::Certain, Some(answer)) if is_listed => {
                     answer.context.seen.covers(dot) && answer.dot != Some(dot)
                 }
                 (Effect::Never, _) => false,

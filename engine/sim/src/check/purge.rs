@@ -65,7 +65,11 @@ pub(super) fn is_explained_by_purge(
         }
         if latest && operation.answer().is_some() {
             add_earlier_writes(history, places, operation, &mut removed);
-        } else if latest || context.is_none() || of_type && operation.answer().is_none() {
+        } else if latest
+            || context.is_none()
+            || history.may_hide_removals(place, places)
+            || of_type && operation.answer().is_none()
+        {
             // The versions that the delete removed are unknown, so assume every write called before it returned.
             removed.join(&dots_called_before_return(history, places, place));
         }

@@ -110,6 +110,7 @@ impl SessionCheck<'_> {
                 needed.is_empty() || answer.context.stamp > self.past.stamps[index]
             } else {
                 self.has_observed(place, answer, needed)
+                    || self.history.may_hide_removals(place, self.places)
             };
             if !known {
                 return Err(self.build_violation(session, rule, place, answer, index == 0));

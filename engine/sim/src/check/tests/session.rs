@@ -69,6 +69,23 @@ fn reads_in_a_session_must_be_monotonic() {
 }
 
 #[test]
+fn only_a_retried_delete_need_not_list_the_writes_of_its_session() {
+    let verdict = |first_token| {
+        let first = Operation {
+            token: Some(first_token),
+            ..failed(delete(6, 8), Code::Ambiguous)
+        };
+        let second = Operation {
+            token: Some(7),
+            ..answered(delete(10, 15), Some(dot(3)), &[dot(3)])
+        };
+        check([milk(), first, second])
+    };
+    assert_eq!(verdict(7), Ok(()));
+    assert_eq!(verdict(6).unwrap_err().rule, "monotonic writes");
+}
+
+#[test]
 fn a_write_supersedes_the_writes_of_its_session() {
     let blind = answered(put("eggs", 10, 15), Some(dot(2)), &[dot(2)]);
     let violation = check([milk(), blind]).unwrap_err();
