@@ -232,15 +232,19 @@ test("every label of every diagram is readable on a phone, on the print page", {
   await close();
 });
 
-test("a cheat sheet is one page of A4, and one of Letter", async () => {
+test("a cheat sheet is one page of A4, and one of Letter, with room to spare", async () => {
   const names = ["cheatsheet.html"];
   for (let number = 1; number <= 10; number += 1) names.push(`${String(number).padStart(2, "0")}-cheatsheet.html`);
   const long = [];
   await visit(names, {}, async (page, name) => {
-    for (const format of ["A4", "Letter"]) {
-      const pdf = (await page.pdf({ format, preferCSSPageSize: false })).toString("latin1");
-      const count = pdf.match(/\/Type\s*\/Page[^s]/g).length;
-      if (count !== 1) long.push(`${name}: ${count} pages of ${format}`);
+    // Lines break differently on each system, so a sheet also has to fit when it is a little larger.
+    for (const zoom of [1, 1.03]) {
+      await page.addStyleTag({ content: `.cheatsheet { zoom: ${zoom}; }` });
+      for (const format of ["A4", "Letter"]) {
+        const pdf = (await page.pdf({ format, preferCSSPageSize: false })).toString("latin1");
+        const count = pdf.match(/\/Type\s*\/Page[^s]/g).length;
+        if (count !== 1) long.push(`${name}: ${count} pages of ${format} at a zoom of ${zoom}`);
+      }
     }
   });
   assert.deepEqual(long, []);
