@@ -12,7 +12,7 @@ use kvorum_stage::{PAGE_SCRIPT_BYTES_MAX, recorded};
 use serde_json::{Value, json};
 
 use crate::BookError;
-use crate::source::{embedded_text, theme_file};
+use crate::source::{embedded_file, embedded_text, theme_file};
 
 /// The engine as gzipped WebAssembly, produced by `book/wasm/build`.
 pub(crate) const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
@@ -73,13 +73,23 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
     ))
 }
 
+/// The scene and the whiteboard size their shapes for this font. In a wider one, they would cut off their labels.
+fn font_face(weight: u32) -> String {
+    let path = format!("theme/fonts/open-sans-latin-{weight}-normal.woff2");
+    let font = BASE64_STANDARD.encode(embedded_file(&path));
+    format!(
+        "@font-face{{font-family:'Open Sans';font-weight:{weight};src:url(data:font/woff2;base64,{font})}}"
+    )
+}
+
 /// Returns a page that needs no other file. Its `scripts` add a module or a bundle to the page's own.
 fn single_file_page(title: &str, styles: &str, body: &str, scripts: &str) -> String {
     let (title, page) = (escape(title), embedded_text("generated/single-file.js"));
+    let fonts = [400, 600, 700].map(font_face).concat();
     format!(
         "<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <title>{title} - Kvorum</title>\n<style>{styles}</style>\n{body}<script>{page}{scripts}</script></html>\n"
+         <title>{title} - Kvorum</title>\n<style>{fonts}{styles}</style>\n{body}<script>{page}{scripts}</script></html>\n"
     )
 }
 

@@ -88,6 +88,19 @@ inPlayer("a failover has the same trace hash in the browser as in the command", 
   assert.equal(await page.locator(".try .note").textContent(), `trace hash ${trace_hash}`);
 });
 
+inPlayer("a page of its own has the font of every label, whichever fonts the system has", FAILOVER, async (page) => {
+  const { used, loaded } = await page.evaluate(() => ({
+    used: [...document.querySelectorAll(".scene text")]
+      .map((it) => getComputedStyle(it))
+      .map((it) => `${it.fontFamily.split(",")[0].replaceAll('"', "")} ${it.fontWeight}`),
+    loaded: [...document.fonts]
+      .filter((it) => it.status === "loaded")
+      .map((it) => `${it.family.replaceAll('"', "")} ${it.weight}`),
+  }));
+  assert.ok(used.length > 0);
+  assert.deepEqual([...new Set(used.filter((it) => !loaded.includes(it)))], []);
+});
+
 inPlayer(
   "an election during a run command is shown vote by vote",
   FAILOVER,

@@ -3,6 +3,9 @@ import { startSandbox } from "../picture/player/bench.js";
 import { showDesign } from "./design.js";
 import { playRecording } from "./recorded.js";
 
-if (document.getElementById("recorded-design")) showDesign();
-else if (document.getElementById("recorded-run")) playRecording();
-else startSandbox();
+// The pictures measure their labels, so they wait for the page's fonts.
+Promise.allSettled([...document.fonts].map((font) => font.load())).then(() => {
+  if (document.getElementById("recorded-design")) showDesign();
+  else if (document.getElementById("recorded-run")) playRecording();
+  else startSandbox();
+});

@@ -1,13 +1,12 @@
 //! Generates a design's drawing as a single HTML file. It holds the whiteboard and the replies to its calls, but no engine.
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use kvorum::base::stop::Stop;
 use kvorum_design_board::internal as board;
 use kvorum_stage::handle_stateless_call;
 use serde_json::{Map, Value, json};
 
 use super::{json_element, single_file_page};
-use crate::source::{embedded_file, embedded_text};
+use crate::source::embedded_text;
 
 const STYLES: [&str; 8] = [
     "theme/css/variables.css",
@@ -21,15 +20,6 @@ const STYLES: [&str; 8] = [
     "theme/toys/toys.css",
     "theme/site/design.css",
 ];
-
-/// The whiteboard sizes its boxes and badges for this font.
-fn font_face(weight: u32) -> String {
-    let path = format!("theme/fonts/open-sans-latin-{weight}-normal.woff2");
-    let font = BASE64_STANDARD.encode(embedded_file(&path));
-    format!(
-        "@font-face{{font-family:'Open Sans';font-weight:{weight};src:url(data:font/woff2;base64,{font})}}"
-    )
-}
 
 /// Describes each store of a design, by the ID of its box.
 fn describe_stores(view: &Value) -> Map<String, Value> {
@@ -77,7 +67,7 @@ pub fn design_page(view: &Value, outcomes: &[Value]) -> Result<String, String> {
         scenes.push(request);
     }
     let data = json!({ "view": view, "outcomes": outcomes, "runs": runs, "scenes": scenes, "stores": stores });
-    let styles = [400, 600].map(font_face).concat() + &STYLES.map(embedded_text).concat();
+    let styles = STYLES.map(embedded_text).concat();
     let body = format!("<body>{}", json_element("recorded-design", &data));
     let whiteboard = embedded_text("generated/site/modules/whiteboard/main.js");
     Ok(single_file_page("Design", &styles, &body, whiteboard))
