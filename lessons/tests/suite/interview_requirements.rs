@@ -644,6 +644,18 @@ fn the_ttl_of_a_cache_adds_to_that_of_the_store() {
 }
 
 #[test]
+fn a_failover_may_lose_a_session_but_a_cache_may_not_keep_one_after_a_logout() {
+    let primary = &revised_samples("session", "primary")[0];
+    let failures = unmet("session/primary", primary, 0, |it| it == "consistency");
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+
+    let cached = changed_reference("session", 0, "cache.ttl = '30s'");
+    assert!(
+        findings(&cached, 0, |it| it == "consistency").any(|it| it.status == ClaimStatus::Fell)
+    );
+}
+
+#[test]
 fn a_delete_holds_behind_a_cache_only_with_invalidation_leases_and_fresh_reads() {
     for (change, status, words) in [
         (
