@@ -650,9 +650,10 @@ fn a_failover_may_lose_a_session_but_a_cache_may_not_keep_one_after_a_logout() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 
     let cached = changed_reference("session", 0, "cache.ttl = '30s'");
-    assert!(
-        findings(&cached, 0, |it| it == "consistency").any(|it| it.status == ClaimStatus::Fell)
-    );
+    let logout = findings(&cached, 0, |it| it == "consistency")
+        .find(|it| it.claim.contains("logout"))
+        .unwrap();
+    assert_eq!(logout.status, ClaimStatus::Fell, "{}", logout.explanation());
 }
 
 #[test]
