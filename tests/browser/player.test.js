@@ -96,6 +96,20 @@ onPage("a request travels from the client to its coordinator, and the response r
   assert.deepEqual(await violations(page), []);
 });
 
+onPage("the message timeline prints faults in red, and no other event", "play.html", async (page) => {
+  const moves = ["put cart milk", "kill n2", "put cart tea", "restart n2", "run 2s", "oneway n1 n3", "heal", "wipe n3"];
+  for (const mode of ["", "mode=raft"]) {
+    await load(page, [`cluster nodes=3 seed=7 ${mode}`, ...moves].join("\n"));
+    await page.locator(".diagram text", { hasText: "The network heals" }).waitFor();
+    const red = await page.locator(".diagram text.lost").allTextContents();
+    assert.deepEqual(
+      red,
+      ["n2 crashes", "Messages from n1 to n3 are lost", "n3 crashes", "n3 loses its disk and everything on it"],
+      mode,
+    );
+  }
+});
+
 onPage("a crash loses the memtable and the records that no fsync persisted", "play.html", async (page) => {
   await load(page, labScript("05-lsm-tree/lie.kv"));
   await stepTo(page, /appends “put cart:alice milk”/);

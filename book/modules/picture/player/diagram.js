@@ -62,8 +62,9 @@ export const diagram = (film, seek, choose) => {
       const told = `${text}, after ${words.time(at - frame.start.at)}`;
       return [trip(`response ${mark}`, x(node), CLIENT_X, y(place)), ...label(`client ${mark}`, told, 0, y(place) + 9)];
     }
+    const isFault = kind === "wipe" || film.faults.some((it) => it.kind === kind && it.place === place);
     const told = label(
-      kind === "folded" ? "time" : frame.story ? "role" : "lost",
+      kind === "folded" ? "time" : frame.story ? "role" : isFault ? "lost" : "",
       narrator.describe(frame),
       node ? x(node) : width / 2,
       y(place),
