@@ -77,7 +77,9 @@ def test_clients_that_never_read_share_one_memory_limit(tmp_path: Path, requests
         with connections(cluster, 30) as stalled:
             for client in stalled:
                 client.sendall(requests)
-            eventually(lambda: reader.figure("clients") <= 11 and reader.figure("connections") == 31)
+            # The node also has few clients before it has read their requests, so the order of these waits matters.
+            eventually(lambda: reader.figure("connections") == 31)
+            eventually(lambda: reader.figure("clients") <= 11)
             assert CLIENT_MEMORY_BYTES_MAX / 2 < reader.figure("unread_reply_bytes") <= CLIENT_MEMORY_BYTES_MAX
             assert reader("mget", *["big"] * 60) == ["*", *["$" + value] * 60]
             status = Path(f"/proc/{reader.figure('process_id')}/status").read_text()
