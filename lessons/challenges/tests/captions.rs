@@ -12,6 +12,7 @@ use kvorum::blocking::{Cluster, ClusterConfig, Conflict};
 use kvorum::node::{Hints, Level, Purge, Quorum, ReadRepair, ReplicationMode, full_key};
 use kvorum::script::{RunOptions, Session};
 use kvorum::sim::DetectorKind;
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
 use kvorum_design_check::internal::{EntryState, ExperimentRun, HintState, SceneFrame, SceneValue};
 use regex::Regex;

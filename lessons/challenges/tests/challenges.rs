@@ -4,6 +4,7 @@
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{
     ChallengeVerdict, ClaimStatus, DESIGN_CHARS_MAX, DesignChallenge, HintStyle, SystemChallenge,
 };

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
 use kvorum::script::StepResult;
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{
     ChallengeProgress, ChallengeReply, ChallengeStatus, ClaimStatus, CourseStage, DesignChallenge,
     DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, apply_answer,

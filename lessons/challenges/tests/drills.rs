@@ -7,6 +7,7 @@ mod sample;
 use std::collections::BTreeSet;
 
 use kvorum::base::rng::Rng;
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{
     ChallengeProgress, ClaimStatus, DesignChallenge, Drill, DrillAnswers, DrillId, DrillResult,
     OpenSearch, PartNote, PartStanding, RequestTrace, answer_from_memory, empty_store, judge_store,

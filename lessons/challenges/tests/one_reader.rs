@@ -4,6 +4,7 @@
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{answer_from_memory, apply_answer, course_words, empty_store};
 use kvorum_design::internal::Stance::{self, Affirmed, Denied, Planned};
 use kvorum_design::internal::{

@@ -5,6 +5,7 @@
 mod sample;
 
 use kvorum::base::rng::Rng;
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
 use kvorum_quiz::internal::path::{
     PathProgress, UnitStatus, find_puzzle, find_question, mark_unit_read, units,

@@ -1,6 +1,7 @@
 //! What a main challenge's replays show, and which parts its store keeps.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{
     ChallengeProgress, ClaimStatus, DesignChallenge, course_stages, judge_store, model_design,
 };

@@ -10,6 +10,7 @@ use kvorum::base::shrink::shrink_list;
 use kvorum::blocking::internal::storage_usage;
 use kvorum::blocking::{Cluster, sample_keys};
 use kvorum::script::{RunOptions, Session};
+use kvorum_allocator as _;
 use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus, course_stages};
 use kvorum_design_check::internal::{
     RequirementResult, SceneFrame, SceneLens, ScenePlay, SceneRun, SceneStep, ScriptStep, ValueAge,

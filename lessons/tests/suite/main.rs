@@ -28,3 +28,5 @@ mod shrunk_cases_are_true;
 mod solution_verdicts;
 mod worked_interview;
 mod wrong_solutions_fail;
+
+use kvorum_allocator as _;

@@ -17,3 +17,5 @@ mod scenario_data;
 mod scoring;
 mod scripted_candidate;
 mod show_me;
+
+use kvorum_allocator as _;

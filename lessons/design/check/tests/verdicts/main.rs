@@ -31,6 +31,7 @@ mod store_scripts;
 mod unrun_parts;
 
 use generator::design_with;
+use kvorum_allocator as _;
 use kvorum_design::internal::{DesignGraph, SystemClaim};
 use kvorum_design_check::internal::{CheckContext, CheckResult, check};
 
