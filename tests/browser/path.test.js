@@ -217,27 +217,29 @@ onPage("a unit ends on its passing run, and records nothing", `${LESSON}#end-rep
   assert.deepEqual([await sentence.isVisible(), (await readPath(page)).is_new], [true, true]);
 });
 
-onPage(
-  "every unit ends on an uncovered picture, which is of its last challenge if any",
-  LESSON,
-  PHONE,
-  async (page) => {
-    for (const { href, challenges, id } of (await readPath(page)).units) {
-      if (!EXHAUSTIVE && !["ring", "hints", "whole-answer"].includes(id)) continue;
-      await page.goto(server.home + href.replace("#unit-", "#end-"));
-      await page.locator(".unit-end .step-picture svg").first().waitFor();
-      if (challenges.length > 1)
-        assert.equal(await page.locator(".unit-tabs button").last().getAttribute("aria-pressed"), "true", id);
-      const covering = await page.locator(".unit-end .step-picture").evaluate((picture) => {
-        const { top, bottom } = picture.getBoundingClientRect();
-        const overlaps = (box) => box.height > 1 && box.top < bottom - 1 && box.bottom > top + 1;
-        const others = [...picture.parentElement.children].filter((it) => it !== picture && it.tagName !== "H2");
-        return others.filter((it) => overlaps(it.getBoundingClientRect())).map((it) => it.textContent);
-      });
-      assert.deepEqual(covering, [], id);
-    }
-  },
-);
+for (const [device, settings] of Object.entries({ phone: PHONE, laptop: LAPTOP }))
+  onPage(
+    `on a ${device}, every unit ends on an uncovered picture, which is of its last challenge if any`,
+    LESSON,
+    settings,
+    async (page) => {
+      for (const { href, challenges, id } of (await readPath(page)).units) {
+        if (!EXHAUSTIVE && !["ring", "hints", "whole-answer"].includes(id)) continue;
+        await page.goto(server.home + href.replace("#unit-", "#end-"));
+        await page.locator(".unit-end .step-picture svg").first().waitFor();
+        if (challenges.length > 1)
+          assert.equal(await page.locator(".unit-tabs button").last().getAttribute("aria-pressed"), "true", id);
+        const covering = await page.locator(".unit-end .step-picture").evaluate((picture) => {
+          const { top, bottom, left, right } = picture.getBoundingClientRect();
+          const overlaps = (box) =>
+            box.height > 1 && box.top < bottom - 1 && box.bottom > top + 1 && box.left < right && box.right > left;
+          const others = [...picture.parentElement.children].filter((it) => it !== picture && it.tagName !== "H2");
+          return others.filter((it) => overlaps(it.getBoundingClientRect())).map((it) => it.textContent);
+        });
+        assert.deepEqual(covering, [], id);
+      }
+    },
+  );
 
 onPage("a banner names only the parts that the course keeps", `${LESSON}#unit-replicas`, PHONE, async (page) => {
   await solveChallenge(page, "three replicas in different zones");
