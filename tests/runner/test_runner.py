@@ -88,6 +88,24 @@ def test_ci_checks_the_default_selection_without_running_it_again() -> None:
     assert "compile" not in default
 
 
+def test_pytest_starts_beside_a_half_installed_wheel_in_every_stage_that_does_not_wait_for_it(tmp_path):
+    (package := tmp_path / "kvorum-0.dist-info").mkdir()
+    (package / "METADATA").write_text("Name: kvorum\nVersion: 0\n")
+    (package / "entry_points.txt").write_text("[pytest11]\nkvorum = not_copied_yet\n")
+    plan = load_plan()
+    # With --markers, pytest loads its plugins and runs no test.
+    environment = dict(os.environ | plan.variables, PYTHONPATH=str(tmp_path), PYTEST_ADDOPTS="--markers --noconftest")
+
+    def starts(command):
+        return subprocess.run(command, shell=True, cwd=ROOT, env=environment, check=False).returncode == 0
+
+    early = [stage for stage in plan.stages.values() if plan.stages["wheel"] not in plan.select([stage.name])]
+    commands = [command for stage in early for command in stage.run if "bin/pytest" in command]
+    assert commands
+    assert not starts(".venv/bin/pytest")
+    assert [command for command in commands if not starts(command)] == []
+
+
 def test_the_smoke_test_exists_and_runs_in_ci() -> None:
     # Node reports a pass if its pattern matches no test.
     folder = ROOT / "tests/browser"
