@@ -7,7 +7,7 @@
 
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum-format</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
 
   <build>
@@ -23,6 +23,7 @@
               <include>bindings/java/benches/*.java</include>
               <include>bindings/examples/*.java</include>
               <include>lessons/**/*.java</include>
+              <include>practice/**/*.java</include>
               <include>tests/cross/*.java</include>
               <include>tests/live/clients/*.java</include>
               <include>tests/project/**/*.java</include>

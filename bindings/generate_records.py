@@ -19,7 +19,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 PYTHON_FILE = ROOT / "bindings/python/python/kvorum/design/records.py"
 JAVA_FOLDER = ROOT / "bindings/java/src/main/java/dev/kvorum/design"
-DESIGN_FOLDER = ROOT / "lessons/design/graph"
+DESIGN_FOLDER = ROOT / "designs/design"
 # What each table of settings belongs to, unless that is only a box.
 SETTING_OWNERS = {
     "Call": ["Box", "Arrow"],
@@ -29,11 +29,11 @@ SETTING_OWNERS = {
 SOURCES = [
     "cli/src/args/learner.rs",
     "cli/src/experiment/design_api/records.rs",
-    "lessons/design/check/src/finding.rs",
-    "lessons/design/check/src/verdict.rs",
-    "lessons/design/board/src/review/records.rs",
-    "lessons/load-model/src/cost.rs",
-    "lessons/load-model/src/result.rs",
+    "designs/check/src/finding.rs",
+    "designs/check/src/verdict.rs",
+    "designs/board/src/review/records.rs",
+    "designs/load-model/src/cost.rs",
+    "designs/load-model/src/result.rs",
 ]
 RESULTS = [
     "DesignContents",
@@ -220,11 +220,13 @@ def java_inputs(inputs: RustType) -> str:
 def read_names() -> dict[str, tuple[str, list[str]]]:
     """Returns the description and the values of each group of constants."""
     claims = re.findall(r'^    \S+, "[^"]+", \["([^"A-Z]+)"', read_design_file("src/claim.rs"), re.MULTILINE)
-    claims += [it["claim"] for it in tomllib.loads(read_design_file("../requirements.toml"))["requirement"]]
+    claims += [
+        it["claim"] for it in tomllib.loads((ROOT / "lessons/requirements.toml").read_text("utf-8"))["requirement"]
+    ]
     return {
         "Kind": ("The kinds of box.", list(tomllib.loads(read_design_file("presets.toml")))),
         "Claim": ("The claims that need no operation, time or number.", claims),
-        "Example": ("The example designs.", sorted(it.stem for it in (DESIGN_FOLDER / "gallery").glob("*.toml"))),
+        "Example": ("The example designs.", sorted(it.stem for it in (ROOT / "lessons/gallery").glob("*.toml"))),
     }
 
 

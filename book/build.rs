@@ -14,14 +14,14 @@ const SOURCES: [&str; 5] = [
     "theme",
 ];
 
-const PARTS: &str = "../lessons/design/graph/parts";
-
-/// Everything that can change the built course: its text, and the code that runs its labs and renders it.
-const INPUTS: [&str; 5] = [
+/// The code that runs the course's labs and renders it, and the book's own files.
+const INPUTS: [&str; 7] = [
     "../Cargo.lock",
     "../book",
+    "../designs",
     "../engine",
     "../lessons",
+    "../practice",
     "../quizzes",
 ];
 
@@ -44,28 +44,9 @@ fn main() -> io::Result<()> {
         println!("cargo::rerun-if-changed={source}");
         collect(source.to_owned(), &[], &mut paths)?;
     }
-    // The modules' scripts reach the site as bundles, and their style sheets as they are.
-    println!("cargo::rerun-if-changed=modules");
-    collect("modules".to_owned(), &[], &mut paths)?;
-    paths.retain(|path| !path.starts_with("modules/") || path.ends_with(".css"));
     paths.sort();
     println!("cargo::rustc-env=KVORUM_SOURCES_HASH={}", hash_inputs()?);
     let out_dir = env::var_os("OUT_DIR").ok_or_else(|| io::Error::other("OUT_DIR is not set"))?;
-    // Each part of a store links to its source code.
-    let (mut part_files, mut parts) = (Vec::new(), String::new());
-    println!("cargo::rerun-if-changed={PARTS}");
-    collect(PARTS.to_owned(), &NOT_INPUTS, &mut part_files)?;
-    part_files.sort();
-    for path in part_files {
-        parts += &fs::read_to_string(path)?;
-        parts.push('\n');
-    }
-    let sources = parts.lines().filter_map(|it| it.strip_prefix("source = "));
-    let sources = Vec::from_iter(sources.map(|it| format!("../{}", it.trim_matches('"'))));
-    fs::write(
-        Path::new(&out_dir).join("part_sources.rs"),
-        format!("embedded!{sources:?}"),
-    )?;
     fs::write(
         Path::new(&out_dir).join("files.rs"),
         format!("embedded!{paths:?}"),
@@ -77,7 +58,12 @@ fn hash_inputs() -> io::Result<u64> {
     for input in INPUTS {
         collect(input.to_owned(), &NOT_INPUTS, &mut paths)?;
     }
-    paths.retain(|path| Path::new(path).is_file());
+    // The cache hashes the data files at run time, so that editing one doesn't compile this crate again.
+    let is_data = |path: &str| {
+        let is_text = [".kv", ".md", ".toml"].iter().any(|it| path.ends_with(it));
+        is_text && !path.starts_with("../book/") && !path.starts_with("../practice/project/")
+    };
+    paths.retain(|path| Path::new(path).is_file() && !is_data(path));
     paths.sort();
     let mut hasher = DefaultHasher::new();
     for path in paths {

@@ -1,4 +1,4 @@
-// Generated from the Rust types by `BLESS=1 cargo test --release -p kvorum-stage --lib events`.
+// Generated from the Rust types by `BLESS=1 cargo test --release -p kvorum-labs --lib events`.
 // Don't edit this file. Durations are in nanoseconds.
 
 /** A client's request to a node. */

@@ -1,7 +1,7 @@
 """Times a sweep of 100 designs in Rust, Python and Java, and fails if a package needs over 1.2 times Rust's CPU time.
 
 Each sweep is a new process, so its time includes starting the runtime. The three run at the same time, because a
-shared machine's speed drifts by more than they differ. bindings/README.md has the commands.
+shared machine's speed drifts by more than they differ. bindings/REFERENCE.md has the commands.
 """
 
 import argparse

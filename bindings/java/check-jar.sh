@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows that the JAR and a JDK are enough: compiles and runs the README's example in an empty folder, from the
+# Shows that the JAR and a JDK are enough: compiles and runs the manuals' examples in an empty folder, from the
 # class path and as a module, and solves an exercise there with the command that the JAR carries. Nothing is left in the
 # folder for temporary files.
 # Usage: check-jar.sh [JAR]
@@ -20,11 +20,20 @@ trap 'rm -rf "$empty"' EXIT
 mkdir "$empty/tmp" "$empty/module"
 cd "$empty"
 
-# The example is what stands between the fences of the README, so it is the one that people copy.
+# The examples are what stands between the fences of the manuals, so they are the ones that people copy.
 # shellcheck disable=SC2016 # Backticks of Markdown.
-sed -n '/^```java$/,/^```$/p' "$here/README.md" | sed '/^```/d' >Example.java
-"${javac[@]}" -cp "$jar" Example.java
-expected='[milk]'
+example_in() { sed -n '/^```java$/,/^```$/p' "$1" | sed '/^```/d'; }
+promised_by() { sed -n 's|.*println(.*); // ||p' "$1"; }
+example_in "$here/README.md" >Example.java
+{
+    echo 'import dev.kvorum.*; import java.time.Duration; class Reference { public static void main(String[] none) {'
+    example_in "$here/../REFERENCE.md"
+    echo '}}'
+} >Reference.java
+"${javac[@]}" -cp "$jar" Example.java Reference.java
+printed=$(java -Djava.io.tmpdir="$empty/tmp" -cp "$jar:." Reference)
+[[ -n $printed && $printed = "$(promised_by Reference.java)" ]] || fail "the reference's example printed '$printed'"
+expected=$(promised_by Example.java)
 
 from_class_path=$(java -Djava.io.tmpdir="$empty/tmp" -cp "$jar:." Example)
 cat >module/module-info.java <<'JAVA'
@@ -40,7 +49,16 @@ from_module=$(java -Djava.io.tmpdir="$empty/tmp" -p "$jar:built" -m example/exam
 for printed in "$from_class_path" "$from_module"; do
     [[ $printed = "$expected" ]] || fail "the example printed '$printed' and not '$expected'"
 done
-java -Djava.io.tmpdir=tmp -jar "$jar" --version >/dev/null || fail "the JAR doesn't start with a relative java.io.tmpdir"
+
+# A cache folder below a file can't be created, even by root, so the command then runs from a temporary file.
+no_cache=$empty/Example.java/cache
+KVORUM_CACHE_DIR=$no_cache java -Djava.io.tmpdir=tmp -jar "$jar" --version >/dev/null ||
+    fail "the JAR doesn't start without a cache, and with a relative java.io.tmpdir"
+KVORUM_CACHE_DIR=cache java -Djava.io.tmpdir=tmp -jar "$jar" --version >/dev/null
+cached=$(echo cache/native/*-kvorum/kvorum)
+[[ -x $cached ]] || fail "the command isn't in the cache"
+printf damage | dd of="$cached" conv=notrunc 2>/dev/null
+KVORUM_CACHE_DIR=cache java -Djava.io.tmpdir=tmp -jar "$jar" --version >/dev/null || fail "a damaged copy stops the JAR"
 
 [[ -z $(ls -A tmp) ]] || fail "left behind in the folder for temporary files: $(ls -A tmp)"
 echo "check-jar.sh: $(basename "$jar") works from an empty folder, on the class path and as a module"
@@ -114,12 +132,12 @@ cp "$jar" mac/kvorum.jar
         mv "native/$platform" "native/${platform/linux/macos}"
         jar uf0 kvorum.jar native
     fi
-    said=$("${alone[@]}" java '-Dos.name=Mac OS X' -jar kvorum.jar exercise start 2.1 2>&1)
+    said=$("${alone[@]}" KVORUM_CACHE_DIR="$no_cache" java '-Dos.name=Mac OS X' -jar kvorum.jar exercise start 2.1 2>&1)
     [[ $said = *'java -jar kvorum.jar exercise watch'* ]] || fail "the child process suggested another command: $said"
 )
 [[ -z $(ls -A tmp) ]] || fail "the child process left behind: $(ls -A tmp)"
 
-# The playground uses the JAR as its library. Stopping the JVM also stops the server and deletes the command.
+# The playground uses the JAR as its library. Stopping the JVM also stops the server.
 (
     cd mac
     exec "${alone[@]}" java '-Dos.name=Mac OS X' -jar kvorum.jar learn --no-open --port 0

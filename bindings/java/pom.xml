@@ -6,7 +6,7 @@
 
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>jar</packaging>
   <name>Kvorum for Java</name>
   <description>A distributed key-value store that you learn by running, breaking and rebuilding it</description>

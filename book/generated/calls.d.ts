@@ -1,7 +1,7 @@
 // Generated from the Rust table of calls by 'npm run types'. Don't edit this file.
 
 type Calls = {
-  "run": { request: RunRequest; reply: Ran };
+  "run": { request: RunRequest; reply: RunReply };
   "scenes": { request: SceneRun; reply: ScenePlay };
   "ring": { request: RingRequest; reply: RingReply };
   "tree": { request: TreeRequest; reply: TreeReply };
@@ -16,17 +16,18 @@ type Calls = {
   "read": { request: LessonMarkRequest; reply: MarkedLessons };
   "finished": { request: Record<never, never>; reply: MarkedLessons };
   "study/path": { request: Record<never, never>; reply: StudyPath };
-  "study/summary": { request: Record<never, never>; reply: StudySummary };
   "study/progress": { request: Record<never, never>; reply: ProgressReply };
-  "study/plan": { request: PlanRequest; reply: StudySummary };
+  "study/plan": { request: PlanRequest; reply: PathSchedule };
   "study/read": { request: ReadMarkRequest; reply: FinishedLessons };
   "study/finished": { request: Record<never, never>; reply: FinishedLessons };
   "study/next": { request: NextRequest; reply: ReviewStep };
   "study/hint": { request: HintRequest; reply: SectionLinked<QuestionHint> };
   "study/answer": { request: GradeRequest; reply: SectionLinked<RecordedVerdict> };
   "study/mark": { request: RegradeRequest; reply: RegradeReply };
-  "study/prompts": { request: PromptsRequest; reply: SpeakingSession };
+  "study/cards": { request: CardsRequest; reply: SpeakingRound };
   "study/spoken": { request: SpokenRequest; reply: SpokenScore };
+  "study/skip-card": { request: SkipCardRequest; reply: MarkSaved };
+  "study/finish-run-through": { request: Record<never, never>; reply: MarkSaved };
   "study/export": { request: ExportRequest; reply: ExportReply };
   "study/import": { request: ProgressImportRequest; reply: ProgressImportReply };
   "study/reset": { request: ResetRequest; reply: ResetReply };
@@ -34,13 +35,10 @@ type Calls = {
   "study/save-design": { request: SaveRequest; reply: ChangedDesign };
   "study/rename-design": { request: RenameRequest; reply: ChangedDesign };
   "study/delete-design": { request: DeleteRequest; reply: SavedDesigns };
-  "study/challenges": { request: Record<never, never>; reply: AttemptedChallenges };
-  "study/record-challenge": { request: ChallengeAttempt; reply: AttemptedChallenges };
   "study/challenge-list": { request: Record<never, never>; reply: ChallengeList };
   "study/challenge-open": { request: ChallengeOpenRequest; reply: OpenedChallenge };
   "study/challenge-answer": { request: ChallengeRequest; reply: ChallengeAnswer };
   "study/challenge-hints": { request: ChallengeRequest; reply: ChallengeHints };
-  "study/challenge-question": { request: ChallengeRequest; reply: ChallengePrediction };
   "study/challenge-solution": { request: ChallengeRequest; reply: ChallengeSolution };
   "study/challenge-check": { request: ChallengeCheckRequest; reply: ChallengeCheck };
   "study/puzzle": { request: PuzzleRequest; reply: PuzzleView };
@@ -51,7 +49,7 @@ type Calls = {
   "study/drill-check": { request: DrillCheckRequest; reply: DrillResult };
   "study/drill-store": { request: Record<never, never>; reply: StoreSheets };
   "study/searches": { request: SearchesRequest; reply: OpenSearches };
-  "internal/search": { request: GoalRequest; reply: GoalResult };
+  "challenge/search": { request: GoalRequest; reply: GoalResult };
   "board/edit": { request: EditRequest; reply: BoardView };
   "board/load": { request: TextMessage; reply: LoadReply };
   "board/check": { request: ClaimRequest; reply: ClaimReply };
@@ -63,13 +61,13 @@ type Calls = {
   "board/review": { request: ReviewRequest; reply: DesignReview };
   "board/describe-store": { request: StoreRequest; reply: StoreDescription };
   "board/add-part": { request: StoreRequest; reply: PartEdit };
+  "board/search-parts": { request: PartSearchRequest; reply: FoundParts };
   "board/remove-part": { request: StoreRequest; reply: PartEdit };
   "board/set-store-setting": { request: StoreRequest; reply: PartEdit };
-  "board/check-requirement": { request: RequirementRequest; reply: RequirementResult };
+  "board/check-requirement": { request: RequirementRequest; reply: CheckResult };
   "board/experiment": { request: ExperimentRequest; reply: ExperimentReply };
   "board/store-figures": { request: StoreRequest; reply: StoreFigures };
   "interview/look": { request: LobbyRequest; reply: InterviewLobby };
-  "interview/list": { request: InterviewRequest; reply: PastInterviews };
   "interview/begin": { request: BeginRequest; reply: InterviewState };
   "interview/open": { request: ReopenRequest; reply: InterviewState };
   "interview/say": { request: SayRequest; reply: SayReply };
@@ -80,15 +78,11 @@ type Calls = {
   "interview/pause": { request: InterviewRequest; reply: InterviewState };
   "interview/resume": { request: InterviewRequest; reply: InterviewState };
   "interview/end": { request: InterviewRequest; reply: InterviewState };
-  "interview/check": { request: ValidationRequest; reply: DesignValidation };
   "interview/design": { request: SubmitRequest; reply: InterviewState };
   "interview/run": { request: InterviewRunRequest; reply: InterviewRunReply };
   "interview/assess": { request: AssessRequest; reply: InterviewState };
   "interview/mark": { request: ScoresRequest; reply: InterviewState };
-  "interview/limit": { request: LimitationRequest; reply: InterviewState };
   "interview/prompt": { request: AssistantRequest; reply: AssistantReply };
-  "interview/model-line": { request: ModelLineRequest; reply: InterviewState };
-  "interview/model-score": { request: ModelScoreRequest; reply: InterviewState };
   "interview/model-turn": { request: ModelTurnRequest; reply: ModelTurnReply };
   "interview/model-setup": { request: ModelSetupRequest; reply: ModelSetupReply };
   "interview/model-read": { request: ModelReadRequest; reply: ModelReadReply };
@@ -102,8 +96,8 @@ type Calls = {
   "exercise/check": { request: CodeRequest; reply: CheckReport };
   "exercise/run": { request: CodeRequest; reply: ProgramOutput };
   "exercise/replay": { request: CodeRequest; reply: CodeReplay };
-  "exercise/look": { request: DraftRequest; reply: DraftReply };
-  "exercise/save": { request: DraftRequest; reply: DraftReply };
+  "exercise/look": { request: DraftLookRequest; reply: DraftReply };
+  "exercise/save": { request: DraftSaveRequest; reply: DraftReply };
   "exercise/doing": { request: Record<never, never>; reply: CheckProgress };
   "exercise/replay-store": { request: Record<never, never>; reply: CodeReplay };
   "exercise/record": { request: RecordCheckRequest; reply: RecordedCheck };
@@ -116,27 +110,7 @@ type Calls = {
   "model/send": { request: ModelRelayRequest; reply: ChatOutcome };
 };
 
-/** The whiteboard's calls, by their actions. */
-type BoardCalls = {
-  "edit": Calls["board/edit"];
-  "load": Calls["board/load"];
-  "check": Calls["board/check"];
-  "import": Calls["board/import"];
-  "mermaid": Calls["board/mermaid"];
-  "guess": Calls["board/guess"];
-  "gallery": Calls["board/gallery"];
-  "questions": Calls["board/questions"];
-  "review": Calls["board/review"];
-  "describe-store": Calls["board/describe-store"];
-  "add-part": Calls["board/add-part"];
-  "remove-part": Calls["board/remove-part"];
-  "set-store-setting": Calls["board/set-store-setting"];
-  "check-requirement": Calls["board/check-requirement"];
-  "experiment": Calls["board/experiment"];
-  "store-figures": Calls["board/store-figures"];
-};
-
-/** How to send a call. `lessons/page-calls/src/internal.rs` explains the values. */
+/** How to send a call. `designs/page-calls/src/columns.rs` explains the values. */
 type CallTransport = {
   /** The path under `kvorum learn`, unless only the static site makes the call. */
   route: string | null;
@@ -144,103 +118,6 @@ type CallTransport = {
   module: "engine" | "plan" | "study" | "python" | null;
   envelope: "attempts" | "check" | "flat" | "journals" | "log" | "program" | "settings" | "told";
   timeoutMs: number;
-  /** The name that the module knows the call by, if that is another. */
-  call?: string;
-  /** A field to add to the request, in both deployments. */
-  action?: string;
-};
-
-/** The outcome of the search for a counterexample to a claim. */
-type ClaimStatus = "held" | "fell" | "untested";
-
-/** How often a claim was tested under one fault. */
-type FaultTally = {
-  /** The fault's id, such as `cut`. */
-  id: string;
-  /** A one-sentence description of the fault. */
-  title: string;
-  /** The number of runs that tested the claim. A run in which no write was acknowledged, for example, says nothing about lost writes and isn't counted. */
-  runs: number;
-};
-
-/** A node of the simulated cluster, and its role for the key under test. */
-type SimulatedNode = {
-  /** The node's name. */
-  node: string;
-  /** The name of the node's zone. */
-  zone: string;
-  /** Whether the node stores the key. */
-  replica: boolean;
-  /** Whether the node leads the key's partition. */
-  leader: boolean;
-};
-
-/** The parts of the simulated cluster that a fault hits. Nodes and zones are named as in scripts: `n3` and `z2`. */
-type FaultFootprint = {
-  /** The nodes that crash, lose a disk, are cut off, slow down, have a wrong clock or join. */
-  nodes: Array<string>;
-  /** The zones whose nodes are all in `nodes`. */
-  zones: Array<string>;
-  /** The pairs of nodes that a network partition separates. */
-  links: Array<[string, string]>;
-  /** The cluster before the fault. */
-  layout: Array<SimulatedNode>;
-  /** Each client's name, with the node that it contacted last. */
-  clients: Array<[string, string]>;
-};
-
-/** One run of the simulator that can be replayed. */
-type ExampleRun = {
-  /** The fault's id. */
-  fault: string;
-  /** A one-sentence description of the fault. */
-  title: string;
-  /** What the clients observed. */
-  why: string;
-  /** A script that reproduces the run, with `kvorum run` or in the player. For a run of the load model, this is a design file instead, and `fault` starts with `load-`. For a run of the whole design, `fault` starts with `system-`. The script then replays the store's part, and its comments tell the rest. */
-  script: string;
-  /** The 1-based number of the script line that fails, if any. */
-  step: number | null;
-  /** The parts of the cluster that the fault hits. */
-  hit: FaultFootprint;
-};
-
-/** One changed line of a design file. */
-type SettingEdit = {
-  /** The name of a setting, such as `zones` or `index.scope`, or `levels.` followed by the name of an operation. */
-  key: string;
-  /** The new value in script syntax, or `None` to remove the line. */
-  value: string | null;
-};
-
-/** A fix for a failed claim: a design change with which the claim passed every planned simulator run. */
-type VerifiedCure = {
-  /** A sentence that describes the change. */
-  text: string;
-  /** The lines of the design file to change. This is empty if another fix has to be applied first. */
-  changes: Array<SettingEdit>;
-  /** A claim that held before the change and fails after it, if there is one. */
-  breaks: string | null;
-  /** The number of runs that tested the claim with the fix applied. */
-  runs: number;
-};
-
-/** The result of searching for a counterexample to one claim. */
-type ClaimFinding = {
-  /** The text of the claim. */
-  claim: string;
-  /** Whether the claim held. */
-  status: ClaimStatus;
-  /** The number of runs that were tried. */
-  runs: number;
-  /** A sentence about the extent of the search, or about why the claim is untested. */
-  summary: string;
-  /** The faults under which at least one run tested the claim. */
-  faults: Array<FaultTally>;
-  /** The counterexample, or a passing run if the claim held. `None` if the claim is untested, or if it held only in runs of the whole design. */
-  example: ExampleRun | null;
-  /** A change to the design that makes a failed claim hold, if one was found. */
-  cure: VerifiedCure | null;
 };
 
 type RequestOutcome = "ok" | "timeout" | "conflict" | "error";
@@ -325,8 +202,8 @@ type KeyMoment = {
 
 type RunRequest = {
   script: string;
-  /** Whether to ignore the script's assertions. */
-  edited?: boolean | null;
+  /** Whether to ignore the script's assertions, because they were written for the original script. */
+  edited?: boolean;
   /** Whether to draw `trace_svg`. The default is true. */
   still?: boolean | null;
   /** The replication mode to rewrite the script for. */
@@ -334,7 +211,106 @@ type RunRequest = {
   /** The label of the line to describe for a lab's picture. */
   focus?: string | null;
   /** Whether each step that changes the cluster's layout has the new one. */
-  open?: boolean | null;
+  open?: boolean;
+};
+
+type PartitionLayout = {
+  name: string;
+  start: number;
+  end: number;
+  replicas: Array<number>;
+  leader: number | null;
+};
+
+type RecordedKeyLayout = {
+  position: number;
+  owners: Array<number>;
+};
+
+/** Where the keys are after a script line. */
+type ClusterLayout = {
+  /** Each node and its zone. */
+  members: Array<[number, number]>;
+  /** Each node, its number of keys, and the bytes that it has in memory. */
+  usage: Array<[number, number, number]>;
+  memory_limit: number;
+  partitions: Array<PartitionLayout>;
+  /** The keys that the script names. */
+  keys: Array<RecordedKeyLayout>;
+  tokens: Array<[number, number]>;
+  sample: Array<[number, number]>;
+};
+
+/** A script line. Its text is only for display: `verb` and the fields after it say what the line does. */
+type Step = {
+  line: number;
+  label: string | null;
+  source: string;
+  printed: string;
+  expected: string | null;
+  detail: string | null;
+  ok: boolean;
+  /** The source without its `start NAME:` prefix. */
+  command: string;
+  verb: string;
+  /** The first argument. */
+  subject: string | null;
+  /** The key whose replicas the line names, as in `kill leader(cart)`. */
+  named_key: string | null;
+  action: LineAction | null;
+  service: ServiceLine | null;
+  result: StepOutcome | null;
+  /** Missing unless the request asks for layouts, and the line changes it. */
+  layout?: ClusterLayout;
+  /** For each key of the scene, the nodes whose hints of it have all expired after this line. */
+  expired_hints?: Array<Array<number>>;
+};
+
+type PlacementMeasure = "join" | "leave" | "balance" | "requests";
+
+type KeyLayout = {
+  /** The name of the placement, such as "modulo". */
+  rule: string;
+  nodes: Array<number>;
+  tokens: Array<[number, number]>;
+  keys: Array<[number, number]>;
+};
+
+/** What a script line measures about a placement. */
+type KeyPlacement = {
+  measure: PlacementMeasure;
+  /** The node that joins or leaves. */
+  node: number | null;
+  hot: [number, number] | null;
+  before: KeyLayout;
+  /** The layout after a join or a leave. */
+  after: KeyLayout | null;
+  /** The shares before a join or a leave. */
+  earlier_shares: Array<[number, number]>;
+  shares: Array<[number, number]>;
+};
+
+type FocusedLine = {
+  line: number;
+  /** Its output, in one line. */
+  result: string;
+  /** The placement that it measures. */
+  placement: KeyPlacement | null;
+};
+
+/** A script's run. Times are in nanoseconds. */
+type RunReply = {
+  passed: boolean;
+  steps: Array<Step>;
+  html: string;
+  trace_svg: string | null;
+  trace_hash: string;
+  scenes: Array<Scene>;
+  /** The line with the label that the request named. */
+  focus?: FocusedLine;
+  /** If the request named a mode: the rewritten script, and the settings that were removed from it. */
+  script?: string;
+  ignored?: Array<string>;
 };
 
 /** The mechanism that a scene shows at work. */
@@ -733,8 +709,8 @@ type StepOutput = {
 type PageAnswerRequest = {
   id: string;
   answer: string;
-  hints?: number | null;
-  elapsed_ms?: number | null;
+  hints?: number;
+  elapsed_ms?: number;
 };
 
 /** A partial score for an answer that has several parts. */
@@ -851,7 +827,7 @@ type VoteRequest = {
   vote: PollRound;
   /** 1 or 2. */
   side: number;
-  elapsed_ms?: number | null;
+  elapsed_ms?: number;
 };
 
 /** One of the two options of a poll question. */
@@ -872,8 +848,7 @@ type PredictRequest = {
   lab: string;
   step: string;
   prediction: string;
-  hints?: number | null;
-  elapsed_ms?: number | null;
+  elapsed_ms?: number;
 };
 
 type GradedPrediction = {
@@ -945,10 +920,32 @@ type MarkedLessons = {
   finished: Array<number>;
 };
 
+/** One of the worked interview's two designs. */
+type Branch = "dynamo" | "raft";
+
+/** How a board draws a mark. */
+type MarkState = "unasked" | "said" | "missed";
+
+type ShownMark = {
+  state: MarkState;
+  /** The section that teaches its point. */
+  href: string;
+};
+
+/** The board that the learner can fill from memory. */
+type LearnerBoard = {
+  branch: Branch;
+  /** Whether they have finished the Raft answer's unit, and so can choose a branch. */
+  can_switch: boolean;
+  /** The length of "Your interview so far", which is 0 until it has a card. */
+  minutes: number;
+  marks: Record<string, ShownMark>;
+};
+
 /** What the path shows for a unit. */
 type UnitState = "new" | "done" | "learned";
 
-/** A unit's `status` in the released JSON. Unlike [`UnitState`], it fades with time. */
+/** A unit's `status` in `kvorum progress --json`. Unlike [`UnitState`], it fades with time. */
 type UnitStatus = "new" | "needs_review" | "ready";
 
 type PathChallenge = {
@@ -997,7 +994,7 @@ type PathSettings = {
   project: boolean;
 };
 
-type PathTaskKind = "review" | "unit" | "drawing" | "mock" | "other";
+type PathTaskKind = "review" | "cards" | "run_through" | "unit" | "drawing" | "mock" | "other";
 
 type PathTask = {
   /** What to send as `put_off` in the `plan` call. */
@@ -1012,10 +1009,17 @@ type PathTask = {
   is_done: boolean;
 };
 
+type PathSitting = {
+  /** `today`, or a date such as `Tue 22 Dec`. */
+  day: string;
+  task: PathTask;
+};
+
 type PathDay = {
-  /** The date, such as `Tue 22 Dec`. */
+  /** `Today`, or a date such as `Tue 22 Dec`. */
   day: string;
   work: Array<string>;
+  minutes: number;
 };
 
 /** The response to the `path` call. */
@@ -1026,6 +1030,12 @@ type StudyPath = {
   learned: number;
   /** The length of Review's queue. */
   due: number;
+  /** The number of cards that are due. */
+  due_cards: number;
+  /** Of the `answers` cards that the finished units have, the number that the learner can say in full. */
+  can_say: number;
+  answers: number;
+  board: LearnerBoard;
   units: Array<PathUnit>;
   lessons: Array<PathLesson>;
   /** The ID of the puzzle that a review ends with. */
@@ -1041,133 +1051,24 @@ type StudyPath = {
   past_interview: string | null;
   minutes_per_day: number;
   settings: PathSettings;
+  /** When the coding round's sittings are, and what the plan gives up for them. */
+  coding_round_note: string | null;
+  /** The coding round's next sitting. */
+  sitting: PathSitting | null;
   is_day_done: boolean;
   /** What Continue opens. */
   next: PathTask;
   today: Array<PathTask>;
-  ahead: Array<PathDay>;
+  /** What is left of today, and then each later day. */
+  days: Array<PathDay>;
 };
 
-/** One kind of work in the plan. */
-type CoursePart = {
-  /** What is counted, such as `units done`. */
-  name: string;
-  /** The number done, which is at most `total`. */
-  done: number;
-  /** The number that completes this part. */
-  total: number;
-  /** This part's approximate percentage of the time. */
-  weight: number;
-};
-
-type PlanCompletion = {
-  percent: number;
-  percent_today: number;
-  parts: Array<CoursePart>;
-  is_of_plan: boolean;
-};
-
-/** An expected exam score from 0 to 1, with its 90% interval. */
-type Readiness = {
-  /** The expected fraction of correct answers. */
-  share: number;
-  /** The lower bound of the 90% interval. */
-  low: number;
-  /** The upper bound of the 90% interval. */
-  high: number;
-};
-
-type PlannedInterview = {
-  date: string | null;
-  text: string;
-  days: number;
-};
-
-/** The kind of a study activity. */
-type StudyKind = "placement" | "reading" | "questions" | "review" | "exercise" | "speaking" | "exam" | "sheet" | "model_answer" | "drill" | "interview";
-
-/** The released form of a task. */
-type LinkedBlock = {
-  /** The kind of activity. */
-  work: StudyKind;
-  /** The lesson number, if the activity is about a single lesson. */
-  lesson: number | null;
-  /** The number of questions, or 0 if the activity has none. */
-  count: number;
-  /** The planned duration, in minutes. */
-  minutes: number;
-  /** A description of the activity. */
-  what: string;
-  /** The reason that the activity is scheduled. */
-  why: string;
-  /** The command that starts the activity. */
-  command: string;
-  /** Whether today's saved answers show that the activity is complete. */
-  is_done: boolean;
-  activity: string;
-  /** The page that starts it. */
-  href: string;
-};
-
-/** A summary of the plan for one upcoming day. */
-type DayAhead = {
-  /** The date, such as `Tue 22 Dec`. */
-  day: string;
-  /** A short description of each activity. */
-  work: Array<string>;
-};
-
-type SummaryLesson = {
-  lesson: number;
-  title: string | null;
-  href: string;
-  is_finished: boolean;
-};
-
-/** The plan's completion, the interview date, today's plan and the finished lessons. */
-type StudySummary = {
-  is_new: boolean;
-  needs_placement: boolean;
-  completion: PlanCompletion;
-  answers: number;
-  due: number;
-  streak_days: number;
-  readiness: Readiness;
-  measured: number;
-  today: string;
-  minutes: number;
-  coding_round: boolean;
-  project: boolean;
-  staff_level: boolean;
-  level: string;
-  short: boolean;
-  interview: PlannedInterview | null;
-  past_interview: string | null;
-  blocks: Array<LinkedBlock>;
-  ahead: Array<DayAhead>;
-  is_day_done: boolean;
-  next: LinkedBlock;
-  finished: Array<number>;
-  lessons: Array<SummaryLesson>;
-};
-
-type ProgressLesson = {
+/** What the learner has done in one lesson. */
+type LessonProgress = {
   /** The lesson number. */
   lesson: number;
   /** The lesson's title. */
   title: string;
-  href: string;
-  is_finished: boolean;
-  /** The learner's expected score right now on unseen exam questions about this lesson. */
-  readiness: Readiness;
-  /** The number of questions that are due for review. */
-  due: number;
-  /** The number of practice questions in the lesson, which excludes exam questions. */
-  questions: number;
-  /** The number of practice questions answered at least once. */
-  seen: number;
-  /** The number of practice questions whose latest answer was correct. */
-  known: number;
   /** The total number of quiz answers, including repeats. */
   asked: number;
   /** The total number of correct quiz answers. */
@@ -1178,10 +1079,6 @@ type ProgressLesson = {
   exercises_passed: number;
   /** The time spent on the lesson's exercises, in minutes. */
   exercise_minutes: number;
-  /** The time of the latest answer or exercise check, in milliseconds since the Unix epoch. */
-  last_ms: number | null;
-  forecast: number | null;
-  practice_href: string;
 };
 
 /** What the learner has done in all, besides answering questions. */
@@ -1192,13 +1089,6 @@ type StudyTotals = {
   drawings: number;
   /** The number of mock interviews finished, including the short ones about one phase. */
   interviews: number;
-};
-
-type ProgressForecast = {
-  now: number;
-  without_study: number;
-  with_plan: number;
-  days: number;
 };
 
 type HistoryDay = {
@@ -1233,16 +1123,6 @@ type WeakTopic = {
   is_misconception: boolean;
 };
 
-/** One calibration bucket, which compares predicted and actual results. Each bucket covers 20 percentage points of predicted probability. */
-type Calibration = {
-  /** The mean predicted probability of a correct answer, from 0 to 1. */
-  foretold: number;
-  /** The fraction of the answers that were actually correct. */
-  right: number;
-  /** The number of answers in this bucket. */
-  answers: number;
-};
-
 /** The scores that one source gave an interview. */
 type SourceMarks = {
   /** The source in words, such as `self-assessed`. Version 0.1.0 stored none. */
@@ -1260,66 +1140,71 @@ type ProgressInterview = {
 };
 
 type ProgressReply = {
-  is_new: boolean;
-  needs_placement: boolean;
-  completion: PlanCompletion;
-  answers: number;
-  due: number;
-  streak_days: number;
-  readiness: Readiness;
-  measured: number;
-  today: string;
-  minutes: number;
-  coding_round: boolean;
-  project: boolean;
-  staff_level: boolean;
-  level: string;
-  short: boolean;
-  interview: PlannedInterview | null;
-  past_interview: string | null;
-  blocks: Array<LinkedBlock>;
-  ahead: Array<DayAhead>;
-  is_day_done: boolean;
-  next: LinkedBlock;
-  finished: Array<number>;
-  /** These rows replace those of the summary. */
-  lessons: Array<ProgressLesson>;
+  lessons: Array<LessonProgress>;
   /** Whether the learner has built a store, in a challenge or a drill. */
   has_store: boolean;
   learned: number;
-  /** The number of learned units that haven't faded. Only released programs read it. */
+  /** The number of learned units that haven't faded. */
   ready: number;
   unit_count: number;
   totals: StudyTotals;
-  forecast: ProgressForecast;
   history: Array<HistoryDay>;
   weak: Array<SectionLinked<WeakTopic>>;
-  calibration: Array<Calibration>;
   interviews: Array<ProgressInterview>;
 };
+
+/** The seniority that the learner is interviewing for. */
+type PlanLevel = "mid" | "senior" | "staff";
 
 /** The settings to change. */
 type PlanRequest = {
   /** The interview's date. Null clears it. */
-  date?: string | null;
+  date?: string | null | null;
   minutes?: number | null;
-  /** `mid`, `senior` or `staff`. */
-  level?: string | null;
+  level?: PlanLevel | null;
   short?: boolean | null;
   coding_round?: boolean | null;
   project?: boolean | null;
-  staff_level?: boolean | null;
+  /** The design to rehearse. */
+  branch?: Branch | null;
   /** The ID of a task to put off until tomorrow. */
   put_off?: string | null;
 };
 
+/** Today's tasks, the later days and the settings. */
+type PathSchedule = {
+  /** Whether the learner has chosen the two-hour path. */
+  is_short: boolean;
+  /** Whether the two-hour path comes first, by that choice or because the whole path won't fit. */
+  is_short_first: boolean;
+  /** The time for the units that aren't done, in minutes. */
+  minutes_left: number;
+  interview: PathInterview | null;
+  /** The day of the interview if it is over, such as `Sat 19 Dec 2026`. */
+  past_interview: string | null;
+  minutes_per_day: number;
+  settings: PathSettings;
+  /** When the coding round's sittings are, and what the plan gives up for them. */
+  coding_round_note: string | null;
+  /** The coding round's next sitting. */
+  sitting: PathSitting | null;
+  is_day_done: boolean;
+  /** What Continue opens. */
+  next: PathTask;
+  today: Array<PathTask>;
+  /** What is left of today, and then each later day. */
+  days: Array<PathDay>;
+};
+
+type ReadingKind = "sheet" | "essentials" | "model-answer" | "deep-dive";
+
 /** What to mark as read. */
 type ReadMarkRequest = {
   lesson?: number | null;
-  /** `overview`, `sheet`, `essentials`, `model-answer` or `deep-dive`. Without it, the whole lesson is marked. */
-  task?: string | null;
+  /** Without it, the whole lesson is marked. */
+  task?: ReadingKind | null;
   /** The deep dive's name. */
-  section?: string | null;
+  section?: string;
 };
 
 type FinishedLessons = {
@@ -1419,73 +1304,91 @@ type RegradeReply = ({
   right: boolean;
 } & { anchor?: undefined; answer?: undefined; by_magnitude?: undefined; explanation?: undefined; heading?: undefined; href?: undefined; interview?: undefined; is_proposed?: undefined; key?: undefined; lesson?: undefined; misconceptions?: undefined; notes?: undefined; partial?: undefined; source?: undefined; way?: undefined }) | SectionLinked<RecordedVerdict>;
 
-type PromptsRequest = {
+/** Which cards to play. */
+type CardsRequest = {
+  mode: "due";
   lesson?: number | null;
   count?: number | null;
+} | {
+  mode: "one";
+  card: string;
+  unit?: string | null;
+} | {
+  mode: "interview";
 };
 
-/** A question to answer aloud. */
-type Prompt = {
-  /** The prompt's permanent id, which saved answers refer to. */
+type AskedPoint = {
+  text: string;
+  marks: Array<string>;
+};
+
+type AskedCard = {
   id: string;
-  /** A hash that changes whenever the question or its key points are edited. */
-  revision: string;
-  /** The lesson number, starting at 1. */
   lesson: number;
-  /** The question, as an interviewer would ask it. */
   ask: string;
-  /** The three to five key points of a strong answer. */
-  points: Array<string>;
-  /** An example of a weak answer. */
-  weak: string;
-  /** A link to the lesson section that covers this topic. */
-  anchor: string;
+  /** The whole answer. */
+  strong: string;
+  /** The section that has the whole answer, or its topic. */
+  href: string;
+  points: Array<SectionLinked<AskedPoint>>;
+  /** The board to show. */
+  branch: Branch;
+  /** The marks that the board has before the answer. */
+  board: Record<string, ShownMark>;
+  /** Whether this would be the day's first answer, which alone counts. */
+  is_counted: boolean;
+  /** Why a round of due cards has it. */
+  reason: string | null;
 };
 
-type SpeakingPrompt = SectionLinked<Prompt> & {
-  lesson_title: string | null;
-  reason: string;
-};
-
-type SpeakingSession = {
-  /** The time for one answer. */
+type SpeakingRound = {
+  /** The length of a good answer. */
   seconds: number;
-  prompts: Array<SpeakingPrompt>;
+  cards: Array<AskedCard>;
+  /** The design that the learner rehearses. */
+  branch: Branch;
+  /** Whether this round can be played with the other design. */
+  can_switch: boolean;
 };
 
 type SpokenRequest = {
   id: string;
-  /** The 1-based numbers of the key points that the learner made. */
-  had: Array<number>;
+  /** The numbers of the points that the learner made, starting at 1. */
+  said: Array<number>;
   elapsed_ms?: number;
 };
 
-/** The learner's own score for a spoken answer. */
-type SpokenMark = "again" | "hard" | "good";
-
 type SpokenScore = {
-  mark: SpokenMark;
-  hit: number;
-  of: number;
-  /** The number of days until the prompt is due again. */
+  /** Whether it was the day's first answer. */
+  is_counted: boolean;
+  /** The number of days from the counted answer until the card is due. */
   due_days: number;
 };
 
-type ResetRequest = {
-  /** The lesson to reset. It must be null to reset the whole course. */
-  lesson?: number | null;
-  at_ms?: number | null;
-  work?: Record<string, unknown> | null;
+type SkipCardRequest = {
+  id: string;
 };
 
+/** The reply to a call that only saves a mark. */
+type MarkSaved = {
+  is_saved: boolean;
+};
+
+type ResetScope = {
+  /** The lesson to reset, or null for the whole course. It can't be left out. */
+  lesson: number | null;
+  at_ms?: number | null;
+};
+
+/** Asks for the learner's progress, or for the plan as a calendar file. */
 type ExportRequest = {
   /** Whether to export the plan as a calendar file, with links to `home`. */
-  calendar?: boolean | null;
+  calendar?: boolean;
   home?: string | null;
   /** The learner's items, which only the static site sends. */
-  work?: Record<string, unknown> | null;
+  work?: Record<string, unknown>;
   /** The reset that this export is the backup for. */
-  before_reset?: ResetRequest | null;
+  before_reset?: ResetScope | null;
 };
 
 /** The text of `kvorum progress export`. */
@@ -1506,12 +1409,13 @@ type ExportReply = ProgressExport | ({
   text: string;
 } & { changes?: undefined; left_out?: undefined; lines?: undefined; omitted?: undefined; summary?: undefined });
 
+/** Asks to import the text of an export. */
 type ProgressImportRequest = {
   text: string;
   /** Whether to import the valid lines of a damaged file. */
-  skip_bad?: boolean | null;
+  skip_bad?: boolean;
   /** The learner's items, which only the static site sends. */
-  work?: Record<string, unknown> | null;
+  work?: Record<string, unknown>;
 };
 
 /** A line of an export that can't be imported. */
@@ -1525,9 +1429,11 @@ type BadExportLine = {
 type ProgressImportReply = {
   /** The number of answers added. */
   answers: number;
-  /** The number of answers skipped because they were already in the database. */
+  /** The number of answers skipped because they were already in the database, other than `still_reset`. */
   known: number;
-  /** The number of plans and resets added. */
+  /** The number of answers that count in the export but not here, because this device has reset them. */
+  still_reset: number;
+  /** The number of other entries added, such as plans, resets and the marks of finished units. */
   marks: number;
   /** The lessons whose reset was undone by the import, so that their earlier answers count again. */
   restored: Array<number>;
@@ -1542,6 +1448,13 @@ type ProgressImportReply = {
   bad: Array<BadExportLine>;
   /** The items that the static site has to store. */
   changes?: Record<string, unknown>;
+};
+
+type ResetRequest = {
+  /** The lesson to reset, or null for the whole course. It can't be left out. */
+  lesson: number | null;
+  at_ms?: number | null;
+  work: Record<string, unknown>;
 };
 
 type ResetReply = {
@@ -1588,46 +1501,6 @@ type DeleteRequest = {
   name: string;
 };
 
-/** The learner's progress in one challenge. */
-type ChallengeState = {
-  /** Whether any attempt has passed, other than in the sitting in which the solution was shown. */
-  is_passed: boolean;
-  /** Whether the solution was shown, and the learner hasn't passed without it yet. */
-  is_seen: boolean;
-  /** Whether it is time to retry a seen challenge, or to review a system challenge. The drill reviews the others. */
-  is_due: boolean;
-  /** The round to offer next, which follows the highest one that was passed. */
-  round: number;
-  /** The number of attempts. */
-  attempts: number;
-  /** The time of the latest pass, in milliseconds since the Unix epoch. */
-  passed_ms: number | null;
-  /** The summary of the latest pass of round 0. A review has other numbers, so its design isn't kept. */
-  summary: string;
-};
-
-type AttemptedChallenges = {
-  challenges: Record<string, ChallengeState>;
-};
-
-/** One check of a design against a challenge's goal. */
-type ChallengeAttempt = {
-  /** The challenge's id. */
-  id: string;
-  /** The challenge's lesson. Resetting the lesson also resets the challenge. */
-  lesson: number;
-  /** Whether the design met the goal. */
-  passed: boolean;
-  /** Which numbers the challenge had: 0 the first time, and 1 or more in a review. */
-  round?: number;
-  /** The number of hints that the learner has seen. */
-  hints?: number;
-  /** The time since the challenge was opened, in milliseconds. */
-  elapsed_ms?: number;
-  /** What to remember about the design. It is truncated like any other answer. */
-  summary?: string;
-};
-
 type ChallengeStatus = "new" | "begun" | "seen" | "passed" | "due";
 
 /** The part of the course's story that a challenge belongs to. */
@@ -1669,7 +1542,6 @@ type BuiltStore = {
 type ChallengeList = {
   statuses: Record<string, ChallengeStatus>;
   next: ChallengeOutline | null;
-  branch: StoreBranch | null;
   stores: Array<BuiltStore>;
   /** For each of those stores, the ID of the challenge that adds each part, by the part's name. */
   origins: Array<Record<string, string>>;
@@ -1700,11 +1572,6 @@ type ListedGoal = {
   is_new: boolean;
 };
 
-type TrayPart = {
-  name: string;
-  title: string;
-};
-
 type DesignOrigin = "start" | "solved" | "refuted";
 
 /** The design that a challenge opens with. */
@@ -1733,34 +1600,24 @@ type OpenedChallenge = {
   ask: string;
   requirements: Array<ListedGoal>;
   given_up: Array<string>;
-  tray: Array<TrayPart>;
   hint_count: number;
   design: OpeningDesign;
   start: string;
-  /** Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new. */
-  new_settings: Array<string>;
-  is_already_met: boolean;
-  failing: string;
-  fork: unknown;
-  hints: Array<string>;
+  /** The course's own answer, which a unit's last picture runs. */
   solution: string;
 };
 
 /** The question that a challenge has asked. Callers only store it and send it back. */
 type PendingQuestion = {
+  version?: number;
   challenge?: string;
+  /** The question's ID. It is empty during a search of the parts. */
   question?: string;
-  /** The names of the parts that are nearest to an unreadable answer, which follow the question's own choices. */
-  nearest?: Array<string>;
-  /** The answer that the question confirms. */
-  answer?: string;
-  /** The question that was open when the learner gave that answer. */
-  earlier?: PendingQuestion | null;
-  /** Whether the learner needed the challenge's own choices to get here. */
-  is_prompted?: boolean;
-  /** The messages of the try so far, if there are other stores to repeat them about. */
-  said?: Array<string>;
-  /** Whether the try has already changed the store. */
+  /** The exact text of the choices that led here, which haven't run yet. */
+  chosen?: Array<string>;
+  /** The exact text for each part that the search has found. */
+  found?: Array<string>;
+  /** Whether the question is about a change that exact text has already made. */
   has_edits?: boolean;
 };
 
@@ -1769,7 +1626,7 @@ type ChallengeRequest = {
   id: string;
   round?: number;
   text: string;
-  /** The learner's answer. */
+  /** The learner's answer. Without one, the reply has the options. */
   words?: string;
   /** The open question, as the previous reply returned it. */
   pending?: PendingQuestion | null;
@@ -1777,7 +1634,21 @@ type ChallengeRequest = {
   wants_model?: boolean;
 };
 
-/** The help that a learner can choose instead of answering. */
+/** A part that the user can choose. */
+type PartSuggestion = {
+  /** The part's title, after any verb that the user has typed. */
+  label: string;
+  /** The user's whole text, with the label in place of the entry that it completes. */
+  text: string;
+};
+
+/** A question whose choices are the values of one setting. Each choice is exact text. */
+type ChoiceRow = {
+  ask: string;
+  choices: Array<string>;
+};
+
+/** The help that a learner can ask for instead of answering. */
 type HelpRequest = "hint" | "teach";
 
 type ChallengeAnswer = {
@@ -1786,25 +1657,30 @@ type ChallengeAnswer = {
   is_changed: boolean;
   /** What changed, or why nothing did. */
   message: string;
-  /** The names of the parts that the learner may have meant. */
-  suggestions: Array<string>;
-  /** The choices for the question that the message ends with, if it does. */
+  /** The parts that the learner may have meant. */
+  suggestions: Array<PartSuggestion>;
+  /** The numbers that the learner has to pick next. */
+  rows: Array<ChoiceRow>;
+  /** Whether the design is a whole try, which should run now. */
+  is_ready: boolean;
+  /** The learner's words, if they changed nothing and picked nothing. */
+  idea: string | null;
+  /** The open question, and its choices. */
+  question: string;
   choices: Array<string>;
+  /** Whether that question asks for a part's name. */
+  is_search: boolean;
   pending: PendingQuestion | null;
-  /** The help that the learner chose, in which case nothing changes. */
+  /** The help that the learner asked for, in which case nothing changes. */
   wants_help: HelpRequest | null;
-  /** Whether the words picked a change that Kvorum had suggested, which counts as a hint. */
-  is_picked: boolean;
+  /** Whether this was a wrong pick or a search of the parts. Either counts as a hint. */
+  counts_as_hint: boolean;
   /** The model answer, if the request `wants_model`. */
   words?: string;
 };
 
 type ChallengeHints = {
   hints: Array<string>;
-};
-
-type ChallengePrediction = {
-  question: unknown | null;
 };
 
 type ChallengeSolution = {
@@ -1823,8 +1699,89 @@ type ChallengeCheckRequest = {
   defers_search?: boolean;
   hints?: number;
   elapsed_ms?: number;
-  /** The options that a released program chose in the question before the run. */
-  guess?: Array<string> | null;
+};
+
+/** The outcome of a check. */
+type ClaimVerdict = "holds" | "fails" | "unknown";
+
+/** How often a claim was tested under one fault. */
+type FaultTally = {
+  /** The fault's id, such as `cut`. */
+  id: string;
+  /** A one-sentence description of the fault. */
+  title: string;
+  /** The number of runs that tested the claim. A run in which no write was acknowledged, for example, says nothing about lost writes and isn't counted. */
+  runs: number;
+};
+
+/** A node of the simulated cluster, and its role for the key under test. */
+type SimulatedNode = {
+  /** The node's name. */
+  node: string;
+  /** The name of the node's zone. */
+  zone: string;
+  /** Whether the node stores the key. */
+  replica: boolean;
+  /** Whether the node leads the key's partition. */
+  leader: boolean;
+};
+
+/** The parts of the simulated cluster that a fault hits. Nodes and zones are named as in scripts: `n3` and `z2`. */
+type FaultFootprint = {
+  /** The nodes that crash, lose a disk, are cut off, slow down, have a wrong clock or join. */
+  nodes: Array<string>;
+  /** The zones whose nodes are all in `nodes`. */
+  zones: Array<string>;
+  /** The pairs of nodes that a network partition separates. */
+  links: Array<[string, string]>;
+  /** The cluster before the fault. */
+  layout: Array<SimulatedNode>;
+  /** Each client's name, with the node that it contacted last. */
+  clients: Array<[string, string]>;
+};
+
+/** One run of the simulator that can be replayed. */
+type ExampleRun = {
+  /** The fault's id. */
+  fault: string;
+  /** A one-sentence description of the fault. */
+  title: string;
+  /** What the clients observed. */
+  why: string;
+  /** A script that reproduces the run, with `kvorum run` or in the player. For a run of the load model, this is a design file instead, and `fault` starts with `load-`. For a run of the whole design, `fault` starts with `system-`. The script then replays the store's part, and its comments tell the rest. */
+  script: string;
+  /** The 1-based number of the script line that fails, if any. */
+  step: number | null;
+  /** The parts of the cluster that the fault hits. */
+  hit: FaultFootprint;
+};
+
+/** A place in the scenario script that replays what a store's nodes did in a counterexample. */
+type StoreMoment = {
+  /** The store's name, with its region if each region has its own cluster. */
+  store: string;
+  /** The line's number, from 1. */
+  line: number;
+  /** The script. Only the first of the steps that are in one store has it. */
+  script: string | null;
+  /** The script's number for each node that is drawn alone, by the ID of its box. It is sent with the script. */
+  drawn_nodes?: Record<string, number>;
+};
+
+/** One step of a counterexample, on the design's own boxes. */
+type CounterexampleStep = {
+  /** The virtual time since the first step. */
+  seconds: number;
+  /** `step`, `fault` or `violation`. */
+  kind: string;
+  /** The IDs of the boxes to highlight. */
+  boxes: Array<string>;
+  /** Whether `boxes` are the two ends of an arrow. */
+  arrow: boolean;
+  /** What happens. */
+  caption: string;
+  /** The same moment inside the nearest store, unless the run has no store. */
+  inside: StoreMoment | null;
 };
 
 /** A few words on one thing in the picture. */
@@ -1869,10 +1826,12 @@ type RequirementStep = {
   gauge?: StepGauge | null;
 };
 
-type RequirementResult = {
-  status: ClaimStatus;
+/** One run of a store, told step by step for a scene. */
+type StoreStory = {
+  /** The verdict that it shows. */
+  status: ClaimVerdict;
+  /** That verdict in words, with the nodes named as in the script. */
   summary: string;
-  runs: number;
   /** The failing run or else a passing one, for `kvorum run` and the player. */
   script: string;
   /** The line, from 1, whose assertion fails. There is none if the violation is a measurement. */
@@ -1882,23 +1841,54 @@ type RequirementResult = {
   steps: Array<RequirementStep>;
   /** The mechanism that its scene shows. */
   lens?: SceneLens | null;
-  /** The ID of the story that it tells in place of the run that decides. */
-  story?: string | null;
+  /** Its ID in `requirements.toml`, if it is told in place of the run that decides. */
+  id?: string | null;
 };
 
-/** The progress log stores a counterexample in this form, so a new field needs a default. */
+/** One changed line of a design file. */
+type SettingEdit = {
+  /** The name of a setting, such as `zones` or `index.scope`, or `levels.` followed by the name of an operation. */
+  key: string;
+  /** The new value in script syntax, or `None` to remove the line. */
+  value: string | null;
+};
+
+/** A fix for a failed claim: a design change with which the claim passed every planned simulator run. */
+type VerifiedCure = {
+  /** A sentence that describes the change. */
+  text: string;
+  /** The lines of the design file to change. This is empty if another fix has to be applied first. */
+  changes: Array<SettingEdit>;
+  /** A claim that held before the change and fails after it, if there is one. */
+  breaks: string | null;
+  /** The number of runs that tested the claim with the fix applied. */
+  runs: number;
+};
+
+/** The judge's result for one goal of a challenge. The progress log stores a counterexample in this form, so a new field needs a default. */
 type GoalResult = {
   id: string;
   text: string;
   /** Whether this challenge introduces the goal. */
   is_new: boolean;
-  status: "met" | "missed" | "unknown";
-  /** What the run showed. */
+  /** Whether the goal is a claim, which a search can refute. Otherwise, it is a limit on a figure. */
+  is_claim: boolean;
+  /** What the run showed, in the challenge's words. */
   detail: string;
-  /** The result of the search, if the goal is a claim. */
-  finding: ClaimReply["finding"] | null;
-  /** The run inside the store, in a main challenge. */
-  run: RequirementResult | null;
+  claim: string;
+  status: ClaimVerdict;
+  runs: number;
+  /** What was tried, why the claim isn't tested, or the anomaly and its cause. */
+  summary: string;
+  faults: Array<FaultTally>;
+  /** The counterexample, or a passing run of a script or of the load model. */
+  example: ExampleRun | null;
+  /** The steps of a counterexample, on the design's own boxes. A load run and a scenario's own script have none. */
+  steps?: Array<CounterexampleStep>;
+  /** The run inside one store that a scene plays, if the caller has asked for one. */
+  story?: StoreStory;
+  /** The edits with which the claim held, once a search has found them. */
+  fix: VerifiedCure | null;
 };
 
 /** What clients experienced during some period. A latency includes all retries. Requests that timed out are counted, and those that were rejected at once are not. It is `None` if that leaves no requests. */
@@ -2088,7 +2078,6 @@ type DecidedChallenge = {
   load: LoadResult | null;
   /** What the learner gets to see after a pass. */
   debrief: ChallengeDebrief | null;
-  guess: unknown | null;
   /** Whether the search has yet to run, if the request `defers_search`. */
   provisional?: boolean;
   /** How a store differs from the one that its challenge opened with. */
@@ -2100,7 +2089,7 @@ type ChallengeCheck = ({
   provisional: boolean;
   goals: Array<GoalResult>;
   load: LoadResult | null;
-} & { changes?: undefined; debrief?: undefined; guess?: undefined; is_passed?: undefined; problems?: undefined; status?: undefined }) | DecidedChallenge;
+} & { changes?: undefined; debrief?: undefined; is_passed?: undefined; problems?: undefined; status?: undefined }) | DecidedChallenge;
 
 /** The state of one attempt at a puzzle. */
 type PuzzleRequest = {
@@ -2248,8 +2237,10 @@ type AnswerEdit = {
   is_changed: boolean;
   /** What changed, or why nothing did. */
   message: string;
-  /** The names of the parts that the learner may have meant. */
-  suggestions: Array<string>;
+  /** The parts that the learner may have meant. */
+  suggestions: Array<PartSuggestion>;
+  /** The numbers that the learner has to pick next. */
+  rows: Array<ChoiceRow>;
 };
 
 type DrillQuestionsRequest = {
@@ -2505,7 +2496,6 @@ type OperationStep = {
 /** The path of one operation. */
 type BoardOperation = {
   title: string;
-  /** Only pages get this field and the next two. */
   name: string;
   /** Its fraction of all requests, and that fraction as the title prints it. */
   fraction: number;
@@ -2654,9 +2644,27 @@ type ClaimRequest = {
   provisional?: boolean | null;
 };
 
+/** Everything that is known about one claim. Every screen prints from it. The progress log stores a refuted requirement in this form, and reads back only the verdict, its words and its story. A new field that is read back needs a default. */
+type CheckResult = {
+  claim: string;
+  status: ClaimVerdict;
+  runs: number;
+  /** What was tried, why the claim isn't tested, or the anomaly and its cause. */
+  summary: string;
+  faults: Array<FaultTally>;
+  /** The counterexample, or a passing run of a script or of the load model. */
+  example: ExampleRun | null;
+  /** The steps of a counterexample, on the design's own boxes. A load run and a scenario's own script have none. */
+  steps?: Array<CounterexampleStep>;
+  /** The run inside one store that a scene plays, if the caller has asked for one. */
+  story?: StoreStory;
+  /** The edits with which the claim held, once a search has found them. */
+  fix: VerifiedCure | null;
+};
+
 type ClaimReply = {
   why: string;
-  finding: ClaimFinding & { example: { steps?: Array<CounterexampleStep> } | null };
+  finding: CheckResult;
 };
 
 /** The kind that a box was given, and why. */
@@ -2722,6 +2730,8 @@ type ReviewRequest = {
   /** A drawing or a design file. */
   text: string;
   answers?: Record<string, string>;
+  /** Whether the drawing goes onto an interview's board, where it gets no review. */
+  is_for_interview?: boolean;
 };
 
 /** One possible answer. */
@@ -2734,23 +2744,27 @@ type AnswerChoice = {
 
 /** One value that a question asks for. */
 type AnswerField = {
-  /** The answer's name, such as `problem`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`. */
+  /** The answer's name, such as `problem`, `values`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`. */
   name: string;
   /** What the value means. */
   label: string;
-  /** The given answer, or else the suggested one. A path is a list of box IDs with commas, or `none`. */
+  /** The given answer, or else the suggested one, or else empty. A path and `values` are lists of box IDs with commas. */
   value: string;
   /** That answer in words. */
   text: string;
-  /** Whether an answer or a design file gave the value. A drawing and its notes only suggest one. */
+  /** Whether an answer or a design file gave the value. A drawing only suggests one. */
   is_stated: boolean;
+  /** Whether the review checks nothing until this value is stated. */
+  is_required: boolean;
+  /** The drawing's labels that state the value. If they disagree, nothing is suggested. */
+  quotes: Array<string>;
   /** The possible answers. For traffic these are only offers, and for a path they are the boxes. */
   choices: Array<AnswerChoice>;
 };
 
 /** One question about a drawing. */
 type DrawingQuestion = {
-  /** `diagram`, `problem`, `kinds`, `replication`, `paths`, `waits`, `traffic`, `parts` or `details`. */
+  /** `diagram`, `problem`, `kinds`, `values`, `replication`, `copies`, `quorums`, `paths`, `waits`, `traffic`, `parts` or `details`. */
   id: string;
   /** The question. */
   text: string;
@@ -2766,34 +2780,6 @@ type QuestionsReply = {
   /** Why that design can't run yet, if it can't. */
   obstacle: string | null;
   import: ImportedDrawing | null;
-};
-
-/** A place in the scenario script that replays what a store's nodes did in a counterexample. */
-type StoreMoment = {
-  /** The store's name, with its region if each region has its own cluster. */
-  store: string;
-  /** The line's number, from 1. */
-  line: number;
-  /** The script. Only the first of the steps that are in one store has it. */
-  script: string | null;
-  /** The script's number for each node that is drawn alone, by the ID of its box. It is sent with the script. */
-  drawn_nodes?: Record<string, number>;
-};
-
-/** One step of a counterexample, on the design's own boxes. */
-type CounterexampleStep = {
-  /** The virtual time since the first step. */
-  seconds: number;
-  /** `step`, `fault` or `violation`. */
-  kind: string;
-  /** The IDs of the boxes to highlight. */
-  boxes: Array<string>;
-  /** Whether `boxes` are the two ends of an arrow. */
-  arrow: boolean;
-  /** What happens. */
-  caption: string;
-  /** The same moment inside the nearest store, unless the run has no store. */
-  inside: StoreMoment | null;
 };
 
 /** A way in which a design fails. */
@@ -2819,9 +2805,6 @@ type ReviewFinding = {
   /** What an interviewer would ask. */
   question: string;
 };
-
-/** The outcome of a check. */
-type ClaimVerdict = "holds" | "fails" | "unknown";
 
 /** The verdict on one requirement of a review. */
 type ReviewCheck = {
@@ -2867,7 +2850,7 @@ type DesignReview = {
   description: string;
   /** The questions that an interviewer asks about any design for this problem. */
   standard_questions: Array<string>;
-  /** Whether the problem, the kinds, the replication, the rate and the data are confirmed. A design file confirms them. */
+  /** Whether the required answers, the kinds, the rate and the data are confirmed. A design file confirms them. */
   is_confirmed: boolean;
 };
 
@@ -2877,7 +2860,7 @@ type StoreRequest = {
   text: string;
   /** The ID of the store, or of one of its drawn nodes. */
   store: string;
-  /** A part in any wording, or a setting. */
+  /** What the user has typed, or the name of a part or a setting. */
   name?: string;
   /** The setting's new value. */
   value?: string;
@@ -2947,8 +2930,19 @@ type PartEdit = {
   edits: Array<SettingEdit>;
   /** What changed, or why nothing did. */
   message: string;
-  /** The names of the parts that the user may have meant. */
-  suggestions: Array<string>;
+  /** The parts that the user may have meant. */
+  suggestions: Array<PartSuggestion>;
+  /** The numbers that the user has to pick next. */
+  rows: Array<ChoiceRow>;
+};
+
+/** What the user has typed so far in a field for a part. */
+type PartSearchRequest = {
+  typed: string;
+};
+
+type FoundParts = {
+  suggestions: Array<PartSuggestion>;
 };
 
 /** Asks whether a store meets one requirement. */
@@ -3006,7 +3000,7 @@ type StoreFigures = {
 
 type LobbyRequest = {
   id?: string | null;
-  lobby_only?: boolean | null;
+  lobby_only?: boolean;
 };
 
 type LobbyScenario = {
@@ -3085,8 +3079,7 @@ type CheckedEstimate = {
 
 type InterviewClaim = {
   claim: string;
-  held: boolean;
-  status: "held" | "fell" | "untested";
+  status: ClaimVerdict;
   required: boolean;
   /** Whether the design makes this claim. Requirements are checked even if it doesn't. */
   claimed: boolean;
@@ -3324,23 +3317,6 @@ type InterviewReview = {
   unanswered: boolean;
 };
 
-type ScoreGround = {
-  what: string;
-  quote: string;
-};
-
-/** A dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects. */
-type ProposedScore = {
-  dimension: string;
-  name: string;
-  levels: Array<string>;
-  mark: number;
-  range: [number, number];
-  grounds: Array<ScoreGround>;
-  slips: Array<string>;
-  missing: Array<string>;
-};
-
 /** Everything that the candidate sees in order to assess one rubric dimension. */
 type PhaseReview = {
   /** The id of the rubric dimension. */
@@ -3399,6 +3375,24 @@ type StudyPointer = {
   exercise_url: string;
 };
 
+/** One statement. */
+type ReportItem = {
+  /** The statement. */
+  text: string;
+  /** Its particulars. */
+  details: Array<string>;
+};
+
+/** A titled list of statements. */
+type ReportSection = {
+  /** The heading. */
+  title: string;
+  /** A paragraph that precedes the items, or nothing. */
+  summary: string;
+  /** The statements. */
+  items: Array<ReportItem>;
+};
+
 /** A unit of the path. */
 type FixUnit = {
   /** Its ID. */
@@ -3429,30 +3423,12 @@ type NextFix = {
   read: string;
   /** The step's heading. */
   section: string;
-  /** The unit of the path that teaches it. The report of an earlier release has none. */
+  /** The unit of the path that teaches it. A stored report has none. */
   unit: FixUnit | null;
   /** The ID of the challenge to solve, or nothing. */
   challenge: string;
   /** The challenge's title. */
   challenge_title: string;
-};
-
-/** One statement. */
-type ReportItem = {
-  /** The statement. */
-  text: string;
-  /** Its particulars. */
-  details: Array<string>;
-};
-
-/** A titled list of statements. */
-type ReportSection = {
-  /** The heading. */
-  title: string;
-  /** A paragraph that precedes the items, or nothing. */
-  summary: string;
-  /** The statements. */
-  items: Array<ReportItem>;
 };
 
 /** Someone who read the answers. A report lists readers in this order. */
@@ -3482,7 +3458,7 @@ type SheetScore = {
 
 /** One reader's scores. */
 type ScoreSheet = {
-  /** Who gave the scores. The report of an earlier release names the source of each score instead. */
+  /** Who gave the scores. A stored report names the source of each score instead. */
   reader: InterviewReader | null;
   /** The heading, which names the reader. */
   title: string;
@@ -3514,38 +3490,16 @@ type ReportOutline = {
   facts: Array<ReportSection>;
   /** The scores, with one sheet for each reader. */
   sheets: Array<ScoreSheet>;
-  /** What follows the scores in the report of an earlier release. */
+  /** What follows the scores in a stored report. */
   remarks: Array<ReportSection>;
-  /** The lessons and exercises that the report of an earlier release suggests. */
+  /** The lessons and exercises that a stored report suggests. */
   study: Array<StudyPointer>;
-  /** Whether [`crate::internal::record_reader_scores`] takes any reader's scores. */
-  takes_readers: boolean;
 };
 
 type RubricDimension = {
   id: string;
   name: string;
   levels: Array<string>;
-};
-
-/** A comment that changes no score. */
-type ModelComment = {
-  /** What the comment is about. */
-  title: string;
-  /** The model's words. */
-  text: string;
-  /** The candidate's words that it cited. */
-  quote: string | null;
-};
-
-/** A hint that the candidate received. */
-type GivenHint = {
-  /** The title of the phase. */
-  phase: string;
-  /** The question that was open. */
-  question: string;
-  /** The hint, starting with its step if it has several, as in `Hint 1 of 3:`. */
-  text: string;
 };
 
 type PageReport = {
@@ -3571,41 +3525,18 @@ type PageReport = {
   over_time: Array<PhaseOverrun>;
   /** The lessons and exercises that would help, weakest dimension first. */
   study: Array<StudyPointer>;
-  fixes: Array<NextFix>;
   outline: ReportOutline;
   rubric: Array<RubricDimension>;
   /** The design that the model answer describes. */
   reference?: string;
-  comments: Array<ModelComment>;
-  hints: Array<GivenHint>;
   replay: InterviewNamed;
   markdown: string;
-};
-
-type FinalMark = {
-  name: string;
-  mark: number;
-  source: ScoreSource | null;
-};
-
-type FinalPractice = {
-  lesson: number;
-  read: string;
-  exercise: string;
 };
 
 type FinalStep = {
   report: PageReport;
   /** The path of the report, which only the server adds. */
   file?: string;
-  /** This field and the rest are those that the page of version 0.1.0 expects. */
-  verdict: string | null;
-  marks: Array<FinalMark>;
-  sayings: Array<string>;
-  practise: Array<FinalPractice>;
-  replay: InterviewNamed;
-  scenario: string;
-  level: string;
 };
 
 type InterviewStep = {
@@ -3629,11 +3560,6 @@ type InterviewStep = {
 } | {
   kind: "mark";
   review: InterviewReview | null;
-  proposal: ProposedScore | null;
-} | {
-  kind: "limit";
-  say: string;
-  quote: string | null;
 } | FinalStep & {
   kind: "over";
 };
@@ -3657,8 +3583,6 @@ type InterviewState = {
   assistant: boolean;
   drill: boolean;
   practice: boolean;
-  /** Whether self-assessments are checklists, as opposed to the scores of an older interview. */
-  checklists: boolean;
   phase: CurrentPhase | null;
   phases: Array<TimedPhase>;
   left_ms: number;
@@ -3689,7 +3613,7 @@ type InterviewSummary = {
   scored: number;
   dimensions: number;
   legacy: boolean;
-  /** The last run and each reader's verdict, unless an earlier version scored the interview. */
+  /** The last run and each reader's verdict, unless the interview has a stored report. */
   outcome: string | null;
 };
 
@@ -3704,21 +3628,14 @@ type InterviewLobby = {
   past: Array<InterviewSummary>;
 };
 
-/** Without an `id`, a request means the newest interview, unless that has ended. */
-type InterviewRequest = {
-  id?: string | null;
-};
-
-type PastInterviews = {
-  /** The newest one is first. */
-  past: Array<InterviewSummary>;
-};
+/** The candidate's seniority, which determines the questions that are asked. */
+type Level = "junior" | "senior" | "staff";
 
 type BeginRequest = {
   scenario?: string | null;
-  level?: string | null;
+  level?: Level | null;
   minutes?: number | null;
-  phase?: string | null;
+  phase?: InterviewPhase | null;
   practice?: boolean | null;
 };
 
@@ -3731,7 +3648,7 @@ type SayRequest = {
   id?: string | null;
   text?: string | null;
   puzzle?: PuzzleRequest | null;
-  hold?: boolean | null;
+  hold?: boolean;
 };
 
 type SayReply = {
@@ -3752,8 +3669,6 @@ type SayReply = {
   assistant: boolean;
   drill: boolean;
   practice: boolean;
-  /** Whether self-assessments are checklists, as opposed to the scores of an older interview. */
-  checklists: boolean;
   phase: CurrentPhase | null;
   phases: Array<TimedPhase>;
   left_ms: number;
@@ -3776,7 +3691,7 @@ type SayReply = {
 type AskRequest = {
   id?: string | null;
   text: string;
-  hold?: boolean | null;
+  hold?: boolean;
 };
 
 type TopicRequest = {
@@ -3787,17 +3702,12 @@ type TopicRequest = {
 
 type EstimatesRequest = {
   id?: string | null;
-  values: Record<string, string | null>;
+  values: Record<string, string>;
 };
 
-type ValidationRequest = {
-  text: string;
-};
-
-type DesignValidation = {
-  problems: Array<string>;
-  /** The design as SVG, if it has no problems. */
-  drawing?: string;
+/** Without an `id`, a request means the newest interview, unless that has ended. */
+type InterviewRequest = {
+  id?: string | null;
 };
 
 type SubmitRequest = {
@@ -3807,17 +3717,17 @@ type SubmitRequest = {
 
 type InterviewRunRequest = {
   id?: string | null;
-  predictions?: Record<string, number> | null;
-  prepare?: boolean | null;
+  predictions?: Record<string, number>;
+  prepare?: boolean;
   check?: number | null;
-  provisional?: boolean | null;
-  full?: boolean | null;
-  meanwhile?: boolean | null;
+  provisional?: boolean;
+  full?: boolean;
+  meanwhile?: boolean;
 };
 
 type InterviewRunReply = (InterviewState & { run?: undefined }) | ({
   run: InterviewRun | null;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (Record<never, never> & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; run?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined });
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (Record<never, never> & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; run?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined });
 
 type AssessRequest = {
   id?: string | null;
@@ -3825,7 +3735,7 @@ type AssessRequest = {
   answer?: number | null;
   ticked?: Array<number> | null;
   covered?: Array<string> | null;
-  skip?: boolean | null;
+  skip?: boolean;
 };
 
 /** A reader's score for one dimension. */
@@ -3842,15 +3752,8 @@ type ReaderScore = {
 
 type ScoresRequest = {
   id?: string | null;
-  dimension?: string | null;
-  mark?: number | null;
-  reader?: InterviewReader | null;
-  scores?: Array<ReaderScore> | null;
-};
-
-type LimitationRequest = {
-  id?: string | null;
-  named: boolean;
+  reader: InterviewReader;
+  scores: Array<ReaderScore>;
 };
 
 type AssistantRequest = {
@@ -3860,33 +3763,16 @@ type AssistantRequest = {
 
 type AssistantReply = ({
   text: string;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; message?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (InterviewState & {
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; message?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (InterviewState & {
   message: string;
 } & { text?: undefined });
 
-type ModelLineRequest = {
-  id?: string | null;
-  model: string;
-  text: string;
-  asks?: boolean | null;
-  hold?: boolean | null;
-};
-
-type ModelScoreRequest = {
-  id?: string | null;
-  model: string;
-  dimension: string;
-  score: number;
-  quote: string;
-  reason: string;
-};
-
 /** How to send a request next. Each adjustment is made at most once, and none removes the token limit. */
 type ChatAttempt = {
+  /** The number of times that this request has waited for a busy server. */
+  waits?: number;
   /** Whether to leave out the schema and the other optional parameters, because the server rejected them. */
   is_plain?: boolean;
-  /** Whether a `Retry-After` has been waited for. */
-  has_waited?: boolean;
   /** Whether the limit has to be named `max_completion_tokens`. That isn't the default, because a server that doesn't know the name ignores it, and then there is no limit. */
   rejects_max_tokens?: boolean;
   rejects_temperature?: boolean;
@@ -3936,7 +3822,7 @@ type ModelTurnRequest = {
   dimension?: string | null;
   tokens_max?: number | null;
   context_tokens?: number | null;
-  stream?: boolean | null;
+  stream?: boolean;
   tries?: ChatAttempt | null;
   exchange?: ModelExchange | null;
   outcome?: ChatOutcome | null;
@@ -3960,20 +3846,21 @@ type TurnResult = {
 
 type ModelTurnReply = ({
   send: TurnRequest;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; checklists?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined; turn?: undefined }) | (InterviewState & {
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined; turn?: undefined }) | (InterviewState & {
   turn: TurnResult;
 } & { send?: undefined });
 
+/** The limits are numbers as the candidate typed them, so that a wrong one gets a message with its range. */
 type ModelSetupRequest = {
-  providers?: boolean | null;
+  providers?: boolean;
   url?: string | null;
   model?: string | null;
   key?: string | null;
-  has_key?: boolean | null;
+  has_key?: boolean;
   timeout_seconds?: number | null;
   tokens_max?: number | null;
   context_tokens?: number | null;
-  test?: boolean | null;
+  test?: boolean;
   tries?: ChatAttempt | null;
   outcome?: ChatOutcome | null;
 };
@@ -4024,7 +3911,7 @@ type ModelReadRequest = {
   body: string;
   retry_after?: string | null;
   key?: string | null;
-  partial?: boolean | null;
+  partial?: boolean;
 };
 
 type ModelReadReply = ({
@@ -4034,6 +3921,7 @@ type ModelReadReply = ({
 /** A language that exercises are solved in. */
 type Language = "python" | "java";
 
+/** Names an exercise, a bug hunt or the playground. */
 type TaskRequest = {
   /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
   exercise: string;
@@ -4068,6 +3956,10 @@ type LevelsState = {
   /** The current level's hints. */
   revealed: RevealedHints;
   clock: LevelsClockState;
+  /** Once all levels have passed or the time is up: a sentence on each level's time, and one on the pace. */
+  summary: Array<string> | null;
+  /** The page that asks a round's follow-up questions. */
+  follow_ups_href: string | null;
 };
 
 /** An open exercise, hunt or playground. */
@@ -4083,6 +3975,7 @@ type OpenedTask = {
   task: string | null;
   revealed?: RevealedHints;
   language: Language;
+  /** The name of the learner's file. The server replaces it with the path. */
   file: string;
   starter: string;
   /** Only an exercise has this field and the next two. */
@@ -4092,6 +3985,7 @@ type OpenedTask = {
   levels?: LevelsState | null;
   /** The learner's file, which only the server adds. */
   text?: string;
+  /** The version of that file. */
   version?: string;
 };
 
@@ -4099,11 +3993,16 @@ type TaskSolution = {
   solution: string;
 };
 
+type ClockAction = "start" | "stop";
+
 type LevelsRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
   exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
   language?: Language | null;
-  /** `start` or `stop`. */
-  clock?: string | null;
+  clock?: ClockAction | null;
+  /** Whether to return to the first level. */
+  reset?: boolean;
 };
 
 type IncidentDiagram = {
@@ -4128,13 +4027,16 @@ type WritableParts = {
   parts: Array<WritablePart>;
 };
 
+/** Asks to run the learner's code. */
 type CodeRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
   exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
   language?: Language | null;
   /** The learner's code, which the static site needs. The server runs the saved file. */
   text?: string | null;
   /** The code by exercise ID, for the static site's replay of the exercise `store`. */
-  texts?: Record<string, string> | null;
+  texts?: Record<string, string>;
 };
 
 type PassedTest = {
@@ -4168,11 +4070,13 @@ type CheckReport = {
   held?: Array<PassedTest>;
   output?: Array<string>;
   beyond?: Array<FurtherNote>;
+  /** The follow-up questions as titles, and their answers. */
+  follow_ups?: Array<FurtherNote>;
   /** After a failure: the test, the number of tests before it, its report and any diagram. */
   test?: string;
   passed_count?: number;
   details?: Array<string>;
-  picture?: string | null;
+  picture?: string;
   /** In a bug hunt: the lines that failed, what to try next and the last events. */
   failed?: Array<FailedLine>;
   advice?: string;
@@ -4180,7 +4084,7 @@ type CheckReport = {
   /** Once a hunt's bug is found: its possible causes, and the real one. */
   causes?: Array<PossibleCause>;
   bug?: string;
-  /** In an exercise with levels: the title of the level that this check revealed, and the levels after it. */
+  /** In an exercise with levels: the title of the level that this check revealed, and the levels after it. Recording the check adds both. */
   unlocked?: string;
   levels?: LevelsState;
 };
@@ -4277,13 +4181,13 @@ type CodeReplay = {
   details: Array<string>;
 };
 
-type DraftRequest = {
+type DraftLookRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
   exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
   language?: Language | null;
   /** The version that the page has. */
   version?: string | null;
-  /** The text that `save` writes, if the file still has that version. */
-  text?: string | null;
 };
 
 /** A file that differs from the page's version. Both fields are null if it was deleted. */
@@ -4298,6 +4202,16 @@ type DraftReply = ({
   found: FoundDraft;
 } & { version?: undefined });
 
+/** Writes `text` if the file still has `version`. */
+type DraftSaveRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
+  exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
+  language?: Language | null;
+  version?: string | null;
+  text: string;
+};
+
 /** The progress of the running check. */
 type CheckProgress = {
   /** The number of tests that have passed. */
@@ -4306,10 +4220,67 @@ type CheckProgress = {
   test: string;
 };
 
+/** The kind of activity that an attempt belongs to. The progress database stores all kinds in the same format. */
+type AttemptKind = "quiz" | "exercise" | "poll" | "mock";
+
+/** An item's difficulty and guessing probability, which the ability model uses to weigh an answer. */
+type Challenge = {
+  /** The difficulty that the author assigned, from 1 to 5. */
+  difficulty: number;
+  /** The probability of guessing the correct answer, from 0 to 1. */
+  guess: number;
+};
+
+/** One answer from the learner. The caller supplies the timestamps, so that tests and the book's server can use their own clocks. */
+type Attempt = {
+  /** The time of the answer, in milliseconds since the Unix epoch. */
+  at_ms: number;
+  /** The kind of activity. */
+  kind: AttemptKind;
+  /** The id of the item: a question's UUID, an exercise's id, or a path such as `interview/cart/failures`. Editing the item's text doesn't change its id. */
+  item: string;
+  /** Identifies the version of the item's text that the learner saw. */
+  revision: string;
+  /** The item's lesson number, starting at 1. */
+  lesson: number;
+  /** The seed that chose the question's parameters and option order. It must be below 2^63. */
+  seed: number;
+  /** The answer as text, truncated to [`ANSWER_CHARS_MAX`] characters. */
+  answer: string;
+  /** Whether the answer was correct. */
+  right: boolean;
+  /** The time from showing the question to receiving the answer, in milliseconds. */
+  elapsed_ms: number;
+  /** The number of hints used before answering. */
+  hints: number;
+  /** The ids of the misconceptions that the answer revealed. */
+  misconceptions: Array<string>;
+  /** The learner's stated confidence from 0 to 100, if they were asked for it. */
+  confidence: number | null;
+  /** The item's difficulty and the probability of guessing it, if known. */
+  challenge?: Challenge | null;
+  /** The predicted probability of a correct answer, from 0 to 1. [`super::Record::append`] fills it in. */
+  forecast?: number | null;
+  /** Whether the answer was part of an exam. For an exercise, whether passing it lets the learner test out of the lesson. */
+  exam?: boolean;
+  /** The IDs of the points that a card's answer missed. It is empty if the learner only rated the whole answer. */
+  missed?: Array<string>;
+};
+
+/** A finished check that has not been recorded yet. */
+type PageCheck = {
+  /** What the page shows. */
+  told: CheckReport;
+  /** The attempt and its outcome, unless the learner's script was invalid. */
+  attempt: [Attempt, string] | null;
+  is_starter: boolean;
+  /** The number of levels that passed, if the exercise has levels. */
+  levels_passed: number | null;
+};
+
 type RecordCheckRequest = {
   /** The module's response to `exercise/check`. */
-  check: unknown;
-  settings: unknown;
+  check: PageCheck;
 };
 
 /** Tracks the learner's working time and latest check result for one exercise. The time accumulates until a check is saved as an attempt in the progress database, and then restarts from zero. */
@@ -4341,6 +4312,7 @@ type RecordedCheck = {
   settings: ExerciseSettings;
 };
 
+/** The harness's Python modules and limits. */
 type HarnessSetup = {
   /** The source of each Python module, by its file's name. */
   modules: Record<string, string>;
@@ -4350,7 +4322,10 @@ type HarnessSetup = {
 };
 
 type ExerciseLintRequest = {
+  /** An exercise's number or ID, `hunt-` and a hunt's, or `playground`. */
   exercise: string;
+  /** Without it, the server uses the learner's usual language, and the static site uses Python. */
+  language?: Language | null;
   /** A number that selects one mutant. Without it, all of them run. */
   mutant?: number | null;
 };
@@ -4386,8 +4361,8 @@ type WorkSwap = {
 };
 
 type WorkResetRequest = {
-  /** The lesson to reset. It must be null to reset the whole course. */
-  lesson?: number | null;
+  /** The lesson to reset, or null for the whole course. It can't be left out. */
+  lesson: number | null;
 };
 
 type WorkResetReply = {
@@ -4412,5 +4387,5 @@ type ModelRelayRequest = {
   body: string;
   timeout_seconds?: number | null;
   /** Whether to respond with a line for each `preview`, before the line with the outcome. */
-  stream?: boolean | null;
+  stream?: boolean;
 };

@@ -15,7 +15,7 @@ const DEPLOYMENT_TESTS =
 const LAX = [
   "core/(elements|files|fit|ledger|model-transport|storage|served/post|static/(install|interview|offline|wasm|exercises/.*))",
   "lesson/.*",
-  "pages/(drill|exercises|interview|review|speaking)/[^/]*",
+  "pages/(drill|exercises|interview|review)/[^/]*",
   "picture/player/.*",
   "single-file/.*",
   "study/(keys|parts)",

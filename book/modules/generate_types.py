@@ -1,4 +1,4 @@
-"""Generates the pages' table of calls, and their TypeScript types, from `lessons/page-calls/src/table.rs`.
+"""Generates the pages' table of calls, and their TypeScript types, from `designs/page-calls/src/table.rs`.
 
     python3 book/modules/generate_types.py            rewrite book/generated/calls.js and calls.d.ts
     python3 book/modules/generate_types.py --check    fail if one of them is out of date
@@ -16,12 +16,12 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = ROOT / "lessons/page-calls/src"
+TABLE = ROOT / "designs/page-calls/src"
 NOTICE = "// Generated from the Rust table of calls by 'npm run types'. Don't edit this file.\n"
-FOLDERS = ["book", "lessons", "quizzes"]
+FOLDERS = ["book", "designs", "practice", "quizzes"]
 
-GROUP = re.compile(r'// Dispatched in (\S+)\.\n.* (\w+) "([\w/]*)"\n((?: {8}.*\n)+)')
-ROW = re.compile(r' +"([\w-]+)" +(\w+) +(\w+) +(\w+) +(\w+) +[\w:]+\((raw )?(.*)\) -> (.+);')
+GROUP = re.compile(r'// Dispatched in (\S+)\.\n.* \w+ "([\w/]*)"\n((?: {8}.*\n)+)')
+ROW = re.compile(r' +"([\w-]+)" +(\w+) +(\w+) +(\w+) +(\w+) +[\w:]+\((.*)\) -> (.+);')
 # The doc comment and the attributes above a type or a member.
 PREFIX = r"((?:\s*(?://.*|#\[(?s:.*?)\])\n)*)"
 VISIBILITY = r"(?:pub(?:\([\w :]+\))? )?"
@@ -47,17 +47,17 @@ SCALARS = {
     "Value": "unknown",
     **dict.fromkeys(["f32", "f64", "i32", "i64", "u8", "u16", "u32", "u64", "usize"], "number"),
     **dict.fromkeys(["String", "str", "Uuid"], "string"),
-    "OutcomeWord": '"held" | "fell" | "untested"',
-    "serialize_finding": 'ClaimReply["finding"] | null',
-    "StatusNames": '"met" | "missed" | "unknown"',
+    "as_summary": "string",
     "StoreName": '"carts" | "orders" | "cache"',
-    "FindingJson": "ClaimFinding & { example: { steps?: Array<CounterexampleStep> } | null }",
     # The pages declare these.
     "BehaviorWord": "BoardBehavior",
-    "RecordedRunJson": "Ran",
+    "PlayerScene": "Scene",
+    "PlayerAction": "LineAction | null",
+    "PlayerService": "ServiceLine | null",
+    "PlayerOutcome": "StepOutcome | null",
 }
 # The types that only `SCALARS` or the pages' own types name.
-EXTRA_TYPES = ["ClaimFinding", "KeyMoment"]
+EXTRA_TYPES = ["KeyMoment"]
 # The types that are serialized as another type.
 SERIALIZED_AS = {"ImportedDesign": "ImportedDrawing"}
 # All TypeScript names are global, so these short ones get a longer name.
@@ -66,6 +66,7 @@ RENAMED = {
     "Note": "VerdictNote",
     "Partial": "PartialCredit",
     "Phase": "InterviewPhase",
+    "PlayerStep": "Step",
     "Settings": "ExerciseSettings",
     "Work": "ExerciseWork",
 }
@@ -127,8 +128,7 @@ def find_definition(path: str, file: Path) -> Definition:
         lambda it: it.file == file,
         lambda it: "erialize" in it.prefix,
         lambda it: crate_of(it.file) == crate_of(file),
-        lambda it: "compat" not in it.file.parts,
-        lambda it: it.file.is_relative_to(ROOT / "lessons/design") == file.is_relative_to(ROOT / "lessons/design"),
+        lambda it: it.file.is_relative_to(ROOT / "designs") == file.is_relative_to(ROOT / "designs"),
     ]
     for is_likely in preferences:
         found = [it for it in found if is_likely(it)] or found
@@ -194,8 +194,7 @@ class Declarations:
             return GENERICS[outer].format(self.name(arguments[-1], file))
         if outer in SCALARS or len(outer) == 1:
             return SCALARS.get(outer, outer)
-        # `XJson` is a JSON value that was built from an `X`.
-        definition = find_definition(outer.removesuffix("Json"), file)
+        definition = find_definition(outer, file)
         if definition.target:
             return self.name(definition.target, definition.file)
         name = self.declare(definition)
@@ -295,56 +294,38 @@ class Declarations:
             f"({text} & {{ {it} }})" if it else text for (text, _), it in zip(variants, lacking, strict=True)
         )
 
-    def check_raw_request(self, rust_type: str, file: Path) -> None:
-        """Fails if a request that only describes its JSON has a field that its crate never reads."""
-        definition = find_definition(rust_type, file)
-        crates = {crate_of(definition.file), ROOT / "book/study/src"}
-        source = "".join(read_source(it) for crate in crates for it in crate.rglob("*.rs"))
-        if unread := [it for it in self.keys(rust_type, file) if f'"{it}"' not in source]:
-            sys.exit(f"error: no handler reads {definition.name}.{min(unread)}")
 
-
-def describe_transport(group: str, prefix: str, row: tuple[str, ...]) -> str:
+def describe_transport(prefix: str, row: tuple[str, ...]) -> str:
     """Returns a call's entry in `calls.js`. A test of the server compares its route with `PageCall::path`."""
     name, module, time, envelope, route, *_ = row
-    seconds = dict(re.findall(r"Self::(\w+) => (\d+),", read_source(TABLE / "internal.rs")))
-    path = prefix.removeprefix("internal/") + name
+    seconds = dict(re.findall(r"Self::(\w+) => (\d+),", read_source(TABLE / "columns.rs")))
     entry: dict[str, object] = {
-        "route": {"Released": f"/api/{path}", "Internal": f"/api/internal/{path}", "Static": None}[route],
+        "route": {"Served": f"/api/{prefix}{name}", "Static": None}[route],
         "module": None if module == "Server" else module.lower(),
         "envelope": envelope.lower(),
         "timeoutMs": 1000 * int(seconds[time]),
     }
-    if group == "Board":
-        entry |= {"route": "/api/interview/board", "call": "interview/board", "action": name}
     return ", ".join(f"{key}: {json.dumps(value)}" for key, value in entry.items())
 
 
 def generate() -> dict[str, str]:
-    declarations, types, transports, board = Declarations(), "", "", ""
+    declarations, types, transports = Declarations(), "", ""
     for name in EXTRA_TYPES:
         declarations.name(name, TABLE / "table.rs")
-    for dispatcher, group, prefix, rows in GROUP.findall(read_source(TABLE / "table.rs")):
+    for dispatcher, prefix, rows in GROUP.findall(read_source(TABLE / "table.rs")):
         for line in rows.splitlines():
             if not (found := ROW.fullmatch(line)):
                 sys.exit(f"error: this isn't a row of the table of calls: {line.strip()}")
             row, file = found.groups(), ROOT / dispatcher
-            name, *_, is_raw, request, reply = row
-            if is_raw:
-                declarations.check_raw_request(request, file)
+            name, *_, request, reply = row
             request = declarations.name(request, file) if request else "Record<never, never>"
             types += f'  "{prefix}{name}": {{ request: {request}; reply: {declarations.name(reply, file)} }};\n'
-            transports += f'  "{prefix}{name}": {{ {describe_transport(group, prefix, row)} }},\n'
-            board += f'  "{name}": Calls["{prefix}{name}"];\n' if group == "Board" else ""
+            transports += f'  "{prefix}{name}": {{ {describe_transport(prefix, row)} }},\n'
     envelopes = " | ".join(sorted(set(re.findall(r'envelope: ("\w+")', transports))))
     head = f"""type Calls = {{
 {types}}};
 
-/** The whiteboard's calls, by their actions. */
-type BoardCalls = {{
-{board}}};
-
-/** How to send a call. `lessons/page-calls/src/internal.rs` explains the values. */
+/** How to send a call. `designs/page-calls/src/columns.rs` explains the values. */
 type CallTransport = {{
   /** The path under `kvorum learn`, unless only the static site makes the call. */
   route: string | null;
@@ -352,10 +333,6 @@ type CallTransport = {{
   module: "engine" | "plan" | "study" | "python" | null;
   envelope: {envelopes};
   timeoutMs: number;
-  /** The name that the module knows the call by, if that is another. */
-  call?: string;
-  /** A field to add to the request, in both deployments. */
-  action?: string;
 }};
 """
     table = f"/** @type {{Record<keyof Calls, CallTransport>}} */\nexport const CALLS = {{\n{transports}}};\n"

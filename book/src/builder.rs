@@ -1,6 +1,6 @@
 //! Builds the book in-process, using mdBook as a library.
 
-mod bundle;
+mod assets;
 mod cache;
 mod place;
 mod plain;
@@ -12,12 +12,15 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use kvorum_course::units::check_embedded_deck;
+use kvorum_quiz::cards::Branch;
 use mdbook_driver::MDBook;
 
 pub use self::pyodide::PyodidePackage;
+use crate::diagram::card_board_html;
 use crate::preprocess::{KvorumPreprocessor, Tally, redirect_pages};
 use crate::progress::Progress;
-use crate::source::{PART_SOURCES, embedded_file, temporary_folder};
+use crate::source::{embedded_file, temporary_folder};
 use crate::{BookError, BookSource};
 
 /// Statistics about a finished build.
@@ -40,6 +43,16 @@ type Files = BTreeMap<String, Vec<u8>>;
 fn data_script(name: &str, data: serde_json::Value) -> (String, Vec<u8>) {
     let script = format!("kvorum.files.{name} = {data};\n");
     (format!("{name}.js"), script.into())
+}
+
+/// Returns the script with each branch's finished board, which a page loads only when it shows a card or the learner's answer.
+fn board_script() -> Result<(String, Vec<u8>), BookError> {
+    let mut boards = serde_json::Map::new();
+    for branch in Branch::ALL {
+        let html = card_board_html(branch).map_err(BookError::Render)?;
+        boards.insert(branch.name().to_owned(), html.into());
+    }
+    Ok(data_script("board", boards.into()))
 }
 
 /// The output of mdBook, from which both the static site and the server start.
@@ -121,6 +134,9 @@ fn render_with_mdbook(
     out_dir: Option<&Path>,
     progress: &Progress,
 ) -> Result<RenderedBook, BookError> {
+    if matches!(source, BookSource::Embedded) {
+        check_embedded_deck().map_err(BookError::Render)?;
+    }
     let folder = temporary_folder("kvorum-site-")?;
     let sources = source.files_on_disk()?;
     let tally = Rc::new(RefCell::new(Tally::default()));
@@ -135,7 +151,7 @@ fn render_with_mdbook(
     book.build().map_err(BookError::from_mdbook)?;
     let mut files = Files::new();
     collect_files(&book.config.build.build_dir, "", &mut files)?;
-    bundle::bundle_assets(&mut files);
+    assets::remove_unused(&mut files);
     for (name, html) in redirect_pages(|name| files.contains_key(name)) {
         files.insert(name, html.into());
     }
@@ -144,26 +160,15 @@ fn render_with_mdbook(
         "editor.js".into(),
         embedded_file("generated/site/editor.js").into(),
     );
-    let modules = sources.book_dir.join("modules");
-    if modules.is_dir() {
-        let mut styles = Files::new();
-        collect_files(&modules, "modules/", &mut styles)?;
-        styles.retain(|path, _| path.ends_with(".css") && !path.contains("node_modules"));
-        files.extend(styles);
-    }
-    // The books of earlier releases have the folder `apps`.
-    for (folder, prefix) in [("apps", "apps/"), ("generated/site", "")] {
-        let folder = sources.book_dir.join(folder);
-        if folder.is_dir() {
-            collect_files(&folder, prefix, &mut files)?;
-        }
+    files.extend([board_script()?]);
+    let generated = sources.book_dir.join("generated/site");
+    if generated.is_dir() {
+        collect_files(&generated, "", &mut files)?;
     }
     files.retain(|path, _| !path.ends_with(".d.ts"));
-    for (path, code) in PART_SOURCES {
-        files.insert(
-            format!("source/{}.txt", path.trim_start_matches("../")),
-            code.to_vec(),
-        );
+    for part in &kvorum_design::part_table().parts {
+        let code = kvorum_data_files::bytes(&part.source);
+        files.insert(format!("source/{}.txt", part.source), code.to_vec());
     }
     // If the output directory is inside the book's source directory, don't copy the old output into the new site.
     let texts = std::path::absolute(book.source_dir()).unwrap_or_default();

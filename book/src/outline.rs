@@ -1,8 +1,8 @@
 //! Describes the course's exercises to the study plan.
 
-use kvorum_lessons::exercise::{coding_round, exercises};
-use kvorum_lessons::hunt::hunts;
-use kvorum_lessons::is_staff_practice;
+use kvorum_course::exercise::{coding_round, exercises};
+use kvorum_course::hunt::hunts;
+use kvorum_course::is_staff_practice;
 use kvorum_project::stages::STAGES;
 use kvorum_quiz::STAFF_CHAPTER;
 use kvorum_quiz::exercise::{ExerciseOutline, project_stage_item_id};

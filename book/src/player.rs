@@ -5,26 +5,17 @@ mod exercise;
 mod project;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use kvorum_lessons::exercise::{ScriptEvents, ScriptOutcome};
+use kvorum_course::exercise::{ScriptEvents, ScriptOutcome};
+use kvorum_labs::html::escape;
+use kvorum_labs::{PAGE_SCRIPT_BYTES_MAX, recorded};
 use kvorum_project::check::Failure;
-use kvorum_stage::html::escape;
-use kvorum_stage::{PAGE_SCRIPT_BYTES_MAX, recorded};
 use serde_json::{Value, json};
 
 use crate::BookError;
-use crate::source::{embedded_file, embedded_text, theme_file};
+use crate::source::{embedded_file, embedded_text};
 
 /// The engine as gzipped WebAssembly, produced by `book/wasm/build`.
 pub(crate) const ENGINE: &[u8] = include_bytes!("../wasm/engine.wasm.gz");
-
-const STYLES: [&str; 6] = [
-    "css/variables.css",
-    "site/alone.css",
-    "kvorum.css",
-    "labs.css",
-    "player/player.css",
-    "player/scene.css",
-];
 
 pub(crate) fn engine_wasm_script() -> String {
     wrap_wasm_in_script("engine", ENGINE)
@@ -64,10 +55,10 @@ pub fn player_page(title: &str, script: &str) -> Result<String, BookError> {
         escape(&comments.concat()),
         escape(&script),
     );
-    let styles = STYLES.map(theme_file).concat();
+    let styles = embedded_text("generated/single-file/script.css");
     Ok(single_file_page(
         title,
-        &styles,
+        styles,
         &body,
         &engine_wasm_script(),
     ))
@@ -183,6 +174,6 @@ fn render_recording(title: &str, advice: &str, failure: Option<&str>, mut ran: V
         banner.unwrap_or_default(),
         json_element("recorded-run", &ran),
     );
-    let styles = STYLES.map(theme_file).concat() + theme_file("player/debugger.css");
-    single_file_page(title, &styles, &body, "")
+    let styles = embedded_text("generated/single-file/recording.css");
+    single_file_page(title, styles, &body, "")
 }

@@ -24,10 +24,6 @@ macro_rules! embedded {
 /// The path and contents of each file in `book/` that is needed to build the site.
 const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// The engine's source file for each part of a store, with its path from `book/`.
-pub(crate) const PART_SOURCES: &[(&str, &[u8])] =
-    include!(concat!(env!("OUT_DIR"), "/part_sources.rs"));
-
 /// Returns the contents of an embedded text file from `book/theme`.
 pub(crate) fn theme_file(name: &str) -> &'static str {
     embedded_text(&format!("theme/{name}"))
@@ -75,7 +71,7 @@ fn extract_embedded() -> Result<Sources, BookError> {
     for (path, bytes) in FILES {
         write_file(&book_dir.join(path), bytes)?;
     }
-    for (path, text) in kvorum_lessons::files() {
+    for (path, text) in kvorum_course::files() {
         write_file(&folder.path().join("lessons").join(path), text.as_bytes())?;
     }
     Ok(Sources {

@@ -41,7 +41,11 @@ GROUPS = {
         "hunt start 1",
         "hunt check 1",
     ],
-    "project": ["project start", "copy project/languages/python/reference/*.py kvorum-project", "project check 3"],
+    "project": [
+        "project start",
+        "copy ../practice/project/languages/python/reference/*.py kvorum-project",
+        "project check 3",
+    ],
     "design": [
         "design --example url-shortener",
         "design --example key-value-store",
@@ -52,7 +56,7 @@ GROUPS = {
     ],
     "interview": [
         "interview --assistant start --scenario kv",
-        "copy design/graph/gallery/key-value-store.toml interviews/kv-1/design.toml",
+        "copy gallery/key-value-store.toml interviews/kv-1/design.toml",
         "interview --assistant questions",
         "interview --assistant run",
         "interview --partner --scenario kv",

@@ -26,44 +26,30 @@ use kvorum_quiz::typed;
 pub(crate) use advice::with_advice;
 pub(crate) use challenge::ChallengeOperation;
 pub(crate) use design::DesignArgs;
-pub use engine::{
+pub(crate) use engine::{
     ClusterArgs, LoadFormat, LoadOptions, PlacementName, RingArgs, RunArgs, SEEDS_USUAL,
-    TortureArgs, TourArgs,
+    StoreOperation, TortureArgs, TourArgs,
 };
-pub(crate) use engine::{Folder, StoreOperation, StoreReportArgs, TortureOptions};
-pub(crate) use exercise::{ExerciseOperation, language_parser};
-pub use exercise::{ExerciseRunArgs, Which};
-pub use hunt::{HuntArgs, HuntCommand};
-pub(crate) use interview::AssistantStep;
-pub use interview::InterviewArgs;
-pub use learner::{
-    BookAction, BookArgs, CheatsheetArgs, EstimateArgs, LearnArgs, LintArgs, PlanArgs,
-    QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, SimulateArgs, SpeakArgs,
-};
+pub(crate) use exercise::{ExerciseOperation, ExerciseRunArgs, Which};
+pub(crate) use hunt::{HuntArgs, HuntCommand};
+pub(crate) use interview::{AssistantStep, InterviewArgs};
 pub(crate) use learner::{
-    DatabaseOperation, EstimateOptions, PlanOptions, ProgressOperation, ProgressOptions,
-    QuizOptions,
+    BookAction, BookArgs, CheatsheetArgs, EstimateArgs, LearnArgs, LintArgs, PlanArgs,
+    ProgressArgs, ProgressOperation, QUESTIONS_MAX, QuizArgs, QuizCommand, ReadArgs, SimulateArgs,
+    SpeakArgs,
 };
-pub use live::{
-    BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, PasswordArgs, RestoreArgs,
-    ServeArgs, ServeNodeArgs, TopArgs,
+pub(crate) use live::{
+    BackupArgs, DataArgs, FaultArgs, MemberAction, MemberArgs, RestoreArgs, ServeArgs,
+    ServeNodeArgs, TopArgs,
 };
-pub(crate) use live::{RestoreOptions, ServeOptions};
 pub(crate) use project::{
     ProjectArgs, ProjectCheckArgs, ProjectCommand, ProjectNodeArgs, ProjectProgram,
     ProjectServeArgs,
 };
-pub use topology::{Joiner, PlanTopologyArgs};
-pub(crate) use topology::{parse_node_id, parse_weight};
+pub(crate) use topology::{Joiner, PlanTopologyArgs, parse_node_id, parse_weight};
 
 use self::lenient::Lenient;
 use crate::exit::EXIT_CODES_HELP;
-
-pub use crate::compat::args::{
-    Args, Command, ExerciseArgs, ExerciseCommand, ProgressAction, ProgressArgs, RecordAction,
-    RecordArgs, StoreAction, StoreArgs,
-};
-pub use crate::compat::first_release::args::Size;
 
 pub(crate) const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Yellow.on_default().bold())
@@ -93,21 +79,16 @@ pub(crate) struct CommandLine {
 #[derive(Debug, Subcommand)]
 pub(crate) enum CliCommand {
     /// Open the course in your browser
-    Learn {
-        #[command(flatten)]
-        args: LearnArgs,
-        #[command(flatten)]
-        own: interview::ScenarioFolderArgs,
-    },
+    Learn(LearnArgs),
     /// Read a lesson or a topic in the terminal
     Read(ReadArgs),
     /// Spread the path over the days until your interview
-    Plan(PlanOptions),
+    Plan(PlanArgs),
     /// Fix a failing store, solve a puzzle, or draw a store from memory
     #[command(subcommand, after_help = challenge::CHALLENGE_HELP)]
     Challenge(ChallengeOperation),
     /// Answer quiz questions, with spaced repetition
-    Quiz(QuizOptions),
+    Quiz(QuizArgs),
     /// Practice answering interview questions aloud
     Speak(SpeakArgs),
     /// Solve coding exercises in Python or Java
@@ -115,17 +96,11 @@ pub(crate) enum CliCommand {
     Exercise(ExerciseOperation),
     Project(ProjectArgs),
     /// Write a script that exposes the bug in a broken cluster
-    Hunt {
-        #[command(flatten)]
-        args: HuntArgs,
-        /// Print the list of hunts as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Hunt(HuntArgs),
     /// Take a mock interview that tests your design under faults
     Interview(InterviewArgs),
     /// Show, export, import, reset or check your progress
-    Progress(ProgressOptions),
+    Progress(ProgressArgs),
     /// Print the cheat sheet for one lesson or the whole course
     Cheatsheet(CheatsheetArgs),
     /// Watch a cluster survive a failure (about 15 seconds)
@@ -139,41 +114,25 @@ pub(crate) enum CliCommand {
     /// Show how much data moves when nodes join or leave
     PlanTopology(PlanTopologyArgs),
     /// Estimate how many nodes a workload needs
-    Estimate(Box<EstimateOptions>),
+    Estimate(Box<EstimateArgs>),
     Design(DesignArgs),
     /// Test the simulated cluster with random workloads and faults
-    Torture(TortureOptions),
+    Torture(TortureArgs),
     /// Start a real cluster that Redis clients can connect to
-    Serve(ServeOptions),
+    Serve(ServeArgs),
     /// Monitor the nodes of a running cluster
-    Top {
-        #[command(flatten)]
-        args: TopArgs,
-        /// Like --once, but print JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Top(TopArgs),
     /// Inject crashes, network partitions or clock skew
-    Fault {
-        #[command(flatten)]
-        args: FaultArgs,
-        /// Print the active faults as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Fault(FaultArgs),
     /// Add, remove or replace a node of a running cluster
     Node(MemberArgs),
     /// Save a cluster's data to a file
     Backup(BackupArgs),
     /// Create a new cluster from a backup file
-    Restore(RestoreOptions),
+    Restore(RestoreArgs),
     /// Load, inspect or repair a key-value store on disk
     #[command(subcommand, after_help = EXIT_CODES_HELP)]
     Store(StoreOperation),
-    /// The old name of `kvorum progress check` and `kvorum progress rebuild`
-    #[command(hide = true)]
-    #[command(subcommand, after_help = EXIT_CODES_HELP)]
-    Record(DatabaseOperation),
     /// Build the course as a static website
     Book(BookArgs),
     /// Print a shell completion script
@@ -196,7 +155,9 @@ impl CliCommand {
     pub(crate) fn wants_json(&self) -> bool {
         use StoreOperation::{Compact, Repair, Stats, Verify};
         match self {
-            Self::Hunt { json, .. } | Self::Top { json, .. } | Self::Fault { json, .. } => *json,
+            Self::Hunt(args) => args.json,
+            Self::Top(args) => args.json,
+            Self::Fault(args) => args.json,
             Self::Exercise(
                 ExerciseOperation::List { json, .. } | ExerciseOperation::Lint { json, .. },
             ) => *json,
@@ -221,7 +182,7 @@ impl CliCommand {
 
 /// `kvorum completions`
 #[derive(Clone, Debug, clap::Args)]
-pub struct CompletionsArgs {
+pub(crate) struct CompletionsArgs {
     /// The shell to generate completions for
     #[arg(value_parser = Lenient(clap::value_parser!(clap_complete::Shell)))]
     pub shell: clap_complete::Shell,
@@ -230,7 +191,7 @@ pub struct CompletionsArgs {
 /// `kvorum man`
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP)]
-pub struct ManArgs {
+pub(crate) struct ManArgs {
     /// Write one page per command into this folder
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     pub out: Option<PathBuf>,
@@ -238,7 +199,7 @@ pub struct ManArgs {
 
 /// `kvorum mdbook-preprocess`
 #[derive(Clone, Debug, clap::Args)]
-pub struct PreprocessArgs {
+pub(crate) struct PreprocessArgs {
     /// As mdBook calls it: `supports RENDERER`, or nothing
     pub args: Vec<String>,
 }

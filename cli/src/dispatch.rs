@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use kvorum_design_check::internal::check_random_runs_variable;
+use kvorum_design_check::check_random_runs_variable;
 
 use crate::args::{CliCommand, QuizCommand};
 use crate::console::terminal::Terminal;
@@ -10,12 +10,10 @@ use crate::exit::{Exit, Stop};
 use crate::experiment::{design, design_api, estimate, repl, ring, run, topology, torture, tour};
 use crate::other::{completions, man};
 use crate::study::{
-    challenge, cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, project,
-    quiz, read, record, scenario_folder, speak, welcome,
+    challenge, cheatsheet, exercise, hunt, interview, learn, plan, progress, project, quiz, read,
+    record, scenario_folder, speak, welcome,
 };
 use crate::{live, store};
-
-pub use crate::compat::commands::dispatch;
 
 /// Runs the requested subcommand. Without a subcommand, plays the path.
 ///
@@ -36,7 +34,7 @@ pub(crate) fn run_command(
             args.own.scenario_folder.as_deref()
         }
         CliCommand::Design(args) => args.own.scenario_folder.as_deref(),
-        CliCommand::Learn { own, .. } => own.scenario_folder.as_deref(),
+        CliCommand::Learn(args) => args.own.scenario_folder.as_deref(),
         _ => None,
     })?;
     match command {
@@ -53,15 +51,15 @@ pub(crate) fn run_command(
         CliCommand::Serve(args) => live::serve::serve(&live::mode::apply_mode(args)?, terminal),
         CliCommand::ServeNode(args) => live::serve::serve_node(args),
         CliCommand::DesignCalls => design_api::serve_design_calls(),
-        CliCommand::Top { args, .. } => live::top::top(args, terminal),
-        CliCommand::Fault { args, .. } => live::fault::fault(args, terminal),
+        CliCommand::Top(args) => live::top::top(args, terminal),
+        CliCommand::Fault(args) => live::fault::fault(args, terminal),
         CliCommand::Node(args) => live::members::change_membership(args, terminal),
         CliCommand::Backup(args) => live::backup::backup(args, terminal),
         CliCommand::Restore(args) => live::backup::run_restore(args, terminal),
-        CliCommand::Quiz(quiz) => match &quiz.session.command {
+        CliCommand::Quiz(quiz) => match &quiz.command {
             Some(QuizCommand::Lint(lint)) => quiz::lint::lint(lint, terminal),
             Some(QuizCommand::Simulate(args)) => quiz::simulate::simulate(args, terminal),
-            None => quiz::run_quiz(&quiz.session, quiz.topic, db, terminal),
+            None => quiz::run_quiz(quiz, db, terminal),
         },
         CliCommand::Challenge(args) => challenge::run_challenge(args, db, terminal),
         CliCommand::Speak(args) => speak::speak(args, db, terminal),
@@ -74,18 +72,17 @@ pub(crate) fn run_command(
         CliCommand::Exercise(args) => exercise::run_exercise(args, db, terminal),
         CliCommand::Project(args) => project::run(args, db, terminal),
         CliCommand::Design(args) => design::run_design_command(args, db, terminal),
-        CliCommand::Hunt { args, json: true } if args.command.is_some() => Err(Stop::Usage(
+        CliCommand::Hunt(args) if args.json && args.command.is_some() => Err(Stop::Usage(
             "--json can't be used with a subcommand of hunt; remove it".to_owned(),
         )),
-        CliCommand::Hunt { args, .. } => hunt::hunt(args, db, terminal),
+        CliCommand::Hunt(args) => hunt::hunt(args, db, terminal),
         CliCommand::Progress(progress) => progress::run_progress(progress, db, terminal),
         CliCommand::Read(read) => read::read(read, terminal),
         CliCommand::Plan(plan) => plan::run_plan(plan, db, terminal),
-        CliCommand::Record(action) => maintenance::maintain_database(action, db, terminal),
         CliCommand::Cheatsheet(sheet) => cheatsheet::print(sheet, terminal),
         CliCommand::Estimate(inputs) => estimate::run_estimate(inputs, terminal),
         CliCommand::Book(book) => learn::book(book, terminal),
-        CliCommand::Learn { args, .. } => learn::learn(args, db.map(Path::to_path_buf), terminal),
+        CliCommand::Learn(args) => learn::learn(args, db.map(Path::to_path_buf), terminal),
         CliCommand::Torture(torture) => torture::run_torture(torture, terminal),
         CliCommand::Completions(completions) => completions::completions(completions, terminal),
         CliCommand::Man(man) => man::man(man, terminal),

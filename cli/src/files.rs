@@ -7,13 +7,10 @@ use std::path::Path;
 use kvorum::base::limits::SCRIPT_BYTES_MAX;
 use kvorum::live::read_text;
 use kvorum::live::text::{self, TextError};
-pub use kvorum_lessons::Existing;
-use kvorum_lessons::WholeFile;
+pub use kvorum_course::Existing;
+use kvorum_course::WholeFile;
 
 use crate::exit::Stop;
-
-pub use crate::compat::aliases::files::{unwritable, write_whole};
-pub use crate::compat::first_release::files::STANDARD_INPUT;
 
 /// The file name that means standard input or standard output.
 pub const STANDARD: &str = "-";

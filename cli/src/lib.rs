@@ -14,28 +14,23 @@
 //!
 //! Each subcommand has its own module. The folders group them: `study`, `experiment`, `live` (a live cluster and its
 //! backups), `store` and `other`. The `console` folder has the input and output that they share, and `topic` finds the
-//! lesson or exercise that an argument names. All commands print through [`terminal`] and access files through [`files`].
+//! lesson or exercise that an argument names. All commands print through `console::terminal` and access files through `files`.
+
+use kvorum_lessons as _;
 
 pub mod args;
-mod compat;
 mod console;
-pub mod dispatch;
-pub mod exit;
+mod dispatch;
+mod exit;
 mod experiment;
-pub mod files;
-pub mod live;
+mod files;
+mod live;
 mod other;
-pub mod store;
+mod store;
 mod study;
 mod topic;
 
-pub use console::{browser, interrupt, keyboard, markdown, name, numbers, pager, terminal};
-pub use experiment::{estimate, repl, ring, run, session, topology, torture, tour};
-pub use other::{completions, man};
-pub use study::{
-    cheatsheet, exercise, hunt, interview, learn, maintenance, plan, progress, quiz, read, record,
-    speak, welcome,
-};
+pub use live::serve::set_python_interpreter;
 
 use std::ffi::OsString;
 use std::io::Write as _;
@@ -43,17 +38,11 @@ use std::io::Write as _;
 use clap::FromArgMatches as _;
 
 use crate::args::CommandLine;
-use crate::console::name::with_program_name;
+use crate::console::name::{self, with_program_name};
 use crate::console::terminal::{Terminal, printable};
 use crate::exit::{Exit, Stop};
 
-pub use crate::compat::aliases::root::upkeep;
-
-/// Items for Kvorum's own crates. They can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::experiment::design_api::answer_design_call;
-}
+pub use crate::experiment::design_api::answer_design_call;
 
 /// Runs the command with `args` and returns the exit code. The first argument is the text that the user types to start
 /// the program, such as `kvorum` or `java -jar kvorum.jar`.

@@ -19,8 +19,6 @@ use crate::console::name::{name, quoted};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 
-pub use crate::compat::commands::store;
-
 /// Runs a subcommand of `kvorum store`.
 ///
 /// # Errors

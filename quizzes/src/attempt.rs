@@ -14,7 +14,7 @@ pub enum AttemptKind {
     Exercise,
     /// A poll that opens or closes a lesson.
     Poll,
-    /// A spoken answer to a practice prompt, or one score from a mock interview.
+    /// A spoken answer to a card, or one score from a mock interview.
     Mock,
 }
 
@@ -71,6 +71,9 @@ pub struct Attempt {
     /// lesson.
     #[serde(default)]
     pub exam: bool,
+    /// The IDs of the points that a card's answer missed. It is empty if the learner only rated the whole answer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missed: Vec<String>,
 }
 
 impl Attempt {
@@ -93,6 +96,7 @@ impl Attempt {
             challenge: None,
             forecast: None,
             exam: false,
+            missed: Vec::new(),
         }
     }
 }

@@ -28,7 +28,8 @@ struct ConceptFile {
 }
 
 static CONCEPTS: LazyLock<ConceptFile> = LazyLock::new(|| {
-    toml::from_str(include_str!("../../concepts.toml")).expect("concepts.toml must be valid")
+    toml::from_str(kvorum_data_files::text("quizzes/concepts.toml"))
+        .expect("concepts.toml must be valid")
 });
 
 /// Returns the core concepts, in course order.

@@ -5,9 +5,6 @@ use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated)]
-pub use crate::compat::design_challenges::CHALLENGE_MINUTES;
-
 /// The part of the course's story that a challenge belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -60,7 +57,7 @@ pub(crate) struct ChallengeList {
 }
 
 pub(crate) static CHALLENGE_LIST: LazyLock<ChallengeList> = LazyLock::new(|| {
-    let text = crate::data_files::QUIZ_DATA.text("quizzes/challenges.toml");
+    let text = kvorum_data_files::text("quizzes/challenges.toml");
     toml::from_str(text).expect("challenges.toml must be valid")
 });
 

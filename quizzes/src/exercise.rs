@@ -7,14 +7,14 @@ use crate::choose::ExerciseCall;
 use crate::plan::Offer;
 use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore};
 
-pub use crate::compat::aliases::exercise::{calls, offers};
-
 /// The start of a bug hunt's item id. The progress database stores a hunt as an exercise.
 const HUNT_ITEM_PREFIX: &str = "hunt-";
 pub(crate) const HUNT_COMMAND: &str = "kvorum hunt start";
 /// The start of a project stage's item id. The progress database stores a stage as an exercise too.
 const PROJECT_ITEM_PREFIX: &str = "project-";
 pub(crate) const PROJECT_COMMAND: &str = "kvorum project show";
+/// The numbers of the timed coding rounds, in the order in which they get sittings.
+const TIMED_ROUNDS: [&str; 3] = ["4.7", "1.4", "9.8"];
 
 /// Returns the item id under which the progress database stores a stage of the project.
 #[must_use]
@@ -68,8 +68,9 @@ impl ExerciseOutline {
 /// the rest are sorted by difficulty.
 ///
 /// With `has_coding_round`, that whole track comes before the other exercises, in the order of `exercises`, which must
-/// list a prerequisite before the exercise that builds on it. Without it, an exercise of the track is included only if
-/// it is started, or if an exercise outside the track builds on it.
+/// list a prerequisite before the exercise that builds on it. Its timed rounds lead, and stay after a pass, so that the
+/// plan can count its sittings. Without it, an exercise of the track is included only if it is started, or if an
+/// exercise outside the track builds on it.
 pub fn available_exercises(
     exercises: &[ExerciseOutline],
     has_coding_round: bool,
@@ -77,6 +78,10 @@ pub fn available_exercises(
     is_begun: impl Fn(&str) -> bool,
 ) -> Vec<Offer> {
     let is_on_track = |exercise: &ExerciseOutline| has_coding_round && exercise.is_coding_round;
+    let round_position = |exercise: &ExerciseOutline| {
+        let position = TIMED_ROUNDS.iter().position(|it| *it == exercise.number);
+        position.filter(|_| is_on_track(exercise))
+    };
     let is_needed = |id: &String| {
         let mut others = exercises.iter().filter(|other| !other.is_coding_round);
         others.any(|other| other.builds_on.contains(id))
@@ -85,13 +90,15 @@ pub fn available_exercises(
         let id = &exercise.id;
         let is_wanted = !exercise.is_coding_round || is_begun(id) || is_needed(id);
         let is_ready = exercise.builds_on.iter().all(|id| is_passed(id));
-        !is_passed(id) && (is_on_track(exercise) || is_wanted && is_ready)
+        round_position(exercise).is_some()
+            || !is_passed(id) && (is_on_track(exercise) || is_wanted && is_ready)
     };
     let mut open: Vec<&ExerciseOutline> = exercises.iter().filter(is_open).collect();
     open.sort_by_key(|exercise| {
         let rank = (!exercise.is_project_stage(), exercise.difficulty);
         // The track has no rank, so it sorts first and keeps its order.
         (
+            round_position(exercise).unwrap_or(usize::MAX),
             !is_begun(&exercise.id),
             (!is_on_track(exercise)).then_some(rank),
         )
@@ -102,6 +109,8 @@ pub fn available_exercises(
         name: format!("{}, {}", exercise.number, exercise.title),
         minutes: exercise.minutes,
         is_begun: is_begun(&exercise.id),
+        is_coding_round: is_on_track(exercise),
+        is_timed_round: round_position(exercise).is_some(),
         command: exercise.command(),
     });
     offers.collect()

@@ -3,13 +3,15 @@
 use std::collections::BTreeSet;
 
 #[cfg(feature = "study")]
-use crate::internal::path::DoneUnits;
+use crate::path::DoneUnits;
 #[cfg(feature = "study")]
 use crate::store::{RecordError, StudyStore};
 use crate::{Attempt, AttemptKind};
 
 /// The end of the item id that marks a lesson as read.
 const READ: &str = "/read";
+/// The start of a poll vote's revision. The closing votes of 0.5 and earlier lack it, and finished their lessons.
+pub(crate) const VOTE_REVISION_PREFIX: &str = "vote/";
 
 /// Returns whether `attempt` only marks a lesson as read, and so isn't an answer to anything.
 pub(crate) fn marks_lesson_as_read(attempt: &Attempt) -> bool {
@@ -18,8 +20,9 @@ pub(crate) fn marks_lesson_as_read(attempt: &Attempt) -> bool {
 
 /// Returns whether `attempt` shows that the learner reached the end of its lesson.
 pub(crate) fn finishes_lesson(attempt: &Attempt) -> bool {
+    let is_closing_vote = attempt.kind == AttemptKind::Poll && attempt.item.ends_with("/closing");
     marks_lesson_as_read(attempt)
-        || attempt.kind == AttemptKind::Poll && attempt.item.ends_with("/closing")
+        || is_closing_vote && !attempt.revision.starts_with(VOTE_REVISION_PREFIX)
 }
 
 /// Returns the attempt that marks a lesson as read.
@@ -40,8 +43,7 @@ pub fn lessons_finished_in<'a>(attempts: impl IntoIterator<Item = &'a Attempt>) 
     finishing.map(|attempt| attempt.lesson).collect()
 }
 
-/// Returns the lessons that the learner has marked as read, whose closing poll they have answered, or whose units they
-/// have all done.
+/// Returns the lessons that the learner has marked as read, or whose units they have all done.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.

@@ -1,10 +1,8 @@
 //! Stores mock interview scores in the progress database. Each rubric score is saved as one attempt, so that it counts
-//! toward readiness and can be compared with earlier interviews.
+//! toward the learner's estimated ability and can be compared with earlier interviews.
 
 use crate::learner::ability::Challenge;
 use crate::store::{Attempt, AttemptFilter, AttemptKind, RecordError, StudyStore};
-
-pub use crate::compat::aliases::interview::{held, keep};
 
 /// The prefix of the item ids for interview scores.
 pub(crate) const ITEMS: &str = "interview/";

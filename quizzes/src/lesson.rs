@@ -61,9 +61,9 @@ pub(crate) fn hint_reference(lesson: u8, anchor: &str) -> String {
     }
 }
 
-/// Terms whose capitals or hyphens an anchor loses. This crate can't read the lessons, so a test in `kvorum-lessons`
+/// Terms whose capitals or hyphens an anchor loses. This crate can't read the lessons, so a test in `kvorum-course`
 /// checks that every heading that the bank links to comes back exactly. An underscore stands for a space.
-const HEADING_TERMS: &str = "60-second ANY API B-tree Bloom CAP CRDT CRDTs DynamoDB LFU LRU LSM Lifeguard Merkle N \
+const HEADING_TERMS: &str = "size-tiered 60-second ANY API B-tree Bloom CAP CRDT CRDTs DynamoDB LFU LRU LSM Lifeguard Merkle N \
     OR-Set PACELC R Raft ReadIndex Redis_Cluster Redis S3-FIFO SLOs SSTables SWIM TTL TTLs TinyLFU W anti-entropy \
     check-quorum compare-and-set follow-up happens-before high-level leader-based multi-leader multi-region pre-vote \
     non-functional single-leader stale-fill trade-offs two-phase write-ahead write-behind \

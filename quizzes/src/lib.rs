@@ -14,18 +14,19 @@
 //!   [`run_session`] and the book's pages use it. A session runs on any [`Terminal`], and its [`Mode`] selects
 //!   practice, review, an exam or a poll.
 //! - [`Learner`](learner::Learner) models how well each question is remembered, and the ability in each lesson.
-//! - [`Chooser`](choose::Chooser) picks the next question, and [`StudyPlan`](plan::StudyPlan) lists each day's
+//! - [`Chooser`](choose::Chooser) picks the next question, and `PathPlan` lists each day's
 //!   work.
 //! - [`render_progress`] reports on how many units of the path the learner is ready.
 //! - [`vote()`] saves a poll vote, and [`grade_and_save_prediction()`] saves a prediction from a lab.
 //! - [`interview`] stores the scores of mock interviews.
-//! - [`speak`] provides questions to answer aloud in a minute, with the key points of a strong answer.
+//! - [`cards`] has the questions to answer aloud, and tells which of them the learner can say.
 //! - [`simulate`] evaluates the question selection with simulated learners.
 //! - [`typed`] parses the numbers, sizes, percentages, durations and dates that people type.
 //! - [`lint()`](lint::lint) checks a bank against the authoring rules.
 //!
 //! ```
-//! use kvorum_quiz::{AnswerInput, Bank, Circumstances, DrawnQuestion, Record, answer};
+//! # use kvorum_lessons as _;
+//! use kvorum_quiz::{AnswerInput, Bank, Circumstances, DrawnQuestion, Record, grade_and_save_answer};
 //!
 //! let folder = tempfile::tempdir()?;
 //! let record = Record::open(&folder.path().join("record.sqlite"))?;
@@ -34,7 +35,7 @@
 //! let asked = DrawnQuestion::new(question, 7);
 //! println!("{}", serde_json::to_string(&asked.view())?);
 //!
-//! let recorded = answer(&record, &asked, &AnswerInput::Choice(vec![1]), &Circumstances::default())?;
+//! let recorded = grade_and_save_answer(&record, &asked, &AnswerInput::Choice(vec![1]), &Circumstances::default())?;
 //! let verdict = recorded.verdict;
 //! assert_eq!(verdict.right, verdict.misconceptions.is_empty());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -48,6 +49,7 @@
 //! and finds its attempts like this:
 //!
 //! ```
+//! # use kvorum_lessons as _;
 //! use kvorum_quiz::{Attempt, AttemptFilter, AttemptKind, Record};
 //!
 //! let folder = tempfile::tempdir()?;
@@ -69,34 +71,56 @@
 // Without the `record` feature, much of the bank's code is unused.
 #![cfg_attr(not(feature = "record"), allow(dead_code, unused_imports))]
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
 pub mod bank;
 #[cfg(feature = "study")]
+mod branches;
+#[cfg(feature = "study")]
+pub mod cards;
+#[cfg(feature = "study")]
+pub mod challenges;
+#[cfg(feature = "study")]
 pub mod choose;
-mod compat;
-/// The interface for Kvorum's other crates. It is hidden but released, so it must stay compatible.
+#[cfg(feature = "study")]
+pub mod concepts;
+/// The interface for Kvorum's other crates.
 #[doc(hidden)]
 pub mod design_challenges;
 #[cfg(feature = "study")]
+pub mod designs;
+#[cfg(feature = "study")]
+pub mod drills;
+#[cfg(feature = "study")]
 pub mod exercise;
-#[doc(hidden)]
-pub mod internal;
 #[cfg(feature = "study")]
 pub mod interview;
+#[cfg(feature = "study")]
+pub mod interviews;
 #[cfg(feature = "study")]
 pub mod learner;
 #[cfg(feature = "record")]
 pub mod lint;
 #[cfg(feature = "study")]
+pub mod path;
+#[cfg(feature = "study")]
+pub mod path_plan;
+#[cfg(feature = "study")]
 pub mod plan;
+#[cfg(feature = "study")]
+pub mod provisional;
 #[cfg(feature = "record")]
 pub mod record;
 #[cfg(feature = "record")]
 pub mod simulate;
 #[cfg(feature = "study")]
-pub mod speak;
-#[cfg(feature = "study")]
 pub mod store;
+#[cfg(feature = "study")]
+pub mod syllabus;
 pub mod typed;
+#[cfg(feature = "study")]
+pub mod work;
 
 mod answer;
 mod answer_store;
@@ -104,15 +128,12 @@ mod attempt;
 mod challenge;
 #[cfg(feature = "record")]
 mod clock;
-mod data_files;
 mod drawn;
 mod error;
 mod finished;
 mod formula;
 mod grade;
 mod keep;
-#[cfg(feature = "record")]
-mod legacy_text;
 mod lesson;
 mod mock;
 mod outcomes;
@@ -131,11 +152,20 @@ mod template;
 mod view;
 mod vote;
 
+#[cfg(feature = "study")]
+pub use crate::keep::save_and_explain_dont_know;
+#[cfg(feature = "study")]
+pub use crate::plan_options::{PlanLevel, plan_level, set_plan_level};
+#[cfg(feature = "record")]
+pub use crate::simulate::comparison::{Recall, ScheduleComparison, compare_schedules};
+pub use crate::simulator::{
+    HAS_SIMULATOR, ScriptOutputs, ScriptQuery, StepOutput, with_script_outputs,
+};
+#[cfg(feature = "study")]
+pub use crate::spoken::spoken_result;
 pub use answer::AnswerInput;
 pub use answer_store::{AnswerStore, MemoryAnswerStore};
 pub use attempt::{Attempt, AttemptKind};
-#[cfg(feature = "study")]
-pub use bank::Prompt;
 pub use bank::{Bank, BankError, BankExcerpt, BankFile, Misconception, Poll, Question};
 #[cfg(feature = "record")]
 pub use clock::Clock;
@@ -145,7 +175,6 @@ pub use error::QuizError;
 pub use finished::{finished_lessons, mark_lesson_read};
 pub use finished::{lesson_read_attempt, lessons_finished_in};
 pub use formula::FormulaError;
-pub use grade::phrase;
 pub use grade::{
     AnswerVerdict, GradeError, Note, Partial, TOLERANCE, number_in, prediction_matches,
 };
@@ -155,44 +184,28 @@ pub use keep::{
 };
 #[cfg(feature = "record")]
 pub use kvorum::live::SystemClock;
-#[cfg(feature = "record")]
-pub use legacy_text::read_typed_file;
 pub use lesson::{
     LESSON_COUNT, LESSON_TITLES, STAFF_CHAPTER, STAFF_CHAPTER_TITLE, anchor_heading, lesson_title,
 };
 pub use mock::mock_completed;
 #[cfg(feature = "study")]
 pub use plan_options::{
-    bank_for_level, is_project_planned, is_staff_level_planned, plans_coding_round,
-    set_coding_round, set_project_planned, set_staff_level_planned,
+    is_project_planned, is_staff_level_planned, plans_coding_round, set_coding_round,
+    set_project_planned,
 };
 #[cfg(feature = "study")]
-pub use progress::{
-    LessonProgress, NextStep, Progress, Raise, Readiness, Trend, WeakMisconception,
-    render_progress, render_report,
-};
+pub use progress::{LessonProgress, NextStep, render_progress};
 pub use recall::{RecalledAnswer, recall_answer};
 #[cfg(feature = "record")]
 pub use record::{Record, default_path};
 #[cfg(feature = "record")]
 pub use runner::{
     Ending, LessonResult, Line, Lines, Mode, SessionOptions, Summary, Terminal, run_session,
-    run_speaking, speaking_sheet,
 };
 #[cfg(feature = "study")]
 pub use store::{AttemptFilter, MemoryStudyStore, RecordError, StudyStore};
 pub use view::QuestionView;
 pub use vote::{LabLine, PollRound, Predicted, grade_and_save_prediction, latest_vote, vote};
-
-pub use crate::compat::aliases::finished::read_mark;
-pub use crate::compat::aliases::grade::agrees;
-pub use crate::compat::aliases::keep::{answer, concede, mark};
-pub use crate::compat::aliases::root::{Ledger, ListLedger, had_that, voted};
-pub use crate::compat::aliases::vote::predict;
-#[cfg(feature = "record")]
-pub use crate::compat::first_release::record::Calibration;
-#[allow(deprecated)]
-pub use crate::compat::first_release::root::{Asked, Choice, Verdict, When, grade};
 
 // The unit tests share a fixture with the integration tests, and it refers to this crate by name.
 #[cfg(test)]

@@ -11,7 +11,7 @@ use crate::lesson::LESSON_COUNT;
 pub(crate) const DRILL_ITEMS: &str = "completed/drill/";
 pub(crate) const INTERVIEW_ITEMS: &str = "completed/interview/";
 
-/// Returns the attempt to save when a mock interview or a drill ends. It doesn't affect the readiness estimate.
+/// Returns the attempt to save when a mock interview or a drill ends. It doesn't affect the learner's estimated ability.
 #[must_use]
 pub fn mock_completed(scenario: &str, is_drill: bool, begun_ms: i64, at_ms: i64) -> Attempt {
     let items = match is_drill {

@@ -1,20 +1,21 @@
-//! Saves which optional parts the study plan includes: the short path, the coding round, the project and the level.
+//! Saves which optional parts the study plan includes: the short path, the coding round, the project, the level and the branch.
 //! Each choice is an entry in the answer log, like a lesson's read mark, so every store keeps it and an export carries it.
 
-use std::borrow::Cow;
-
-use crate::internal::syllabus::DeepDive;
+use crate::cards::Branch;
 use crate::store::{AttemptFilter, RecordError, StudyStore};
-use crate::{Attempt, AttemptKind, Bank, LESSON_COUNT, STAFF_CHAPTER};
+use crate::syllabus::DeepDive;
+use crate::{Attempt, AttemptKind, LESSON_COUNT, STAFF_CHAPTER};
 
 const CODING_ROUND_ITEM: &str = "plan/coding-round";
 const PROJECT_ITEM: &str = "plan/project";
 const SHORT_PATH_ITEM: &str = "plan/short-path";
 const STAFF_LEVEL_ITEM: &str = "plan/staff-level";
 const MID_LEVEL_ITEM: &str = "plan/mid-level";
+const RAFT_BRANCH_ITEM: &str = "plan/raft-branch";
 
 /// The seniority that the learner is interviewing for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum PlanLevel {
     /// The plan has no deep dives.
     Mid,
@@ -92,8 +93,13 @@ pub(crate) fn is_plan_option(attempt: &Attempt) -> bool {
             SHORT_PATH_ITEM,
             STAFF_LEVEL_ITEM,
             MID_LEVEL_ITEM,
+            RAFT_BRANCH_ITEM,
         ]
         .contains(&attempt.item.as_str())
+}
+
+pub(crate) fn is_coding_round_choice(attempt: &Attempt) -> bool {
+    attempt.kind == AttemptKind::Poll && attempt.item == CODING_ROUND_ITEM
 }
 
 /// Returns whether the learner has only two hours, so that the plan starts with the short path. It is off by default.
@@ -164,30 +170,27 @@ pub fn is_staff_level_planned(store: &dyn StudyStore) -> Result<bool, RecordErro
     is_option_enabled(store, STAFF_LEVEL_ITEM)
 }
 
-/// Adds the staff-level chapter to the learner's course, or removes it. Their answers are kept either way.
-///
-/// # Errors
-/// Returns [`RecordError`] if the choice can't be saved.
-pub fn set_staff_level_planned(
-    store: &dyn StudyStore,
-    is_planned: bool,
-    at_ms: i64,
-) -> Result<(), RecordError> {
-    save_option(store, STAFF_LEVEL_ITEM, is_planned, at_ms)
-}
-
-/// Returns the part of `bank` that belongs to the learner's level.
+/// Returns the answer that the learner rehearses. It is Dynamo, which the units build, until they choose Raft.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
-pub fn bank_for_level<'b>(
-    store: &dyn StudyStore,
-    bank: &'b Bank,
-) -> Result<Cow<'b, Bank>, RecordError> {
-    Ok(match is_staff_level_planned(store)? {
-        true => Cow::Borrowed(bank),
-        false => bank.without_staff_chapter(),
+pub fn chosen_branch(store: &dyn StudyStore) -> Result<Branch, RecordError> {
+    Ok(match is_option_enabled(store, RAFT_BRANCH_ITEM)? {
+        true => Branch::Raft,
+        false => Branch::Dynamo,
     })
+}
+
+/// Chooses the answer that the run-through, the board and the plan's mock interview follow.
+///
+/// # Errors
+/// Returns [`RecordError`] if the choice can't be saved.
+pub fn choose_branch(
+    store: &dyn StudyStore,
+    branch: Branch,
+    at_ms: i64,
+) -> Result<(), RecordError> {
+    save_option(store, RAFT_BRANCH_ITEM, branch == Branch::Raft, at_ms)
 }
 
 /// Returns a test for the lessons that a session covers: the one that was `requested`, or else all of the learner's level.

@@ -202,8 +202,3 @@ pub(crate) fn count_with_noun(count: usize, noun: &str) -> String {
     let plural = if count == 1 { "" } else { "s" };
     format!("{count} {noun}{plural}")
 }
-
-/// Converts a fraction from 0 to 1 into a rounded percentage.
-pub(crate) fn to_percent(share: f64) -> f64 {
-    (100.0 * share).round()
-}

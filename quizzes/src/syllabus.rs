@@ -1,6 +1,6 @@
 //! Says which part of a lesson teaches each question, so that the quiz asks only about what the learner has met.
 //!
-//! This crate can't read the lessons. `kvorum-lessons` derives the [`Syllabus`] from their text, and the caller attaches
+//! This crate can't read the lessons. `kvorum-course` derives the [`Syllabus`] from their text, and the caller attaches
 //! it to the bank. Without one, there are no deep dives, and every question belongs to its lesson's essentials.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::path::{DoneUnits, Unit, units};
-use crate::bank::{Bank, Prompt};
+use crate::bank::Bank;
 use crate::finished::finishes_lesson;
 use crate::learner::Learner;
 use crate::plan::ShortReading;
@@ -186,27 +186,4 @@ impl<'b> TaughtSections<'b> {
         self.parts.contains(&self.syllabus.part_for(anchor))
             || self.done.iter().any(|unit| unit.plays(anchor))
     }
-}
-
-/// Returns the prompts for a session of `count` spoken answers. These are the ones about what the learner has met, if
-/// that is enough for the session, and otherwise all of them.
-///
-/// # Errors
-/// Returns [`RecordError`] if the store can't be read.
-pub fn prompts_to_practice(
-    prompts: &[Prompt],
-    bank: &Bank,
-    store: &dyn StudyStore,
-    lesson: Option<u8>,
-    count: usize,
-) -> Result<Vec<Prompt>, RecordError> {
-    let taught = TaughtSections::from_attempts(&store.counted_attempts()?, &store.learner()?, bank);
-    let is_covered = crate::plan_options::lesson_filter(store, lesson)?;
-    let is_taught = |prompt: &&Prompt| taught.covers(&prompt.anchor);
-    let chosen = prompts.iter().filter(|prompt| is_covered(prompt.lesson));
-    let chosen = Vec::from_iter(chosen.filter(is_taught).cloned());
-    Ok(match chosen.len() >= count {
-        true => chosen,
-        false => prompts.to_vec(),
-    })
 }

@@ -1,17 +1,18 @@
 //! Saves poll votes and lab predictions in the answer store.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::answer_store::AnswerStore;
 use crate::attempt::{Attempt, AttemptKind, StoredAttempt};
 use crate::bank::revision::hash_text;
 use crate::bank::{Poll, PollSide, Vote};
 use crate::error::QuizError;
+use crate::finished::VOTE_REVISION_PREFIX;
 use crate::grade::prediction_matches;
 use crate::keep::Circumstances;
 
 /// Identifies the opening or the closing question of a lesson's poll.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PollRound {
     /// The question asked before the lesson.
@@ -80,7 +81,7 @@ pub fn vote(
     let [one, two] = &asked.options;
     let text = [asked.stem.as_str(), &one.text, &two.text].join("\n");
     record.keep(&Attempt {
-        revision: hash_text(&text),
+        revision: format!("{VOTE_REVISION_PREFIX}{}", hash_text(&text)),
         answer: side.text.clone(),
         right: side.holds,
         ..circumstances.new_attempt(AttemptKind::Poll, item_id(poll, when), poll.lesson)
@@ -91,7 +92,7 @@ pub fn vote(
 /// The result of a saved lab prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Predicted {
-    /// The id of the saved attempt, to pass to [`crate::had_that()`].
+    /// The id of the saved attempt, to pass to [`crate::regrade_as_correct()`].
     pub attempt: i64,
     /// Whether the prediction matches the lab's actual output.
     pub right: bool,

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
 export const linkTo = (text) => `whiteboard.html#design=${Buffer.from(text).toString("base64url")}`;
-export const example = (id) =>
-  readFileSync(new URL(`../../lessons/design/graph/gallery/${id}.toml`, import.meta.url), "utf8");
+export const example = (id) => readFileSync(new URL(`../../lessons/gallery/${id}.toml`, import.meta.url), "utf8");
 export const control = (page, role, name) => page.getByRole(role, { name, exact: true });
 export const box = (page, id) => page.locator(`[data-box="${id}"]`);
 export const source = (page) => page.getByLabel("Design file", { exact: true }).first().inputValue();
@@ -139,6 +138,8 @@ export const reachChallenge = (page, ...states) =>
 /** Submits an answer to a main challenge, and waits for the reply and for any run that it starts. */
 export const answerChallenge = async (page, words) => {
   await reachChallenge(page, "failed", "edited");
+  // The options take the place of the field, until a letter starts a new answer.
+  if (await page.locator(".challenge-field").isHidden()) await page.locator(".challenge-options").press("x");
   await control(page, "textbox", "Your answer").fill(words);
   await page.keyboard.press("Enter");
   await reachChallenge(page, "failed", "edited", "passed");

@@ -54,8 +54,6 @@ test(`the path appears after at most ${HOME_BYTES_MAX} bytes, and Review needs n
   server.sent.clear();
   const page = await browser.newPage({ viewport: { width: 390, height: 664 } });
   context.after(() => page.close());
-  // The store's picture loads after the path. Its script never arrives here, so the path must not wait for it.
-  await page.route("**/challenge/main.js*", () => {});
   await page.goto(`${server.home}index.html`);
   await page.getByRole("link", { name: "See the path" }).click();
   await page.getByRole("link", { name: "Continue" }).click({ trial: true });

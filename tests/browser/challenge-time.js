@@ -64,7 +64,7 @@ function timeCheck({ start, answers }, id) {
   const before = process.cpuUsage();
   const { goals } = send("study/challenge-check", { id, round: 0, text, provisional: true });
   const { user, system } = process.cpuUsage(before);
-  if (goals.length === 0 || goals.some((it) => it.status !== "met"))
+  if (goals.length === 0 || goals.some((it) => it.status !== "holds"))
     throw new Error(`${id} fails with its model answer`);
   return { ms: (user + system) / 1000, goals: goals.length };
 }

@@ -87,23 +87,27 @@ for (const isStatic of deployments("served"))
         await isInView(page.locator(part));
       for (const part of [field(), main()]) await isInView(part);
       await shows(".challenge-ask", "What would you add?");
-      assert.equal(await main().innerText(), "Teach me");
+      assert.equal(await main().innerText(), "Show the options");
       assert.ok(!(await hasFocus(field())), "a phone's keyboard would cover the failure");
       assert.doesNotMatch(await screen(), /write-ahead/i);
       assert.deepEqual(await violations(page, HEADING_RULES), []);
       assert.equal((await statuses())["power-failure"], "new");
     });
 
-    test("unknown words and a request for help change nothing, and a wrong fix runs at once and fails", async () => {
+    test("other words than names only bring up the options, and a wrong fix runs at once and fails", async () => {
       await openStep("power-failure");
       await answerChallenge(page, "<img src=x>");
       assert.equal(await page.locator(".store-challenge img").count(), 0);
-      await answerChallenge(page, "help");
-      await shows(".challenge-choices", /Give me a hint.*Teach me/);
+      await shows(".challenge-said", "<img src=x>");
+      await answerChallenge(page, "append to a log first");
+      assert.equal(await page.locator(".challenge-choices button").count(), 5);
+      for (const part of [page.locator(".challenge-said"), page.locator(".challenge-choices"), main()])
+        await isInView(part);
+      assert.deepEqual(await violations(page, HEADING_RULES), []);
       assert.equal((await statuses())["power-failure"], "new");
       await answerChallenge(page, "replication");
       await shows(".challenge-ask", "It still fails");
-      assert.equal((await goals("missed")).length, 1);
+      assert.equal((await goals("fails")).length, 1);
       assert.equal((await statuses())["power-failure"], "begun");
     });
 
@@ -139,13 +143,13 @@ for (const isStatic of deployments("served"))
           provisional: true,
         });
       }, "power-failure");
-      assert.ok(verdict.provisional && verdict.goals.every(({ status }) => status === "met"));
+      assert.ok(verdict.provisional && verdict.goals.every(({ status }) => status === "holds"));
       assert.equal((await statuses())["power-failure"], "begun");
     });
 
     test("an answer replaces a failed try, and a pass shows every change, the run and the sentence to say", async () => {
       await showProvisionalResults(page);
-      await solveChallenge(page, "checksums");
+      await solveChallenge(page, "checksums and a WAL");
       assert.match(await page.locator(".challenge-change").innerText(), /^(?=.*Checksums)(?=.*Write-ahead log)/);
       assert.doesNotMatch(await screen(), /Replication/);
       await plays("passes");
@@ -166,7 +170,7 @@ for (const isStatic of deployments("served"))
       await hasPart(page, "Write-ahead log");
       assert.equal(await page.locator('[data-part="checksums"]').count(), 0);
       await shows(".challenge-fold summary", "1 of 2 requirements met");
-      assert.ok(await page.locator('.challenge-goals [data-status="met"]').isHidden());
+      assert.ok(await page.locator('.challenge-goals [data-status="holds"]').isHidden());
       await press(page, "Store");
       await press(page, "Write-ahead log");
       await press(page, "Remove");
@@ -175,16 +179,19 @@ for (const isStatic of deployments("served"))
       assert.equal(await main().innerText(), "Run my store");
       await answerChallenge(page, "remove the write-ahead log, and add idempotency keys");
       await reaches("failed");
-      assert.match(`${await goals("missed")}`, /^[^,]*power failure Now fails$/);
+      assert.match(`${await goals("fails")}`, /^[^,]*power failure Now fails$/);
       await shows(".challenge-ask", "An earlier requirement now fails");
     });
 
     test("the main button alone leads through the lesson's steps to the model answer, which passes", async () => {
       await main().tap();
+      await shows(".challenge-ask", "Which is closest");
+      await main().tap();
       while (!(await page.locator(".store-challenge").count()))
         await page.locator(".step-buttons .kv-button:last-child").tap();
       await reaches("failed");
-      assert.equal(await main().innerText(), "Show the model answer");
+      await main().tap();
+      await shows("[data-main]", "Show the model answer");
       await main().tap();
       await reaches("passed");
       await shows(".challenge-change", "The model answer is");
@@ -221,7 +228,10 @@ for (const isStatic of deployments("served"))
       await shows(".challenge-lead", "The course continues with only Hash ring");
       await openStep("uneven-ring");
       await draws("has this one arc");
-      await press(page, "Parts");
+      await main().tap();
+      await press(page, "Something else");
+      await shows(".challenge-ask", "Which part");
+      await field().fill("vno");
       await press(page, /^Virtual nodes/);
       await reaches("passed");
     });
@@ -243,7 +253,7 @@ for (const isStatic of deployments("served"))
       await solveChallenge(page, "W = 1");
       // Until the searches end, this says "met so far".
       await page.getByText("8 of 8 requirements met, and").tap();
-      assert.equal((await goals("met")).length, 8);
+      assert.equal((await goals("holds")).length, 8);
       assert.match(await screen(), /Given up\s+A read sees/);
     });
 
@@ -270,8 +280,9 @@ for (const isStatic of deployments("served"))
 
     test("a store can't run while a question about the answer is open", async () => {
       await openStep("deleted-key&review=1");
-      await answerChallenge(page, "keep a note that it was deleted, for one minute");
-      await press(page, /Until a majority has seen it/);
+      await answerChallenge(page, "tombstones");
+      assert.doesNotMatch(await page.locator(".challenge-buttons").innerText(), /Run/);
+      await press(page, /Until a majority/);
       await shows(".challenge-ask", "still came back");
       assert.doesNotMatch(await page.locator(".challenge-buttons").innerText(), /Run/);
       await press(page, /Until every replica has seen it/);
@@ -350,23 +361,37 @@ for (const isStatic of deployments("served"))
       await reaches("failed");
       const choices = await control(page, "list", "Choices").getByRole("button").allTextContents();
       assert.deepEqual(await violations(page, HEADING_RULES), []);
-      const [number] = choices.find((it) => /write-ahead log/.test(it)).split(" ");
-      await page.keyboard.type(`${number}\n`);
+      const [number] = choices.find((it) => /keep the replicas/.test(it)).split(" ");
+      await page.keyboard.type(number);
       await reaches("passed");
+      await shows(".is-below", "xyzzy");
       assert.ok(await hasFocus(main()));
       await page.keyboard.press("Enter");
       await page.waitForURL(/#challenge-fast-cache$/);
     });
 
-    test("half an answer doesn't run until a click on a choice completes it", async () => {
-      await openStep("stale-read");
-      await answerChallenge(page, "3");
-      await reaches("edited");
-      assert.equal((await statuses())["stale-read"], "new");
-      await press(page, "2 Two");
+    test("a wrong pick plays with its reason, and the options return", async () => {
+      await openStep("hinted-handoff&review=1");
+      await main().click();
+      await press(page, /when its key is read/);
+      await shows(".challenge-reply", "only the keys that somebody reads");
       await reaches("failed");
+      await hasPart(page, "Read repair");
+      await press(page, /hold its writes/);
+      await reaches("passed");
+      assert.doesNotMatch(await page.locator(".challenge-change").innerText(), /Read repair/);
+    });
+
+    test("W and R start unselected, and the store runs only after both are picked", async () => {
+      await openStep("stale-read");
+      await main().click();
+      await control(page, "button", "R = 2").waitFor();
+      assert.equal(await page.locator('.os-choice-row [aria-pressed="true"]').count(), 0);
+      await press(page, "W = 3");
+      assert.equal((await statuses())["stale-read"], "new");
+      await press(page, "R = 2");
       await hasPart(page, "W=3, R=2");
-      await solveChallenge(page, "W = 2");
+      await solveChallenge(page, "R = W = 2");
       await shows(".challenge-change", "W = 2 and R = 2");
       await draws(/in both.*/);
       assert.match(await page.locator(".scene-side").first().textContent(), /no overlap/);
@@ -392,7 +417,7 @@ for (const isStatic of deployments("served"))
     test("a node whose disk died says when it has its keys back", async () => {
       await openStep("dead-disk");
       await draws("the only copy is lost");
-      await solveChallenge(page, "three replicas");
+      await solveChallenge(page, "replication");
       await draws(/new disk.*milk \(copy\)/);
     });
 
@@ -411,9 +436,9 @@ for (const isStatic of deployments("served"))
 
     test("Teach me shows the hints where no step explains the challenge", async () => {
       await openStep("fast-cache");
-      await main().click();
+      await press(page, "Teach me");
       await shows(".challenge-hint", "Hint 2 of 3");
       await reaches("failed");
-      assert.equal(await main().innerText(), "Show the model answer");
+      await control(page, "button", "Model answer").waitFor();
     });
   });

@@ -16,7 +16,7 @@ client --> WAL --> Memtable
 ## Architecture
 ~~~mermaid
 graph LR
-users[Users] -->|sends every request over HTTPS| api[Order API] -->|keeps the orders| db[(Postgres)]
+users[Users] -->|sends every request over HTTPS| api[Order API] -->|keeps the orders| db[(Cassandra)]
 api --> mail[Mail service]
 api -->|retry| api
 ~~~`;
@@ -49,6 +49,16 @@ const advance = async (page, name) => {
   await press(page, name);
   return settle(page);
 };
+/** Picks an answer to the open question, and confirms it. */
+const choose = async (page, role, name) => {
+  await control(page, "region", "Review").getByRole(role, { name }).click();
+  await settle(page);
+  return advance(page, "Confirm");
+};
+const chooseProblem = async (page, value) => {
+  await field(page, "problem").getByRole("combobox").selectOption(value);
+  return advance(page, "Confirm");
+};
 const assertLegible = async (page) => {
   const { pixels, covered } = await page.evaluate(() => {
     const rects = [...document.querySelectorAll(".wb-canvas :is(.wb-body, .wb-label)")].map((it) =>
@@ -79,7 +89,13 @@ onBoard("a page of notes gets its questions, and then a finding that is replayed
   await settle(page);
   await assertLegible(page);
   await advance(page, "Confirm");
-  await field(page, "problem").getByRole("combobox").selectOption({ label: "Something else" });
+  await chooseProblem(page, "other");
+  await choose(page, "checkbox", "Cassandra");
+  assert.match(await field(page, "db.architecture").innerText(), /Your drawing says .?Cassandra/);
+  await advance(page, "Confirm");
+  await choose(page, "radio", "3");
+  await field(page, "db.write").getByRole("radio", { name: "2" }).click();
+  await field(page, "db.read").getByRole("radio", { name: "2" }).click();
   await advance(page, "Confirm");
 
   for (const operation of ["get", "put"]) {
@@ -87,7 +103,7 @@ onBoard("a page of notes gets its questions, and then a finding that is replayed
     for (const id of ["users", "api", "mail", "mail", "db"]) await tap(page, await middleOfBox(page, id));
     assert.deepEqual(await page.locator(".wb-badge").allTextContents(), ["1", "2", "3"]);
     await advance(page, "Use this path");
-    assert.match(await field(page, `path.${operation}`).innerText(), /Stated\s+Users → Order API → Postgres\n/);
+    assert.match(await field(page, `path.${operation}`).innerText(), /Stated\s+Users → Order API → Cassandra\n/);
   }
   assert.deepEqual(await violations(page), []);
   await advance(page, "Confirm");
@@ -99,15 +115,15 @@ onBoard("a page of notes gets its questions, and then a finding that is replayed
   await field(page, "reads").getByRole("textbox").fill("75%");
   await advance(page, "Confirm");
   assert.match(await source(page), /reads = "75%"/);
-  assert.match(await advance(page, "Not sure"), /^warning: If .*asynchronous/);
+  assert.match(await advance(page, "Not sure"), /^warning: If .*only periodically/);
   assert.match(await control(page, "region", "Review").innerText(), /the bill is about \$/);
 
-  const loss = page.locator(".wb-finding", { hasText: /^If .*asynchronous.* lose/ });
+  const loss = page.locator(".wb-finding", { hasText: /^If .*only periodically.* lose/ });
   assert.match(await loss.innerText(), /An interviewer would ask: .*\?/);
   assert.deepEqual(await violations(page), []);
   await loss.getByRole("button", { name: "Replay" }).click();
   await press(page, "Skip to the result");
-  assert.match(await page.locator(".wb-verdict").innerText(), /assumes that .*asynchronous/);
+  assert.match(await page.locator(".wb-verdict").innerText(), /assumes that .*only periodically/);
   await control(page, "region", "Playback").getByText("Show a fix").click();
   await advance(page, "Apply this fix");
   await page.getByText(/^Values \(\d+ stated/).waitFor();
@@ -151,44 +167,69 @@ onBoard("a new box sizes itself until it gets a count, and nothing is green befo
 });
 
 onBoard("a dashed arrow to the store is a finding once its author says that nobody waits", PHONE, async (page) => {
-  await drop(page, Buffer.from("graph LR\nUsers --> API -.->|save| Spanner"));
+  await drop(page, Buffer.from("graph LR\nUsers --> API -.->|save| etcd"));
   await field(page, "problem").waitFor();
   await settle(page);
-  for (let question = 0; question < 2; question++) await advance(page, "Confirm");
-  assert.match(await field(page, "API.waits").innerText(), /wait for "Spanner"\?\s+Assumed/);
+  await chooseProblem(page, "other");
+  await choose(page, "checkbox", "etcd");
+  await advance(page, "Confirm");
+  await choose(page, "radio", "3");
+  await advance(page, "Confirm");
+  assert.match(await field(page, "API.waits").innerText(), /wait for "etcd"\?\s+Assumed/);
   await control(page, "radio", "It replies first").click();
   await settle(page);
   await advance(page, "Skip the rest");
-  await page.locator(".wb-finding", { hasText: /gets a reply before "Spanner"/ }).waitFor();
+  await page.locator(".wb-finding", { hasText: /gets a reply before "etcd"/ }).waitFor();
 });
 
-onBoard(
-  "notes prefill a store's checklist, and a finding is certain only once that is confirmed",
-  PHONE,
-  async (page) => {
-    const drawing = "graph LR\nUsers --> Leader --> a[Follower 1] & b[Follower 2]";
-    await drop(page, Buffer.from(`# Key-value store\nWe use Raft. We don't keep a WAL.\n~~~mermaid\n${drawing}\n~~~`));
-    await field(page, "problem").waitFor();
-    await settle(page);
-    assert.match(await advance(page, "Skip the rest"), /^warning: If .* log a write/);
-    assert.doesNotMatch(await page.locator(".whiteboard").first().textContent(), /\$\d/);
+onBoard("a store's questions start empty, except for what its labels state", PHONE, async (page) => {
+  const drawing = `graph LR
+subgraph a[Option A: leaderless, N=3, W=1]
+c[Coordinator] --> n1[Node 1] & n2[Node 2] & n3[Node 3]
+end
+subgraph b[Option B: Raft]
+Leader --> f1[Follower 1] & f2[Follower 2]
+end
+Users --> c & Leader
+n1 --> Gossip`;
+  await drop(page, Buffer.from(`# Key-value store\nR=2. We don't keep a WAL.\n~~~mermaid\n${drawing}\n~~~`));
+  await field(page, "problem").waitFor();
+  await settle(page);
+  const review = control(page, "region", "Review");
+  const checked = (name) =>
+    field(page, name)
+      .locator("label", { has: page.locator(":checked") })
+      .allTextContents();
+  assert.equal(await field(page, "problem").getByRole("combobox").inputValue(), "");
+  assert.deepEqual(await review.locator(".wb-review-buttons button").allTextContents(), ["Confirm"]);
+  await advance(page, "Confirm");
+  assert.equal(await review.getByRole("alert").innerText(), "Choose an answer first.");
+  await chooseProblem(page, "kv");
+  while (!(await field(page, "values").count())) await advance(page, "Confirm");
+  assert.deepEqual([await review.getByRole("checkbox").count(), await checked("values")], [2, []]);
+  assert.deepEqual(await violations(page), []);
+  await choose(page, "checkbox", /^Option A/);
+  assert.equal(await box(page, "Leader").count(), 0);
+  assert.match(`${await checked("store.architecture")}`, /^Without a leader/);
+  await advance(page, "Confirm");
+  assert.deepEqual(await checked("store.replication"), ["3"]);
+  await advance(page, "Confirm");
+  assert.deepEqual([await checked("store.write"), await checked("store.read")], [["1"], []]);
+  assert.match(await field(page, "store.write").innerText(), /Your drawing says .?Option A/);
+  assert.deepEqual(await violations(page), []);
+  await field(page, "store.read").getByRole("radio", { name: "1" }).click();
+  for (let question = 0; question < 3; question++) await advance(page, "Confirm");
 
-    await advance(page, "Change my answers");
-    await advance(page, "Confirm");
-    assert.ok(await page.getByRole("radio", { name: /By consensus/ }).isChecked());
-    for (let question = 0; question < 3; question++) await advance(page, "Confirm");
-    const pressed = (name) => field(page, `part.${name}`).getByRole("button", { pressed: true }).allTextContents();
-    assert.deepEqual([await pressed("write-ahead-log"), await pressed("compaction")], [["Absent"], []]);
-    await field(page, "part.compaction").getByRole("button", { name: "Present" }).click();
-    await settle(page);
-    assert.deepEqual(await pressed("compaction"), ["Present"]);
-    assert.deepEqual(await violations(page), []);
-    await advance(page, "Confirm");
-    assert.match(await advance(page, "Confirm"), /^bad: Because .* log a write/);
-    await advance(page, "Edit the design");
-    assert.ok(await control(page, "region", "Review").isHidden());
-  },
-);
+  const pressed = (name) => field(page, `part.${name}`).getByRole("button", { pressed: true }).allTextContents();
+  assert.deepEqual([await pressed("gossip"), await pressed("write-ahead-log")], [["Present"], []]);
+  await field(page, "part.write-ahead-log").getByRole("button", { name: "Absent" }).click();
+  await settle(page);
+  assert.deepEqual(await violations(page), []);
+  assert.match(await advance(page, "Skip the rest"), /^bad: Because /);
+  assert.match(await source(page), /read = 1.*write = 1/);
+  await advance(page, "Edit the design");
+  assert.ok(await review.isHidden());
+});
 
 test("a hot key overloads only one of the drawn nodes", async (context) => {
   const boxes = [1, 2, 3].map((it) => `cache${it} = { kind = "cache" }`).join("\n");

@@ -80,7 +80,7 @@ test("a unit's dial can be drawn at its goal, and a place at a replaced step res
   assert.deepEqual(captions, [null, "After 10 seconds, B and C consider A dead,"]);
 
   const value = { anchor: "lab-two-replicas-are-down", at_ms: Date.now() };
-  await served("internal/work/swap", { key: "place/slow-nodes", expected: null, value });
+  await served("work/swap", { key: "place/slow-nodes", expected: null, value });
   await page.getByRole("link", { name: /^Unit 19/ }).click();
   await page.getByText("You left off here").waitFor();
   assert.equal(new URL(page.url()).hash, "#a-paused-node");

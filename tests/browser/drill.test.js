@@ -8,7 +8,7 @@ import { deployments } from "./sweeps.js";
 const PHONE = { width: 390, height: 664 };
 const LARGEST_STORE =
   "wal, sstables, compaction, bloom filters, tombstones, ttls, ring, vnodes, partition map, replication, zones, quorums, " +
-  "sloppy quorums, vector clocks, request ids, gossip, hints, read repair, merkle trees";
+  "sloppy quorums, vector clocks, idempotency keys, gossip, hinted handoff, read repair, merkle trees";
 
 for (const isStatic of deployments("served"))
   describe(isStatic ? "the static site" : "kvorum learn", () => {
@@ -40,7 +40,7 @@ for (const isStatic of deployments("served"))
     test("a drill goes from an empty board to the failing run beside the model, and is saved once", async () => {
       const field = page.getByRole("textbox", { name: "Add a part" });
       for (const [words, reply] of [
-        ["Dynamo", "stands for several parts. Name each one."],
+        ["Dynamo", "stands for several parts, so name each one."],
         ["commit log, consistent hashing", "Added"],
       ]) {
         await field.fill(words);
@@ -85,33 +85,10 @@ for (const isStatic of deployments("served"))
       await isUsable();
       const onward = () => page.getByRole("link", { name: "Continue" }).getAttribute("href");
       assert.equal(await onward(), (await study("path")).next.href);
-      // In a unit, the same result leads back to that unit.
-      const step = "10-mock-interview.html#follow-up-operations";
-      const reloadAt = async (address) => {
-        await page.evaluate((address) => history.replaceState(history.state, "", address), address);
-        await page.reload();
-      };
-      await reloadAt(`drill.html?then=${encodeURIComponent(step)}`);
-      assert.equal(await onward(), step);
-      assert.equal(await page.locator('[data-app="drill"] .kv-button').last().textContent(), "Continue");
-      await reloadAt("drill.html?lesson=2");
       await press("Another drawing");
       await shows(".drill-title", "Warehouse stock");
       assert.equal(await page.evaluate(() => scrollY), 0);
       assert.equal((await study("export")).text.match(/"drill\//g).length, 1);
-    });
-
-    test("a drill leads on only to a page of the course", async () => {
-      for (const address of [
-        "",
-        "https://example.invalid/a.html",
-        "//example.invalid/a.html",
-        "../a.html",
-        "data:,a.html",
-      ]) {
-        await page.goto(new URL(`drill.html?then=${encodeURIComponent(address)}`, page.url()).href);
-        await shows(".refused", "must name a page of the course");
-      }
     });
 
     test("the progress page has a summary of the store, and even the largest prints on one page", async () => {

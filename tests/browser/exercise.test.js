@@ -204,6 +204,30 @@ onPage("static: a coding round exercise fails when it is slow, and then shows it
   assert.equal(await page.getByText("Follow-up question:").count(), 3);
 });
 
+onPage("static: a round runs up to its threads, offers its cards, and can be reset", `${STATIC}#9.8`, async (page) => {
+  await write(page, lessonFile("09-expiry/exercises/cache-round/python/solution.py"));
+  await press(page, "Check");
+  await shows(page, ".verdict.is-right", "Level 2 of 3: passed");
+  await shows(page, ".level-ending", /real threads.*kvorum learn/);
+  await shows(page, ".level-ending a", "follow-ups");
+  await press(page, "Reset");
+  await press(page, "Replace my code");
+  await shows(page, ".level-steps .is-current", "Level 1");
+  assert.doesNotMatch(await page.locator(".task").textContent(), /TTL/);
+});
+
+onPage("served: a round ends with each level's time and two cards", `${SERVED}#4.7`, async (page) => {
+  await press(page, "Start a 45-minute clock");
+  await shows(page, ".level-clock", /\d+:\d\d left/);
+  await write(page, lessonFile("04-consistency/exercises/transaction-round/python/solution.py"));
+  await press(page, "Check");
+  await shows(page, ".outcome li", /Level 1 took \d+:\d\d/);
+  assert.deepEqual(await violations(page), []);
+  await page.locator(".outcome").getByRole("link", { name: "Answer two follow-ups aloud" }).click();
+  await shows(page, ".card-ask", "What does each call cost");
+  await shows(page, ".speaking-position", "1 of 2");
+});
+
 onPage("static: an exercise with threads says that it needs kvorum learn", `${STATIC}#4.6`, async (page) => {
   await shows(page, ".obstacle", /real threads.*kvorum learn/);
   await shows(page, ".task", "linearizable");

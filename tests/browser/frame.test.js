@@ -100,17 +100,12 @@ onPage("marking a chapter as read ticks off its units", LESSON, PHONE, async (pa
   await shows(page, ".lesson-end.is-finished", "You finished lesson 3");
   assert.deepEqual(await violations(page), []);
   await page.getByRole("link", { name: "Back to the path" }).click();
-  await shows(page, "h1", "of 30 learned");
+  await shows(page, ".path-learned", "of 30 units learned");
   const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   assert.deepEqual(
     units.filter(({ is_done }) => is_done),
     units.filter(({ lesson }) => lesson === 3),
   );
-});
-
-onPage("the overview can be checked off after its labs", "five-minutes.html?task=overview", PHONE, async (page) => {
-  await page.locator("#optional-labs ~ p").getByRole("button", { name: "Mark as read" }).click();
-  await page.waitForURL(/01-single-node/);
 });
 
 onPage("a model answer can be checked off without its chapter", `${LESSON}?task=model-answer`, PHONE, async (page) => {

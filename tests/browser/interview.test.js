@@ -116,6 +116,10 @@ onPage(
     await press(page, "I have no more questions");
     const points = page.locator(".is-strong").first().getByRole("checkbox");
     await points.first().check();
+    assert.match(
+      await page.locator(".is-strong .card-note").first().innerText(),
+      /will list the points that you missed/,
+    );
     await answer(page, "No acknowledged write may be lost, and I'd leave out transactions.");
     await page.reload();
     await step(page);
@@ -179,7 +183,7 @@ onPage(
     await release();
     assert.equal(await press(page, "Run my design"), "ask");
 
-    const fallen = page.locator(".iv-claim.is-fell").first();
+    const fallen = page.locator(".iv-claim.is-fails").first();
     assert.match(await fallen.innerText(), new RegExp(`${FRESH}[\\s\\S]*\\d+ runs? tried`, "i"));
     assert.equal(await page.locator(".iv-cure").count(), 0, "the fix must wait for the candidate's explanation");
     await control(page, "button", "Skip to the result").click();
@@ -334,6 +338,34 @@ onPage("an interview moves between the terminal and the page", SERVED, DESKTOP, 
   await control(page, "heading", "What to practice").waitFor();
   assert.match(kvorum("interview", "--db", record, "--open", "locks-1"), /What to practice/);
 });
+
+onPage(
+  "an imported drawing gets the questions about its store",
+  `${SERVED}?scenario=cart&phase=failures`,
+  LAPTOP,
+  async (page) => {
+    await start(page);
+    await boardSettles(page);
+    await fromMenu(page, "Import…");
+    await control(page, "textbox", "Drawing to import").fill("graph LR\nUsers --> API --> db[(Cassandra N=3, W=1)]");
+    await control(page, "button", "Import").click();
+    const review = control(page, "region", "Review");
+    const confirm = async () => {
+      await review.getByRole("button", { name: "Confirm" }).click();
+      await boardSettles(page);
+    };
+    await review.getByRole("checkbox", { name: /^Cassandra/ }).check();
+    for (let question = 0; question < 3; question++) await confirm();
+    await review.locator('[data-answer="db.read"]').getByRole("radio", { name: "2" }).click();
+    await isAccessible(page);
+    await confirm();
+    assert.ok(await review.isHidden());
+    const file = await source(page);
+    assert.match(file, /scenario = "cart"[\s\S]*read = 2, replication = 3, write = 1/);
+    assert.doesNotMatch(file, /\[review\]|\[workload\]/);
+    assert.equal(await press(page, "Submit design"), "ask");
+  },
+);
 
 onPage(
   "on a phone, a design file is pasted, changed, run and kept",
@@ -530,14 +562,19 @@ onPage(
     await page.evaluate(() => {
       const model = "test-model";
       const { hooks } = window.kvorum.modules["pages/interview/main.js"];
+      /** @param {object} reply */
+      const outcomeOf = (reply) => ({ kind: "reply", text: JSON.stringify(reply) });
       hooks.isActive = () => true;
       hooks.afterSpeech = async (context, { text }) => {
         if (text === "Fail?") throw new Error("the model is down");
         if (text === "Hang?") await new Promise(() => {});
-        await context.call("model-line", { model, text: "Why versions?", asks: true });
+        await context.call("model-turn", {
+          model,
+          outcome: outcomeOf({ question: "Why does each value need a version?" }),
+        });
       };
-      hooks.beforeAssessment = (context, { dimension }) =>
-        context.call("model-score", { model, dimension, score: 2, quote: "put with versions", reason: "No errors." });
+      const outcome = outcomeOf({ score: 2, quote: "Get and put with versions.", reason: "No errors." });
+      hooks.beforeAssessment = (context, { dimension }) => context.call("model-turn", { model, dimension, outcome });
     });
     await start(page);
     assert.equal(await answer(page, "Fail?", "Ask a question"), "ask");
@@ -546,7 +583,7 @@ onPage(
     await control(page, "button", "Ask a question").click();
     assert.equal(await press(page, "Continue without the model"), "ask");
     await answer(page, "Get and put with versions.");
-    assert.match(await page.locator(".talk .interviewer").last().innerText(), /test-model[\s\S]*Why versions\?/);
+    assert.match(await page.locator(".talk .interviewer").last().innerText(), /test-model[\s\S]*need a version\?/);
     await skipTo(page, "mark");
     assert.equal(await page.locator(".iv-task .iv-source").innerText(), "Assessed by test-model");
   },
@@ -577,7 +614,7 @@ onPage(
   async (page) => {
     const ids = ["cart-1", "cart-2", "locks-1"];
     for (const id of ids) {
-      const fixture = new URL(`../../lessons/tests/fixtures/interviews-0.1.0/${id}`, import.meta.url);
+      const fixture = new URL(`../../practice/course/tests/fixtures/interviews-0.1.0/${id}`, import.meta.url);
       cpSync(fixture, join(folder, "interviews", `${id}00`), { recursive: true });
     }
     for (const id of ids.toReversed()) {

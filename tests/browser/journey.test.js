@@ -82,10 +82,13 @@ const journey = async ({ goto, evaluate, shows, click, type }, home, exportProgr
   await press("It succeeds");
   await shows(".tour-title", /Correct/);
   await follow(/See the path/);
+  await shows(".answer-board text", /Hash ring/);
+  await press("Your store");
   await shows(".path-picture", /Hash map/);
   await press("Set your interview date");
   await press("2 weeks");
   await press("Save");
+  await press("Done");
   await shows(".path-date", new RegExp(`${DAYS_TO_INTERVIEW} days`));
   await follow(/Take the placement test/);
   const placed = await answerRound();

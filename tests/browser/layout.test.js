@@ -30,7 +30,7 @@ const FIRST_VISIT = {
   "play.html": '.bench[aria-busy="false"]',
   "ring.html": ".wheel [role=slider]",
   "review.html?mode=placement&seed=1": ".study-round",
-  "speaking.html": ".study-round",
+  "speaking.html": ".card-clock",
   "exercises.html#hunt-1": ".cm-content",
   "whiteboard.html": '.whiteboard[aria-busy="false"]',
 };
@@ -146,7 +146,7 @@ for (const viewport of [
 }
 
 for (const [stalled, name] of [
-  ["**/theme/*.js", "03-replication.html"],
+  ["**/generated/frame-*.js", "03-replication.html"],
   ["**/study-*.bin", "whiteboard.html"],
 ])
   test(`${name} still appears if a download stalls`, async (context) => {

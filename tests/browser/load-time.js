@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { host, launch, staticSite } from "./programs.js";
 
 const RUNS = 5;
-const design = readFileSync(new URL("../../lessons/load-model/benches/design.toml", import.meta.url), "utf8");
-const graph = readFileSync(new URL("../../lessons/design/check/benches/design.toml", import.meta.url), "utf8");
+const design = readFileSync(new URL("../../designs/load-model/benches/design.toml", import.meta.url), "utf8");
+const graph = readFileSync(new URL("../../designs/check/benches/design.toml", import.meta.url), "utf8");
 const folder = mkdtempSync(join(tmpdir(), "kvorum-load-time-"));
 const [site, browser] = [await host(staticSite(folder)), await launch({ isTimed: true })];
 try {
@@ -19,23 +19,21 @@ try {
   const call = (request) =>
     page.evaluate(async (request) => {
       const start = performance.now();
-      const { text, workload, count } = await window.kvorum.modules["core/static/wasm.js"].modules.study.exchange({
-        call: "interview/board",
-        ...request,
-      });
-      return { text, count, rate: workload?.rate, ms: Math.round(performance.now() - start) };
+      const { text, rate, sketch } = await window.kvorum.modules["core/static/wasm.js"].modules.study.exchange(request);
+      return { text, rate, sketch, ms: Math.round(performance.now() - start) };
     }, request);
-  const usual = await call({ sandbox: "edit", text: design });
-  const tenfold = await call({ sandbox: "edit", text: design, set: { "workload.rate": `${usual.rate * 10}` } });
+  const usual = await call({ call: "board/edit", text: design });
+  const workload = { ...usual.sketch.workload, rate: `${usual.rate * 10}` };
+  const tenfold = await call({ call: "board/edit", text: design, sketch: { ...usual.sketch, workload } });
   for (const { text, rate } of [usual, tenfold, { text: graph, rate: "20 boxes at 1000000" }]) {
     const times = [];
-    while (times.length < RUNS) times.push((await call({ sandbox: "load", text })).ms);
+    while (times.length < RUNS) times.push((await call({ call: "board/load", text })).ms);
     times.sort((a, b) => a - b);
     console.log(`${rate} requests per second: median ${times[RUNS >> 1]} ms, slowest of ${RUNS} ${times.at(-1)} ms`);
   }
   const claims = [];
-  do claims.push(await call({ sandbox: { claim: claims.length }, text: graph }));
-  while (claims.length < claims[0].count);
+  const { sketch } = await call({ call: "board/edit", text: graph });
+  for (const claim of sketch.claims) claims.push(await call({ call: "board/check", text: graph, claim }));
   console.log(`${claims.length} claims of the 20 boxes: ${claims.reduce((sum, { ms }) => sum + ms, 0)} ms`);
 
   const journal = { id: "kv-1", entries: /** @type {object[]} */ ([]) };

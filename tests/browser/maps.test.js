@@ -69,6 +69,7 @@ onPhone(
 onPhone("the map is readable in a drawing from memory", "drill.html?lesson=8", (page) => draw(page, "drill", LISTS));
 
 onPhone("the map is readable on the home page", "index.html?short", async (page) => {
-  await page.locator(".path-store").scrollIntoViewIfNeeded();
+  await page.getByRole("button", { name: "Your store" }).click();
+  await page.locator(".path-picture").scrollIntoViewIfNeeded();
   await checkMap(page, "home");
 });

@@ -248,7 +248,11 @@ for (const [mode, home, device] of /** @type {const} */ ([
     assert.deepEqual([mock.requests.length, elsewhere.requests], [1.5 * failures.length, []]);
     if (mode === "static") {
       [mock.cors, mock.responses] = [{}, [reply({ facts: [] })]];
+      await page.evaluate(() => {
+        navigator.permissions.query = async () => /** @type {PermissionStatus} */ ({ state: "denied" });
+      });
       await say(page, "Would the yaks be grumpy?", "Ask a question");
+      assert.match(await shown(page), /permission for local network access/);
       assert.match(await shown(page), /allows requests from http:\/\/127\.0\.0\.1:\d+ \(CORS\)/);
       mock.cors = CORS;
     }

@@ -96,7 +96,7 @@ test("a canceled migration empties the new cluster's card, and the next one fill
 test("a scene shows the empty cluster that replaces one whose memory was lost", async () => {
   const script = "cluster nodes=3\nput key v2\nkill n1 n2 n3\ncluster nodes=3\nrun 1s\nget key\n";
   const steps = [2, 4].map((first_line) => ({ first_line, caption: "" }));
-  const [crashed, restarted] = (await served("internal/scenes", { script, steps })).steps.map((it) => it.frame.nodes);
+  const [crashed, restarted] = (await served("scenes", { script, steps })).steps.map((it) => it.frame.nodes);
   assert.deepEqual(
     crashed.map((it) => it.is_down),
     [true, true, true],

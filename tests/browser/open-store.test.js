@@ -72,12 +72,12 @@ inStore("without Merkle trees, a store shows its stale replica", FINISHED, LAPTO
   assert.equal(await seats(page, "tea"), 3);
 });
 
-// Without gossip, the first write starts the outage, so it leaves a hint.
+// Without gossip, the first write starts the outage, so it leaves a hint. A fallback node would keep it for good.
 for (const { product, grace, note } of [
   { product: "dynamo", grace: "1m", note: /hint expired/ },
   { product: "cassandra", grace: "10d", note: /for n\d/ },
 ]) {
-  const settings = `parts = ["${product}"]\ngossip = false\nantientropy = false\ngrace = "${grace}"`;
+  const settings = `parts = ["${product}"]\nsloppy = false\ngossip = false\nantientropy = false\ngrace = "${grace}"`;
   const address = linkTo(example("hash-map").replace("parts = []", settings));
   inStore(
     `a stored hint outlives the hint window, until a grace period of ${grace} ends`,
@@ -101,6 +101,23 @@ inStore("a passing run shows the hint that brought a node up to date", FINISHED,
   assert.deepEqual([await seats(page, "eggs"), await seats(page, "milk")], [3, 0]);
 });
 
+inStore(
+  "typing lists the matching parts, and a sloppy quorum asks for W and R",
+  linkTo(storeOf()),
+  PHONE,
+  async (page) => {
+    const reply = page.locator(".os-add .os-reply");
+    await control(page, "textbox", "Add a part").fill("ring, hinted handoff, replic");
+    await control(reply, "button", "Replication").tap();
+    await shows(page, ".os-reply", "Added: Hash ring, Replication, Hinted handoff.");
+    await add(page, "sloppy quorum");
+    await control(reply, "button", "W = 2").tap();
+    assert.deepEqual(await violations(page), []);
+    await control(reply, "button", "R = 2").tap();
+    await shows(page, ".os-reply", "N = 3, W = 2 and R = 2");
+  },
+);
+
 inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(storeOf()), PHONE, async (page) => {
   await press(page, /^Requirements /);
   await page.locator('[data-requirement="power"]').tap();
@@ -114,7 +131,7 @@ inStore("on a phone, a hash map gets parts by name and from the tray", linkTo(st
   await playToTheEnd(page, /^Counterexample: A retry/);
   assert.match(await scene(page), /'s retry.*applied again.*eggs \(old\)/);
   await add(page, "<img src=x>");
-  await shows(page, ".os-reply", "doesn't know that part");
+  await shows(page, ".os-reply", "isn't a part's name");
   await add(page, "B-tree");
   await shows(page, ".os-reply", "runs as storage on disk");
   await press(page, "Store");
@@ -235,7 +252,7 @@ test("a drawn node keeps its name in the picture and in the captions", async (co
 });
 
 inStore("every part links to a page and to its source code", linkTo(storeOf("wal")), LAPTOP, async (page) => {
-  const { parts } = await served("interview/board", { action: "describe-store", text: storeOf(), store: "db" });
+  const { parts } = await served("board/describe-store", { text: storeOf(), store: "db" });
   for (const path of parts.flatMap((it) => [it.lesson, `source/${it.source}.txt`]))
     assert.ok((await fetch(new URL(path, page.url()))).ok, path);
   await press(page, "Write-ahead log");

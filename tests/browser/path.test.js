@@ -56,8 +56,10 @@ onPage("Continue alone finishes the path, and passes its challenges", "index.htm
     else await page.goto(server.home + unit.href);
     await shows(page, ".unit-bar", `Unit ${unit.number} of ${units.length}`);
     const { anchors } = await playUnit(page);
-    assert.deepEqual(anchors.slice(-2), [`follow-up-${unit.id}`, `end-${unit.id}`]);
-    await shows(page, ".unit-standing", `0 of ${units.length} learned`);
+    // Two units of the worked interview have their own card among their steps.
+    const card = [27, 30].includes(unit.number) ? [] : [`card-${unit.id}`];
+    assert.deepEqual(anchors.slice(-2 - card.length), [`follow-up-${unit.id}`, ...card, `end-${unit.id}`]);
+    await shows(page, ".unit-standing", `0 of ${units.length} units learned`);
     if (unit.challenges.length > 0) await shows(page, ".unit-gain", "✓");
     await page.locator(".unit-end .step-picture svg").first().waitFor();
   }
@@ -79,7 +81,7 @@ onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#uni
   const teach = page.getByRole("button", { name: "Teach me" });
   await teach.waitFor();
   for (let tabs = 0; !(await teach.evaluate((it) => it === document.activeElement)); tabs += 1) {
-    assert.ok(tabs < 3, "Teach me is too many tabs away");
+    assert.ok(tabs < 4, "Teach me is too many tabs away");
     await page.keyboard.press("Tab");
   }
   await page.keyboard.press("Enter");
@@ -105,14 +107,13 @@ onPage("a whole unit works by keyboard, and Teach me asks again", `${LESSON}#uni
     if (!anchorOf(page).startsWith(prefix)) await pressKeys().then(() => playUntil(prefix));
   };
   await playUntil("challenge-");
-  await shows(page, ".store-challenge [data-main]", /answer/i);
+  await shows(page, ".store-challenge [data-main]", "Show the options");
   await page.keyboard.type("W = 2 and R = 2");
   await page.keyboard.press("Enter");
   await shows(page, ".store-challenge [data-main]", "Continue");
   await page.keyboard.press("Enter");
   await shows(page, ".unit-notice.is-good", "requirements");
   await playUntil("end-");
-  await pressKeys();
   await shows(page, ".step-buttons", "Continue");
   assert.deepEqual(await violations(page), []);
 });
@@ -127,7 +128,9 @@ onPage(
     await page.getByRole("button", { name: "Teach me" }).click();
     await page.getByRole("button", { name: "Back", exact: true }).click();
     assert.equal(await field.inputValue(), "keep three copies");
-    assert.equal(await pressMain(page), "Try it");
+    assert.equal(await pressMain(page), "Show the options");
+    await page.getByRole("button", { name: /to three different servers/ }).click();
+    await shows(page, ".is-below", "keep three copies");
     await shows(page, ".challenge-lead h2", "That fixes it");
   },
 );
@@ -143,18 +146,19 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
     }
   });
   await page.reload();
-  await shows(page, ".path-plan", "· 5 min left");
+  await shows(page, ".path-plan", /· \d+ min left/);
   await shows(page, ".path-note", "two-hour path");
-  await page.locator(".path-next").getByText("Continue").click();
-  await shows(page, ".lesson-end", "Finished the overview?");
-  assert.doesNotMatch(await page.locator("main").innerText(), /start lesson 1/);
-  await page.getByRole("button", { name: "Mark as read" }).first().click();
+  await page.locator(".path-next", { hasText: "Your interview so far" }).getByText("Continue").click();
+  const main = page.locator('.card[aria-busy="false"] [data-main], .card-buttons a');
+  while ((await main.innerText()) !== "Continue") await main.click();
+  await page.getByRole("link", { name: "Leave this round" }).click();
   await shows(page, ".path-farewell", "You have finished the two-hour path");
-  assert.doesNotMatch(await page.locator(".path").innerText(), /Skipped|whole path/);
+  assert.doesNotMatch(await page.locator(".path").innerText(), /Skipped/);
+  await page.getByRole("button", { name: "Take the whole path" }).waitFor();
 });
 
 onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {
-  await solveChallenge(page, "keep three copies");
+  await solveChallenge(page, "replication");
   await page.setViewportSize({ width: 390, height: 560 });
   // The dock covers a part of the sentence to say, so a button leads to its end.
   const [more, sentence] = [".challenge-below", ".is-below blockquote"].map((it) => page.locator(it));
@@ -168,7 +172,8 @@ onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#
   const { anchors } = await playUnit(page);
   assert.ok(!anchors.includes("challenge-dead-disk"), anchors.join());
   await page.goto(`${server.home}index.html`);
-  await page.locator(".path-store").scrollIntoViewIfNeeded();
+  await page.getByRole("button", { name: "Your store" }).click();
+  await page.locator(".path-picture").scrollIntoViewIfNeeded();
   await shows(page, ".path-legend", /green|amber/);
   await page.evaluate(`window.findUnshown = ${findUnshown}; 0`);
   const unshown = await page.evaluate(() =>
@@ -181,24 +186,21 @@ onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#
 });
 
 onPage("I know this goes to the follow-up, and a miss is explained", `${LESSON}#unit-regions`, PHONE, async (page) => {
-  const question = page.locator(".unit-step .question");
   await page.getByRole("link", { name: "I know this" }).click();
   await shows(page, "h2", "The interviewer follows up");
-  const first = await question.getAttribute("data-id");
   assert.equal((await readPath(page)).units.filter(({ is_done }) => is_done).length, 0);
   assert.equal(await pressMain(page), "I don't know");
   await shows(page, ".verdict-box", "Here is the answer");
   assert.deepEqual(await violations(page), []);
   await pressMain(page);
-  await shows(page, "h2", "a second question");
-  assert.notEqual(await question.getAttribute("data-id"), first);
+  assert.equal(anchorOf(page), "card-regions");
   await playUnit(page);
   await shows(page, ".unit-standing", "Review will ask you about this unit again");
   await page.getByRole("link", { name: "Go deeper" }).click();
   await shows(page, ".unit-step a", "Deep dive");
   // The unit waits until tomorrow, so there is nothing to review.
   await page.getByRole("link", { name: "Back to the path" }).click();
-  await shows(page, ".path h1", "0 of 30 learned");
+  await shows(page, ".path-learned", "0 of 30 units learned");
   assert.equal(await page.locator('main a[href^="review.html"]:visible').count(), 0);
 });
 
@@ -209,12 +211,10 @@ onPage("a unit ends on its passing run, and records nothing", `${LESSON}#end-rep
   await page.locator(".unit-tabs button").first().click();
   await page.locator('.unit-outcome[aria-busy="false"]').waitFor();
   assert.notEqual(await page.locator(".unit-gain p").innerText(), first);
-  const sentence = page.locator(".unit-end blockquote");
-  assert.deepEqual([await sentence.isVisible(), await page.locator(".unit-end a").count()], [false, 1]);
+  assert.equal(await page.locator(".unit-end a").count(), 1);
   assert.deepEqual(await violations(page), []);
-  await mainButton(page).dblclick();
   await shows(page, ".step-buttons", "Continue: The leader dies");
-  assert.deepEqual([await sentence.isVisible(), (await readPath(page)).is_new], [true, true]);
+  assert.equal((await readPath(page)).is_new, true);
 });
 
 for (const [device, settings] of Object.entries({ phone: PHONE, laptop: LAPTOP }))
@@ -242,7 +242,7 @@ for (const [device, settings] of Object.entries({ phone: PHONE, laptop: LAPTOP }
   );
 
 onPage("a banner names only the parts that the course keeps", `${LESSON}#unit-replicas`, PHONE, async (page) => {
-  await solveChallenge(page, "three replicas in different zones");
+  await solveChallenge(page, "replication and zones");
   await shows(page, ".challenge-lead:not(.is-below)", "continues with only Replication");
   await pressMain(page);
   await shows(page, ".unit-notice.is-good", "continues with only Replication");
@@ -263,11 +263,6 @@ onPage(
     assert.match(text, /Not quite.*That is one way.*Answer: 150 ms.*Calculation/);
   },
 );
-
-onPage("a unit has time left for its drawing", "10-mock-interview.html#drill-operations", LAPTOP, async (page) => {
-  await shows(page, "h2", "Draw it from memory");
-  assert.ok(Number.parseInt(await page.locator(".unit-time").innerText(), 10) >= 5);
-});
 
 onPage("a checked question keeps its choices in place, and its hint after a reload", LESSON, LAPTOP, async (page) => {
   const study = (name, sent = {}) =>
@@ -355,6 +350,6 @@ onPage("the chapter has every step, and leads to the path and back", LESSON, LAP
   await shows(page, ".unit-bar", "Optional step");
   await mainButton(page).getByText("Skip and watch").click();
   await mainButton(page).getByText("Back to the unit").click();
-  await shows(page, "h3", "How would you sum up the whole unit in an interview?");
+  await shows(page, ".unit-standing", "units learned");
   assert.equal(anchorOf(page), "end-quorums");
 });

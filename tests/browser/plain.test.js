@@ -194,7 +194,7 @@ onPage("a knob rewrites the script, its result is no failure, and arrows stay in
   assert.match(await lab.locator(".try textarea").inputValue(), /^cluster .* write=3 /m);
   assert.equal(await lab.locator(".wrong").count(), 0);
   await lab.getByRole("slider", { name: "N", exact: true }).press("Home");
-  await shows(lab, ".steps", /write=1 .*replication=1 read=1/);
+  await shows(lab, ".steps", /write=1 .*replication=1/);
   assert.equal(page.url(), address(LESSON));
 });
 
@@ -355,7 +355,9 @@ for (const [how, start] of Object.entries({
     await page.goto(`${server.home}progress.html`);
     await shows(page, "h2", "Weak topics");
     await page.goto(`${server.home}index.html?path`);
-    await shows(page, ".path h1", "0 of 30 learned");
+    await shows(page, ".path-learned", "0 of 30 units learned");
+    await shows(page, ".answer-board", "Hash ring");
+    await page.getByRole("button", { name: "Your store" }).click();
     await shows(page, ".path-picture", "Hash map");
     await page.getByRole("link", { name: "Study offline" }).click();
     await shows(page, ".offline-copy", "The course is available offline");
@@ -511,7 +513,7 @@ test("an open page doesn't load the files of a newer build", async (context) => 
   const { page, close } = await open(`${server.home}latency.html`);
   context.after(close);
   server.files.set("/book/build.txt", Buffer.from("0123456789abcdef"));
-  await assert.rejects(inPage(page, "study/summary", {}), /has been updated. Reload/);
+  await assert.rejects(inPage(page, "study/path", {}), /has been updated. Reload/);
   await assert.rejects(
     page.evaluate(() => window.kvorum.import("study/keys.js")),
     /has been updated. Reload/,

@@ -58,7 +58,7 @@ test("a review ends with a puzzle of a unit from an earlier day", async (context
   context.after(close);
   await press(page, "Skip");
   await shows(page, ".puzzle-ask", "You have hinted handoff");
-  assert.equal(await page.locator(".puzzle-sheet button:focus").count(), 0);
+  await page.locator(".puzzle-offers :first-child:focus").waitFor();
   await page.locator(".puzzle [data-main]", { hasText: "Skip" }).click();
   await shows(page, "h2", "You got 0 of 1");
   assert.deepEqual(wrong, []);

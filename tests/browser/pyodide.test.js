@@ -20,8 +20,10 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const site = staticSite(folder);
 const read = (name) => readFileSync(join(site, name), "utf8");
 
+const dataScript = read("data.js");
 const runner = await startRunner({
   wasm: gunzipSync(Buffer.from(read("study.js").split('"')[1], "base64")),
+  dataFiles: JSON.parse(dataScript.slice(dataScript.indexOf("{"), dataScript.lastIndexOf(";"))),
   loadPyodide,
   onTest() {},
   onCall() {},
@@ -81,7 +83,7 @@ test("a cluster failure has a diagram, and doesn't name a file that only the com
 });
 
 test("the playground runs programs", () => {
-  const run = (text) => call("run", { text });
+  const run = (text) => call("run", { exercise: "playground", text });
   const first = run(call("open", { exercise: "playground" }).told.starter);
   assert.equal(first.failure, null, first.printed);
   assert.match(first.printed, /consistent hashing: \d+% of the keys move/);

@@ -55,6 +55,14 @@ try {
   };
 
   await page.goto(link, { waitUntil: "networkidle" });
+  // The learner has said the cards of the finished units, and missed one point of the last.
+  await page.evaluate(async (done) => {
+    const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
+    const { cards } = await study("cards", { mode: "due", count: done });
+    for (const [at, { id, points }] of cards.entries())
+      await study("spoken", { id, said: points.map((_, index) => index + 1).slice(at === done - 1 ? 1 : 0) });
+  }, UNITS_DONE);
+  await page.reload({ waitUntil: "networkidle" });
   await save("path");
 
   await page.goto(new URL("review.html?puzzle=stale", link).href);

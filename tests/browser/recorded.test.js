@@ -110,7 +110,7 @@ test("a failed stage of the project shows the reported roles, message fields and
     spawnSync(KVORUM, ["--db", record, "project", ...words], { cwd: folder, encoding: "utf8" });
   project("start");
   const store = join(folder, "kvorum-project");
-  cpSync(new URL("../../lessons/project/languages/python/reference", import.meta.url), store, { recursive: true });
+  cpSync(new URL("../../practice/project/languages/python/reference", import.meta.url), store, { recursive: true });
   // The library drops every fsync, and logs a line in its place.
   const library = join(store, "kvorum_node.py");
   writeFileSync(

@@ -141,6 +141,7 @@ for (const [mode, homeOf] of Object.entries(MODES)) {
         await call("check", { id, round: 0, text, defers_search: true });
       });
       await page.reload();
+      await press(page, "Your store");
       await page.locator(".os-own").waitFor();
       assert.deepEqual(await taggedParts(page), ["hinted handoff"]);
 

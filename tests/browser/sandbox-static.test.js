@@ -10,11 +10,11 @@ import { folder, open } from "./served.js";
 const site = await host(staticSite(folder));
 after(site.close);
 
-for (const name of ["load-model/benches/design.toml", "10-mock-interview/interview/cart/designs/set.toml"])
+for (const name of ["../designs/load-model/benches/design.toml", "10-mock-interview/interview/cart/designs/set.toml"])
   test(`the browser and the command give the same load result for ${name}`, async (context) => {
     const path = fileURLToPath(new URL(`../../lessons/${name}`, import.meta.url));
     const file = readFileSync(path);
-    const { load, summary, notes, design } = JSON.parse(kvorum("design", path, "--json"));
+    const { load, summary, notes } = JSON.parse(kvorum("design", path, "--json"));
     const { page, wrong, close } = await open(`${site.home}whiteboard.html#design=${file.toString("base64url")}`);
     context.after(close);
     await page.locator(".wb-figure").first().click();
@@ -22,18 +22,17 @@ for (const name of ["load-model/benches/design.toml", "10-mock-interview/intervi
     const inBrowser = await page.evaluate(
       (text) =>
         window.kvorum.modules["core/static/wasm.js"].modules.study.exchange({
-          call: "interview/board",
-          sandbox: "load",
+          call: "board/load",
           text,
         }),
       file.toString(),
     );
-    assert.deepEqual(inBrowser, { load, summary, notes, design });
+    assert.deepEqual(inBrowser, { load, summary, notes });
     assert.deepEqual(wrong, []);
   });
 
 test("canceling a check stops its worker, edits don't wait for one, and the next check starts another", async (context) => {
-  const slow = readFileSync(new URL("../../lessons/design/check/benches/design.toml", import.meta.url), "utf8");
+  const slow = readFileSync(new URL("../../designs/check/benches/design.toml", import.meta.url), "utf8");
   const { page, wrong, close } = await open(site.home + linkTo(slow));
   context.after(close);
   await page.locator(".wb-figure").first().waitFor();

@@ -101,16 +101,16 @@ onPage(
   { ...DESKTOP, reducedMotion: "no-preference" },
   async (page) => {
     await newDesign(page);
-    for (const name of ["Viewer", "Ingestion API", "Kafka", "Workers", "Cassandra"]) {
+    for (const name of ["Viewer", "Ingestion API", "Queue", "Workers", "Store"]) {
       await page.keyboard.type(`${name}\n`);
       await page.locator("[data-box]:focus", { hasText: name }).waitFor();
     }
     await configure(page, "viewer", "workload.reads", "0%");
     assert.deepEqual(await arrows(page), [
-      "ingestion-api>kafka",
-      "kafka>workers",
+      "ingestion-api>queue",
+      "queue>workers",
       "viewer>ingestion-api",
-      "workers>cassandra",
+      "workers>store",
     ]);
     assert.equal(
       await page.locator(".wb-traffic").evaluateAll((all) => all.filter((it) => it.getAnimations().length > 0).length),
@@ -123,16 +123,13 @@ onPage(
     );
     await page.getByRole("button", { name: /^put/ }).click();
     assert.deepEqual(await page.locator(".wb-step").allTextContents(), ["1", "2", "3", "4"]);
-    assert.match(
-      await control(page, "region", "Request paths").innerText(),
-      /Ingestion API.*Kafka.*Workers.*Cassandra/s,
-    );
+    assert.match(await control(page, "region", "Request paths").innerText(), /Ingestion API.*Queue.*Workers.*Store/s);
 
     assert.match(
-      await breakBox(page, "cassandra"),
-      /^warning: Writes are delayed while Cassandra is down\. No requests fail.*messages wait in Kafka/,
+      await breakBox(page, "store"),
+      /^warning: Writes are delayed while Store is down\. No requests fail.*messages wait in Queue/,
     );
-    assert.match(await box(page, "kafka").textContent(), /waiting/);
+    assert.match(await box(page, "queue").textContent(), /waiting/);
     await press(page, "Exactly once");
     assert.match(await settle(page), /^bad: “Exactly once” fails\. Separately, writes are delayed/);
     assert.deepEqual(await violations(page), []);
@@ -146,7 +143,7 @@ onPage(
     }
     assert.match(story, /Ingestion API #\d crashes.*User 1 sends put request #2/);
     assert.ok(trips >= 4, "a message follows each arrow");
-    assert.equal(await box(page, "cassandra").getAttribute("data-state"), "wrong");
+    assert.equal(await box(page, "store").getAttribute("data-state"), "wrong");
     assert.match(await page.locator(".wb-verdict").innerText(), /The requirement fails/);
     assert.deepEqual(await violations(page), []);
     await press(page, "Close playback");
@@ -253,10 +250,7 @@ onPage(
     await press(page, "Undo");
     await settle(page);
 
-    await page.route(
-      "**/api/interview/board",
-      (route) => route.request().postDataJSON().action === "check" || route.continue(),
-    );
+    await page.route("**/api/board/check", () => {});
     await control(page, "slider", "Load").fill("5.9");
     await page.locator(".wb-figure small", { hasText: "was" }).first().waitFor();
     assert.equal(
@@ -300,7 +294,7 @@ onPage("provisional results come first, and an edit abandons their search", link
     finish = () => resolve(undefined);
   });
   const isFullSearch = (request) => request.postDataJSON()?.provisional === false;
-  await page.route("**/api/interview/board", async (route) => {
+  await page.route("**/api/board/*", async (route) => {
     if (isFullSearch(route.request())) await finished;
     await route.continue();
   });

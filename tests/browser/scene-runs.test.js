@@ -67,7 +67,7 @@ const challenges = [...course.matchAll(/^\[challenges\.([\w-]+)\]\n([\s\S]*?)\n\
 
 /** Returns a challenge's failure, and the run that each answer leads to. */
 async function runsOf({ id, answers }) {
-  const { failing } = await served("study/challenge-open", { id, review: false });
+  const { start: failing } = await served("study/challenge-open", { id, review: false });
   const runOf = async (title, text, wanted) => {
     const { goals } = await served("study/challenge-check", {
       id,
@@ -76,10 +76,10 @@ async function runsOf({ id, answers }) {
       is_preview: true,
       provisional: true,
     });
-    const goal = goals.find((it) => it.status === "missed") ?? goals.find((it) => it.id === wanted);
-    if (!goal?.run) return undefined;
-    const play = await served("internal/scenes", { ...goal.run, has_letters: true });
-    return { title, detail: "", goal: goal.id, result: goal.run, play };
+    const goal = goals.find((it) => it.status === "fails") ?? goals.find((it) => it.id === wanted);
+    if (!goal?.story) return undefined;
+    const play = await served("scenes", { ...goal.story, has_letters: true });
+    return { title, detail: "", goal: goal.id, result: goal.story, play };
   };
   const before = await runOf("Before", failing);
   const after = [];
@@ -117,7 +117,7 @@ test("every frame of the challenges' answers and mistakes is readable on a phone
 
 const DRAWN_PARTS =
   "wal, sstables, compaction, bloom filters, tombstones, ring, vnodes, replication, zones, quorums, sloppy quorums, " +
-  "vector clocks, request ids, gossip, hints, read repair, merkle trees";
+  "vector clocks, idempotency keys, gossip, hinted handoff, read repair, merkle trees";
 
 // A drill plays each requirement's own run, which no challenge shows, on a store that no challenge has.
 test("each failure of a drawing that lacks a part is drawn as its caption says", async (context) => {
@@ -129,10 +129,10 @@ test("each failure of a drawing that lacks a part is drawn as its caption says",
     const words = parts.filter((it) => it !== missing).join(", ");
     const { text } = await served("study/drill-edit", { text: empty, words, lesson: id.lesson });
     const { goals } = await served("study/drill-check", { id, text, traces: [[], []], failures: [], elapsed_ms: 0 });
-    const failed = goals.filter((it) => it.status === "missed" && it.run?.steps.length > 0);
+    const failed = goals.filter((it) => it.status === "fails" && it.story?.steps.length > 0);
     assert.ok(EXHAUSTIVE || failed.length > 0, missing);
-    for (const { id: goal, run: result } of failed) {
-      const play = await served("internal/scenes", { ...result, has_letters: true });
+    for (const { id: goal, story: result } of failed) {
+      const play = await served("scenes", { ...result, has_letters: true });
       const found = await page.evaluate(findRunFaults, [{ title: goal, detail: "", goal, result, play }]);
       faults.push(...found.map((it) => `without ${missing}, ${it}`));
       if (process.env.SCENE_SHOTS) await page.screenshot({ path: `${process.env.SCENE_SHOTS}/${missing}-${goal}.png` });
@@ -220,18 +220,18 @@ test("every frame of a random run is readable on a phone, through any lens", asy
       const node = ["heal", "wait", "join", "load"].includes(kind) ? undefined : 1 + pick(6);
       return { kind, value, node, other: kind === "link" ? 1 + pick(6) : undefined };
     });
-    const { run } = await served("interview/board", { action: "experiment", text, store: "db", moves });
+    const { run } = await served("board/experiment", { text, store: "db", moves });
     const steps = run?.moves.filter((it) => !it.is_impossible) ?? [];
     if (steps.length === 0) continue;
     for (const lens of [undefined, LENSES[seed % LENSES.length]]) {
-      const play = await served("internal/scenes", {
+      const play = await served("scenes", {
         script: run.script,
         key: "cart",
         lens,
         steps,
         has_letters: seed % 2 === 0,
       });
-      const runs = [{ title: lens ?? "usual lens", detail: "", result: { status: "held", steps }, play }];
+      const runs = [{ title: lens ?? "usual lens", detail: "", result: { status: "holds", steps }, play }];
       faults.push(...(await page.evaluate(findRunFaults, runs)).map((it) => `SEED=${seed}: ${it}`));
     }
   }

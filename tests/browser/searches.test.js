@@ -21,10 +21,10 @@ const controlSearches = (key) => {
   const [{ postMessage }, { fetch }] = [Worker.prototype, window];
   Worker.prototype.postMessage = function (message, ...rest) {
     const send = () => postMessage.call(this, message, ...rest);
-    message?.call === "internal/search" ? released().then(send) : send();
+    message?.call === "challenge/search" ? released().then(send) : send();
   };
   window.fetch = (address, options) =>
-    address === "/api/internal/search" ? released().then(() => fetch(address, options)) : fetch(address, options);
+    address === "/api/challenge/search" ? released().then(() => fetch(address, options)) : fetch(address, options);
 };
 
 for (const isStatic of deployments("static"))

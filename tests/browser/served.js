@@ -16,10 +16,10 @@ export const record = join(folder, "record.sqlite");
 let server, launching, starting;
 
 // Starts `kvorum learn`, and returns the process and the link that it prints.
-export const learn = (env = {}, port = "0") =>
+export const learn = (env = {}, port = "0", database = record) =>
   new Promise((resolve, reject) => {
     // The learner's exercises are in the directory where the command starts.
-    const child = spawn(KVORUM, ["learn", "--no-open", "--port", port, "--db", record, ...bookOption], {
+    const child = spawn(KVORUM, ["learn", "--no-open", "--port", port, "--db", database, ...bookOption], {
       cwd: folder,
       env: { ...process.env, ...env },
     });
@@ -60,8 +60,8 @@ export const served = async (call, sent) => {
 // The server keeps the drafts, so a new browser context would otherwise continue those of an earlier test.
 const removeDrafts = async () => {
   for (const prefix of ["challenge/", "drill/", "interview/draft/", "whiteboard/", "place/"])
-    for (const [key, expected] of Object.entries((await served("internal/work/read", { prefix })).items))
-      await served("internal/work/swap", { key, expected });
+    for (const [key, expected] of Object.entries((await served("work/read", { prefix })).items))
+      await served("work/swap", { key, expected });
 };
 
 // Makes the address of a heading open its whole chapter, so that a test can reach any part of it.

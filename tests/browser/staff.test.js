@@ -9,16 +9,17 @@ test("choosing the staff level adds the chapter to the course, and its questions
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   const lastLesson = () =>
     page.evaluate(
-      async () => (await window.kvorum.modules["core/call.js"].call("study/summary", {})).lessons.at(-1).href,
+      async () => (await window.kvorum.modules["core/call.js"].call("study/progress", {})).lessons.at(-1).lesson,
     );
   await press("Set your interview date");
-  assert.equal(await lastLesson(), "10-mock-interview.html");
+  assert.equal(await lastLesson(), 10);
   await page.getByLabel("Level").selectOption("staff");
   await press("Save");
+  await press("Done");
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await press("Set your interview date");
   assert.equal(await page.getByLabel("Level").inputValue(), "staff");
-  assert.equal(await lastLesson(), "11-staff-follow-ups.html");
+  assert.equal(await lastLesson(), 11);
   await page.goto(new URL("review.html?mode=practice&lesson=11", page.url()).href);
   await page.locator(".study-round[data-kind]").waitFor();
   assert.deepEqual(wrong, []);

@@ -1,10 +1,11 @@
 // The learner's data in the browser: two tabs, full or blocked storage, old answers, and moving to and from the command.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { hasPart, settle, source } from "./boards.js";
-import { host, kvorum, staticSite } from "./programs.js";
+import { host, KVORUM, kvorum, staticSite } from "./programs.js";
 import { folder, open, violations } from "./served.js";
 import { fixture, readStorage, writeStorage } from "./stored.js";
 
@@ -122,7 +123,11 @@ onPage("two tabs that answer at once keep every answer, and each corrects its ow
     assert.equal(log[attempt - 1].seed, seed);
     assert.equal(log.filter((line) => line.seed === seed).at(-1)?.right, true);
   }
-  assert.equal((await study(page, "summary")).answers, 2 * EACH);
+  const { lessons } = await study(page, "progress");
+  assert.equal(
+    lessons.reduce((sum, { asked }) => sum + asked, 0),
+    2 * EACH,
+  );
   assert.equal(await page.evaluate(() => window.kvorum.modules["core/storage.js"].storage.get("test/count")), 2 * EACH);
 });
 
@@ -270,6 +275,24 @@ for (const release of ["3c2402d7", "39ab512e"]) {
   );
 }
 
+/** Returns an export's answers, and its items by key. @param {string} text */
+const contents = (text) => {
+  const attempts = text.split("\n").flatMap((line) => (line && JSON.parse(line).attempt) || []);
+  const documents = new Map();
+  for (const { item, answer } of attempts.filter(({ item }) => item.startsWith("work/")))
+    documents.set(item, (documents.get(item) ?? "") + answer);
+  const items = [...documents.values()].map((it) => JSON.parse(it)).map(({ key, value }) => [key, value]);
+  return { answers: attempts.filter(({ item }) => !item.startsWith("work/")), items: Object.fromEntries(items) };
+};
+/** Checks that a new export has everything in an earlier one, and returns its contents. @param {Page} page @param {string} earlier */
+const assertExportKeeps = async (page, earlier) => {
+  await page.goto(`${site.home}settings.html`);
+  const [now, then] = [readFileSync(await exported(page, "Export progress"), "utf8"), earlier].map(contents);
+  assert.deepEqual(now.answers, then.answers);
+  for (const [key, value] of Object.entries(then.items)) assert.deepEqual(now.items[key], value, key);
+  return now;
+};
+
 // The learner played two units, stopped in a third, left a draft on each page, and imported code that conflicted.
 onPage(
   "everything that the site of 8c3e581a stored is still there",
@@ -278,21 +301,8 @@ onPage(
     await page.clock.setSystemTime(released.saved_ms);
     await writeStorage(page, released);
     const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
-    /** Returns an export's answers, and its items by key. @param {string} text */
-    const contents = (text) => {
-      const attempts = text.split("\n").flatMap((line) => (line && JSON.parse(line).attempt) || []);
-      const documents = new Map();
-      for (const { item, answer } of attempts.filter(({ item }) => item.startsWith("work/")))
-        documents.set(item, (documents.get(item) ?? "") + answer);
-      const items = [...documents.values()].map((it) => JSON.parse(it)).map(({ key, value }) => [key, value]);
-      return { answers: attempts.filter(({ item }) => !item.startsWith("work/")), items: Object.fromEntries(items) };
-    };
 
-    await page.goto(`${site.home}settings.html`);
-    const now = contents(readFileSync(await exported(page, "Export progress"), "utf8"));
-    const then = contents(released.exported);
-    assert.deepEqual(now.answers, then.answers);
-    for (const [key, value] of Object.entries(then.items)) assert.deepEqual(now.items[key], value, key);
+    await assertExportKeeps(page, released.exported);
     const done = (await study(page, "path")).units.filter(({ is_done }) => is_done).map(({ id }) => id);
     assert.deepEqual(done, released.done);
 
@@ -314,6 +324,86 @@ onPage(
     await page.goto(`${site.home}whiteboard.html`);
     await settle(page);
     assert.equal(await source(page), released.drawing);
+  },
+  `${site.home}reference.html`,
+);
+
+// The learner played a unit and a puzzle, stopped in two units, began two challenges, answered aloud, reviewed a drawing,
+// finished one interview, began another, and imported code that conflicted. The other fields hold what that site showed.
+onPage(
+  "everything that the site of 18a8fc54 stored is still there",
+  async (page) => {
+    const released = fixture("storage-18a8fc54");
+    await page.clock.setSystemTime(released.saved_ms);
+    await writeStorage(page, released);
+    const shows = (selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+    const texts = (selector) => page.locator(selector).allTextContents();
+
+    const { answers } = await assertExportKeeps(page, released.exported);
+    for (const { id, mark } of released.spoken) assert.equal(answers.findLast(({ item }) => item === id).answer, mark);
+    const { units } = await study(page, "path");
+    const done = units.filter(({ is_done }) => is_done).map(({ id }) => id);
+    assert.deepEqual(done, released.done);
+    assert.deepEqual((await study(page, "challenge-list")).statuses, released.statuses);
+    assert.deepEqual((await study(page, "designs")).designs, released.designs);
+    await page.getByText(/^Exercise 2\.1: /).waitFor();
+
+    for (const { page: lesson, hash } of released.places) {
+      await page.goto(site.home + units.find(({ href }) => href.startsWith(lesson)).href);
+      await page.waitForURL((url) => url.hash === hash);
+    }
+    await page.goto(`${site.home}challenges.html?challenge=double-charge`);
+    await hasPart(page, "Replication");
+    await shows(".challenge-hint", "Hint 1");
+    assert.equal(await page.getByRole("textbox", { name: "Your answer" }).inputValue(), "half an ans");
+    await page.goto(`${site.home}challenges.html?challenge=retry-storm`);
+    await page.locator('.whiteboard[aria-busy="false"] [data-box]').first().waitFor();
+    assert.equal(await source(page), released.system_challenge);
+    await page.goto(`${site.home}drill.html`);
+    await shows(".drill-task", /So far: .*ring/i);
+
+    const { finished, open: unfinished, review } = released;
+    await page.goto(`${site.home}interview.html?id=${finished.id}`);
+    await shows(".iv-verdict", "Verdict from a friend");
+    assert.deepEqual(await texts(".iv-verdict h3"), finished.verdicts);
+    assert.deepEqual(await texts(".iv-score-head"), finished.scores);
+    assert.deepEqual(await texts(".iv-fixes > li > h3"), finished.practice);
+    // The report draws its board last, and the recorded text includes the boxes' labels.
+    await page.locator('.iv-facts .whiteboard[aria-busy="false"] [data-box="store"]').waitFor();
+    assert.deepEqual(await texts(".iv-facts"), finished.facts);
+    assert.deepEqual(await texts(".iv-transcript .you p"), finished.answers);
+    await page.goto(`${site.home}interview.html?id=${unfinished.id}`);
+    await page.locator('.whiteboard[aria-busy="false"] [data-box="store"]').waitFor();
+    assert.equal(await source(page), unfinished.board);
+    assert.deepEqual(await texts(".talk :is(.you, .interviewer) p"), unfinished.talk);
+    assert.equal(await page.getByRole("textbox", { name: "Your answer" }).inputValue(), "An unfinished thought");
+
+    await page.goto(`${site.home}whiteboard.html`);
+    await settle(page);
+    assert.equal(await source(page), review.text);
+  },
+  `${site.home}reference.html`,
+);
+
+// The study module that is checked in at 0db0bad0 held this interview under rules 7, and gave the scores and the verdict.
+// The fixture has the entries and the answers that its calls returned, under the keys at which that site stored them.
+onPage(
+  "an interview that the site of 0db0bad0 finished keeps its scores and its verdict",
+  async (page) => {
+    const released = fixture("interview-0db0bad0");
+    await writeStorage(page, released);
+    await page.goto(`${site.home}interview.html`);
+    await page.getByRole("link", { name: /^Open report/ }).click();
+    // The second round opens whatever the first one stored.
+    for (const _ of [1, 2]) {
+      await page.locator(".iv-verdict", { hasText: released.verdict }).waitFor();
+      const cards = await page.locator(".iv-score").allTextContents();
+      assert.equal(cards.length, released.scores.length);
+      for (const [at, { name, score, source_label, summary }] of released.scores.entries())
+        for (const text of [name, ` ${score} of 4`, source_label.slice(1), summary])
+          assert.ok(cards[at].includes(text), `${cards[at]} lacks ${text}`);
+      await page.reload();
+    }
   },
   `${site.home}reference.html`,
 );
@@ -434,10 +524,13 @@ for (const [mode, address] of [
       const [file, database] = ["jsonl", "sqlite"].map((type) => join(folder, `${mode}.${type}`));
       writeFileSync(file, text);
       kvorum("progress", "import", file, "--db", database);
-      const expected = JSON.parse(kvorum("progress", "--json", "--db", database)).readiness.share;
-      const { readiness, today } = await study(page, "progress");
-      // Readiness fades in the moments between the two calls.
-      assert.ok(Math.abs(readiness.share - expected) < 1e-4, `${readiness.share} and ${expected}`);
+      // Which answers fall on different days, and so what is learned, depends on the time zone.
+      const env = { ...process.env, TZ: "Pacific/Kiritimati" };
+      const report = execFileSync(KVORUM, ["progress", "--json", "--db", database], { env, encoding: "utf8" });
+      const expected = JSON.parse(report);
+      const shown = await study(page, "progress");
+      assert.deepEqual([shown.lessons, shown.learned], [expected.lessons, expected.learned]);
+      const today = shown.history.at(-1).date;
       assert.equal(today, new Date().toLocaleDateString("en-CA", { timeZone: "Pacific/Kiritimati" }));
     },
     address,

@@ -95,7 +95,7 @@ for (const isStatic of deployments("static"))
     test("a first visitor sees the path without a form, and the placement test checks off units", async () => {
       await page.getByRole("link", { name: "See the path" }).click();
       await shows(".path-next", "Requirements");
-      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["0 of 30 learned"]);
+      assert.deepEqual(await page.locator("h1:visible").allTextContents(), ["Learn to say the whole answer"]);
       assert.equal(await onward().getAttribute("href"), "01-single-node.html#unit-requirements");
       await isOnScreen(onward());
       await isAccessible();
@@ -134,6 +134,7 @@ for (const isStatic of deployments("static"))
       await page.getByLabel("coding round").check();
       await isAccessible();
       await press("Save");
+      await press("Done");
       await page.getByRole("dialog").waitFor({ state: "detached" });
       const { minutes_per_day, settings } = await study("path");
       assert.deepEqual([minutes_per_day, settings.coding_round, settings.project], [45, true, false]);
@@ -146,6 +147,7 @@ for (const isStatic of deployments("static"))
       assert.equal(calendar.match(/^STATUS:CONFIRMED\r$/gm)?.length, 8);
       assert.equal(calendar.match(/^STATUS:CANCELLED\r$/gm)?.length, 7, "the interview was a week later");
       assert.equal(calendar.includes("\nURL:"), isStatic);
+      await press("Done");
       await shows(".path-date:focus", "Interview in 7 days");
     });
 
@@ -168,10 +170,8 @@ for (const isStatic of deployments("static"))
       const [file, database] = ["jsonl", "sqlite"].map((type) => join(folder, `plan-${isStatic}.${type}`));
       writeFileSync(file, (await study("export")).text);
       kvorum("progress", "import", file, "--db", database);
-      assert.deepEqual(
-        JSON.parse(kvorum("plan", "--json", "--db", database)).today,
-        (await study("summary")).blocks.map(({ href, ...task }) => task),
-      );
+      const outline = ({ today }) => today.map(({ id, minutes, is_done }) => ({ id, minutes, is_done }));
+      assert.deepEqual(outline(JSON.parse(kvorum("plan", "--json", "--db", database))), outline(await study("path")));
     });
 
     test("a lesson restores its answers, and reading it checks off its units on the path", async () => {
@@ -213,9 +213,11 @@ for (const isStatic of deployments("static"))
     test("a laptop shows the whole path and the store without scrolling, whichever lesson is open", async () => {
       await page.setViewportSize(LAPTOP);
       await page.reload();
+      await isOnScreen(page.locator(".answer-board svg").first());
+      await press("Your store");
       await shows(".path-picture", "Hash map");
       const { learned, next } = await study("path");
-      await shows(".path h1", `${learned} of 30 learned`);
+      await shows(".path-learned", `${learned} of 30 units learned`);
       assert.doesNotMatch(await page.locator("main").innerText(), /%/, "the page has one figure, and no forecast");
       for (const toggle of await page.locator(".path-lesson > button").all()) {
         await toggle.click();
@@ -243,7 +245,7 @@ for (const isStatic of deployments("static"))
       const path = await study("path");
       assert.equal(path.next.kind, "review");
       await go("index.html");
-      await page.getByRole("link", { name: `${path.due} questions to review` }).click();
+      await page.getByRole("link", { name: `Review ${path.due} questions` }).click();
       await shows(".study-steps", new RegExp(`question 1 of ${path.due}$`));
       for (let number = 2; await card().count(); number += 1) {
         await press("Skip");
@@ -259,7 +261,7 @@ for (const isStatic of deployments("static"))
 
     test("every question type can be answered with the keyboard alone, and fits a thumb", async () => {
       await page.setViewportSize(PHONE);
-      await go(`review.html?mode=practice&count=300&seed=${SEED}`);
+      await go(`review.html?mode=practice&lesson=3&count=300&seed=${SEED}`);
       const unseen = new Set(KINDS);
       const { keyboard } = page;
       for (let number = 1; unseen.size > 0; number += 1) {
@@ -342,13 +344,14 @@ for (const isStatic of deployments("static"))
       await page.getByRole("link", { name: "Take an exam" }).click();
       await atQuestion(1);
       await page.getByRole("link", { name: "Leave this round" }).click();
-      await shows(".path h1", "of 30 learned");
+      await shows(".path-learned", "of 30 units learned");
     });
 
     test("a wrong address says what is wrong", async () => {
       for (const [address, message] of [
         ["review.html?mode=constructor", "mode must be one of"],
         ["review.html?mode=practice&count=-1", "count must be a whole number"],
+        ["speaking.html?mode=exam", "mode can only be interview"],
         ["speaking.html?lesson=12", "lesson must be a whole number from 1 to 11"],
       ]) {
         await go(address);
@@ -358,7 +361,8 @@ for (const isStatic of deployments("static"))
 
     test("a spoken answer is recorded, played back and scored, and the microphone is released", async () => {
       await go("speaking.html?lesson=3&count=2");
-      await atQuestion(1);
+      await shows(".speaking-bar", "1 of 2");
+      await control("Record").waitFor();
       await isAccessible();
       await page.evaluate(() => {
         const { mediaDevices } = navigator;
@@ -370,8 +374,9 @@ for (const isStatic of deployments("static"))
         };
       });
       requests.length = 0;
-      await press("Record my answer");
-      await shows("[role=timer]", /0:5[0-9]/);
+      await press("Record");
+      await shows("[role=status]", "Recording");
+      await shows("[role=timer]", /0:0[1-9]/);
       await press("I'm done");
       await page.locator("audio").evaluate((audio) => audio.play());
       await page.waitForFunction(() => (document.querySelector("audio")?.currentTime ?? 0) > 0);
@@ -380,34 +385,30 @@ for (const isStatic of deployments("static"))
         requests.filter((request) => request.includes(" http") && !/^GET .*\/(fonts\/|favicon-)/.test(request)),
         [],
       );
-      for (const point of await card().getByRole("checkbox").all()) await point.check();
+      for (const point of await page.getByRole("checkbox").all()) await point.check();
       await isAccessible();
-      await press("Save my points");
-      await shows(".speaking-score", /^Good: you made (\d) of \1 points/);
+      await press("Next question");
+      await shows(".speaking-bar", "2 of 2");
       const { kind, lesson, answer } = (await attempts()).at(-1);
       assert.deepEqual([kind, lesson, answer], ["mock", 3, "good"]);
-      await press("Next question");
     });
 
-    test("speaking works when the microphone is denied, and stops when the time is up", async () => {
-      await atQuestion(2);
+    test("speaking works when the microphone is denied, and says when the time is up", async () => {
       await page.evaluate(() => {
         navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException("Denied", "NotAllowedError"));
       });
-      await press("Record my answer");
+      await press("Record");
       await shows(".refused", "isn't allowed to use the microphone");
-      await page.keyboard.press("Enter");
-      await shows("[role=status]", "Speak now.");
       await page.evaluate(() => {
         const later = performance.now() + 60_000;
         performance.now = () => later;
       });
-      await shows(".speaking-compare", "Time is up.");
+      await shows("[role=status]", "Time to wrap up.");
+      await page.keyboard.press("Enter");
+      await shows(".card-points", "Which of these did you say?");
       assert.equal(await page.locator("audio").count(), 0);
-      await press("Save my points");
-      await shows(".speaking-score", "Needs more practice: you made 0 of");
-      await press("See your results");
-      await shows("h2", "You answered 2 questions aloud");
+      await press("Finish");
+      await shows("h2", "You said 1 of 2 answers in full");
       assert.equal(await onward().getAttribute("href"), (await study("path")).next.href);
     });
 
@@ -488,6 +489,7 @@ test("the day after the interview asks about another one, and the path stays ope
   await press("Set your interview date");
   await press("Tomorrow");
   await press("Save");
+  await press("Done");
   await page.getByRole("button", { name: "Interview tomorrow" }).waitFor();
   await openDay(1);
   await page.getByRole("button", { name: "Interview today" }).waitFor();

@@ -70,7 +70,7 @@ onPage(
     );
     assert.equal(code.length, 3);
     for (const file of code) writeFileSync(join(first, file), "# “Marmalade” <b>🍊</b>\n".repeat(200));
-    terminal("challenge drill --lesson 2", "wal\n");
+    terminal("challenge draw --lesson 2", "wal\n");
     terminal("interview --no-model --minutes 45", "No marmalade order may be lost.\n\n/stop\n");
     writeFileSync(join(first, "interviews/kv-1/design.toml"), RELEASED.interview.board.text);
     terminal("progress import -", RELEASED.exported.replace(/^(?!.*"design\/).*\n/gm, ""));
@@ -113,20 +113,25 @@ onPage(
     assert.match(terminal("interview --export-prompt kv-1"), /marmalade[\s\S]*quince/);
 
     // Code that changed on one device replaces the other's. Code that changed on both is a conflict.
+    const RING = "exercise/draft/ring";
     const ring = "kvorum-exercises/2.1-ring/ring.py";
     appendFileSync(join(second, ring), "# Sooner");
     const sooner = other("progress export");
-    await upload(page, sooner, "Imported 1 code file.");
+    await upload(page, sooner, /Imported 1 code file\.\s*The import replaced 1 of your drafts/);
+    assert.ok(Object.values(contents(await download(page)).work).some((it) => it.value === contents(sent).work[RING]));
+    await page.getByText(/^Exercise 2\.1: /).click();
+    await press(page, "Delete the other version");
+    await shows(page, "[role=status]", "The other version was deleted");
     assert.equal(await page.getByText("Other versions", { exact: true }).count(), 0);
     appendFileSync(join(first, ring), "# Later");
     await upload(page, terminal("progress export"), "1 imported draft differs from yours");
-    await page.getByText("Code for ring", { exact: true }).click();
+    await page.getByText(/^Exercise 2\.1: /).click();
     assert.deepEqual(await violations(page), []);
     await press(page, "Use the other version");
     await shows(page, "[role=status]", "now uses the version that you chose");
     const { work } = contents(await download(page));
-    assert.match(work["exercise/draft/ring"], /# Later$/);
-    assert.ok(Object.values(work).some((it) => it.value === contents(sooner).work["exercise/draft/ring"]));
+    assert.match(work[RING], /# Later$/);
+    assert.ok(Object.values(work).some((it) => it.value === contents(sooner).work[RING]));
   },
 );
 
@@ -192,7 +197,7 @@ onPage("the drafts of 0db0bad0 open, and come back after a reset", `${site.home}
 onPage("the terminal and every port share one draft of a challenge", "reference.html", async (page, context, wrong) => {
   const [terminal, file] = [terminalIn(folder), join(folder, CHALLENGE)];
   terminal("challenge start");
-  terminal("challenge answer checksums");
+  terminal("challenge answer WAL and checksums");
   const edited = readFileSync(file, "utf8");
   writeFileSync(file, "arrows = [");
   await go(page, "challenges.html?challenge=power-failure");
@@ -232,15 +237,15 @@ onPage("Settings names what an export leaves out", "settings.html", async (page)
 
 onPage("the terminal and the browser share the place in a unit", "reference.html", async (page) => {
   const play = (input) => execFileSync(KVORUM, ["--db", record], { cwd: folder, input, encoding: "utf8" });
-  // An empty answer to the challenge chooses Teach me, which moves the challenge behind its explanation.
-  assert.match(play("8\n\nq\n"), /Fix the failure[\s\S]*Why replicate data/);
+  // Teach me moves the challenge behind its explanation.
+  assert.match(play("8\nt\nq\n"), /Fix the failure[\s\S]*Why replicate data/);
   const { units } = await page.evaluate(() => window.kvorum.modules["core/call.js"].call("study/path", {}));
   await go(page, units[7].href);
   await page.getByRole("heading", { name: /Why replicate data/ }).waitFor();
   await Promise.all([page.waitForResponse("**/work/swap"), page.keyboard.press("ArrowRight")]);
   const { hash } = new URL(page.url());
   const resumed = play("\nq\n");
-  assert.match(resumed, /Unit 8, .*where you stopped[\s\S]*Fix the failure[\s\S]*press Enter for the model answer/);
+  assert.match(resumed, /Unit 8, .*where you stopped[\s\S]*Fix the failure[\s\S]*t model answer/);
   assert.doesNotMatch(resumed, /Why replicate data/);
   await go(page, units[7].href);
   await page.waitForURL((url) => url.hash === hash);

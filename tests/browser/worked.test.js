@@ -18,21 +18,30 @@ const onPage = (title, name, settings, body) =>
   });
 const countVisible = (page, selector) => page.locator(selector).filter({ visible: true }).count();
 
+// This comes first, because the other tests save an answer.
+onPage("the first visit links to the five-minute page", "index.html", PHONE, async (page) => {
+  await page.getByRole("link", { name: "Watch the design in five minutes" }).click();
+  await page.locator(".overview-bar").waitFor();
+});
+
 for (const colorScheme of ["light", "dark"]) {
   const settings = { stepped: true, colorScheme, ...PHONE };
-  onPage(`a starred beat waits for the learner, ${colorScheme}`, `${LESSON}#the-hash-ring`, settings, async (page) => {
-    const step = page.locator(".lesson-step:not([hidden])");
-    const ring = step.locator(".board text", { hasText: "Hash ring" });
-    await step.getByText("Your turn.").waitFor();
-    assert.equal(await countVisible(step, "blockquote, .probe, .is-new"), 0);
-    assert.ok(await step.locator(".board text", { hasText: "Memtable" }).isVisible());
+  const address = `${LESSON}#answer-the-hash-ring`;
+  onPage(`a starred beat waits for the learner, ${colorScheme}`, address, settings, async (page) => {
+    const label = (hasText) => page.locator(".answer-board text", { hasText }).first();
+    await label("Memtable").waitFor();
+    assert.equal((await countVisible(page, "blockquote, .card-points")) + (await label("Hash ring").isVisible()), 0);
     assert.deepEqual(await violations(page), []);
-    assert.equal(await pressMain(page), "Show a strong answer");
-    await ring.waitFor();
+    assert.equal(await pressMain(page), "I'm done");
+    await label("Hash ring").waitFor();
+    await page.getByRole("button", { name: "The whole answer" }).click();
     assert.match(await page.locator(":focus").innerText(), /consistent hashing/);
     assert.deepEqual(await violations(page), []);
     assert.equal(await pressMain(page), "Next");
-    assert.match(page.url(), /#coordinating-a-request$/);
+    assert.match(page.url(), /#answer-(?!the-hash-ring)/);
+    // A link to the beat's heading is for reading it.
+    await page.goto(new URL("#the-hash-ring", page.url()).href);
+    await page.locator(".lesson-step:not([hidden]) > blockquote", { hasText: "consistent hashing" }).waitFor();
   });
 }
 
@@ -74,11 +83,6 @@ onPage("the five-minute page plays, pauses and changes chapters", OVERVIEW, MOVI
   await page.emulateMedia({ media: "print" });
   assert.equal(await countVisible(page, ".overview .board"), CHAPTERS);
   assert.equal(await countVisible(page, ".overview-bar"), 0);
-});
-
-onPage("the first visit links to the five-minute page", "index.html", PHONE, async (page) => {
-  await page.getByRole("link", { name: "Watch the design in five minutes" }).click();
-  await page.locator(".overview-bar").waitFor();
 });
 
 onPage("the five-minute page reads without scripts", OVERVIEW, { javaScriptEnabled: false }, async (page) => {

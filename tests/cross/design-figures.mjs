@@ -16,7 +16,7 @@ function buffer(length) {
 
 /** @param {object} request */
 function call(request) {
-  const bytes = Buffer.from(JSON.stringify({ call: "interview/board", ...request }));
+  const bytes = Buffer.from(JSON.stringify(request));
   buffer(bytes.length).set(bytes);
   const reply = JSON.parse(buffer(stage_call()).toString());
   if (reply.error) throw new Error(reply.error);
@@ -26,6 +26,6 @@ function call(request) {
 const script = readFileSync(`${site}/data.js`, "utf8");
 const sent = JSON.parse(script.slice(script.indexOf("{"), script.lastIndexOf(";")));
 call({ call: "data/install", sent, random_runs: Number(process.env.KVORUM_RANDOM_RUNS) || undefined });
-const text = call({ action: "edit", text: readFileSync(file, "utf8") }).run_text;
-const findings = claims.map((claim) => call({ action: "check", text, claim }).finding);
-console.log(JSON.stringify({ load: call({ action: "load", text }).load, claims: findings }));
+const text = call({ call: "board/edit", text: readFileSync(file, "utf8") }).run_text;
+const findings = claims.map((claim) => call({ call: "board/check", text, claim }).finding);
+console.log(JSON.stringify({ load: call({ call: "board/load", text }).load, claims: findings }));

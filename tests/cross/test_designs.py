@@ -59,23 +59,22 @@ def test_python_has_the_figures_of_the_command(from_python, from_command):
     assert from_command["load"]["backlogs"]
     assert {name: from_python["load"][name] for name in from_command["load"]} == from_command["load"]
     pairs = list(zip(from_python["claims"], from_command["claims"], strict=True))
-    assert [(ours["verdict"], theirs["status"]) for ours, theirs in pairs] == [("holds", "held"), ("fails", "fell")]
+    assert [(ours["verdict"], theirs["status"]) for ours, theirs in pairs] == [("holds", "holds"), ("fails", "fails")]
     for ours, theirs in pairs:
-        assert (ours["runs"], ours["summary"], ours["fix"]) == (theirs["runs"], theirs["summary"], theirs["cure"])
-    assert from_python["claims"][1]["counterexample"]["steps"] == from_command["claims"][1]["example"]["steps"]
+        assert (ours["runs"], ours["summary"], ours["fix"]) == (theirs["runs"], theirs["summary"], theirs["fix"])
+    assert from_python["claims"][1]["counterexample"]["steps"] == from_command["claims"][1]["steps"]
 
 
-@pytest.mark.parametrize(("kind", "status"), [("box", "untested"), ("service", "held")])
+@pytest.mark.parametrize(("kind", "status"), [("box", "unknown"), ("service", "holds")])
 def test_python_judges_a_scenario_as_the_command_does(tmp_path, kind, status):
     design = Design().with_scenario("limiter").with_box("users", "client").with_box("magic", kind)
     design = design.with_box("db", "store", nodes=1, replication=1, zones=1).with_arrows("users", "magic", "db")
     file = tmp_path / "design.toml"
     file.write_text(design.to_toml(), encoding="utf-8")
     findings = json.loads(output(KVORUM, "design", file, "--requirements=1", "--json", exit_code=1))["requirements"]
-    verdicts = {"held": "holds", "fell": "fails", "untested": "unknown"}
-    assert {it["status"] for it in findings} == {"fell", status}
+    assert {it["status"] for it in findings} == {"fails", status}
     results = design.check_requirements(twists=1).results
-    assert [(it.claim, it.verdict) for it in results] == [(it["claim"], verdicts[it["status"]]) for it in findings]
+    assert [(it.claim, it.verdict) for it in results] == [(it["claim"], it["status"]) for it in findings]
 
 
 def test_python_judges_a_store_with_parts_as_the_command_does(tmp_path):
@@ -85,10 +84,9 @@ def test_python_judges_a_store_with_parts_as_the_command_does(tmp_path):
     file.write_text(design.to_toml(), encoding="utf-8")
     store = json.loads(output(KVORUM, "design", file, "--requirements", "--json", exit_code=1))["store"]
     report = design.check_requirements()
-    verdicts = {"held": "holds", "fell": "fails", "untested": "unknown"}
     for results, findings in [(report.results, store["requirements"]), (report.trade_offs, store["trade_offs"])]:
         assert findings
-        assert [(it.claim, it.verdict) for it in results] == [(it["claim"], verdicts[it["status"]]) for it in findings]
+        assert [(it.claim, it.verdict) for it in results] == [(it["claim"], it["status"]) for it in findings]
     assert [(it.id, it.value) for it in report.figures] == [(it["id"], it["value"]) for it in store["figures"]]
 
 

@@ -92,12 +92,11 @@ def test_a_program_fails_with_the_starter_and_prints_the_same_with_either_soluti
     assert without_quotes(python) == java
 
 
-def readme_block(language):
-    section = (HERE.parents[1] / "bindings/README.md").read_text(encoding="utf-8").split("### All six parts")[1]
-    return section.split(f"```{language}\n")[1].split("```")[0]
+def readme_commands():
+    return (HERE.parents[1] / "bindings/README.md").read_text(encoding="utf-8").split("```sh\n")[1].split("```")[0]
 
 
-def test_the_readmes_program_is_in_the_folder_and_calls_all_six_parts(folders, tmp_path):
+def test_the_readmes_commands_run_a_program_that_calls_all_six_parts(folders, tmp_path):
     root = tmp_path / "kvorum-exercises"
     shutil.copytree(folders[1], root)
     for exercise, method in zip(EXERCISES, CENTRAL_METHODS, strict=True):
@@ -109,12 +108,8 @@ def test_the_readmes_program_is_in_the_folder_and_calls_all_six_parts(folders, t
             file = solution_file(root, exercise, language)
             file.write_text(re.sub(head, rf"\g<0>{line}\n", file.read_text(encoding="utf-8")), encoding="utf-8")
 
-    programs = {"python": root / "in_cluster.py", "java": root / "java/src/test/java/StoreInCluster.java"}
-    for language, file in programs.items():
-        assert file.read_text(encoding="utf-8").endswith(readme_block(language).split("import kvorum\n")[-1])
-        file.write_text(readme_block(language), encoding="utf-8")
     python = without_quotes(output(root, sys.executable, "in_cluster.py"))
-    java = output(root / "java", "sh", "-ec", readme_block("sh"))
+    java = output(root / "java", "sh", "-ec", readme_commands())
     assert python == java
     calls = {line for line in java.splitlines() if line.startswith("called ")}
     assert calls == {f"called {method}" for method in CENTRAL_METHODS}

@@ -23,8 +23,8 @@ SOLUTION_ONLY = re.compile(r"^ *(#|//) begin solution\n(?s:.*?) end solution\n|(
 def files(pattern: str) -> list[Path]:
     """What git knows of the lessons by a pattern."""
     # The project's programs and the classifier's scripts have several files each, and are checked as folders.
-    folders = [":(exclude)lessons/project/languages", ":(exclude)lessons/interviewer/classifier"]
-    command = ["git", "ls-files", f":(glob)lessons/**/{pattern}", *folders]
+    folders = [":(exclude)practice/project/languages", ":(exclude)practice/interviewer/classifier"]
+    command = ["git", "ls-files", *(f":(glob){it}/**/{pattern}" for it in ("lessons", "practice")), *folders]
     listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
     return [Path(line) for line in listed.splitlines()]
 
@@ -60,8 +60,8 @@ def check_python(folder: Path) -> bool:
     together = {"kvorum_testing.py": "kvorum_testing/__init__.py", "harness.py": "kvorum_testing/harness.py"}
     (folder / "kvorum_testing").mkdir()
     for file, text in sources("*.py").items():
-        # An adapter runs within the learner's file.
-        if file.name != "adapter.py":
+        # An adapter runs within the learner's file. The benchmarks import each other, so they are checked in place.
+        if file.name != "adapter.py" and file.parent.name != "benches":
             copy = folder / together.get(file.name, f"{package_of(file)}.py")
             copy.write_text(text, encoding="utf-8")
             copies[copy] = file

@@ -22,7 +22,7 @@ RUN_TIME = {
     "ARCHITECTURE.md": [".kvorum/settings.toml", "kvorum-project.toml"],
     "CHANGELOG.md": ["work/"],
     "bindings/README.md": ["in_cluster.py"],
-    "bindings/java/README.md": ["target/kvorum-book.jar"],
+    "bindings/REFERENCE.md": ["target/kvorum-book.jar"],
     "book/README.md": ["target/*"],
     "book/text/architectures.md": ["compare.kv"],
     "book/text/design-files.md": ["views.toml"],
@@ -33,8 +33,8 @@ RUN_TIME = {
     "book/text/store-parts.md": ["store.toml"],
     "book/text/tables.md": ["chat.toml"],
     "cli/skills/kvorum-interview/SKILL.md": ["design.toml", "guide.txt", "scores.json"],
-    "lessons/challenges/README.md": ["kvorum-challenges/.started.json"],
-    "lessons/project/README.md": ["kvorum-project.toml"],
+    "practice/challenges/README.md": ["kvorum-challenges/.started.json"],
+    "practice/project/README.md": ["kvorum-project.toml"],
     "engine/fuzz/README.md": ["artifacts/"],
     "tests/live/README.md": ["target/*"],
 }
@@ -59,8 +59,8 @@ DESCRIBED_FOLDERS = {
     "book/text/writing-scenarios.md": {"lessons/*/interview/*"},
     "ARCHITECTURE.md": {"lessons/*/exercises/*"},
     "lessons/README.md": {"lessons/[0-9]*", "lessons/*/exercises/*"},
-    "lessons/interviewer/README.md": {"lessons/*/interview/*"},
-    "lessons/exercise-runner/README.md": {"lessons/[0-9]*"},
+    "practice/interviewer/README.md": {"lessons/*/interview/*"},
+    "practice/exercise-runner/README.md": {"lessons/[0-9]*"},
     "tests/mutation/README.md": {"lessons/*/exercises/*"},
 }
 

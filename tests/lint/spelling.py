@@ -8,7 +8,7 @@ import tomllib
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FILES = ["book/text/*.md", "lessons/*.md"]
+FILES = ["book/text/*.md", "designs/*.md", "lessons/*.md", "practice/*.md"]
 NOT_PROSE = [
     r"(?ms)^ *```.*?^ *```",
     r"`[^`\n]*`",

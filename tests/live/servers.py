@@ -157,6 +157,11 @@ def raft_group(cluster: Served, node: int, shard: int = 0) -> tuple[int | None, 
     return leader, sorted(int(name[1:]) for name in fields["voters"].split("+") if name)
 
 
+def table_option(table: str) -> str:
+    """Returns the option of `kvorum serve` that selects Raft mode or a leaderless table type."""
+    return "--mode raft" if table == "raft" else f"--table {table}"
+
+
 @contextmanager
 def serve(folder: Path, options: str = "", command: Sequence[str] = (KVORUM,)) -> Iterator[Served]:
     """A cluster whose requests wait long, so that a busy machine fails no test."""

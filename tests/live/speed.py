@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares a live cluster's speed with Redis, Valkey, Kvrocks and etcd; book/text/live-reference.md has the method."""
+"""Compares a live cluster's speed with Redis, Valkey, Kvrocks and etcd; engine/benches/README.md has the method."""
 
 import argparse
 import bisect

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from servers import FULL, JAVA, KVORUM, PORT, ROOT, eventually, serve
+from servers import FULL, JAVA, KVORUM, PORT, ROOT, eventually, serve, table_option
 
 ORDERS = 100
 PACKAGES = {
@@ -57,7 +57,7 @@ def test_nothing_acknowledged_is_missing(tmp_path: Path, programs: Path, package
 
 @pytest.mark.parametrize(("table", "errors"), [("raft", "failed_commands"), ("cas", "errors")])
 def test_the_tools_of_redis_work(tmp_path: Path, table: str, errors: str) -> None:
-    with serve(tmp_path, f"--table {table}") as cluster:
+    with serve(tmp_path, table_option(table)) as cluster:
         at = f"-h {cluster.host} -p {PORT}"
         assert run(f"redis-cli {at} -c -3 set cart milk", tmp_path) == "OK\n"
         assert run(f"redis-cli {at} --scan", tmp_path) == "cart\n"

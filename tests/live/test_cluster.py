@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from servers import FULL, Wire, eventually, kvorum, own_host, serve
+from servers import FULL, Wire, eventually, kvorum, own_host, serve, table_option
 
 
 def fill(node: Wire) -> None:
@@ -35,7 +35,7 @@ def test_it_comes_back_from_its_folder_when_all_were_killed(tmp_path: Path, opti
 
 @pytest.mark.parametrize("table", ["raft", "lww"])
 def test_no_write_is_acknowledged_without_a_sync(tmp_path: Path, table: str) -> None:
-    with serve(tmp_path, f"--nodes 1 --table {table}") as cluster:
+    with serve(tmp_path, f"--nodes 1 {table_option(table)}") as cluster:
         node = cluster.node(1)
         for n in range(20):
             before = node.figure("syncs")
@@ -83,7 +83,7 @@ def test_a_full_disk_refuses_writes_and_loses_nothing(tmp_path: Path, table: str
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", tmp_path], check=True)
     try:
         (tmp_path / "ballast").write_bytes(bytes(8 << 20))
-        with serve(tmp_path, f"--table {table} timeout=2s") as cluster:
+        with serve(tmp_path, f"{table_option(table)} timeout=2s") as cluster:
             node, value = cluster.node(1), "x" * 20_000
             stored = next(n for n in range(1000) if node("set", n, value) != "+OK")
             assert stored > 0 and node("get 0") == "$" + value
@@ -97,7 +97,7 @@ def test_a_full_disk_refuses_writes_and_loses_nothing(tmp_path: Path, table: str
 
 @pytest.mark.parametrize("table", ["raft", "cas"])
 def test_one_counter_through_all_nodes_gives_no_number_twice(tmp_path: Path, table: str) -> None:
-    with serve(tmp_path, f"--table {table}") as cluster, ThreadPoolExecutor(6) as pool:
+    with serve(tmp_path, table_option(table)) as cluster, ThreadPoolExecutor(6) as pool:
         nodes = [cluster.node(1 + n % 3) for n in range(6)]
         told = [one for some in pool.map(lambda node: [node("incr n") for _ in range(200)], nodes) for one in some]
         numbers = [int(reply[1:]) for reply in told if not reply.startswith("-AMBIGUOUS")]
@@ -115,6 +115,18 @@ def test_both_sides_of_a_partition_leave_siblings(tmp_path: Path) -> None:
         assert one("get cart").startswith("-CONFLICT 2 concurrent values")
         assert one("set cart both") == "+OK"
         eventually(lambda: two("get cart") == "$both")
+
+
+def test_fallback_nodes_serve_reads_and_keep_their_copies(tmp_path: Path) -> None:
+    options = "--faults --nodes 5 --table lww sloppy=on repair=off readrepair=off hintwindow=100ms grace=100ms"
+    with serve(tmp_path, options) as cluster:
+        # Of so many keys, some have no replica among the two nodes, so only hints hold them.
+        writes, reads = ([[verb, f"key{n}", *value] for n in range(60)] for verb, *value in (["set", "milk"], ["get"]))
+        cluster.fault("partition n1 n2 | n3 n4 n5")
+        eventually(lambda: set(cluster.node(1).pipeline(writes)) == {"+OK"})
+        eventually(lambda: set(cluster.node(2).pipeline(reads)) == {"$milk"})
+        cluster.fault("heal")
+        eventually(lambda: set(cluster.node(3).pipeline(reads)) == {"$milk"})
 
 
 def test_a_peer_that_stands_still_costs_its_own_queue_only(tmp_path: Path) -> None:

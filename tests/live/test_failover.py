@@ -53,7 +53,7 @@ def advertises_the_leaders(cluster: Served, node: int, shards: int) -> bool:
 @pytest.mark.parametrize("shards", [1, 3])
 def test_cluster_clients_follow_the_leader(tmp_path: Path, programs: Path, shards: int) -> None:
     with (
-        serve(tmp_path, f"--table raft --nodes 3 --shards {shards} --faults timeout=3s") as cluster,
+        serve(tmp_path, f"--mode raft --nodes 3 --shards {shards} --faults timeout=3s") as cluster,
         ExitStack() as run,
     ):
         for name, command in PROGRAMS.items():

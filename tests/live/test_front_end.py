@@ -26,12 +26,13 @@ from servers import (
     request,
     running,
     serve,
+    table_option,
 )
 
 
 @pytest.fixture(scope="module", params=["raft", "cas"])
 def cluster(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
-    with serve(tmp_path_factory.mktemp("cluster"), f"--table {request.param} --faults") as served:
+    with serve(tmp_path_factory.mktemp("cluster"), f"{table_option(request.param)} --faults") as served:
         yield served
 
 
@@ -98,7 +99,7 @@ def test_delayed_replies_arrive_late_and_in_order(cluster: Served) -> None:
 
 @pytest.mark.parametrize("table", ["raft", "cas"])
 def test_latency_is_recorded_for_each_command(tmp_path: Path, table: str) -> None:
-    with serve(tmp_path, f"--table {table} --faults") as cluster, ThreadPoolExecutor(1) as pool:
+    with serve(tmp_path, f"{table_option(table)} --faults") as cluster, ThreadPoolExecutor(1) as pool:
         node, monitor = cluster.node(1), cluster.node(1)
         cluster.fault("slow n1 21ms")
         assert monitor.figure("latency_p50_us") == monitor.figure("timed_commands") == 0

@@ -25,7 +25,7 @@ CLIENTS = Path(__file__).parent / "clients"
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
-    with serve(tmp_path_factory.mktemp("libraries"), "--table raft --nodes 3") as served:
+    with serve(tmp_path_factory.mktemp("libraries"), "--mode raft --nodes 3") as served:
         yield served
 
 

@@ -177,7 +177,7 @@ def test_restarts_kills_and_maintenance_cause_no_refill(tmp_path: Path, sync: st
         eventually(lambda: kvorum(tmp_path, "store repair kvorum-data/n1").returncode == 0)
         eventually(lambda: kvorum(tmp_path, "store compact kvorum-data/n2").returncode == 0)
     with serve(tmp_path):
-        assert "The store" not in logs(tmp_path) and "rebuilt" not in logs(tmp_path)
+        assert "The store" not in logs(tmp_path) and "finished rebuilding" not in logs(tmp_path)
 
 
 def test_the_repaired_store_of_a_single_node_opens_with_its_remaining_data(tmp_path: Path) -> None:

@@ -52,7 +52,7 @@ class Store:
 def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("KVORUM_DB", str(tmp_path / "progress.sqlite"))
     assert kvorum(tmp_path, "project start --language python --dir store").returncode == 0
-    shutil.copytree(ROOT / "lessons/project/languages/python/reference", tmp_path / "store", dirs_exist_ok=True)
+    shutil.copytree(ROOT / "practice/project/languages/python/reference", tmp_path / "store", dirs_exist_ok=True)
     return tmp_path / "store"
 
 

@@ -21,7 +21,7 @@ from test_raft_operations import succeeds
 from test_upgrade import FIXTURES
 
 
-@pytest.mark.parametrize("release", ["3c2402d7", "39ab512e", "0db0bad0", "8c3e581a"])
+@pytest.mark.parametrize("release", ["3c2402d7", "39ab512e", "0db0bad0", "8c3e581a", "18a8fc54"])
 def test_a_released_project_cluster_has_all_data(tmp_path: Path, release: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("KVORUM_DB", str(tmp_path / "progress.sqlite"))
     subprocess.run(["tar", "-xf", FIXTURES / release / "project.tar.xz"], cwd=tmp_path, check=True)
@@ -34,7 +34,7 @@ def test_a_released_project_cluster_has_all_data(tmp_path: Path, release: str, m
 def make_fixture(folder: Path) -> None:
     os.environ["KVORUM_DB"] = str(folder / "progress.sqlite")
     succeeds(folder, "project start --language python --dir store")
-    shutil.copytree(ROOT / "lessons/project/languages/python/reference", folder / "store", dirs_exist_ok=True)
+    shutil.copytree(ROOT / "practice/project/languages/python/reference", folder / "store", dirs_exist_ok=True)
     with serving(folder / "store", "5") as store:
         replies = [store.cli("n1", line) for line in ["set cart milk", "set deleted x", "del deleted"]]
         assert replies == ["OK", "OK", "1"]

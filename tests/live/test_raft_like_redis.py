@@ -133,7 +133,7 @@ def compare(tmp_path: Path, protocol: int, conversations: Iterable[list[Command]
     """Checks that both servers give the same replies, and returns each command's name with each kind of outcome."""
     differences: dict[str, str] = {}
     outcomes: set[tuple[str, str]] = set()
-    with serve(tmp_path, "--table raft --sync second") as cluster, redis_server(tmp_path) as host:
+    with serve(tmp_path, "--mode raft --sync second") as cluster, redis_server(tmp_path) as host:
         # A connection has state, so each has its own twin.
         twins = [(cluster.node(number), Wire(host)) for number in (1, 2, 3)]
         for twin in twins:
@@ -197,12 +197,12 @@ def test_subscribers_receive_what_they_do_from_redis(tmp_path: Path, protocol: i
         speaker.pipeline([["multi"], ["publish", "now", "2"], ["exec"]])
         return [*heard, listener.reply(), listener("unsubscribe"), listener("punsubscribe"), listener("reset")]
 
-    with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
+    with serve(tmp_path, "--mode raft --nodes 1") as cluster, redis_server(tmp_path) as host:
         assert transcript(cluster.node(1), cluster.node(1)) == transcript(Wire(host), Wire(host))
 
 
 def test_every_command_is_compared_and_has_the_arity_and_keys_that_redis_has(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table raft --nodes 1") as cluster, redis_server(tmp_path) as host:
+    with serve(tmp_path, "--mode raft --nodes 1") as cluster, redis_server(tmp_path) as host:
         table, redis = {entry[1][1:]: entry for entry in cluster.node(1)("command")[1:]}, Wire(host)
         assert set(table) - COMPARED == set(NOT_COMPARED)
         # Redis lists the key of a command like OBJECT under each subcommand instead.
@@ -222,7 +222,7 @@ def test_every_command_is_compared_and_has_the_arity_and_keys_that_redis_has(tmp
 
 
 def test_the_commands_that_are_not_compared_work_and_reject_bad_arguments(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table raft --nodes 1") as cluster:
+    with serve(tmp_path, "--mode raft --nodes 1") as cluster:
         node = cluster.node(1)
         assert node("set key 1") == "+OK"
         for valid, pattern, invalid in NOT_COMPARED.values():
@@ -241,7 +241,7 @@ def test_consumer_groups_behave_like_those_of_redis(tmp_path: Path, protocol: in
 
 
 def test_a_cluster_client_finds_the_shard_of_a_stream(tmp_path: Path) -> None:
-    with serve(tmp_path, "--table raft --shards 3") as cluster:
+    with serve(tmp_path, "--mode raft --shards 3") as cluster:
         client = RedisCluster(cluster.host, PORT, decode_responses=True, protocol=2)
         for key in "abcdef":
             assert client.xadd(key, {"name": key}, id="1-1", maxlen=10) == "1-1"
@@ -256,7 +256,7 @@ def test_no_arguments_crash_a_node(tmp_path: Path) -> None:
     rng = random.Random(SEED)
     words = [word for some in [COMMON_WORDS, *(area.words for area in AREAS)] for row in some.values() for word in row]
     extremes: list[object] = [2**63 - 1, -(2**63), 2**63 - 2, 1 - 2**63, 2**31, -(2**31), 2**32 - 1, 0, 1, -1]
-    with serve(tmp_path, "--table raft --nodes 1 --sync second") as cluster:
+    with serve(tmp_path, "--mode raft --nodes 1 --sync second") as cluster:
         node = cluster.node(1)
         for _ in range(COMMANDS // 100):
             commands = [draw(rng) for _ in range(100)]

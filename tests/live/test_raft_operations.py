@@ -83,7 +83,7 @@ def test_leaderless_mode_starts_with_cas_and_keeps_the_table_type_of_a_folder(tm
 @pytest.mark.parametrize(
     ("line", "why"),
     [
-        ("serve --table raft replication=3", "replication= doesn't apply"),
+        ("serve --mode raft replication=3", "replication= doesn't apply"),
         ("serve --mode raft --table lww", "--table lww can't be used with --mode raft"),
         ("serve --replication 2 replication=3", "set the same thing"),
         ("serve --table cas --shards 2", "--shards requires --mode raft"),
@@ -227,8 +227,7 @@ def test_a_password_protects_the_data_and_is_stored_nowhere(tmp_path: Path, monk
     with serve(tmp_path) as cluster:
         assert cluster.node(1)("get a").startswith("-NOAUTH") and "Warning" not in cluster.said()
     monkeypatch.delenv("KVORUM_PASSWORD")
-    with serve(tmp_path) as cluster:
-        assert "last ran with a password" in words(cluster.said()) and cluster.node(1)("get a") == "$1"
+    assert "--remove-password" in fails(tmp_path, "serve --port 0")
 
 
 @pytest.mark.parametrize(("fault", "undo"), [("kill n{}", "restart n{}"), ("isolate n{}", "heal")])

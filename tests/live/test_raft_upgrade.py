@@ -10,6 +10,7 @@ later release. Add archives for that release instead.
 
 import hashlib
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -26,7 +27,7 @@ from test_upgrade import RELEASES as LEADERLESS_RELEASES
 
 FIXTURES = Path(__file__).parent / "fixtures"
 # Each release, with the format of its cluster folder.
-RELEASES = {"f963d352": 2, "3c2402d7": 2, "39ab512e": 3, "0db0bad0": 3, "8c3e581a": 3}
+RELEASES = {"f963d352": 2, "3c2402d7": 2, "39ab512e": 3, "0db0bad0": 3, "8c3e581a": 3, "18a8fc54": 3}
 SHARDS = [1, 3]
 SCRIPT = "return(42)"
 # A large sorted set has an index of several levels.
@@ -109,8 +110,8 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, release: str, shar
     if source == "new backup of the folder":
         (tmp_path / "cluster.backup").unlink()
         assert "Warning" not in succeeds(tmp_path, "backup cluster.backup")
-        # The releases before 39ab512e reject a backup above version 1, and a folder above format 2.
-        assert (tmp_path / "cluster.backup").read_bytes().startswith(b"KVORUMBK\2\0\0\0")
+        # The release that wrote the folder rejects the new backup, but can still open the folder.
+        assert (tmp_path / "cluster.backup").read_bytes().startswith(b"KVORUMBK\3\0\0\0")
         assert folder_format(tmp_path / "kvorum-data") == RELEASES[release]
     if source != "folder":
         succeeds(tmp_path, "restore cluster.backup --data copy --nodes 1")
@@ -138,11 +139,13 @@ def test_a_released_raft_cluster_has_all_data(tmp_path: Path, release: str, shar
 
 
 def test_every_release_with_a_server_has_fixtures() -> None:
-    releases = {folder.name for folder in (ROOT / "tests/api/released").iterdir()}
+    headings = re.findall(r"^## .*", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE)
+    releases = set(re.findall(r"\b[0-9a-f]{7,8}\b", " ".join(headings)))
+    assert "686e8a1" in releases, "the changelog's headings must name each release's commit"
     # The first release had no server, and the second had no Raft table and no backups.
-    assert set(RELEASES) == releases - {"686e8a1", "53f1c7c"}
+    assert set(RELEASES) >= releases - {"686e8a1", "53f1c7c"}
     # No leaderless folder of f963d352 was archived. The releases before and after it are covered.
-    assert set(LEADERLESS_RELEASES) == releases - {"686e8a1", "f963d352"}
+    assert set(LEADERLESS_RELEASES) >= releases - {"686e8a1", "f963d352"}
 
 
 def test_no_node_starts_until_the_upgrade_is_written(tmp_path: Path) -> None:

@@ -7,7 +7,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 import pytest
-from servers import FULL, KVORUM, PORT, Served, eventually, kvorum, request, serve
+from servers import FULL, KVORUM, PORT, Served, eventually, kvorum, request, serve, table_option
 
 TOO_MANY_CLIENTS = "-ERR max number of clients reached"
 CLIENT_MEMORY_BYTES_MAX = 512 << 20
@@ -27,14 +27,14 @@ def connections(cluster: Served, count: int) -> Iterator[list[socket.socket]]:
 
 @pytest.mark.parametrize("table", ["raft", "cas"])
 def test_a_low_soft_limit_on_open_files_is_raised(tmp_path: Path, table: str) -> None:
-    with serve(tmp_path, f"--table {table} --nodes 1", with_ulimit("-S -n 256")) as cluster:
+    with serve(tmp_path, f"{table_option(table)} --nodes 1", with_ulimit("-S -n 256")) as cluster:
         clients = [cluster.node(1) for _ in range(300)]
         assert {client("ping") for client in clients} == {"+PONG"}
 
 
 @pytest.mark.parametrize("table", ["raft", "cas"])
 def test_idle_clients_leave_files_for_the_store_and_the_peers(tmp_path: Path, table: str) -> None:
-    with serve(tmp_path, f"--table {table} --faults", with_ulimit("-n 256")) as cluster:
+    with serve(tmp_path, f"{table_option(table)} --faults", with_ulimit("-n 256")) as cluster:
         writer = cluster.node(1)
         allowed = int(writer("config get maxclients")[2][1:])
         assert 50 < allowed < 256
@@ -95,7 +95,7 @@ def test_requests_and_transactions_share_the_memory_limit(tmp_path: Path, table:
         "transaction": request(["multi"]) + request(["set", "key", "x" * 1_000_000]) * 15,
         "nothing": request(["select", 0, "x" * 15_000_000]),
     }[held]
-    with serve(tmp_path, f"--table {table} --nodes 1") as cluster, connections(cluster, 60) as clients:
+    with serve(tmp_path, f"{table_option(table)} --nodes 1") as cluster, connections(cluster, 60) as clients:
         small, received = cluster.node(1), bytearray()
         assert [small("multi"), small("incr n")] == ["+OK", "+QUEUED"]
         for client in clients:
@@ -165,7 +165,7 @@ def test_a_cluster_without_a_healthy_majority_does_not_start(
 def test_an_error_names_the_full_disk(tmp_path: Path, table: str, nodes: int) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", tmp_path], check=True)
     try:
-        with serve(tmp_path, f"--table {table} --nodes {nodes} timeout=2s") as cluster:
+        with serve(tmp_path, f"{table_option(table)} --nodes {nodes} timeout=2s") as cluster:
             node = cluster.node(1)
             replies = (node("set", n, "x" * 100_000) for n in range(1000))
             assert "the disk that holds kvorum-data is full" in next(reply for reply in replies if reply != "+OK")

@@ -18,7 +18,7 @@ import pytest
 from servers import Served, Wire, eventually, kvorum, serve
 
 FIXTURES = Path(__file__).parent / "fixtures"
-RELEASES = ["53f1c7c", "3c2402d7", "39ab512e", "0db0bad0", "8c3e581a"]
+RELEASES = ["53f1c7c", "3c2402d7", "39ab512e", "0db0bad0", "8c3e581a", "18a8fc54"]
 TABLES = ["cas", "lww", "siblings"]
 YEAR_2100_MS = 4_102_444_800_000
 BINARY = "\x00\xff\r\n"

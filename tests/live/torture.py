@@ -383,7 +383,7 @@ class Client:
 
 
 def torture(folder: Path, options: Options) -> Torture:
-    with serve(folder, f"--table raft --nodes 3 --shards {options.shards} --faults timeout=3s") as cluster:
+    with serve(folder, f"--mode raft --nodes 3 --shards {options.shards} --faults timeout=3s") as cluster:
         run = Torture(cluster, options)
         try:
             run.run()

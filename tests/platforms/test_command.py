@@ -130,16 +130,16 @@ def test_lua_formats_64_bit_integers() -> None:
         assert send(nodes["n1"], "EVAL", script, "0") == b"1798421000123 -1798421000123 10000000000"
 
 
-@pytest.mark.parametrize("table", ["raft", "cas"])
-def test_idle_nodes_sleep(table: str) -> None:
+@pytest.mark.parametrize("mode", ["raft", "leaderless"])
+def test_idle_nodes_sleep(mode: str) -> None:
     folder = uuid.uuid4().hex
-    with cluster("--data", folder, "--table", table) as nodes:
+    with cluster("--data", folder, "--mode", mode) as nodes:
         send(nodes["n1"], "SET", "cart", "milk")
         assert all(send(node, "GET", "cart") == b"milk" for node in nodes.values())
         before = node_cpu_seconds(folder)
         time.sleep(IDLE_SECONDS)
         cores = (node_cpu_seconds(folder) - before) / IDLE_SECONDS
-        print(f"Idle {table} nodes use {cores:.2f} cores.")
+        print(f"Idle {mode} nodes use {cores:.2f} cores.")
         assert cores < IDLE_CORES_MAX
 
 

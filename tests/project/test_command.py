@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from workspaces import KVORUM
 
-REFERENCE = Path(__file__).resolve().parents[2] / "lessons/project/languages/python/reference"
+REFERENCE = Path(__file__).resolve().parents[2] / "practice/project/languages/python/reference"
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-LANGUAGES = ROOT / "lessons/project/languages"
+LANGUAGES = ROOT / "practice/project/languages"
 KVORUM = Path(os.environ.get("KVORUM", ROOT / "target/release/kvorum")).resolve()
 FULL = bool(os.environ.get("FULL"))
 COMMAND_TIMEOUT_SECONDS = 3600 if FULL else 600

@@ -5,13 +5,12 @@ tests/run ci         add the linters, api, every crate's tests, the examples,
 tests/run all        add the rest of those, long and studies, and set
                      EXHAUSTIVE=1, which runs every exercise mutant, Firefox,
                      WebKit and the long seed ranges
+tests/run changed [COMMIT]
+                     run the stages that cover the files that differ from
+                     COMMIT, or from the last commit
 tests/run STAGE ...  run only these stages, and build what they need
 
 {stages}
-
-After you change the engine, run `engine torture`. For a lesson, run
-`lessons book`. For the question bank, run `quizzes`. For the book's JavaScript,
-run `lint browser`. For the live server, run `live`.
 
 Some tests take a sample of their cases, which depends on the commit. To replay
 another run's sample, set SAMPLE to the number that it printed.
@@ -23,11 +22,13 @@ to target/tests-run. The exit code is 0 if every stage passes."""
 
 import os
 import signal
+import subprocess
 import sys
 import textwrap
 import time
 from pathlib import Path
 
+from changes import list_changed_files, select_for_changes
 from plan import Plan, Stage, load_plan
 from sample import choose_sample
 from schedule import Result, run_stages, start_early
@@ -125,14 +126,33 @@ def describe_replay(names: list[str]) -> str:
     return " ".join([f"To replay this sample of the tests: SAMPLE={os.environ['SAMPLE']} tests/run", *names])
 
 
+def choose_stages(plan: Plan, names: list[str]) -> list[Stage]:
+    if names[:1] == ["changed"]:
+        if len(names) > 2:
+            raise ValueError("`changed` takes at most one commit, and no stages")
+        commit = names[-1] if len(names) == 2 else "HEAD"
+        try:
+            return select_for_changes(plan, list_changed_files(ROOT, commit))
+        except (OSError, subprocess.CalledProcessError) as error:
+            raise ValueError(f"Git can't compare with '{commit}'; name a commit of this checkout") from error
+    if unknown := [name for name in names if name not in plan.stages and name not in plan.groups]:
+        raise ValueError(f"no stage '{unknown[0]}'; `tests/run --help` lists the stages")
+    return plan.select(names or ["default"])
+
+
 def main(names: list[str]) -> int:
     started, plan, tools = time.monotonic(), load_plan(), load_tools()
     if {"-h", "--help"} & set(names):
         print(usage(plan))
         return 0
-    if unknown := [name for name in names if name not in plan.stages and name not in plan.groups]:
-        print(f"tests/run: no stage '{unknown[0]}'; `tests/run --help` lists the stages", file=sys.stderr)
+    try:
+        stages = choose_stages(plan, names)
+    except ValueError as error:
+        print(f"tests/run: {error}", file=sys.stderr)
         return 2
+    if not stages:
+        print("No file has changed. To compare with an earlier commit, name it.")
+        return 0
     if os.name == "nt":
         print("tests/run needs Linux or macOS. On Windows, use WSL or `cargo test --release`.", file=sys.stderr)
         return 2
@@ -143,7 +163,6 @@ def main(names: list[str]) -> int:
     set_environment(names, tools)
     os.environ.update(plan.variables)
 
-    stages = plan.select(names or ["default"])
     skipped = [stage for stage in stages if not names and stage.skip_without and not tools[stage.skip_without].find()]
     stages = [stage for stage in stages if stage not in skipped]
     notes = [f"{stage.name}, which needs {tools[stage.skip_without].describe()}" for stage in skipped]

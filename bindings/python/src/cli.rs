@@ -11,7 +11,7 @@ use crate::caught::run_without_gil;
 #[pyfunction]
 pub fn cli_main(py: Python<'_>, args: Vec<OsString>) -> PyResult<u8> {
     if let Some(python) = py.import("sys")?.getattr("executable")?.extract()? {
-        kvorum_cli::live::serve::set_python_interpreter(python);
+        kvorum_cli::set_python_interpreter(python);
     }
     run_without_gil(py, || {
         let code = kvorum_cli::run(args);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use kvorum_cli::internal::answer_design_call;
+use kvorum_cli::answer_design_call;
 use pyo3::prelude::*;
 
 use crate::caught::run_interruptible;

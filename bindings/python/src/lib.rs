@@ -33,6 +33,8 @@ mod script;
 mod service_command;
 mod settings;
 mod trace;
+#[path = "../../vectors.rs"]
+mod vectors;
 
 use pyo3::prelude::*;
 

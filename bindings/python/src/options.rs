@@ -1,7 +1,7 @@
 //! Parses the keyword arguments of client requests. They have the same names as the options in scenario scripts.
 
 use bytes::Bytes;
-use kvorum::blocking::{Cluster, GetOptions, PutOptions};
+use kvorum::blocking::{GetOptions, PutOptions};
 use kvorum::node::Condition;
 use pyo3::exceptions::PyTypeError;
 use pyo3::prelude::*;
@@ -17,41 +17,14 @@ use crate::read::Context;
 /// The `**kwargs` dict of a Python call, or `None` if there were no keyword arguments.
 pub type Keywords<'a, 'py> = Option<&'a Bound<'py, PyDict>>;
 
-/// The options of a write that accepts `wait`, whose meaning depends on the cluster.
-#[derive(Default)]
-pub struct WriteKeywords {
-    options: PutOptions,
-    wait: Option<usize>,
-}
-
-impl WriteKeywords {
-    /// Returns the engine's options, with `wait` converted to a write level.
-    pub fn into_engine_options(mut self, cluster: &Cluster) -> kvorum::Result<PutOptions> {
-        if let Some(replicas) = self.wait {
-            self.options.write = Some(cluster.wait_level(replicas)?);
-        }
-        Ok(self.options)
-    }
-
-    fn set_keyword(&mut self, method: &str, name: &str, value: &Bound<'_, PyAny>) -> PyResult<()> {
-        match name {
-            "wait" => self.wait = Some(extract_unsigned(name, value)?),
-            _ => set_put_option(&mut self.options, method, name, value)?,
-        }
-        if self.wait.is_some() && self.options.write.is_some() {
-            return Err(invalid_argument(
-                "use either wait= or write=, not both: wait=1 means the same as write=2",
-            ));
-        }
-        Ok(())
-    }
-}
+/// The conditions that take a value from an earlier read.
+const VALUED_CONDITIONS: [&str; 2] = ["if_value", "if_version"];
 
 /// Parses the keyword arguments of `put()` and `delete()`. `delete()` does not accept `ttl`.
-pub fn parse_write_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<WriteKeywords> {
-    let mut options = WriteKeywords::default();
+pub fn parse_write_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<PutOptions> {
+    let mut options = PutOptions::default();
     for_each_keyword(keywords, |name, value| {
-        options.set_keyword(method, name, value)
+        set_put_option(&mut options, method, name, value)
     })?;
     Ok(options)
 }
@@ -62,27 +35,20 @@ pub fn parse_update_options(method: &str, keywords: Keywords<'_, '_>) -> PyResul
         "context" | "wait" => Err(unexpected_keyword_error(method, name)),
         _ => Ok(()),
     })?;
-    Ok(parse_write_options(method, keywords)?.options)
+    parse_write_options(method, keywords)
 }
 
 /// Parses the keyword arguments of `incr()`: the `if_*` conditions, and the write options except `context`.
 pub fn parse_incr_options(
     method: &str,
     keywords: Keywords<'_, '_>,
-) -> PyResult<(Vec<Condition>, WriteKeywords)> {
-    let (mut conditions, mut options) = (Vec::new(), WriteKeywords::default());
+) -> PyResult<(Vec<Condition>, PutOptions)> {
+    let (mut conditions, mut options) = (Vec::new(), PutOptions::default());
     for_each_keyword(keywords, |name, value| match name {
         _ if name.starts_with("if_") => parse_condition(&mut conditions, method, name, value),
         "context" => Err(unexpected_keyword_error(method, name)),
-        _ => options.set_keyword(method, name, value),
+        _ => set_put_option(&mut options, method, name, value),
     })?;
-    if let Some(keywords) = keywords
-        && conditions.is_empty()
-        && keywords.iter().any(|(_, value)| value.is_none())
-    {
-        let module = keywords.py().import("kvorum._conditions")?;
-        module.call_method1("warn_if_unconditional", (keywords,))?;
-    }
     Ok((conditions, options))
 }
 
@@ -91,7 +57,7 @@ pub fn parse_incr_options(
 pub fn parse_cas_options(
     method: &str,
     keywords: Keywords<'_, '_>,
-) -> PyResult<(Vec<Condition>, WriteKeywords)> {
+) -> PyResult<(Vec<Condition>, PutOptions)> {
     for_each_keyword(keywords, |name, _| match name {
         "write" | "to" | "session" => Err(unexpected_keyword_error(method, name)),
         _ => Ok(()),
@@ -105,7 +71,7 @@ pub fn parse_lease_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult
         "via" | "timeout" | "table" => Ok(()),
         _ => Err(unexpected_keyword_error(method, name)),
     })?;
-    Ok(parse_write_options(method, keywords)?.options)
+    parse_write_options(method, keywords)
 }
 
 fn set_put_option(
@@ -117,6 +83,7 @@ fn set_put_option(
     match name {
         "via" => options.via = Some(parse_name(name, value)?),
         "write" => options.write = Some(extract_consistency_level(name, value)?),
+        "wait" => options.wait = Some(extract_unsigned(name, value)?),
         "context" => options.context = Some(extract_context(name, value)?),
         "timeout" => options.timeout = Some(extract_duration(name, value)?),
         "table" => options.table = Some(extract_string(name, value)?),
@@ -142,6 +109,13 @@ pub fn parse_condition(
         "if_absent" if extract_bool(name, value)? => Condition::Absent,
         "if_exists" if extract_bool(name, value)? => Condition::Exists,
         "if_absent" | "if_exists" => return Ok(()),
+        // This is the value that a read of a missing key returns.
+        "if_value" if value.is_none() => Condition::Absent,
+        "if_version" if value.is_none() => {
+            return Err(invalid_argument(
+                "if_version can't be None; pass the version of a read, which a missing key also has, or leave it out",
+            ));
+        }
         "if_version" => Condition::Version(extract_unsigned(name, value)?),
         "if_value" => Condition::Value(Bytes::copy_from_slice(extract_bytes(name, value)?)),
         _ => return Err(unexpected_keyword_error(method, name)),
@@ -168,21 +142,28 @@ pub fn parse_read_options(method: &str, keywords: Keywords<'_, '_>) -> PyResult<
     Ok(options)
 }
 
-/// Calls `take` for each keyword argument. An argument set to `None` counts as omitted and is skipped.
+/// Calls `take` for each keyword argument. An argument set to `None` counts as omitted and is skipped, unless
+/// skipping it would remove a write's condition.
 pub fn for_each_keyword(
     keywords: Keywords<'_, '_>,
     mut take: impl FnMut(&str, &Bound<'_, PyAny>) -> PyResult<()>,
 ) -> PyResult<()> {
     for (name, value) in keywords.into_iter().flatten() {
-        if !value.is_none() {
-            take(&name.extract::<String>()?, &value)?;
+        let name = name.extract::<String>()?;
+        if !value.is_none() || VALUED_CONDITIONS.contains(&name.as_str()) {
+            take(&name, &value)?;
         }
     }
     Ok(())
 }
 
-/// Returns the `TypeError` for a keyword argument that `method` does not accept.
+/// Returns the error for a keyword argument that `method` does not accept.
 pub fn unexpected_keyword_error(method: &str, name: &str) -> PyErr {
+    if VALUED_CONDITIONS.contains(&name) {
+        return invalid_argument(format!(
+            "{method}() has no conditions, so it can't take {name}; use cas(), cas_delete() or incr()"
+        ));
+    }
     PyTypeError::new_err(format!(
         "Cluster.{method}() got an unexpected keyword argument '{name}'"
     ))

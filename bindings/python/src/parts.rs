@@ -11,7 +11,7 @@ use kvorum::causal::VersionVector;
 use kvorum::parts::{Given, ObjectParts, PARTS, PartObject, PartValue, Raised};
 use kvorum::sim::OwnParts;
 use kvorum_exercise_runner::Language;
-use kvorum_exercise_runner::internal::{PluggableExercise, combine_parts};
+use kvorum_exercise_runner::{PluggableExercise, combine_parts};
 use pyo3::exceptions::PyException;
 use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;

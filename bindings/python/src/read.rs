@@ -8,6 +8,7 @@ use pyo3::types::{PyBytes, PyTuple};
 
 use crate::convert::extract_bytes;
 use crate::errors::{Failure, invalid_argument};
+use crate::vectors::{describe_context, describe_siblings};
 
 /// The causal context of a key: opaque bytes that record which versions a client has seen. Pass it to the next write of
 /// that key. Use ``bytes(context)`` and ``Context(data)`` to store it in a cookie or a file.
@@ -47,7 +48,7 @@ impl Context {
     }
 
     fn __repr__(&self) -> String {
-        format!("<kvorum.Context of {} bytes>", self.context.0.len())
+        format!("<kvorum.Context {}>", describe_context(&self.context.0))
     }
 }
 
@@ -55,23 +56,32 @@ impl Context {
 /// truthy, because a failed update raises an exception. ``len()`` is 2 or more if concurrent writes left siblings.
 /// ``int()`` returns the stored number, or the new sum after incr().
 #[pyclass(frozen, module = "kvorum", name = "Read")]
+#[derive(Clone)]
 pub struct Read {
     read: blocking::Read,
     /// Whether this is the result of a successful update rather than of a read.
     is_change: bool,
+    vectors: Vec<String>,
 }
 
 impl Read {
     /// Wraps the result of a read.
-    pub fn from_read(read: blocking::Read) -> Self {
-        let is_change = false;
-        Self { read, is_change }
+    pub fn from_read(read: blocking::Read, cluster: &blocking::Cluster) -> Self {
+        let vectors = describe_siblings(&read, cluster.history());
+        Self {
+            read,
+            is_change: false,
+            vectors,
+        }
     }
 
     /// Wraps the result of a successful update.
     pub fn from_update(read: blocking::Read) -> Self {
-        let is_change = true;
-        Self { read, is_change }
+        Self {
+            read,
+            is_change: true,
+            vectors: Vec::new(),
+        }
     }
 }
 
@@ -85,6 +95,13 @@ impl Read {
             .iter()
             .map(|value| PyBytes::new(py, value))
             .collect()
+    }
+
+    /// The version vector of each sibling, as text. Empty without siblings, or if the recent history doesn't have an
+    /// acknowledged write for each of them.
+    #[getter]
+    fn vectors(&self) -> Vec<String> {
+        self.vectors.clone()
     }
 
     /// The causal context. Pass it to the next write of the key, so that the write replaces the versions that this read
@@ -145,7 +162,7 @@ impl Read {
         })
     }
 
-    /// Supports pickling by saving the values, the context, the version and the ``is_change`` flag.
+    /// Supports pickling by saving the values, the context, the version, the ``is_change`` flag and the vectors.
     fn __reduce__<'py>(
         slf: &Bound<'py, Self>,
     ) -> PyResult<(Bound<'py, PyAny>, Bound<'py, PyTuple>)> {
@@ -156,23 +173,41 @@ impl Read {
             read.context(),
             read.version(),
             read.is_change,
+            read.vectors(),
         );
         Ok((made, of.into_pyobject(py)?))
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
-        let values = self.values(py).into_pyobject(py)?.repr()?;
-        Ok(format!("<kvorum.Read {values}>"))
+        let mut shown = Vec::new();
+        for (at, value) in self.values(py).iter().enumerate() {
+            shown.push(match self.vectors.get(at) {
+                Some(vector) => format!("{} {vector}", value.repr()?),
+                None => value.repr()?.to_string(),
+            });
+        }
+        Ok(format!("<kvorum.Read [{}]>", shown.join(", ")))
     }
 }
 
 /// Reconstructs a pickled [`Read`].
 #[pyfunction]
-pub fn _read(values: Vec<Vec<u8>>, context: &Context, version: u64, is_change: bool) -> Read {
+#[pyo3(signature = (values, context, version, is_change, vectors=None))]
+pub fn _read(
+    values: Vec<Vec<u8>>,
+    context: &Context,
+    version: u64,
+    is_change: bool,
+    vectors: Option<Vec<String>>,
+) -> Read {
     let read = blocking::Read {
         values: values.into_iter().map(Bytes::from).collect(),
         context: context.context.clone(),
         version,
     };
-    Read { read, is_change }
+    Read {
+        read,
+        is_change,
+        vectors: vectors.unwrap_or_default(),
+    }
 }

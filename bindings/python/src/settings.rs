@@ -27,6 +27,11 @@ pub fn build_config(
 ) -> PyResult<(ClusterConfig, GivenParts)> {
     let mut parts = GivenParts::new();
     let mut config = ClusterConfig::default();
+    // A real store replaces every setting, so it comes first, wherever the call has it.
+    let store = settings.map(|it| it.get_item("like")).transpose()?;
+    if let Some(store) = store.flatten().filter(|it| !it.is_none()) {
+        apply_setting(&mut config, "like", &store)?;
+    }
     if let Some(nodes) = nodes {
         config.nodes = extract_unsigned("nodes", nodes)?;
     }
@@ -34,6 +39,7 @@ pub fn build_config(
         let name = name.extract::<String>()?;
         match custom_part_name(&name, &value) {
             Some(part) => parts.push((part, value.unbind())),
+            None if name == "like" => {}
             // Passing `None` for a component selects the built-in implementation.
             None if value.is_none() && defaults_to_none(&name) => {}
             None => apply_setting(&mut config, &name, &value)?,
@@ -43,22 +49,11 @@ pub fn build_config(
         config.conflict = Conflict::Merge;
     }
     let is_given = |name: &str| settings.is_some_and(|it| it.contains(name).unwrap_or(true));
-    fit_defaults_to_nodes(&mut config, is_given);
-    Ok((config, parts))
-}
-
-/// Lowers the default replication factor and quorums to fit a small cluster, as a script's `cluster` line does.
-fn fit_defaults_to_nodes(config: &mut ClusterConfig, is_given: impl Fn(&str) -> bool) {
+    config.scale_real_store(is_given);
     if !is_given("replication") {
-        config.replication = config.replication.min(config.nodes as usize);
+        config.fit_default_replication();
     }
-    // The leader-based modes have no quorums, and there `read=1` would mean eventually consistent reads.
-    let has_quorums = !config.leaders.mode.has_leaders();
-    for (name, level) in [("read", &mut config.read), ("write", &mut config.write)] {
-        if let (true, Level::Count(count)) = (has_quorums && !is_given(name), level) {
-            *count = (*count).min(config.replication);
-        }
-    }
+    Ok((config, parts))
 }
 
 /// Returns whether `name` is a pluggable component whose keyword is `None` by default. A setting such as `compaction`
@@ -76,6 +71,11 @@ fn apply_setting(config: &mut ClusterConfig, name: &str, given: &Bound<'_, PyAny
             return Err(PyTypeError::new_err(
                 "Cluster() has no setting 'delay'; use delay_min and delay_max",
             ));
+        }
+        "vnodes" | "virtual_nodes" | "num_tokens" => {
+            return Err(PyTypeError::new_err(format!(
+                "Cluster() has no setting '{name}'; use tokens, the number of virtual nodes per node"
+            )));
         }
         _ => {
             let known = all_setting_specs()
@@ -152,7 +152,8 @@ pub fn config_to_dict<'py>(
     let (mut config, mut default) = (config.clone(), ClusterConfig::default());
     for setting in all_setting_specs().map(|spec| spec.setting) {
         let (name, value) = (setting.name, (setting.value)(&mut config));
-        if defaults_to_none(name) && value.to_string() == (setting.value)(&mut default).to_string()
+        if (name == "like" || defaults_to_none(name))
+            && value.to_string() == (setting.value)(&mut default).to_string()
         {
             settings.set_item(name, py.None())?;
             continue;

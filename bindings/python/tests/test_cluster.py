@@ -421,10 +421,46 @@ def test_leaving_by_an_exception_closes_and_lets_it_through() -> None:
 def test_representations_name_what_they_show() -> None:
     with Cluster(seed=7) as cluster:
         assert repr(cluster) == "<kvorum.Cluster of 5 nodes, seed 7>"
-        assert repr(cluster.put("cart", "milk")).startswith("<kvorum.Context of ")
+        owner = cluster.owners("cart")[0]
+        assert repr(cluster.put("cart", "milk", via=owner)) == f"<kvorum.Context {{{owner}: 1}}>"
         assert repr(cluster.get("cart")) == "<kvorum.Read [b'milk']>"
         assert repr(cluster.trace).startswith("<kvorum.Trace of ")
         assert repr(cluster.ring) == "<kvorum.Ring of 5 nodes, 80 tokens>"
+
+
+def test_a_context_and_each_sibling_show_their_version_vector() -> None:
+    with Cluster(nodes=3, conflict="siblings", write="all") as cluster:
+        assert repr(cluster.get("cart").context) == "<kvorum.Context {}>"
+        first = cluster.put("cart", "milk", via="n1")
+        cluster.put("cart", "eggs", via="n2", context=first)
+        cluster.put("cart", "tea", via="n3", context=first)
+        cart = cluster.get("cart")
+        assert repr(cart) == "<kvorum.Read [b'eggs' {n1: 1, n2: 1}, b'tea' {n1: 1, n3: 1}]>"
+        assert repr(cart.context) == "<kvorum.Context {n1: 1, n2: 1, n3: 1}>"
+
+        # This write is concurrent with n2's first one, so {n2: 2} would be false.
+        cluster.put("cart", "jam", via="n2")
+        # The latest write of "eggs" is replaced, and the earlier one is still a sibling.
+        cluster.put("cart", "rice", via="n1", context=cluster.put("cart", "eggs", via="n3"))
+        vectors = ["{n1: 1, n2: 1}", "{} + dot (n2, 2)", "{} + dot (n1, 2) + dot (n3, 2)", "{n1: 1, n3: 1}"]
+        assert cluster.start.get("cart").result().vectors == vectors
+    with Cluster(mode="raft") as cluster:
+        cluster.put("cart", "milk")
+        cart = cluster.get("cart")
+        assert repr(cart.context) == f"<kvorum.Context version {cart.version}>"
+    assert repr(kvorum.Context(b"junk")) == "<kvorum.Context of 4 bytes>"
+
+
+def test_another_stores_word_for_tokens_points_to_that_setting() -> None:
+    with pytest.raises(TypeError, match="use tokens"):
+        Cluster(vnodes=3)  # type: ignore[call-arg]
+
+
+def test_the_package_lists_only_its_own_names() -> None:
+    # Pytest rewrites a plugin's package, which adds names such as "@py_builtins".
+    names = filter(str.isidentifier, dir(kvorum))
+    modules = [thing for name in names if inspect.ismodule(thing := getattr(kvorum, name))]
+    assert [module for module in modules if not module.__name__.startswith("kvorum.")] == []
 
 
 def test_a_check_that_passes_says_what_it_skipped(caplog: pytest.LogCaptureFixture) -> None:

@@ -1,46 +1,53 @@
-"""Tests the warning about a condition that is None. The test settings turn every other warning into an error."""
+"""Tests that None never removes a write's condition."""
 
+from collections.abc import Callable
 from typing import Any
 
 import pytest
-from kvorum import Cluster, Conflict, TransactionItem
+from kvorum import Cluster, Conflict, InvalidArgument, TransactionItem
 
-UNCONDITIONAL = [{"if_value": None}, {"if_version": None}, {"if_value": None, "if_absent": False}]
+Write = Callable[[Cluster, dict[str, Any]], object]
+WRITES: dict[str, Write] = {
+    "cas": lambda cluster, conditions: cluster.cas("lock", "7", **conditions),
+    "cas_delete": lambda cluster, conditions: cluster.cas_delete("lock", **conditions),
+    "incr": lambda cluster, conditions: cluster.incr("lock", **conditions),
+    "start.cas": lambda cluster, conditions: cluster.start.cas("lock", "7", **conditions).result(),
+    "start.cas_delete": lambda cluster, conditions: cluster.start.cas_delete("lock", **conditions).result(),
+    "start.incr": lambda cluster, conditions: cluster.start.incr("lock", **conditions).result(),
+    "transaction": lambda cluster, conditions: cluster.transactions.write(
+        [TransactionItem.put("lock", "7", **conditions)]
+    ),
+}
 
 
-@pytest.mark.parametrize("conditions", UNCONDITIONAL)
-def test_an_item_without_a_real_condition_warns_at_the_callers_line(conditions: dict[str, Any]) -> None:
-    with pytest.warns(RuntimeWarning, match="=None sets no condition") as caught:
-        TransactionItem.put("seat", "ann", **conditions)
-    assert [it.filename for it in caught] == [__file__]
-
-
-@pytest.mark.parametrize("conditions", [{"if_value": None, "if_absent": True}, {"if_value": None, "if_version": 0}])
-def test_the_advised_conditions_book_a_seat_once_without_a_warning(conditions: dict[str, Any]) -> None:
+@pytest.mark.parametrize("field", ["value", "version"])
+@pytest.mark.parametrize("write", WRITES.values(), ids=WRITES)
+def test_only_one_client_that_read_a_missing_lock_wins_it(write: Write, field: str) -> None:
     with Cluster(mode="raft") as cluster:
-        cluster.transactions.write([TransactionItem.put("seat", "ann", **conditions)])
+        conditions = {f"if_{field}": getattr(cluster.get("lock"), field)}
+        cluster.cas("lock", "1", **conditions)
         with pytest.raises(Conflict):
-            cluster.transactions.write([TransactionItem.put("seat", "bob", **conditions)])
-        with pytest.raises(Conflict):
-            cluster.cas("seat", "bob", **conditions)
+            write(cluster, conditions)
+        assert cluster.get("lock").value == b"1"
 
 
-@pytest.mark.parametrize("conditions", UNCONDITIONAL)
-@pytest.mark.parametrize(("method", "arguments"), [("cas", ["ann"]), ("cas_delete", []), ("incr", [])])
-def test_a_request_without_a_real_condition_warns_at_the_callers_line(
+@pytest.mark.parametrize("write", WRITES.values(), ids=WRITES)
+def test_a_version_of_none_is_rejected(write: Write) -> None:
+    with Cluster(mode="raft") as cluster:
+        cluster.put("lock", "1")
+        with pytest.raises(InvalidArgument, match="if_version can't be None"):
+            write(cluster, {"if_version": None, "if_exists": True})
+        assert cluster.get("lock").value == b"1"
+
+
+@pytest.mark.parametrize("conditions", [{"if_value": None}, {"if_version": None}, {"if_value": "1"}])
+@pytest.mark.parametrize(("method", "arguments"), [("put", ["7"]), ("delete", [])])
+def test_a_method_without_conditions_rejects_them(
     method: str, arguments: list[str], conditions: dict[str, Any]
 ) -> None:
     with Cluster(mode="raft") as cluster:
-        cluster.put("seat", "1")
+        cluster.put("lock", "1")
         for sender in (cluster, cluster.start):
-            with pytest.warns(RuntimeWarning, match="=None sets no condition") as caught:
-                getattr(sender, method)("seat", *arguments, **conditions)
-            assert [it.filename for it in caught] == [__file__]
-
-
-def test_nothing_is_written_if_the_warning_is_an_error() -> None:
-    with Cluster(mode="raft") as cluster:
-        cluster.cas("seat", "ann", ttl=None)
-        with pytest.raises(RuntimeWarning):
-            cluster.cas("seat", "bob", if_value=None)
-        assert cluster.get("seat").value == b"ann"
+            with pytest.raises(InvalidArgument, match="use cas"):
+                getattr(sender, method)("lock", *arguments, **conditions)
+        assert cluster.get("lock").value == b"1"

@@ -17,7 +17,7 @@ from kvorum import InvalidArgument
 from kvorum.design import Claim, ClaimVerdict, Design, Example, Kind, estimate_capacity
 from kvorum.design.records import DesignArrow, DesignEntry
 
-CATALOG = Path(__file__).parents[3] / "lessons/estimator/catalog.toml"
+CATALOG = Path(__file__).parents[3] / "designs/estimator/catalog.toml"
 SMALL = (
     Design()
     .with_box("users", "client")
@@ -27,16 +27,28 @@ SMALL = (
 )
 
 
-def test_a_review_reads_the_notes_around_a_drawing() -> None:
-    notes = "A URL shortener for 200 requests per second."
-    drawing = Design(f"{notes}\n```mermaid\ngraph LR\nu[Users] --> api[API] --> db[(Postgres)]\n```")
-    fields = {it.name: it for question in drawing.questions().questions for it in question.fields}
-    assert fields["problem"].value == "shortener"
-    assert not any(it.is_stated for it in fields.values())
-    review = drawing.review({"path.redirect": "u,api,db"}, problem="shortener", rate=200, data="1GB")
+def test_a_drawing_is_reviewed_only_with_its_required_answers() -> None:
+    notes = "A URL shortener with W=2."
+    drawing = Design(f"{notes}\n```mermaid\ngraph LR\nu[Users] --> api[API] --> db[(Postgres RF=3)]\n```")
+    fields = [it for question in drawing.questions().questions for it in question.fields]
+    required = {it.name: it.value for it in fields if it.is_required}
+    assert required == {
+        "problem": "",
+        "values": "",
+        "db.architecture": "",
+        "db.replication": "3",
+        "db.write": "",
+        "db.read": "",
+    }
+    assert not any(it.is_stated for it in fields)
+    unanswered = drawing.review(problem="shortener", rate=200, data="1GB")
+    assert not unanswered.findings
+    assert "values, db.architecture, db.replication, db.write" in str(unanswered)
+    answers = {"db.architecture": "primary", "db.replication": "3", "db.write": "1"}
+    review = drawing.review(answers, problem="shortener", values="db", rate=200, data="1GB")
     assert review.is_confirmed
     assert review.standard_questions[0] in str(review)
-    assert review.findings[0].assumption == '"Postgres" replicates asynchronously'
+    assert review.findings[0].text.startswith('Because "Postgres RF=3" replicates asynchronously')
     assert review.findings[0].text in str(review)
 
 
@@ -67,6 +79,14 @@ def test_mypy_and_the_error_both_name_a_mistake() -> None:
         SMALL.check(["durable"])  # type: ignore[arg-type]
     with pytest.raises(InvalidArgument, match="did you mean 'nodes'"):
         SMALL.with_box("db", nodez=3).run_load()  # type: ignore[call-arg]
+
+
+@pytest.mark.parametrize("text", ["", "# Mine.", "title = 'Mine'", "scenario = 'kv'", "[workload]\nrate = '10k'"])
+def test_a_design_without_a_store_does_not_run(text: str) -> None:
+    with pytest.raises(InvalidArgument, match="has no store"):
+        Design(text).run_load()
+    with pytest.raises(InvalidArgument, match="has no store"):
+        Design(text).check("durable")
 
 
 def test_a_table_with_the_wrong_key_is_scanned() -> None:

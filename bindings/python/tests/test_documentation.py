@@ -14,6 +14,7 @@ import pytest
 
 STUB = Path(__file__).resolve().parents[1] / "python" / "kvorum" / "_native.pyi"
 README = Path(__file__).resolve().parents[1] / "README.md"
+REFERENCE = README.parents[1] / "REFERENCE.md"
 
 
 def public() -> list[tuple[str, object]]:
@@ -44,24 +45,15 @@ def test_the_examples_of_the_package_run(tmp_path: Path, monkeypatch: pytest.Mon
     assert tried.failed == 0
 
 
-@pytest.mark.parametrize(
-    ("place", "expected"),
-    [
-        (0, "[b'eggs', b'milk']\n"),
-        (1, "b'milk'\ndown leader\n['no-op', 'put cart milk', 'no-op']\n"),
-        (2, "None\n1\n"),
-        (3, "[b'alice']\n"),
-        (4, "True\nFalse\n"),
-        (5, "the store survives a power failure\nholds\n"),
-    ],
-)
-def test_the_example_of_the_readme_runs_and_prints_what_it_says(place: int, expected: str) -> None:
-    blocks = re.findall(r"```python\n(.*?)```", README.read_text(encoding="utf-8"), re.DOTALL)
-    assert len(blocks) == 6
-    printed = io.StringIO()
-    with contextlib.redirect_stdout(printed):
-        exec(compile(blocks[place], str(README), "exec"), {})
-    assert printed.getvalue() == expected
+@pytest.mark.parametrize(("page", "count"), [(README, 1), (REFERENCE, 2)], ids=["readme", "reference"])
+def test_the_examples_of_the_manuals_print_what_their_comments_say(page: Path, count: int) -> None:
+    blocks = re.findall(r"```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
+    assert len(blocks) == count
+    for block in blocks:
+        printed = io.StringIO()
+        with contextlib.redirect_stdout(printed):
+            exec(compile(block, str(page), "exec"), {})
+        assert printed.getvalue().splitlines() == re.findall(r"print\(.*\)  # (.*)", block) != []
 
 
 def explained(stub: str) -> str:

@@ -153,6 +153,17 @@ def test_faults_work_with_a_password_and_after_a_node_was_removed(tmp_path: Path
         assert not listens(cluster.address("n2")[1])
 
 
+def test_a_folder_with_a_password_needs_one_until_it_is_removed(tmp_path: Path) -> None:
+    (tmp_path / "password").write_text("secret")
+    data = tmp_path / "data"
+    with LiveCluster(1, data=data, password_file=tmp_path / "password") as cluster:
+        redis.Redis(*cluster.address(), password="secret").set("cart", "milk")
+    with pytest.raises(kvorum.InvalidArgument, match=r"(?s)password_file=.*remove_password=True"):
+        LiveCluster(1, data=data)
+    with LiveCluster(1, data=data, remove_password=True) as cluster:
+        assert redis.Redis(*cluster.address()).get("cart") == b"milk"
+
+
 def test_clusters_that_start_together_get_their_own_ports_and_folders() -> None:
     with ExitStack() as running, ThreadPoolExecutor() as pool:
         clusters = list(pool.map(lambda _: running.enter_context(LiveCluster(1)), range(4)))

@@ -155,7 +155,7 @@ mod tests {
 
     use super::*;
 
-    const REGENERATE: &str = "BLESS=1 cargo test --release -p kvorum-stage --lib events";
+    const REGENERATE: &str = "BLESS=1 cargo test --release -p kvorum-labs --lib events";
 
     fn typescript() -> String {
         let mut parts = vec![format!(
@@ -183,11 +183,8 @@ mod tests {
     }
 
     fn run(script: &str) -> Value {
-        crate::run::run_script(
-            &json!({ "script": script, "still": false }),
-            &Stop::default(),
-        )
-        .unwrap()
+        let request = json!({ "script": script, "still": false });
+        crate::handle_stateless_call("run", &request, &Stop::default()).unwrap()
     }
 
     #[test]

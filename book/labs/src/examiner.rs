@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_page_calls::internal::dispatch_call;
+use kvorum_page_calls::dispatch_call;
 use kvorum_quiz::bank::PollSide;
 use kvorum_quiz::{
     AnswerStore, AnswerVerdict, Bank, Circumstances, DrawnQuestion, LabLine, Misconception,
@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::guesses::WrongGuess;
-use crate::{Declined, malformed_error, read, requests, unknown_call_error};
+use crate::{Declined, malformed_error, unknown_call_error};
 
 /// The seed for the parameters and option order of a page's questions. It is fixed so that a page always asks the same
 /// questions.
@@ -24,7 +24,7 @@ pub const PAGE_SEED: u64 = 0;
 const ELAPSED_MS_MAX: u64 = 86_400_000;
 
 /// The cap on the reported number of hints. It exceeds the number that any question has.
-const HINTS_MAX: u64 = 100;
+const HINTS_MAX: u32 = 100;
 
 /// The placeholder lesson number for predictions on pages that don't belong to a lesson.
 const BESIDE_LESSONS: u8 = 99;
@@ -59,6 +59,44 @@ impl AskedLine {
             .iter()
             .find(|wrong| prediction_matches(&wrong.answer, prediction))
     }
+}
+
+#[derive(Deserialize)]
+struct PageAnswerRequest {
+    id: String,
+    answer: String,
+    #[serde(default)]
+    hints: u32,
+    #[serde(default)]
+    elapsed_ms: u64,
+}
+
+/// Without `id` and `had`, the answer counts as correct.
+#[derive(Deserialize)]
+struct PageMarkRequest {
+    attempt: i64,
+    id: Option<String>,
+    /// The 1-based numbers of the key points that the answer had.
+    had: Option<Vec<usize>>,
+}
+
+#[derive(Deserialize)]
+struct VoteRequest {
+    lesson: u8,
+    vote: PollRound,
+    /// 1 or 2.
+    side: usize,
+    #[serde(default)]
+    elapsed_ms: u64,
+}
+
+#[derive(Deserialize)]
+struct PredictRequest {
+    lab: String,
+    step: String,
+    prediction: String,
+    #[serde(default)]
+    elapsed_ms: u64,
 }
 
 #[derive(Serialize)]
@@ -120,15 +158,7 @@ impl Examiner {
         answers: &dyn AnswerStore,
         at_ms: i64,
     ) -> Result<Value, Declined> {
-        // Clamp the numbers that the page reports, because they can't be trusted.
-        let number = |name: &str, most: u64| sent[name].as_u64().unwrap_or(0).min(most);
-        let how = Circumstances {
-            at_ms,
-            elapsed_ms: number("elapsed_ms", ELAPSED_MS_MAX),
-            hints: number("hints", HINTS_MAX) as u32,
-            ..Circumstances::default()
-        };
-        dispatch_call!(Answers, call, sent, (self, answers, &how), malformed_error)
+        dispatch_call!(Answers, call, sent, (self, answers, at_ms), malformed_error)
             .ok_or_else(|| unknown_call_error(call))
     }
 
@@ -136,25 +166,17 @@ impl Examiner {
     fn record_vote(
         &self,
         answers: &dyn AnswerStore,
-        how: &Circumstances,
-        sent: &Value,
+        at_ms: i64,
+        request: &VoteRequest,
     ) -> Result<VoteReply, Declined> {
-        let when = sent["vote"].as_str().and_then(PollRound::from_name);
-        let (Some(lesson), Some(when), Some(side)) =
-            (sent["lesson"].as_u64(), when, sent["side"].as_u64())
-        else {
-            return Err(missing_input_error(
-                r#"{"lesson": 3, "vote": "opening", "side": 1}"#,
-            ));
-        };
-        let poll = u8::try_from(lesson)
-            .ok()
-            .and_then(|lesson| self.bank.poll(lesson));
+        let (lesson, when, side) = (request.lesson, request.vote, request.side);
+        let poll = self.bank.poll(lesson);
         let poll = poll.ok_or_else(|| not_found_error(format!("lesson {lesson} has no poll")))?;
         if !(1..=2).contains(&side) {
             return Err(Declined::impossible("side must be 1 or 2"));
         }
-        let chosen = kvorum_quiz::vote(answers, poll, when, side as usize - 1, how)?;
+        let how = clamped_circumstances(at_ms, request.elapsed_ms, 0);
+        let chosen = kvorum_quiz::vote(answers, poll, when, side - 1, &how)?;
         let opening = kvorum_quiz::latest_vote(answers, poll, PollRound::Opening)?;
         Ok(VoteReply {
             chosen: chosen.text,
@@ -165,16 +187,11 @@ impl Examiner {
     fn grade_prediction(
         &self,
         answers: &dyn AnswerStore,
-        how: &Circumstances,
-        sent: &Value,
+        at_ms: i64,
+        request: &PredictRequest,
     ) -> Result<GradedPrediction<'_>, Declined> {
-        let [Some(lab), Some(step), Some(told)] =
-            ["lab", "step", "prediction"].map(|name| sent[name].as_str())
-        else {
-            return Err(missing_input_error(
-                r#"{"lab": "...", "step": "...", "prediction": "..."}"#,
-            ));
-        };
+        let (lab, step, told) = (&*request.lab, &*request.step, &*request.prediction);
+        let how = &clamped_circumstances(at_ms, request.elapsed_ms, 0);
         let asked = self
             .asked
             .iter()
@@ -194,7 +211,7 @@ impl Examiner {
     fn latest_predictions(
         &self,
         answers: &dyn AnswerStore,
-        _: &Circumstances,
+        _at_ms: i64,
         request: &RecallRequest,
     ) -> Result<RecallReply<'_>, Declined> {
         let (mut questions, mut labs) = (BTreeMap::new(), BTreeMap::new());
@@ -246,14 +263,12 @@ impl Examiner {
     fn grade_answer(
         &self,
         answers: &dyn AnswerStore,
-        how: &Circumstances,
-        sent: &Value,
+        at_ms: i64,
+        request: &PageAnswerRequest,
     ) -> Result<RecordedVerdict, Declined> {
-        let (Some(id), Some(line)) = (sent["id"].as_str(), sent["answer"].as_str()) else {
-            return Err(missing_input_error(r#"{"id": "...", "answer": "..."}"#));
-        };
-        let asked = self.find_question(id)?;
-        let input = asked.parse(line).map_err(Declined::impossible)?;
+        let asked = self.find_question(&request.id)?;
+        let input = asked.parse(&request.answer).map_err(Declined::impossible)?;
+        let how = &clamped_circumstances(at_ms, request.elapsed_ms, request.hints);
         Ok(kvorum_quiz::grade_and_save_answer(
             answers, &asked, &input, how,
         )?)
@@ -264,25 +279,19 @@ impl Examiner {
     fn record_self_assessment(
         &self,
         answers: &dyn AnswerStore,
-        _: &Circumstances,
-        sent: &Value,
+        _at_ms: i64,
+        request: &PageMarkRequest,
     ) -> Result<Option<AnswerVerdict>, Declined> {
-        let Some(attempt) = sent["attempt"].as_i64() else {
-            return Err(missing_input_error(
-                r#"{"attempt": 12} or {"attempt": 12, "id": "...", "had": [1, 3]}"#,
-            ));
-        };
-        let (Some(id), Some(had)) = (sent["id"].as_str(), sent["had"].as_array()) else {
+        let attempt = request.attempt;
+        let (Some(id), Some(had)) = (&request.id, &request.had) else {
             kvorum_quiz::regrade_as_correct(answers, attempt)?;
             return Ok(None);
         };
-        // Map invalid entries to 0, which is never a valid point number.
-        let had: Vec<usize> = had.iter().map(|place| read(place).unwrap_or(0)).collect();
         Ok(Some(kvorum_quiz::save_self_assessment(
             answers,
             &self.find_question(id)?,
             attempt,
-            &had,
+            had,
         )?))
     }
 
@@ -293,8 +302,14 @@ impl Examiner {
     }
 }
 
-fn missing_input_error(wanted: &str) -> Declined {
-    Declined::new(Declined::MALFORMED, format!("send {wanted}"))
+/// Clamps the numbers that the page reports, because they can't be trusted.
+fn clamped_circumstances(at_ms: i64, elapsed_ms: u64, hints: u32) -> Circumstances {
+    Circumstances {
+        at_ms,
+        elapsed_ms: elapsed_ms.min(ELAPSED_MS_MAX),
+        hints: hints.min(HINTS_MAX),
+        ..Circumstances::default()
+    }
 }
 
 fn not_found_error(message: String) -> Declined {

@@ -1,7 +1,5 @@
 //! Helpers for generating HTML that can be embedded in Markdown, including text escaping and inline SVG.
 
-pub use crate::compat::aliases::html::prose;
-
 /// Escapes text for use as HTML content or an attribute value. Line breaks become character references, because a blank
 /// line would end the HTML block in Markdown.
 pub fn escape(text: &str) -> String {

@@ -1,24 +1,45 @@
 //! Describes a cluster's members and the placement of its keys, for the picture of an open store.
 
-use kvorum::NodeId;
 use kvorum::blocking::Cluster;
 use kvorum::blocking::internal::storage_usage;
 use kvorum::node::{PartitionId, client_key};
 use kvorum::ring::Token;
-use kvorum_scene::internal::{RING_POSITIONS, ring_position};
-use serde_json::Value;
+use kvorum_scene::{RING_POSITIONS, ring_position};
+use serde::Serialize;
 
-use crate::placement::layout_json;
+use crate::placement::{KeyLayout, RingPoint};
 
 /// The number of points in the hash range of an initial partition.
 const PARTITION_POINTS: u64 = 1 << 16;
 
-fn numbers_json(numbers: &[u64]) -> Value {
-    numbers.iter().copied().collect()
+/// Where the keys are after a script line.
+#[derive(Serialize)]
+pub(crate) struct ClusterLayout {
+    /// Each node and its zone.
+    members: Vec<(u32, u32)>,
+    /// Each node, its number of keys, and the bytes that it has in memory.
+    usage: Vec<(u32, u64, u64)>,
+    memory_limit: u64,
+    partitions: Vec<PartitionLayout>,
+    /// The keys that the script names.
+    keys: Vec<RecordedKeyLayout>,
+    tokens: Vec<RingPoint>,
+    sample: Vec<RingPoint>,
 }
 
-fn nodes_json(nodes: &[NodeId]) -> Value {
-    nodes.iter().map(|node| node.0).collect()
+#[derive(Serialize)]
+struct PartitionLayout {
+    name: String,
+    start: u64,
+    end: u64,
+    replicas: Vec<u32>,
+    leader: Option<u32>,
+}
+
+#[derive(Serialize)]
+struct RecordedKeyLayout {
+    position: u64,
+    owners: Vec<u32>,
 }
 
 /// Returns the position on the ring that is `points` after `point`.
@@ -29,61 +50,56 @@ fn partition_position(cluster: &Cluster, point: PartitionId, points: u64) -> u64
         / total
 }
 
-pub(crate) fn cluster_layout_json(cluster: &Cluster) -> Value {
-    let (mut members, mut usage) = (Vec::new(), Vec::new());
-    for member in cluster.topology().current_and_joining_members() {
-        let node = u64::from(member.node.0);
-        members.push(numbers_json(&[node, member.zone.0.into()]));
-        if let Ok(used) = storage_usage(cluster, member.node) {
-            usage.push(numbers_json(&[node, used.keys, used.memory_bytes]));
+impl ClusterLayout {
+    pub(crate) fn new(cluster: &Cluster) -> Self {
+        let (mut members, mut usage) = (Vec::new(), Vec::new());
+        for member in cluster.topology().current_and_joining_members() {
+            members.push((member.node.0, member.zone.0));
+            if let Ok(used) = storage_usage(cluster, member.node) {
+                usage.push((member.node.0, used.keys, used.memory_bytes));
+            }
+        }
+        let ring = (!cluster.mode().has_leaders()).then(|| KeyLayout::new(cluster.placement()));
+        let (tokens, sample) = ring.map(|it| (it.tokens, it.keys)).unwrap_or_default();
+        Self {
+            members,
+            usage,
+            memory_limit: cluster.config().switches.memory_bytes,
+            partitions: list_partitions(cluster),
+            keys: list_recorded_keys(cluster),
+            tokens,
+            sample,
         }
     }
-    let mut layout = Value::Null;
-    for (name, list) in [
-        ("members", members),
-        ("usage", usage),
-        ("partitions", partitions_json(cluster)),
-        ("keys", recorded_keys_json(cluster)),
-        ("tokens", Vec::new()),
-        ("sample", Vec::new()),
-    ] {
-        layout[name] = Value::Array(list);
-    }
-    layout["memory_limit"] = cluster.config().leaders.switches.memory_bytes.into();
-    if !cluster.mode().has_leaders() {
-        let mut ring = layout_json(cluster.placement());
-        layout["tokens"] = ring["tokens"].take();
-        layout["sample"] = ring["keys"].take();
-    }
-    layout
 }
 
-fn partitions_json(cluster: &Cluster) -> Vec<Value> {
+fn list_partitions(cluster: &Cluster) -> Vec<PartitionLayout> {
     let mut partitions = Vec::new();
-    for partition in &cluster.partitions().unwrap_or_default() {
-        let (range, mut described) = (partition.range, Value::Null);
-        described["name"] = partition.name.as_str().into();
-        described["start"] = partition_position(cluster, range.id, 0).into();
-        described["end"] =
-            partition_position(cluster, range.id, PARTITION_POINTS >> range.depth).into();
-        described["replicas"] = partition.replicas.iter().map(|it| it.node.0).collect();
-        described["leader"] = partition.leader.map(|node| node.0).into();
-        partitions.push(described);
+    for partition in cluster.partitions().unwrap_or_default() {
+        let range = partition.range;
+        partitions.push(PartitionLayout {
+            name: partition.name,
+            start: partition_position(cluster, range.id, 0),
+            end: partition_position(cluster, range.id, PARTITION_POINTS >> range.depth),
+            replicas: partition.replicas.iter().map(|it| it.node.0).collect(),
+            leader: partition.leader.map(|node| node.0),
+        });
     }
     partitions
 }
 
-fn recorded_keys_json(cluster: &Cluster) -> Vec<Value> {
+fn list_recorded_keys(cluster: &Cluster) -> Vec<RecordedKeyLayout> {
     let mut keys = Vec::new();
     for full in cluster.trace().recording().map_or(&[][..], |it| it.keys()) {
-        let (key, mut described) = (client_key(full), Value::Null);
+        let key = client_key(full);
         let point = PartitionId::of_key(full, cluster.config().leaders.partitions);
-        described["position"] = match cluster.mode().has_leaders() {
-            true => partition_position(cluster, point, 0).into(),
-            false => ring_position(Token::of_key(key)).into(),
-        };
-        described["owners"] = nodes_json(&cluster.owners(key));
-        keys.push(described);
+        keys.push(RecordedKeyLayout {
+            position: match cluster.mode().has_leaders() {
+                true => partition_position(cluster, point, 0),
+                false => ring_position(Token::of_key(key)).into(),
+            },
+            owners: cluster.owners(key).iter().map(|node| node.0).collect(),
+        });
     }
     keys
 }

@@ -3,12 +3,14 @@
 //! `kvorum learn` links this crate natively. The static site loads the same crate as WebAssembly, which is compiled by
 //! the `build` script in this directory.
 //!
-//! `lessons/page-calls/src/table.rs` lists the calls.
+//! `designs/page-calls/src/table.rs` lists the calls.
+
+#[cfg(test)]
+use kvorum_lessons as _;
 
 pub mod buffer;
 mod chart;
 mod compare;
-mod compat;
 mod curve;
 mod events;
 mod examiner;
@@ -20,7 +22,6 @@ mod narration;
 mod page;
 mod placement;
 pub mod recorded;
-mod requests;
 mod ring;
 mod run;
 mod scene;
@@ -29,26 +30,16 @@ mod tree;
 mod tree_picture;
 
 use kvorum::base::stop::Stop;
-use kvorum_page_calls::internal::dispatch_call;
-use kvorum_quiz::internal::{ScriptQuery, StepOutput};
-use kvorum_scene::internal::{ScenePlay, SceneRun};
+use kvorum_page_calls::dispatch_call;
+use kvorum_quiz::{ScriptQuery, StepOutput};
+use kvorum_scene::{ScenePlay, SceneRun};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 pub use examiner::{AskedLine, Examiner, PAGE_SEED};
 pub use run::PAGE_SCRIPT_BYTES_MAX;
 
-pub use crate::compat::aliases::root::perform;
-pub use crate::compat::call_lists::PERFORMED;
-
-/// Items that only Kvorum's own crates use.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::events::typed_json;
-}
-
-/// A script's run, as `run::run_script` describes it.
-type RecordedRunJson = Value;
+pub use crate::events::typed_json;
 
 /// The error returned by an API call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,10 +94,6 @@ pub fn handle_stateless_call(call: &str, sent: &Value, stop: &Stop) -> Result<Va
 /// Returns `None` if the call isn't one of the labs'.
 fn handle_lab_call(call: &str, sent: &Value, stop: &Stop) -> Result<Option<Value>, Declined> {
     Ok(dispatch_call!(Labs, call, sent, (stop), malformed_error))
-}
-
-fn run_lab(stop: &Stop, sent: &Value) -> Result<RecordedRunJson, Declined> {
-    run::run_script(sent, stop)
 }
 
 /// Runs a prediction's script for the plan module, which has no simulator.

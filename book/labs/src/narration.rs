@@ -12,7 +12,7 @@ use kvorum::node::contents::display_bytes;
 use kvorum::script::Step;
 use kvorum::script::internal::outline_line;
 use kvorum::sim::trace::{EventKind, Recording, RecordingFrame};
-use kvorum_scene::internal::{KeyMoment, SceneRecorder};
+use kvorum_scene::{KeyMoment, SceneRecorder};
 
 /// A node's new state is recorded once it is on the disk, which takes at most this many nanoseconds on a healthy one.
 const FSYNC_NS_MAX: u64 = 100_000_000;

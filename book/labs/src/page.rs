@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use kvorum::base::stop::Stop;
-use kvorum_page_calls::internal::dispatch_call;
+use kvorum_page_calls::dispatch_call;
 use kvorum_quiz::{
     Attempt, BankExcerpt, MemoryAnswerStore, lesson_read_attempt, lessons_finished_in,
 };

@@ -13,10 +13,8 @@ use serde_json::{Value, json};
 
 use crate::events::{MachineEvent, typed_json};
 use crate::narration::SceneNarration;
-use crate::run::step_json;
+use crate::run::PlayerStep;
 use crate::scene::{animation_json, event_json, node_ids_json};
-
-pub use crate::compat::aliases::recorded::{of_cluster, of_trace};
 
 /// The maximum number of events to take from a trace. The player lays out all of them at once.
 const EVENTS_MAX: usize = 10_000;
@@ -117,6 +115,6 @@ fn recorded_run_json(steps: &[Step], mut scene: Value) -> Value {
     scene["is_read_only"] = true.into();
     let steps = steps
         .iter()
-        .map(|step| step_json(step, decode_response(&step.printed)));
-    json!({ "steps": steps.collect::<Value>(), "scenes": [scene] })
+        .map(|step| PlayerStep::new(step, decode_response(&step.printed)));
+    json!({ "steps": Vec::from_iter(steps), "scenes": [scene] })
 }

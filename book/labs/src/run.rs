@@ -1,16 +1,20 @@
 //! Implements the `run` call, which runs a script and records it for the player.
 
+use std::collections::BTreeSet;
+
+use kvorum::NodeId;
 use kvorum::base::stop::Stop;
 use kvorum::node::ReplicationMode;
 use kvorum::script::internal::outline_line;
 use kvorum::script::{self, ModeOverride, Report, RunOptions, ScriptError, Session, Step};
-use kvorum_scene::internal::{ScenePlay, SceneRun};
+use kvorum_scene::{ScenePlay, SceneRun};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::events::{result_json, typed_json};
-use crate::layout::cluster_layout_json;
+use crate::layout::ClusterLayout;
 use crate::narration::SceneNarration;
-use crate::placement::{self, count_operations};
+use crate::placement::{KeyPlacement, count_operations};
 use crate::scene::animation_json;
 use crate::steps::{focused_step_index, one_line_result, steps_html};
 use crate::{Declined, check_range};
@@ -28,73 +32,124 @@ const STEPS_MAX: usize = 1_000;
 /// The file name that error messages use for a script run from a page.
 const FILE: &str = "lab.kv";
 
-/// Runs the script in the request. With `"edited": true`, assertions are ignored, because they were written for the
-/// original script. With `"mode"`, the script is first rewritten to use that replication mode, and the response includes
-/// the new script and the settings that were removed from it. With `"focus"`, the response also describes the line with
-/// that label, for a lab's picture. With `"open": true`, each step that changes the cluster's layout has the new one.
-pub(crate) fn run_script(sent: &Value, stop: &Stop) -> Result<Value, Declined> {
-    let Some(script) = sent["script"].as_str() else {
-        return Err(Declined::new(
-            Declined::MALFORMED,
-            "send {\"script\": \"...\"}",
-        ));
-    };
-    check_size(script)?;
-    let rewritten = override_mode(script, &sent["mode"])?;
-    let script = rewritten.as_ref().map_or(script, ModeOverride::text);
-    let is_edited = sent["edited"] == true;
-    let focus = sent["focus"].as_str();
-    let RecordedRun {
-        mut report,
-        results,
-        layouts,
-        expired_hints,
-        scenes,
-        placement,
-    } = run_and_record(script, is_edited, sent["open"] == true, focus, stop)?;
-    if is_edited {
-        for step in &mut report.steps {
-            (step.ok, step.expected) = (true, None);
-        }
-    }
-    let steps = report
-        .steps
-        .iter()
-        .zip(results)
-        .map(|(step, result)| step_json(step, result));
-    let mut ran = json!({
-        "passed": report.passed(),
-        "steps": steps.collect::<Value>(),
-        "html": steps_html(&report.steps),
-        "trace_svg": (sent["still"] != false).then(|| report.svg()),
-        "trace_hash": report.trace_hash(),
-        "scenes": scenes,
-    });
-    for (index, layout) in layouts.into_iter().enumerate() {
-        ran["steps"][index]["layout"] = layout;
-    }
-    for (index, holders) in expired_hints {
-        ran["steps"][index]["expired_hints"] = holders;
-    }
-    if let Some(at) = focus.and_then(|label| focused_step_index(&report.steps, label)) {
-        let step = &report.steps[at];
-        ran["focus"] =
-            json!({ "line": step.line, "result": one_line_result(step), "placement": placement });
-    }
-    if let Some(rewritten) = &rewritten {
-        ran["script"] = rewritten.text().into();
-        ran["ignored"] = rewritten.ignored().into();
-    }
-    Ok(ran)
+// `book/modules/picture/types.d.ts` declares a scene, because exercises, projects and the player add to it.
+type PlayerScene = Value;
+// The engine's events, which `book/events.d.ts` declares.
+type PlayerAction = Value;
+type PlayerService = Value;
+type PlayerOutcome = Value;
+
+/// A script line. Its text is only for display: `verb` and the fields after it say what the line does.
+#[derive(Serialize)]
+pub(crate) struct PlayerStep {
+    line: usize,
+    label: Option<String>,
+    source: String,
+    printed: String,
+    expected: Option<String>,
+    detail: Option<String>,
+    ok: bool,
+    /// The source without its `start NAME:` prefix.
+    command: String,
+    verb: String,
+    /// The first argument.
+    subject: Option<String>,
+    /// The key whose replicas the line names, as in `kill leader(cart)`.
+    named_key: Option<String>,
+    action: PlayerAction,
+    service: PlayerService,
+    result: PlayerOutcome,
+    /// Missing unless the request asks for layouts, and the line changes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    layout: Option<ClusterLayout>,
+    /// For each key of the scene, the nodes whose hints of it have all expired after this line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expired_hints: Option<Vec<Vec<u32>>>,
 }
 
-/// Rewrites the script for the mode in the request, if the request names one.
-fn override_mode(script: &str, mode: &Value) -> Result<Option<ModeOverride>, Declined> {
-    if mode.is_null() {
-        return Ok(None);
-    }
-    match ReplicationMode::NAMED.iter().find(|(name, _)| mode == name) {
-        Some((_, mode)) => Ok(Some(script::override_mode(script, *mode))),
+#[derive(Deserialize)]
+pub(crate) struct RunRequest {
+    script: String,
+    /// Whether to ignore the script's assertions, because they were written for the original script.
+    #[serde(default)]
+    edited: bool,
+    /// Whether to draw `trace_svg`. The default is true.
+    still: Option<bool>,
+    /// The replication mode to rewrite the script for.
+    mode: Option<String>,
+    /// The label of the line to describe for a lab's picture.
+    focus: Option<String>,
+    /// Whether each step that changes the cluster's layout has the new one.
+    #[serde(default)]
+    open: bool,
+}
+
+/// A script's run. Times are in nanoseconds.
+#[derive(Serialize)]
+pub(crate) struct RunReply {
+    passed: bool,
+    steps: Vec<PlayerStep>,
+    html: String,
+    trace_svg: Option<String>,
+    trace_hash: String,
+    scenes: Vec<PlayerScene>,
+    /// The line with the label that the request named.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    focus: Option<FocusedLine>,
+    /// If the request named a mode: the rewritten script, and the settings that were removed from it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    script: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ignored: Option<Vec<String>>,
+}
+
+#[derive(Serialize)]
+struct FocusedLine {
+    line: usize,
+    /// Its output, in one line.
+    result: String,
+    /// The placement that it measures.
+    placement: Option<KeyPlacement>,
+}
+
+pub(crate) fn run_script(stop: &Stop, request: &RunRequest) -> Result<RunReply, Declined> {
+    let script = request.script.as_str();
+    check_size(script)?;
+    let rewritten = request.mode.as_deref().map(|it| override_mode(script, it));
+    let rewritten = rewritten.transpose()?;
+    let script = rewritten.as_ref().map_or(script, ModeOverride::text);
+    let (is_edited, focus) = (request.edited, request.focus.as_deref());
+    let RecordedRun {
+        report,
+        steps,
+        scenes,
+        placement,
+    } = run_and_record(script, is_edited, request.open, focus, stop)?;
+    let focused = focus.and_then(|label| focused_step_index(&report.steps, label));
+    Ok(RunReply {
+        passed: report.passed(),
+        steps,
+        html: steps_html(&report.steps),
+        trace_svg: request.still.unwrap_or(true).then(|| report.svg()),
+        trace_hash: report.trace_hash(),
+        scenes,
+        focus: focused.map(|at| FocusedLine {
+            line: report.steps[at].line,
+            result: one_line_result(&report.steps[at]),
+            placement,
+        }),
+        script: rewritten.as_ref().map(|it| it.text().to_owned()),
+        ignored: rewritten.map(|it| it.ignored().to_vec()),
+    })
+}
+
+/// Rewrites the script for the replication mode with this name.
+fn override_mode(script: &str, mode: &str) -> Result<ModeOverride, Declined> {
+    match ReplicationMode::NAMED
+        .iter()
+        .find(|(name, _)| mode == *name)
+    {
+        Some((_, mode)) => Ok(script::override_mode(script, *mode)),
         None => Err(Declined::new(
             Declined::MALFORMED,
             "the mode must be leaderless, raft or primary",
@@ -104,16 +159,11 @@ fn override_mode(script: &str, mode: &Value) -> Result<Option<ModeOverride>, Dec
 
 struct RecordedRun {
     report: Report,
-    /// The typed result of each step.
-    results: Vec<Value>,
-    /// The layout after each step, or null if it hasn't changed. It is empty unless the request asks for layouts.
-    layouts: Vec<Value>,
-    /// For each step after which hints have expired, its index and the holders of each tracked key's hints.
-    expired_hints: Vec<(usize, Value)>,
+    steps: Vec<PlayerStep>,
     /// The scene of each cluster.
-    scenes: Vec<Value>,
+    scenes: Vec<PlayerScene>,
     /// The placement that the focused line measures, if any.
-    placement: Option<Value>,
+    placement: Option<KeyPlacement>,
 }
 
 /// Runs and records the script one line at a time, so that it can be stopped before its output exhausts memory.
@@ -129,13 +179,12 @@ fn run_and_record(
         stop: stop.clone(),
         ..RunOptions::default()
     });
-    let (mut steps, mut results, mut scenes) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut steps, mut told_steps, mut scenes) = (Vec::new(), Vec::new(), Vec::new());
     let (mut shown_bytes, mut placement) = (0, None);
-    let (mut layouts, mut last_layout) = (Vec::new(), String::new());
-    let (mut narration, mut expired_hints) = (SceneNarration::default(), Vec::new());
+    let (mut narration, mut last_layout) = (SceneNarration::default(), String::new());
     for (number, line) in (1..).zip(script.lines()) {
         let operations = session.cluster().map(count_operations).unwrap_or_default();
-        let (step, result) = match session.execute_typed(FILE, number, line) {
+        let (mut step, result) = match session.execute_typed(FILE, number, line) {
             Ok(Some(typed)) => (typed.step, Some(typed.result)),
             Ok(None) => continue,
             Err(wrong) if is_edited => (skipped_step(line, wrong), None),
@@ -148,23 +197,26 @@ fn run_and_record(
             shown_bytes += ended.to_string().len();
             scenes.push(ended);
         }
+        if is_edited {
+            (step.ok, step.expected) = (true, None);
+        }
+        let mut told = PlayerStep::new(&step, result.as_ref().map_or(Value::Null, result_json));
         if let Some(cluster) = session.cluster() {
             narration.add_line(&step, cluster);
             let holders = narration.expired_hints(cluster);
             if holders.iter().any(|it| !it.is_empty()) {
-                let ids = holders
-                    .iter()
-                    .map(|it| it.iter().map(|node| node.0).collect::<Value>());
-                expired_hints.push((steps.len(), ids.collect()));
+                let ids = |nodes: &BTreeSet<NodeId>| nodes.iter().map(|it| it.0).collect();
+                told.expired_hints = Some(holders.iter().map(ids).collect());
             }
         }
         shown_bytes +=
             step.printed.len() + step.picture.as_ref().map_or(0, |picture| picture.svg.len());
-        if has_layouts {
-            let layout = session.cluster().map_or(Value::Null, cluster_layout_json);
-            let is_new = std::mem::replace(&mut last_layout, layout.to_string()) != last_layout;
-            shown_bytes += if is_new { last_layout.len() } else { 0 };
-            layouts.push(if is_new { layout } else { Value::Null });
+        if let Some(cluster) = session.cluster().filter(|_| has_layouts) {
+            let layout = ClusterLayout::new(cluster);
+            if std::mem::replace(&mut last_layout, json!(layout).to_string()) != last_layout {
+                shown_bytes += last_layout.len();
+                told.layout = Some(layout);
+            }
         }
         if shown_bytes > SHOWN_BYTES_MAX {
             return Err(Declined::impossible(format!(
@@ -177,19 +229,17 @@ fn run_and_record(
         if let Some(cluster) = session.cluster().filter(|_| is_focused) {
             let has_run = result.as_ref().is_some_and(|it| it.error_code().is_none());
             placement = has_run
-                .then(|| placement::placement_figure_json(cluster, &step.source, &operations))
+                .then(|| KeyPlacement::of_line(cluster, &step.source, &operations))
                 .flatten();
         }
         steps.push(step);
-        results.push(result.as_ref().map_or(Value::Null, result_json));
+        told_steps.push(told);
     }
     let cluster = session.into_cluster()?;
     scenes.extend(animation_json(&cluster, &narration));
     Ok(RecordedRun {
         report: Report { steps, cluster },
-        results,
-        layouts,
-        expired_hints,
+        steps: told_steps,
         scenes,
         placement,
     })
@@ -227,23 +277,26 @@ fn skipped_step(line: &str, wrong: ScriptError) -> Step {
     }
 }
 
-pub(crate) fn step_json(step: &Step, result: Value) -> Value {
-    let mut told = json!({
-        "line": step.line,
-        "label": step.label,
-        "source": step.source,
-        "printed": step.printed,
-        "expected": step.expected,
-        "ok": step.ok,
-        "detail": step.detail,
-    });
-    let outline = outline_line(&step.source);
-    told["command"] = outline.command.into();
-    told["verb"] = outline.verb.into();
-    told["subject"] = typed_json(&outline.subject);
-    told["named_key"] = typed_json(&outline.named_key);
-    told["action"] = typed_json(&outline.action);
-    told["service"] = typed_json(&outline.service);
-    told["result"] = result;
-    told
+impl PlayerStep {
+    pub(crate) fn new(step: &Step, result: PlayerOutcome) -> Self {
+        let outline = outline_line(&step.source);
+        Self {
+            line: step.line,
+            label: step.label.clone(),
+            source: step.source.clone(),
+            printed: step.printed.clone(),
+            expected: step.expected.clone(),
+            detail: step.detail.clone(),
+            ok: step.ok,
+            command: outline.command,
+            verb: outline.verb,
+            subject: outline.subject,
+            named_key: outline.named_key,
+            action: typed_json(&outline.action),
+            service: typed_json(&outline.service),
+            result,
+            layout: None,
+            expired_hints: None,
+        }
+    }
 }

@@ -2,6 +2,7 @@
 
 // Speech rarely exceeds a quarter of the full amplitude.
 const LEVEL_GAIN = 4;
+/** @type {Record<string, string>} */
 const PROBLEMS = {
   NotAllowedError: "This page isn't allowed to use the microphone. You can allow it in your browser's site settings.",
   NotFoundError: "No microphone was found.",
@@ -41,7 +42,7 @@ export const startRecording = async () => {
         if (recorder.state !== "inactive") recorder.stop();
         await stopped;
         release();
-        audio.close();
+        if (audio.state !== "closed") audio.close().catch(() => {});
         const sound = new Blob(chunks, { type: chunks[0]?.type });
         return sound.size > 0 ? sound : undefined;
       },

@@ -15,7 +15,7 @@ let notice;
 const listeners = new Set();
 const inTurn = queue();
 
-/** Reads the log as `quizzes/src/internal/provisional.rs` writes it, to save the download of the study module. @param {SavedAttempt[]} attempts */
+/** Reads the log as `quizzes/src/provisional.rs` writes it, to save the download of the study module. @param {SavedAttempt[]} attempts */
 function hasSearches(attempts) {
   const latest = new Map(attempts.map((it) => [`${it.at_ms} ${it.item}`, it]));
   return [...latest.values()].some(
@@ -61,8 +61,8 @@ async function findUnmet({ text, goals }) {
   for (const goal of goals) {
     // This call has its own worker, so no call that the learner waits for is behind it.
     /** @type {GoalResult} */
-    const result = await call("internal/search", { text, goal }, new AbortController().signal);
-    if (result.status !== "met") return result;
+    const result = await call("challenge/search", { text, goal }, new AbortController().signal);
+    if (result.status !== "holds") return result;
   }
   return null;
 }

@@ -1,6 +1,6 @@
 // Draws one of the course's three stores, as far as the learner has passed its challenges.
 import { call, prepare } from "../core/call.js";
-import { stillStore } from "../picture/open-store/kit.js";
+import { stillStore } from "../whiteboard/open-store/kit.js";
 
 /** The ID of the store's box in every main challenge. */
 const STORE_ID = "db";

@@ -1,7 +1,7 @@
 // The pieces of text that the main and the system challenges both show. `modules/challenge/parts.css` styles them.
 import { button, element } from "../core/elements.js";
 
-const STATUS_NAMES = { met: "Met", provisional: "Provisional", missed: "Missed", unknown: "Unknown", open: "Goal" };
+const STATUS_NAMES = { holds: "Met", provisional: "Provisional", fails: "Missed", unknown: "Unknown", open: "Goal" };
 
 /** @param {string} text @param {() => unknown} onclick */
 export const action = (text, onclick, look = "") => button(text, onclick, { className: `kv-button ${look}` });
@@ -66,7 +66,7 @@ export const brokenDraft = (error) => [
 ];
 
 /** @param {ShownGoal} goal */
-export const isMet = ({ status }) => status === "met" || status === "provisional";
+export const isMet = ({ status }) => status === "holds" || status === "provisional";
 
 /**
  * @template {ShownGoal} Goal
@@ -78,13 +78,13 @@ export function goalList(goals, watcherOf) {
   const items = sorted.map((goal) => {
     const status = goal.status ?? "open";
     const watch = watcherOf?.(goal);
-    const detail = goal.finding?.example?.steps ? goal.finding.summary : goal.detail;
+    const detail = goal.steps ? goal.summary : goal.detail;
     const item = element(
       "li",
       {},
       element("i", { role: "img", ariaLabel: STATUS_NAMES[status] }),
       element("b", {}, goal.text, goal.tag ? element("mark", {}, ` ${goal.tag}`) : ""),
-      detail && !(status === "met" && goal.finding) ? element("small", {}, detail) : "",
+      detail && !(status === "holds" && goal.is_claim) ? element("small", {}, detail) : "",
       watch ? button(isMet(goal) ? "Watch it pass" : "Watch it fail", watch) : "",
     );
     item.dataset.status = status;

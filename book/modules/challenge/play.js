@@ -1,4 +1,4 @@
-// Plays a main challenge. Its failure plays first, and an accepted answer runs the store at once:
+// Plays a main challenge. Its failure plays first, and a picked option or an exact name runs the store at once:
 //
 //   loading --> failed <--> running --> passed
 //                  `--> edited --^
@@ -7,10 +7,10 @@
 // Kvorum asks about. A failed try stays in the picture until the next answer, and Rust chooses the store that the answer
 // applies to. A pass is provisional until its search has finished, and a refutation opens the challenge again.
 import { call, prepare } from "../core/call.js";
-import { button, element } from "../core/elements.js";
+import { button, element, isRendered } from "../core/elements.js";
 import { queue } from "../core/turns.js";
-import { mountStore } from "../picture/open-store/kit.js";
-import { createAnswerForm } from "./answer-form.js";
+import { mountStore } from "../whiteboard/open-store/kit.js";
+import { createAnswerForm, saidParts } from "./answer-form.js";
 import { whiteboardLink } from "./learner-store.js";
 import { createWarning, headline, hintCards, note, otherAnswers, refusal, sentenceToSay, storyOf } from "./parts.js";
 import { createRequirements } from "./requirements.js";
@@ -20,14 +20,14 @@ const READING = "Looking at your store…";
 const SEARCHING = "This result is provisional. You can go on while Kvorum searches for other ways to break your store.";
 /** The dock can cover this much of the picture's margin without hiding anything. */
 const COVERED_PX_MIN = 8;
-const NEXT_TRY = "Your next answer replaces this, unless they work together.";
+const NEXT_TRY = "Your next answer replaces this, unless the fix needs both.";
 const CONFIRMED = "Kvorum also searched for other ways to break these requirements, and found none.";
 
 /** A goal's run, and the design that it is from. @typedef {{ goal: ShownGoal, text: string }} ShownRun */
 /** A button's label and its action. @typedef {[string, () => unknown]} Command */
 
 /** @param {ChallengeVerdict} verdict */
-const firstUnmet = ({ goals }) => goals.find((it) => it.status === "missed" || it.status === "unknown");
+const firstUnmet = ({ goals }) => goals.find((it) => it.status === "fails" || it.status === "unknown");
 
 /**
  * Returns a reply without its question, and without the sentences that `changes` cover.
@@ -68,6 +68,8 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   let [busy, error] = ["", ""];
   /** The model answer, if it made the latest change, and the reply to that change. */
   let [modelWords, lastReply] = ["", ""];
+  /** What the learner typed before the options. */
+  let idea = "";
   let [isTaught, wantsHelp] = [!!options.isTaught, false];
   /** Whether the latest pass still awaits its search, and the sentence about that search. */
   let [isProvisional, searchNote] = [false, ""];
@@ -77,12 +79,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     parent: stage,
     text: draft.text,
     store: challenge.store ?? "",
-    tray: challenge.tray.map((it) => it.name),
     async edit(kind, request) {
-      if (kind === "add-part") {
-        answer(request.name);
-        return { message: "", suggestions: [] };
-      }
       const reply = await call(`board/${kind}`, request);
       form.reply(reply.message);
       return reply;
@@ -124,12 +121,11 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   /** Plays a run beside the story's failure, if both have the same moves. @param {ShownRun | undefined} run */
   const watch = async (run) => {
     playing = run;
-    if (!run?.goal.run) return;
-    const [{ goal, text }, result] = [run, run.goal.run];
+    if (!run?.goal.story) return;
+    const [{ goal, text }, result] = [run, run.goal.story];
     const before = text === failing ? undefined : (await findFailure())?.goal;
     if (signal.aborted || playing !== run) return;
-    const hasSameMoves =
-      before?.id === goal.id && before?.run?.story === result.story && !!result.steps[0]?.move_number;
+    const hasSameMoves = before?.id === goal.id && before?.story?.id === result.id && !!result.steps[0]?.move_number;
     const changes = latest?.text === text ? latest.verdict.changes?.join(" ") : "";
     const own = {
       title: text === failing ? "Before" : latest?.verdict.is_passed ? "After" : "Your try",
@@ -137,7 +133,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       result,
     };
     await store.play(
-      ...(hasSameMoves && before?.run ? [{ title: "Before", detail: "", result: before.run }] : []),
+      ...(hasSameMoves && before?.story ? [{ title: "Before", detail: "", result: before.story }] : []),
       own,
     );
   };
@@ -224,27 +220,34 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     }
   };
 
-  /** Applies a reply, and runs a store that has changed, unless Kvorum has a question about it. @param {ChallengeAnswer} reply */
-  const apply = async ({ text, is_changed, message, choices, pending: next }) => {
-    form.reply(message, { isWarning: !is_changed, options: choices });
+  /** Applies a reply, and runs a store that is a whole try. @param {ChallengeAnswer} reply */
+  const apply = async (reply) => {
+    const { text, is_changed, is_ready, message } = reply;
+    // On a phone, the options would cover the run of a wrong pick, so they wait for the main button.
+    if (is_ready && matchMedia("(width < 900px)").matches)
+      Object.assign(reply, { question: "", choices: [], rows: [], pending: undefined });
+    form.reply(message, reply);
     if (is_changed) {
       await store.setText(text);
       lastReply = message;
     }
-    [pending, isIncomplete] = [next, choices.length > 0 && (is_changed || isIncomplete)];
-    if (state === "edited" && choices.length === 0) await run();
+    [pending, isIncomplete] = [reply.pending, !is_ready && (is_changed || isIncomplete)];
+    if (state !== "edited") return;
+    if (is_ready) await run();
+    else if (text === failing) await preview(text);
   };
-  /** @param {string} words */
-  const answer = (words) => {
+  /** Sends the words, and then any picks for the rows that follow. @param {string} words @param {string[]} picks */
+  const answer = (words, ...picks) => {
     const typed = form.typed();
     return task(READING, async () => {
       // A second Enter may have been waiting behind the answer that passed.
       if (state === "passed") return;
-      const reply = await session.call("answer", { text: await store.text(), words, pending });
-      [wantsHelp, modelWords] = [!!reply.wants_help, ""];
-      if (reply.is_picked) session.notePick();
-      if (reply.is_changed || reply.wants_help || words !== typed.trim()) form.clear(typed);
-      else form.select(typed);
+      const text = await store.text();
+      let reply = await session.call("answer", { text, words, pending });
+      for (const pick of picks) reply = await session.call("answer", { text, words: pick, pending: reply.pending });
+      [wantsHelp, modelWords, idea] = [!!reply.wants_help, "", reply.idea ?? idea];
+      if (reply.counts_as_hint) session.notePick();
+      if (!reply.is_search || words !== typed.trim()) form.clear(typed);
       if (!wantsHelp) return apply(reply);
       form.reply("");
       // The choices are gone from the screen, so a number must not pick one.
@@ -264,7 +267,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   const showHint = (count) =>
     task(READING, async () => {
       await session.takeHint(count);
-      if (wantsHelp) form.reply("");
+      // A phone has no room for both, and the last hint says what to type.
+      if (wantsHelp || form.hasChoices()) form.reply("");
+      pending = form.isSearch() ? pending : undefined;
       wantsHelp = false;
       render();
       showPicture();
@@ -275,14 +280,10 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     // The last hint is the model answer, which the main button offers next.
     showHint(challenge.hint_count - 1);
   };
-  const showParts = () => {
-    session.notePick();
-    store.showTray();
-  };
   const restart = () =>
     task(READING, async () => {
       form.reply("");
-      [modelWords, isProvisional] = ["", false];
+      [modelWords, idea, isProvisional] = ["", "", false];
       await store.setText(failing);
       await preview(await store.text());
       render();
@@ -325,28 +326,25 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
 
   /** Returns whether the store can run. It can't while a question about the answer's own change is open. */
   const canRun = () => state === "edited" && !(form.hasChoices() && isIncomplete);
-  /** Returns whether the main button sends the field's words, because there are some or Kvorum has asked back. */
-  const isAnswering = () => !!form.typed().trim() || (form.hasChoices() && !canRun());
+  /** Returns whether the main button leads on to the teaching, because the learner has seen the options. */
+  const isTeachingNext = () => form.hasChoices() && !form.typed().trim() && !canRun();
   /** Returns the main button, and whether it has to wait for the current task. @returns {[...Command, boolean]} */
   const mainCommand = () => {
     if (!isAsking()) return ["Continue", goOn, state !== "passed" && !isSolved];
-    if (isAnswering()) return ["Try it", form.submit, busy === READING || state === "running"];
-    if (state === "edited") return ["Run my store", () => task(RUNNING, run), true];
-    return isTaught ? ["Show the model answer", showModelAnswer, true] : ["Teach me", teach, !options.onTeachMe];
+    if (isTeachingNext())
+      return isTaught ? ["Show the model answer", showModelAnswer, true] : ["Teach me", teach, !options.onTeachMe];
+    if (canRun() && !form.typed().trim()) return ["Run my store", () => task(RUNNING, run), true];
+    const label = form.isSearch() && form.typed().trim() ? "Try it" : "Show the options";
+    return [label, form.submit, busy === READING || state === "running"];
   };
   /** Returns the other buttons, by a key that stays the same when a label changes. @returns {Record<string, Command | false>} */
   const otherCommands = () => {
     const canRestart = draft.text !== failing && state !== "loading";
-    // Kvorum's choices end with a hint and Teach me.
-    const offersHelp = isAsking() && !form.hasChoices();
     return {
-      hint: offersHelp && draft.hints < challenge.hint_count && ["Hint", () => showHint()],
-      parts: isAsking() && ["Parts", showParts],
-      teach:
-        offersHelp &&
-        (isAnswering() || state === "edited") &&
-        (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
-      run: isAsking() && isAnswering() && canRun() && ["Run", () => task(RUNNING, run)],
+      parts: isAsking() && form.hasChoices() && ["Something else", () => answer("Something else")],
+      hint: isAsking() && draft.hints < challenge.hint_count && ["Hint", () => showHint()],
+      teach: isAsking() && !isTeachingNext() && (isTaught ? ["Model answer", showModelAnswer] : ["Teach me", teach]),
+      run: isAsking() && canRun() && !!form.typed().trim() && ["Run", () => task(RUNNING, run)],
       // A failed try needs no undoing, because the next answer replaces it.
       restart: canRestart && (state === "edited" || state === "passed") && ["Start over", restart],
       skip: isAsking() && isTaught && ["Skip", options.onContinue],
@@ -357,7 +355,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   const warning = createWarning(session);
   const form = createAnswerForm(challenge.id, answer, () => render());
   const requirements = createRequirements(challenge, (goal) =>
-    goal.status === "missed" && goal.run?.script && goal.id !== playing?.goal.id
+    goal.status === "fails" && goal.story?.script && goal.id !== playing?.goal.id
       ? () => showRun({ goal, text: draft.text })
       : undefined,
   );
@@ -411,7 +409,11 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
     store.setEditable(isAsking());
     warning.update();
     fill(outcome, leadParts());
-    fill(toSay, state === "passed" && verdict?.debrief ? sentenceToSay({ ...verdict.debrief, note: null }) : []);
+    const said = idea && !modelWords ? element("p", { className: "challenge-said" }, ...saidParts(idea)) : "";
+    fill(
+      toSay,
+      state === "passed" && verdict?.debrief ? [...sentenceToSay({ ...verdict.debrief, note: null }), said] : [],
+    );
     fill(searchStatus, state === "passed" ? [note(searchNote)] : []);
     requirements.show(verdict?.goals ?? [], state === "passed" ? isProvisional : !!verdict?.provisional);
     [more.hidden, toWhiteboard.hidden] = [state !== "passed", state !== "passed" && draft.text !== solved];
@@ -430,13 +432,15 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
 
     const [label, , waits] = mainCommand();
     [main.textContent, main.ariaDisabled] = [label, `${waits && !!busy}`];
+    // No button may stand out beside the options.
+    main.className = isAsking() && isTeachingNext() ? "plain" : "kv-button";
     main.toggleAttribute("data-main", !busy);
     const commands = Object.values(otherCommands());
     for (const [at, other] of others.entries())
       [other.hidden, other.textContent] = [!commands[at], (commands[at] || [""])[0]];
 
     if (hasJustPassed) root.scrollTo({ top: 0 });
-    const isLost = hadFocus && !(focused?.isConnected && focused.checkVisibility());
+    const isLost = hadFocus && !isRendered(focused);
     // The focus stays with a learner who is using the picture or the rest of the page.
     const isIdle = focused === document.body || focused?.contains(root) || dock.contains(focused);
     if (isLost || (hasJustPassed && isIdle)) main.focus({ preventScroll: true });

@@ -21,17 +21,17 @@ export function createRequirements({ requirements, given_up }, watcherOf) {
     fold,
     /** @param {ChallengeGoal[]} results The results for the current store, if it has run. @param {boolean} isProvisional */
     show(results, isProvisional) {
-      /** A figure has no finding, and no search. @type {(goal: ChallengeGoal) => ChallengeGoal} */
+      /** A figure has no search. @type {(goal: ChallengeGoal) => ChallengeGoal} */
       const mark = (goal) =>
-        isProvisional && goal.status === "met" && goal.finding ? { ...goal, status: "provisional" } : goal;
+        isProvisional && goal.status === "holds" && goal.is_claim ? { ...goal, status: "provisional" } : goal;
       /** @type {ShownGoal[]} */
       const goals = results.length > 0 ? results.map(mark) : requirements;
       const rows = goals.map((goal) => ({
         ...goal,
-        tag: goal.is_new ? "New" : goal.status === "missed" ? "Now fails" : "",
+        tag: goal.is_new ? "New" : goal.status === "fails" ? "Now fails" : "",
         // The picture explains a run.
-        finding: null,
-        detail: goal.status === "unknown" || (goal.status === "missed" && !goal.run?.script) ? goal.detail : "",
+        steps: undefined,
+        detail: goal.status === "unknown" || (goal.status === "fails" && !goal.story?.script) ? goal.detail : "",
       }));
       const isFolded = (/** @type {ShownGoal} */ goal) => (goal.status ? isMet(goal) : !goal.is_new);
       const [done, left] = [rows.filter(isFolded), rows.filter((it) => !isFolded(it))];

@@ -89,7 +89,7 @@ export async function openSession(id, isReview, signal) {
       if (text === arriving?.text) base = arriving;
       else saveDraft();
     },
-    /** Remembers that Kvorum has suggested a change, which counts as a hint. */
+    /** Remembers a wrong pick or a search of the parts, which counts as a hint. */
     notePick() {
       draft.has_picked = true;
       saveDraft();
@@ -112,7 +112,7 @@ export async function openSession(id, isReview, signal) {
       /** @type {ChallengeVerdict} */
       let verdict = await callAbout("check", { ...sent, [effort]: !window.kvorumSkipsProvisional });
       if (verdict.provisional && !challenge.store) {
-        for (const goal of verdict.goals.filter((it) => it.status === "met" && (it.finding || it.run)))
+        for (const goal of verdict.goals.filter((it) => it.status === "holds" && it.is_claim))
           [goal.status, goal.detail] = ["provisional", "No counterexample so far. Still searching…"];
         onProvisional?.(verdict);
         verdict = await callAbout("check", sent);

@@ -13,7 +13,7 @@ type ChallengeDraft = {
   opening?: string;
   text: string;
   hints: number;
-  /** Whether the learner has picked a change that Kvorum suggested, or has looked at the parts. */
+  /** Whether the learner has picked a wrong option, or has searched the parts. */
   has_picked?: boolean;
   /** The drawing that last passed, which the progress log has. */
   passed?: string;

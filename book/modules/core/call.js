@@ -3,20 +3,18 @@
 import { live } from "./deployment.js";
 import { callServer } from "./served/call.js";
 import { callModule, PREPARATIONS } from "./static/call.js";
-import { CALLS } from "./table.js";
 
 /** @type {Transport} */
 let transport = live ? callServer : callModule;
 
 /**
- * Makes one of the calls that `lessons/page-calls/src/table.rs` lists. `signal` stops its work.
+ * Makes one of the calls that `designs/page-calls/src/table.rs` lists. `signal` stops its work.
  * @template {keyof Calls} Name
  * @param {Name} name @param {Calls[Name]["request"]} request @param {AbortSignal} [signal] @param {CallOptions} [options]
  * @returns {Promise<Calls[Name]["reply"]>}
  */
 export function call(name, request, signal, options = {}) {
-  const { action } = CALLS[name];
-  return transport(name, action ? { ...request, action } : request, signal, options);
+  return transport(name, request, signal, options);
 }
 
 /** Starts the downloads that later calls need. If one fails, the call tries again and reports it. @param {keyof typeof PREPARATIONS} need */

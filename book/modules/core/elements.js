@@ -64,6 +64,13 @@ export const prose = (text) =>
     .split("`")
     .map((part, index) => (index % 2 === 1 ? element("code", { textContent: part }) : document.createTextNode(part)));
 
+/**
+ * Returns whether an element is in the page, and is neither hidden nor folded away. Safari has `checkVisibility` only from 17.4.
+ * @param {Element | null} part
+ */
+export const isRendered = (part) =>
+  !!part?.getClientRects().length && !part.closest("details:not([open]) > :not(summary)");
+
 // What scrolls sideways is reached by the keyboard, too.
 const SCROLLERS = "pre, pre > code, .table-wrapper, .picture";
 export const makeReachable = (part) => {

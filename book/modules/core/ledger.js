@@ -11,10 +11,10 @@ const EXPORTED_KEY = "answers/exported";
 const WORK_SINCE_KEY = "answers/work-since";
 // Earlier releases kept the log under this key in local storage.
 const OLD_KEY = "kvorum-answers";
-// The log also holds the plan's settings, the marks of the units that were reached, and notes about resets. Those aren't answers.
-const MARK_ITEMS = /^(plan|unit|reset)\//;
-// The entries of the saved designs start with this. They aren't answers either.
-const DESIGN_ITEMS = "design/";
+// The log also holds settings, marks and notes, which aren't answers. `quizzes/src/store/tally.rs` counts in the same way.
+const MARK_ITEMS = /^(assigned|part|plan|reset|unit)\//;
+// The entries of the saved designs and of other work aren't answers either.
+const WORK_ITEMS = /^(design|work)\//;
 const FILE = "kvorum-answers.jsonl";
 // `quizzes/src/store/header.rs` defines the first line of an export.
 const EXPORT_VERSION = 2;
@@ -153,8 +153,8 @@ const reminder = async () => {
   const [all, exported, workMs] = await Promise.all([current(), ...stored]);
   const since = attemptsIn(all.slice(exported?.lines ?? 0)).filter(({ item }) => !MARK_ITEMS.test(item));
   // A corrected grade is a second line for the same answer.
-  const answered = since.filter(({ item }) => !item.startsWith(DESIGN_ITEMS));
-  const answers = new Set(answered.map(({ at_ms, item }) => `${at_ms} ${item}`)).size;
+  const answered = since.filter(({ item }) => !WORK_ITEMS.test(item));
+  const answers = new Set(answered.map(({ at_ms, seed, item }) => `${at_ms} ${seed} ${item}`)).size;
   const has_work = answered.length < since.length || !!workMs;
   const times = [workMs, ...since.map(({ at_ms }) => at_ms)];
   const is_due = answers >= REMIND_ANSWERS || times.some((ms) => Date.now() - ms >= REMIND_MS);

@@ -5,6 +5,8 @@ import { live } from "./deployment.js";
 
 /** The shortest time between two previews in the static site, where each one parses the whole response so far. */
 const PREVIEW_INTERVAL_MS = 100;
+/** The names and addresses of this computer and of a private network. */
+const LOCAL_HOSTS = /^(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))\.[\d.]+$|^\[(::1\]|f[cd])|(^|\.)local(host)?$/;
 
 /**
  * Reads a body until it is over `bytesMax`, and passes each piece to `onText`.
@@ -52,9 +54,21 @@ const retryAfterInSeconds = (headers) => {
   return String(Math.max(0, Date.parse(value) - nowMs) / 1000);
 };
 
+/** Returns whether the browser asks before a site can reach `url`, and hasn't been allowed to. @param {string} url */
+const lacksLocalAccess = async (url) => {
+  if (!LOCAL_HOSTS.test(new URL(url).hostname)) return false;
+  const name = /** @type {PermissionName} */ ("local-network-access");
+  // A browser without this permission rejects its name.
+  const permission = await navigator.permissions?.query({ name }).catch(() => undefined);
+  return permission !== undefined && permission.state !== "granted";
+};
+
 /** A browser doesn't say why a request failed, so this lists the usual causes. @param {string} url */
-const unreachable = (url) =>
+const unreachable = async (url) =>
   [
+    (await lacksLocalAccess(url))
+      ? "A public site needs the browser's permission for local network access, so allow that in this site's settings."
+      : "",
     `Check that it's running at ${url}, and that it allows requests from ${location.origin} (CORS).`,
     "For Ollama, add that address to OLLAMA_ORIGINS.",
     location.protocol === "https:" && url.startsWith("http:") ? "Browsers can also block http from an https page." : "",
@@ -76,6 +90,10 @@ export const send = async (
     return call("model/send", sent, signal, { readResponse: (response) => readRelayed(response, onPreview) });
   }
   const timeout = AbortSignal.timeout(timeout_seconds * 1000);
+  // Safari has `AbortSignal.any` only from 17.4.
+  const either = new AbortController();
+  signal.throwIfAborted();
+  for (const it of [signal, timeout]) it.addEventListener("abort", () => either.abort(), { signal: either.signal });
   let response;
   let [text, isReading] = ["", true];
   const showPreviews = async () => {
@@ -95,7 +113,7 @@ export const send = async (
       credentials: "omit",
       cache: "no-store",
       referrerPolicy: "no-referrer",
-      signal: AbortSignal.any([signal, timeout]),
+      signal: either.signal,
     });
     // If a preview fails, the final read below reports the problem.
     if (stream_bytes_max && response.ok) showPreviews().catch(() => {});
@@ -105,7 +123,7 @@ export const send = async (
   } catch {
     signal.throwIfAborted();
     if (timeout.aborted) return { kind: "timeout", seconds: timeout_seconds };
-    return { kind: "unreachable", detail: unreachable(url) };
+    return { kind: "unreachable", detail: await unreachable(url) };
   } finally {
     isReading = false;
   }

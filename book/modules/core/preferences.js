@@ -19,15 +19,10 @@ export function writePreference(key, value) {
   }
 }
 
-/** @typedef {{ anchor: string, taught: string[] }} ReadingPosition A step, and the challenges that wait for their explanation. */
-
-/** @param {number} lesson @returns {ReadingPosition | undefined} */
-export function readPosition(lesson) {
-  const [anchor, ...taught] = readPreference(`kvorum-lesson-${lesson}`)?.split(" ") ?? [];
-  return anchor ? { anchor, taught } : undefined;
-}
-
-/** @param {number} lesson @param {ReadingPosition | undefined} position */
-export function writePosition(lesson, position) {
-  writePreference(`kvorum-lesson-${lesson}`, position ? [position.anchor, ...position.taught].join(" ") : null);
+export function preferenceKeys() {
+  try {
+    return Object.keys(localStorage);
+  } catch {
+    return [];
+  }
 }

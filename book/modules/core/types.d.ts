@@ -128,13 +128,6 @@ interface ProgressStore {
   ): Promise<any>;
   /** Downloads the backup for a reset, unless the reset saves its own. */
   backUp(file: string, reset: { lesson: number | null; at_ms: number }): Promise<{ text: string } | undefined>;
-  /** The learner's place in each unit of a lesson. A place that can't be read or saved makes a unit start at its first step. */
-  places(lesson: number): {
-    /** Reads the places that the terminal or another tab has saved. Without it, `get` is always current. */
-    load?(): Promise<void>;
-    get(unit: string): import("./preferences.js").ReadingPosition | undefined;
-    set(unit: string, position: import("./preferences.js").ReadingPosition | undefined): void;
-  };
   /** Returns false only if the saved attempts fail `test`. A page asks this to avoid a call that needs a download. */
   mayHave(test: (attempts: SavedAttempt[]) => boolean): Promise<boolean>;
   /** Returns whether nothing is saved yet, with the path if that took reading it. */

@@ -42,7 +42,7 @@ export function createLessonEnd(box, lesson) {
   box.append(title, status, element("div", {}, markRead, onward, practice));
   render(false);
 
-  // A vote in the closing poll, or another tab, can also finish the lesson.
+  // Another tab can also finish the lesson.
   const refresh = async () => {
     const finished = await progress.finishedLessons().catch(() => undefined);
     if (!finished || box.ariaBusy === "true") return;
@@ -50,6 +50,5 @@ export function createLessonEnd(box, lesson) {
   };
   refresh();
   storage.onChange((key) => key === "answers" && refresh());
-  document.addEventListener("voted", refresh);
   addEventListener("pageshow", (event) => event.persisted && refresh());
 }

@@ -25,7 +25,7 @@ export function startLesson(sections) {
     const target = anchorTarget();
     if (target?.dataset.moved) return;
     const place = player?.find(target?.id ?? location.hash.slice(1));
-    const isHeading = place?.step.kind === "section" || place?.step.kind === "optional";
+    const isHeading = place?.step.kind === "section" || (place?.step.kind === "optional" && !place.step.isStage);
     const wasStepped = classList.contains("is-stepped");
     view = !place ? "chapter" : isHeading && !target?.dataset.unit ? (history.state?.view ?? view) : "path";
     classList.toggle("is-stepped", view === "path");

@@ -6,13 +6,12 @@ import { button, element } from "../core/elements.js";
 
 /** The pages that are one task each, by the `task` in their address. @type {Record<string, string>} */
 const PAGE_QUESTIONS = {
-  overview: "Finished the overview?",
   sheet: "Finished this cheat sheet?",
   "deep-dive": "Finished this deep dive?",
   "model-answer": "Finished the model answer?",
 };
 
-/** Adds a box that checks off the page. @param {string} task */
+/** Adds a box that checks off the page. @param {ReadingKind} task */
 function showPageEnd(task) {
   const name = decodeURIComponent(location.pathname.replace(/.*\/|\.html$/g, ""));
   const lesson = Number.parseInt(name, 10) || null;
@@ -23,7 +22,7 @@ function showPageEnd(task) {
     try {
       await call("study/read", { task, lesson, section: name.replace(/^\d+-dive-/, "") });
       const { next, is_day_done } = await call("study/path", {});
-      // The path's page says that the day's plan, or the two-hour path, has ended.
+      // The path's page says that the day's plan has ended.
       location.assign(is_day_done ? "index.html?path" : next.href);
     } catch (error) {
       status.replaceChildren(element("span", { className: "refused" }, `Not saved: ${error.message}`));
@@ -31,20 +30,15 @@ function showPageEnd(task) {
     }
     box.ariaBusy = "false";
   };
-  const done = () => button("Mark as read", finish, { className: "kv-button" });
-  const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done());
+  const done = button("Mark as read", finish, { className: "kv-button" });
+  const box = element("div", { className: "lesson-end" }, element("h2", {}, PAGE_QUESTIONS[task]), status, done);
   // A model answer is only a part of its chapter.
   if (task === "model-answer") return [...document.querySelectorAll('[data-part="Interview"]')].at(-1)?.append(box);
   const main = document.querySelector("main");
-  main?.insertBefore(box, main.querySelector(":scope > :is(#optional-labs, .pager, .ledger)"));
-  // The overview's own advice on what to do next is for a reader who isn't on the path.
-  if (task === "overview") main?.querySelector(':scope > p:has(a[href^="01-"]):has(+ .lesson-end)')?.remove();
-  // A reader who goes on to the optional labs has left the box far behind.
-  if (document.getElementById("optional-labs"))
-    main?.insertBefore(element("p", {}, done()), main.querySelector(":scope > :is(.pager, .ledger)"));
+  main?.insertBefore(box, main.querySelector(":scope > :is(.pager, .ledger)"));
 }
 
 export function checkOffReading() {
   const task = new URLSearchParams(location.search).get("task") ?? "";
-  if (hasEngine && Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(task);
+  if (hasEngine && Object.hasOwn(PAGE_QUESTIONS, task)) showPageEnd(/** @type {ReadingKind} */ (task));
 }

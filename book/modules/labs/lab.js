@@ -2,7 +2,7 @@
 
 import { call } from "../core/call.js";
 import { hasEngine } from "../core/capabilities.js";
-import { button, element, pageLoaded } from "../core/elements.js";
+import { button, element, isRendered, pageLoaded } from "../core/elements.js";
 import { fit } from "../core/fit.js";
 import { words } from "../picture/narrator/words.js";
 import { fork } from "../picture/player/fork.js";
@@ -173,7 +173,7 @@ export function createLab(lab, number) {
     if (!prediction.isWatching()) return;
     const verdict = prediction.showVerdict();
     resultFold.open = true;
-    if (lab.checkVisibility())
+    if (isRendered(lab))
       scrollIntoViewTogether(player.box, lab.querySelector(".lab-explanation > *") ?? prediction.box, verdict);
   };
 

@@ -13,18 +13,17 @@ const progress = (place, from, to) => Math.max(0, Math.min(1, (place - from) / (
 const percent = (fraction) => `${(100 * fraction).toFixed(1)}%`;
 
 /** @param {KeyPlacement} placement @param {number} place @returns {ShownFrame} */
-function frameAt({ measure, node: changed, before, after = {} }, place) {
-  const isChanged = after.keys !== undefined && place >= RING_PLACE;
-  const { nodes = before.nodes, tokens = before.tokens } = isChanged ? after : before;
+function frameAt({ measure, node: changed, before, after, earlier_shares: earlier, shares: later }, place) {
+  const { nodes, tokens } = after && place >= RING_PLACE ? after : before;
   // The keys are checked clockwise, like the hand of a clock.
   const reached = progress(place, KEYS_PLACE, BARS_PLACE) * POSITIONS;
-  const shares = new Map(place >= (after.keys ? BARS_PLACE : END_PLACE) ? after.shares : before.shares);
+  const shares = new Map(place >= (after ? BARS_PLACE : END_PLACE) ? later : earlier);
   const ring = {
     rule: tokens.length > 0 ? "ring" : before.rule,
     tokens: tokens.map(([position, node]) => ({ position, node })),
     keys: before.keys.map(([position, node], index) => ({
       position,
-      owners: [(position < reached && after.keys?.[index][1]) || node],
+      owners: [(position < reached && after?.keys[index][1]) || node],
       earlier: [node],
     })),
     shares: [...new Set([...before.nodes, ...nodes])].map((node) => ({
@@ -65,10 +64,9 @@ export function placementStill(placement) {
   return { box, caption: describeStart(placement), draw: () => draw(0) };
 }
 
-/** @param {KeyPlacement} placement @param {Step["result"]} result  @returns {LabAnimation} */
+/** @param {KeyPlacement} placement @param {Step["result"] | undefined} result @returns {LabAnimation} */
 export function placementAnimation(placement, result) {
-  const { measure, node, before, after } = placement;
-  const shares = after?.shares ?? [];
+  const { measure, node, before, shares } = placement;
   const [busiest, share] = shares.reduce((most, it) => (it[1] > most[1] ? it : most), [0, 0]);
   const fair = `An even split would be ${percent(1 / shares.length)}.`;
   const hasRing = before.tokens.length > 0;

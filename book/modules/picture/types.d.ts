@@ -2,65 +2,12 @@
 
 /// <reference path="../../events.d.ts" />
 
-/** What `book/wasm/src/run.rs` and `scene.rs` answer. Times are nanoseconds. */
-interface Ran {
-  passed: boolean;
-  trace_hash: string;
-  html: string;
-  steps: Step[];
-  scenes: Scene[];
-  /** If the request named a mode: the rewritten script, and the settings that were removed from it. */
-  script?: string;
-  ignored?: string[];
-  /** If the request named a label: that line, its output in one line, and the placement that it measures. */
-  focus?: { line: number; result: string; placement: KeyPlacement | null };
-}
-
-/** Tokens and sample keys as a position from 0 to 10,000 and a node, and each node's fraction of the keys or requests. */
-interface KeyLayout {
-  /** The name of the placement, such as "modulo". */
-  rule: string;
-  nodes: number[];
-  tokens: [position: number, node: number][];
-  keys: [position: number, node: number][];
-  shares?: [node: number, fraction: number][];
-}
-
-/** What `book/wasm/src/placement.rs` answers. `node` is the node that joins or leaves. */
-interface KeyPlacement {
-  measure: "join" | "leave" | "balance" | "requests";
-  node?: number;
-  hot?: [position: number, node: number];
-  before: KeyLayout;
-  after?: Partial<KeyLayout>;
-}
+type Ran = RunReply;
 
 /** A function for each kind of event. */
 type EventHandlers<Event extends { kind: string }, Result> = {
   [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => Result;
 };
-
-/** A script line. Its text is only for display: `verb` and the fields after it say what the line does. */
-interface Step {
-  /** For each key of the scene, the nodes whose hints of it have all expired after this line. */
-  expired_hints?: number[][];
-  line: number;
-  label: string | null;
-  source: string;
-  printed: string;
-  expected: string | null;
-  detail: string | null;
-  ok: boolean;
-  /** The source without its `start NAME:` prefix. */
-  command: string;
-  verb: string;
-  /** The first argument, and the key whose replicas the line names, as in `kill leader(cart)`. */
-  subject?: string | null;
-  named_key?: string | null;
-  action?: LineAction | null;
-  service?: ServiceLine | null;
-  result?: StepOutcome | null;
-}
 
 interface Scene {
   nodes: number[];
@@ -304,7 +251,7 @@ interface Narrator {
   describe(frame: Frame, key?: number): string;
   /** Returns a function that summarizes a frame, unless a first-time reader can skip it. */
   summarizer(film: Film): (frame: Frame) => string | undefined;
-  event(event: RunEvent | ServiceStep | Step["action"]): string | undefined;
+  event(event: RunEvent | ServiceStep | Step["action"] | undefined): string | undefined;
   /** Describes faults of one kind that happen together. Other frames get nothing. */
   faults(faults: Frame[]): string | undefined;
   /** Describes messages of one kind that are sent together. `summary` replaces the sentence about who sends them. */

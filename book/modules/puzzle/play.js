@@ -4,8 +4,9 @@
 
 import { headline, refusal, sectionTitle, waiting } from "../challenge/parts.js";
 import { call } from "../core/call.js";
-import { button, element } from "../core/elements.js";
+import { button, element, isRendered } from "../core/elements.js";
 import { load } from "../core/files.js";
+import { places } from "../core/places.js";
 import { queue } from "../core/turns.js";
 import { castOf } from "../picture/scene/cast.js";
 import { createScene } from "../picture/scene/scene.js";
@@ -18,7 +19,8 @@ const REPLAY_STEP_MS = 1800;
 const framesOf = ({ run }) => [run.opening, ...run.moves.map((it) => it.scene)];
 
 /**
- * Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call.
+ * Fills `parent`, which needs a definite height. `onContinue` also handles Skip. `play` replaces the study call,
+ * and then keeps the moves itself.
  * @type {(parent: HTMLElement, options: { id: string; onContinue(): void; play?(request: PuzzleRequest):
  * Promise<PuzzleView> }) => Promise<{ destroy(): void }>}
  */
@@ -57,6 +59,16 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
     render();
   };
 
+  const anchor = `puzzle-${id}`;
+  let hasPlace = false;
+  /** A finished puzzle, or a pointing question, starts from its beginning next time. @param {PuzzleView} view */
+  const savePlace = ({ moves, hints }) => {
+    const isBegun = isOpen() && !isPointing() && moves.length + hints > 0;
+    if (isBegun) places.set(anchor, { anchor, moves, hints });
+    else if (hasPlace) places.set(anchor);
+    hasPlace = isBegun;
+  };
+
   /** Sends a request after the earlier ones. @param {(moves: string[]) => Omit<PuzzleRequest, "id">} change */
   const send = (change) =>
     inTurn(async () => {
@@ -71,6 +83,7 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
         if (next.fix) runs.fixed = next.fix.played;
         [view, message, error] = [next, next.message, ""];
         hasEveryNode ||= isPointing();
+        if (!play) savePlace(next);
         const last = next.moves.length - 1;
         // A pointing question plays several moves at once.
         if (!isSame) show("own", request.picked ? (before?.moves.length ?? 0) : last, last);
@@ -220,15 +233,21 @@ export async function mountPuzzle(parent, { id, onContinue, play }) {
       made.replaceChildren(offer.label, ...node);
       made.classList.toggle("is-impossible", !offer.possible.includes(moveOf(offer)));
     }
-    if (hadFocus && !document.activeElement?.checkVisibility())
-      (hint.hidden ? main : hint).focus({ preventScroll: true });
+    if (hadFocus && !isRendered(document.activeElement)) (hint.hidden ? main : hint).focus({ preventScroll: true });
   };
 
-  await load("modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css");
+  const styles = ["modules/challenge/parts.css", "modules/challenge/store.css", "modules/puzzle/puzzle.css"];
+  await Promise.all([load(...styles), play ?? places.load()]);
   parent.replaceChildren(root);
   render();
-  main.focus({ preventScroll: true });
-  send(() => ({}));
+  lead.focus({ preventScroll: true });
+  const { moves, hints } = (!play && places.get(anchor)) || {};
+  hasPlace = !!moves;
+  send(() => ({ moves, hints })).then(() => {
+    if (document.activeElement?.matches("a, button")) return;
+    const first = offers.hidden ? root.querySelector('[data-seat][role="button"]') : offers.firstElementChild;
+    /** @type {HTMLElement} */ (first ?? main).focus({ preventScroll: true });
+  });
   return {
     destroy() {
       clearTimeout(timer);

@@ -22,7 +22,9 @@ export async function showDesign() {
   if (frame) {
     const followTheme = () => {
       const [, green] = getComputedStyle(frame).color.match(/\d+/g) ?? [];
-      document.documentElement.style.colorScheme = Number(green) > 127 ? "dark" : "light";
+      const isDark = Number(green) > 127;
+      document.documentElement.classList.toggle("navy", isDark);
+      document.documentElement.classList.toggle("light", !isDark);
     };
     followTheme();
     setInterval(followTheme, THEME_POLL_MS);

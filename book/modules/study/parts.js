@@ -37,14 +37,22 @@ export const parts = {
     throw new Error(`In this page's address, ${name} must be a whole number from 1 to ${max}.`);
   },
 
+  exitLink: () =>
+    element(
+      "a",
+      {
+        className: "unit-exit",
+        href: PATH_PAGE,
+        ariaLabel: "Leave this round",
+        title: "Leave this round. Your answers are saved.",
+      },
+      drawn("svg", { viewBox: "0 0 24 24", "aria-hidden": true }, drawn("path", { d: "M5 5l14 14M19 5L5 19" })),
+    ),
+
   steps: (label, value, max) =>
     div(
       "study-steps",
-      element(
-        "a",
-        { href: PATH_PAGE, ariaLabel: "Leave this round", title: "Leave this round. Your answers are saved." },
-        drawn("svg", { viewBox: "0 0 24 24", "aria-hidden": true }, drawn("path", { d: "M5 5l14 14M19 5L5 19" })),
-      ),
+      parts.exitLink(),
       element("progress", { max, value, ariaLabel: "Progress through this round" }),
       element("span", {}, label),
     ),
@@ -66,6 +74,11 @@ export const parts = {
     };
   },
 
+  failure: (error, retry) => [
+    element("p", { className: "refused", role: "alert", tabIndex: -1 }, ...prose(parts.sentence(error.message))),
+    parts.row(parts.action("Try again", retry, true), parts.link("Go to the path", PATH_PAGE, "kv-button plain")),
+  ],
+
   /** Replaces the contents of `root`. The old contents can't be used meanwhile, and a failure can be retried. */
   async screen(root, render) {
     if (!root.dataset.isStarted) root.replaceChildren(parts.aside("Loading…"));
@@ -74,10 +87,7 @@ export const parts = {
       root.replaceChildren(...(await render()));
     } catch (error) {
       const retry = () => parts.screen(root, render).then(() => parts.focus(root));
-      root.replaceChildren(
-        element("p", { className: "refused", role: "alert", tabIndex: -1 }, ...prose(parts.sentence(error.message))),
-        parts.row(parts.action("Try again", retry, true), parts.link("Go to the path", PATH_PAGE, "kv-button plain")),
-      );
+      root.replaceChildren(...parts.failure(error, retry));
     }
     [root.ariaBusy, root.inert] = ["false", false];
   },
@@ -90,9 +100,11 @@ export const parts = {
     scrollTo({ top: 0, behavior: "instant" });
   },
 
-  describeNext({ next, is_day_done, past_interview }) {
+  describeAnswers: ({ can_say, answers }) => `You can say ${can_say} of ${parts.counted(answers, "answer")}`,
+
+  describeNext({ next, is_day_done, interview }) {
     if (next.is_today) return `Today · ${next.minutes} min`;
-    return is_day_done && !past_interview
+    return is_day_done && interview
       ? `Today's plan is done · ${next.minutes}\u00a0min\u00a0more`
       : `${next.minutes} min`;
   },

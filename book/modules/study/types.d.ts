@@ -15,13 +15,6 @@ interface ReviewRound {
   verdict?: Verdict;
 }
 
-interface Recording {
-  /** The current loudness, from 0 to 1. */
-  level(): number;
-  /** Releases the microphone. Returns nothing if no sound was recorded. */
-  stop(): Promise<Blob | undefined>;
-}
-
 interface StudyParts {
   percent(share: number): string;
   counted(count: number, noun: string): string;
@@ -36,10 +29,13 @@ interface StudyParts {
   openDialog(parent: Element, properties: Partial<HTMLDialogElement>, ...children: Children): HTMLDialogElement;
   reread(place: { href?: string; heading?: string | null }): HTMLElement;
   wholeNumber(name: string, max: number): number | undefined;
+  exitLink(): HTMLElement;
   steps(label: string, done: number, total: number): HTMLElement;
   guarded(place: HTMLElement, work: () => Promise<unknown>): () => Promise<void>;
+  failure(error: Error, retry: () => unknown): Children;
   screen(root: HTMLElement, render: () => Promise<Children>): Promise<void>;
   focus(root: HTMLElement): void;
+  describeAnswers(path: StudyPath): string;
   describeNext(path: StudyPath): string;
   leaveTask(id?: string): Promise<void>;
   continueLink(href?: string): HTMLAnchorElement;

@@ -1,13 +1,12 @@
 // The bar above a unit: the way back to the path, the unit's phases, the time that is left, and "I know this".
 import { drawn, element } from "../core/elements.js";
 
-/** The time for a drawing from memory, as in `quizzes/src/internal/drills.rs`. */
-const DRILL_MINUTES = 5;
 /** The kinds of step in each phase. @type {[string, UnitStep["kind"][]][]} */
 const PHASES = [
   ["Fix the failure", ["challenge"]],
-  ["How it works", ["section", "summary", "question", "puzzle", "drill"]],
-  ["Follow-up", ["follow-up"]],
+  ["How it works", ["section", "summary", "question", "puzzle"]],
+  ["Your turn", ["card"]],
+  ["Follow-up", ["follow-up", "closing"]],
 ];
 
 /** Returns a link to each phase that the unit has. @param {UnitStep[]} route @param {UnitStep} step */
@@ -26,17 +25,8 @@ function phaseLinks(route, step) {
   });
 }
 
-/** A drawing has its own time, and the other steps share the rest. @param {UnitOutline} unit @param {UnitStep[]} steps @param {number} index */
-function minutesLeft({ minutes }, steps, index) {
-  const [all, left] = [steps, steps.slice(index)].map((list) => {
-    const drills = list.filter(({ kind }) => kind === "drill").length;
-    return { drillMinutes: drills * DRILL_MINUTES, others: list.length - drills };
-  });
-  return left.drillMinutes + Math.ceil(((minutes - all.drillMinutes) * left.others) / all.others);
-}
-
-/** @param {() => void} showChapter */
-export function createUnitBar(showChapter) {
+/** @param {() => void} showChapter @param {(anchor: string) => void} jumpTo Moves the learner's place to a step. */
+export function createUnitBar(showChapter, jumpTo) {
   const cross = drawn(
     "svg",
     { viewBox: "0 0 24 24", "aria-hidden": true },
@@ -47,6 +37,13 @@ export function createUnitBar(showChapter) {
   const phases = element("nav", { className: "unit-phases", ariaLabel: "Parts of this unit" });
   const chapter = element("button", { className: "unit-link unit-chapter", onclick: showChapter }, "Read as a chapter");
   const skip = element("a", { className: "unit-link" }, "I know this");
+  for (const links of [skip, phases])
+    links.addEventListener("click", (event) => {
+      const link = /** @type {Element} */ (event.target).closest("a");
+      if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+      event.preventDefault();
+      jumpTo(link.hash.slice(1));
+    });
   const progress = element("div", {
     className: "unit-progress",
     role: "progressbar",
@@ -67,10 +64,10 @@ export function createUnitBar(showChapter) {
       place.replaceChildren(element("span", {}, `${unit.chapter} · `), `Unit ${unit.number} of ${unit.count}`);
       title.textContent = unit.title;
       phases.replaceChildren(...phaseLinks(route, step));
-      const minutes = minutesLeft(unit, route.slice(0, last), index);
+      const minutes = Math.ceil((unit.minutes * (last - index)) / last);
       time.textContent = step.kind === "optional" ? "Optional step" : minutes > 0 ? `${minutes} min left` : "";
-      skip.href = `#${route[last - 1].anchor}`;
-      skip.hidden = index >= last - 1;
+      skip.href = `#follow-up-${unit.id}`;
+      skip.hidden = index >= route.findIndex(({ kind }) => kind === "follow-up");
       [progress.ariaValueNow, progress.ariaValueMax] = [`${index + 1}`, `${route.length}`];
       progress.style.setProperty("--done", `${(100 * (index + 1)) / route.length}%`);
     },

@@ -1,24 +1,27 @@
-// A unit's last step: what the store gained or the unit showed, the sentence to say in the interview, and a Continue that names the next task.
+// A unit's last step: what the store gained or the unit showed, and a Continue that names the next task.
 import { call } from "../core/call.js";
-import { button, div, element, prose } from "../core/elements.js";
+import { div, element } from "../core/elements.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 const HOME = "index.html?path";
-/** The sentence is about the whole unit, of which the picture shows only a part. */
-const QUESTION = "How would you sum up the whole unit in an interview?";
 
-/** Returns what Continue opens. A learner who has jumped ahead goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
-function nextTask({ next, units, is_short }, unit) {
+/** Returns what Continue opens. A learner who has left the plan's order goes on from there. @param {StudyPath} path @param {UnitOutline} unit */
+function nextTask({ next, units, is_short, is_short_first }, unit) {
   const isBehind = units.some(({ id, number }) => id === next.unit && number < unit.number);
-  const later = units.find((it) => it.number > unit.number && !it.is_done && (it.is_short || !is_short));
-  return isBehind && later ? later : next;
+  const isOnShortPath = is_short && units.some((it) => it.is_short && !it.is_done);
+  // After the two-hour path, a plan takes the other units by their importance.
+  const wasPlanned = is_short_first && units.some((it) => it.id === unit.id && it.is_today && !it.is_short);
+  const hasLeft = !wasPlanned && (isBehind || (is_short && !isOnShortPath && next.unit !== null));
+  const later = units.find((it) => it.number > unit.number && !it.is_done && (it.is_short || !isOnShortPath));
+  return hasLeft && later ? later : next;
 }
 
 /** @param {StudyPath} path @param {UnitOutline} unit */
-function describeStanding({ learned, units, is_day_done, interview }, { id }) {
+function describeStanding({ learned, units, can_say, answers, is_day_done, interview }, { id }) {
   const state = units.find((it) => it.id === id)?.state;
   return [
-    `${learned} of ${units.length} learned.`,
+    answers > 0 ? element("b", {}, `You can say ${can_say} of ${answers} answer${answers === 1 ? "" : "s"}. `) : "",
+    `${learned} of ${units.length} units learned.`,
     state === "done" ? " Review will ask you about this unit again." : "",
     state === "new" ? " Answer the follow-up to finish this unit." : "",
     is_day_done && interview ? " That completes today's plan." : "",
@@ -34,7 +37,8 @@ function findControl({ steps }) {
 
 /** Returns a copy of the unit's last picture. @param {UnitOutline} unit */
 function copyLastPicture({ steps }) {
-  const headings = steps.map((step) => (step.kind === "section" ? document.getElementById(step.id) : null));
+  const anchors = steps.map((step) => (step.kind === "card" ? step.anchor : step.kind === "section" ? step.id : ""));
+  const headings = anchors.map((it) => document.getElementById(it));
   const pictures = headings.map((it) => it?.closest(".lesson-step")?.querySelector(".step-picture"));
   return pictures.findLast(Boolean)?.cloneNode(true);
 }
@@ -46,31 +50,12 @@ export function createEndStep(unit) {
   const hasRun = challenges.length > 0 || !!control;
   const still = hasRun ? undefined : copyLastPicture(unit);
   const [summary, picture] = [div("unit-gain"), div("step-picture unit-outcome")];
-  const sentence = element("blockquote", { tabIndex: -1, hidden: true }, element("p", {}, ...prose(unit.say)));
   const standing = element("span", { ariaLive: "polite" });
   const actions = div("");
-  /** What the main button does once the sentence is shown. @type {HTMLElement[]} */
-  let onward = [];
-  const render = () =>
-    actions.replaceChildren(...(sentence.hidden ? [mainAction("Show the sentence", reveal)] : onward));
-  const reveal = () => {
-    [cover.hidden, sentence.hidden] = [true, false];
-    render();
-    sentence.focus({ preventScroll: true });
-    standing.scrollIntoView({ block: "nearest" });
-  };
-  const cover = button("Say it aloud, and then tap to compare.", reveal, { className: "unit-cover" });
+  const title = challenges.length > 0 ? "What the store gained" : "What this unit showed";
   const section = createSection(
-    ...(hasRun
-      ? [
-          element("h2", {}, challenges.length > 0 ? "What the store gained" : "What this unit showed"),
-          summary,
-          picture,
-          element("h3", {}, QUESTION),
-        ]
-      : [element("h2", {}, QUESTION), still ?? ""]),
-    cover,
-    sentence,
+    element("h2", {}, title),
+    ...(hasRun ? [summary, picture] : [still ?? ""]),
     element(
       "p",
       { className: "unit-standing" },
@@ -100,23 +85,21 @@ export function createEndStep(unit) {
     visit = new AbortController();
     // The picture may need the simulator, so nothing else waits for it.
     if (hasRun) showOutcome(visit.signal).catch((error) => picture.replaceChildren(failureMessage(error)));
-    onward = [mainAction("Loading…", () => {})];
-    render();
+    actions.replaceChildren(mainAction("Loading…", () => {}));
     try {
       const path = await call("study/path", {});
       const { title, href } = nextTask(path, unit);
       standing.replaceChildren(...describeStanding(path, unit));
-      onward = [leaveFor(`Continue: ${title.replaceAll("`", "")}`, href)];
+      actions.replaceChildren(leaveFor(`Continue: ${title.replaceAll("`", "")}`, href));
     } catch (error) {
-      onward = [failureMessage(error), leaveFor("Back to the path", HOME)];
+      actions.replaceChildren(failureMessage(error), leaveFor("Back to the path", HOME));
     }
-    render();
   };
   return { kind: "end", anchor: `end-${unit.id}`, section, enter, leave: () => visit.abort() };
 }
 
 /** Returns the optional step that "Go deeper" opens. @param {UnitOutline} unit @returns {UnitStep} */
-export function createDeeperStep({ id, chapter, extras, optional, deep_dives }) {
+export function createDeeperStep({ id, chapter, extras, optional, probes, deep_dives }) {
   const steps = optional.map((anchor) => {
     const title = document.getElementById(anchor)?.textContent ?? "";
     return { title, note: "Optional step", href: `#${anchor}` };
@@ -127,7 +110,8 @@ export function createDeeperStep({ id, chapter, extras, optional, deep_dives }) 
     return link ? { title: link.querySelector("b")?.textContent ?? "", note: "Deep dive", href: link.href } : [];
   });
   const whole = { title: chapter, note: "The whole chapter", href: location.pathname };
-  const links = [...extras, ...steps, ...dives, whole].map(({ title, note, href }) =>
+  const asks = probes.map(({ ask, anchor }) => ({ title: ask, note: "Follow-up", href: `#answer-${anchor}` }));
+  const links = [...asks, ...extras, ...steps, ...dives, whole].map(({ title, note, href }) =>
     element("li", {}, element("a", { href }, element("b", {}, title), " ", element("small", {}, note))),
   );
   const section = createSection(element("h2", {}, "Go deeper"), element("ul", { className: "link-list" }, ...links));

@@ -11,7 +11,7 @@ export function createMainButton(advance) {
   const isUnanswered = () => Boolean(step?.querySelector(".is-unanswered"));
   /** @param {MouseEvent} event */
   const press = ({ detail }) => {
-    // A double click on Next must not give up the question that it opens, or skip the unit's sentence.
+    // A double click on Next must not give up the question that it opens, or leave the unit's ending.
     if (detail > 1 && (isUnanswered() || step?.matches(".unit-end"))) return;
     if (action()) action()?.click();
     else advance();

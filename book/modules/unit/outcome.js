@@ -14,10 +14,10 @@ async function runAnswer(id) {
   /** @param {string} text @returns {Promise<ChallengeVerdict>} */
   const check = (text) => call("study/challenge-check", { id, round, text, is_preview: true, defers_search: true });
   const [before, after] = await Promise.all([check(start), check(solution)]);
-  const failure = before.goals.find((it) => it.status !== "met");
+  const failure = before.goals.find((it) => it.status !== "holds");
   const goal = after.goals.find((it) => it.id === failure?.id);
-  if (!goal?.run) throw new Error("This challenge has no run to show.");
-  return { changes: after.changes ?? [], goal, result: goal.run, play: await recordScenes(goal.run) };
+  if (!goal?.story) throw new Error("This challenge has no run to show.");
+  return { changes: after.changes ?? [], goal, result: goal.story, play: await recordScenes(goal.story) };
 }
 
 /**
@@ -43,7 +43,7 @@ export function playPassingRuns(challenges, summary, picture, signal) {
     try {
       const { changes, goal, result, play } = await runAnswer(challenges[index].id);
       if (!isCurrent()) return;
-      const mark = goal.status === "met" ? "✓" : "✕";
+      const mark = goal.status === "holds" ? "✓" : "✕";
       told.replaceChildren(element("b", {}, changes.join(" ")), " ", element("span", {}, `${mark} ${goal.text}`));
       player?.destroy();
       player = createRunPlayer([{ title: "After", detail: "", result, play }]);

@@ -2,11 +2,12 @@
 // and a unit resumes where the learner left it.
 
 import { prepare } from "../core/call.js";
-import { button, element } from "../core/elements.js";
+import { button, element, isRendered } from "../core/elements.js";
 import { fit } from "../core/fit.js";
-import { progress } from "../core/progress.js";
+import { places } from "../core/places.js";
 import { createUnitBar } from "./bar.js";
 import { createMainButton } from "./main-button.js";
+import { convertOldPlace } from "./old-place.js";
 import { createRoute } from "./route.js";
 import { createSteps } from "./steps.js";
 
@@ -21,7 +22,6 @@ const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable]
  * @param {(anchor: string) => void} showChapter Leaves the path, and shows the chapter at this anchor.
  */
 export function createUnitPlayer(lesson, sections, showChapter) {
-  const places = progress.places(lesson);
   /** The anchors of the challenges that wait for their explanation. @type {Set<string>} */
   const taught = new Set();
   /** @type {UnitPlace | undefined} */
@@ -36,6 +36,10 @@ export function createUnitPlayer(lesson, sections, showChapter) {
   /** @type {UnitControls} */
   const controls = {
     advance: () => turn(1),
+    jumpTo(anchor) {
+      const place = find(anchor);
+      if (place) goTo(place);
+    },
     teaching(anchor) {
       if (taught.has(anchor)) return "taught";
       return current?.unit.route.explanation(anchor).some(({ kind }) => kind === "section") ? "offered" : "unexplained";
@@ -63,12 +67,14 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     for (const { outline, steps } of units)
       for (const { anchor } of steps) if (places.get(outline.id)?.taught?.includes(anchor)) taught.add(anchor);
   };
-  restoreTaught();
 
-  /** Catches up with the terminal. */
+  /** Returns the step at which a saved anchor resumes. @param {PlayedUnit} unit @param {string} left */
+  const savedStep = ({ route, outline }, left) =>
+    route.list().find(({ anchor, heading = anchor }) => heading === left || heading === outline.moved[left]);
+
   const loadPlaces = async () => {
-    if (!places.load) return;
     await places.load();
+    await convertOldPlace(lesson, (anchor) => units.find((unit) => savedStep(unit, anchor))?.outline.id);
     restoreTaught();
     if (current) updateControls(current);
   };
@@ -76,8 +82,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
   /** @param {PlayedUnit} unit @returns {UnitPlace} */
   const resume = (unit) => {
     const route = unit.route.list();
-    const left = places.get(unit.outline.id)?.anchor ?? "";
-    const saved = route.find(({ anchor }) => anchor === left || anchor === unit.outline.moved[left]);
+    const saved = savedStep(unit, places.get(unit.outline.id)?.anchor ?? "");
     return { unit, step: saved ?? route[0], isResumed: saved !== undefined && saved !== route[0] };
   };
 
@@ -109,7 +114,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
   const noticesFor = ({ unit, isResumed }) => {
     const [first] = unit.route.list();
     const restart = element("a", { href: `#${first.anchor}` }, "Start the unit over");
-    restart.onclick = () => places.set(unit.outline.id, undefined);
+    restart.onclick = () => places.set(unit.outline.id);
     return [
       announcement,
       isResumed && element("p", { className: "unit-notice" }, "You left off here. ", restart),
@@ -149,35 +154,43 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     scrollTo(0, 0);
     // The questions need a download in the static site, which starts one step early. Asking reports any failure.
     const next = route[route.indexOf(step) + 1]?.kind;
-    if (!step.isStage && (next === "question" || next === "follow-up")) prepare("questions");
+    if (!step.isStage && (next === "question" || next === "follow-up" || next === "card")) prepare("questions");
   };
 
   /** Moves to a step. Unlike a link to it, this changes the place at which the unit resumes. @param {UnitPlace} place */
   const goTo = (place) => {
-    const { anchor, kind } = place.step;
+    const { anchor, kind, heading = anchor } = place.step;
     history.pushState({ view: "path" }, "", `#${anchor}`);
     show(place);
     if (kind === "end") taught.clear();
-    places.set(place.unit.outline.id, kind === "end" ? undefined : { anchor, taught: [...taught] });
+    if (kind !== "optional")
+      places.set(place.unit.outline.id, kind === "end" ? undefined : { anchor: heading, taught: [...taught] });
   };
 
   /** @param {1 | -1} direction */
   const turn = (direction) => {
     if (!current) return;
     const { unit, step } = current;
-    if (step.kind === "optional") return goTo(lastOnRoute?.unit === unit ? lastOnRoute : resume(unit));
     const route = unit.route.list();
+    if (step.kind === "optional") {
+      const from = lastOnRoute?.unit === unit ? lastOnRoute : resume(unit);
+      // The step that offered a follow-up is over.
+      const later = step.isStage && from === lastOnRoute && route[route.indexOf(from.step) + 1];
+      return goTo(later ? { unit, step: later } : from);
+    }
     const left = direction < 0 && leftFor(current);
     if (left) taught.delete(left.anchor);
     const other = left || route[route.indexOf(step) + direction];
     if (other) goTo({ unit, step: other });
   };
 
-  const { bar, update: updateBar } = createUnitBar(() => {
+  const leaveForChapter = () => {
     const isInChapter = current && sections.includes(current.step.section);
     const steps = isInChapter ? [current?.step] : (current?.unit.steps ?? []);
-    showChapter(steps.find((it) => it?.kind === "section" || it?.kind === "optional")?.anchor ?? "");
-  });
+    const section = steps.find((it) => it?.kind === "section" || it?.kind === "optional");
+    showChapter(current?.step.heading ?? section?.anchor ?? "");
+  };
+  const { bar, update: updateBar } = createUnitBar(leaveForChapter, controls.jumpTo);
   const back = button("Back", () => turn(-1), { className: "kv-button plain" });
   const { main, follow } = createMainButton(controls.advance);
   const content = /** @type {HTMLElement} */ (document.getElementById("mdbook-content"));
@@ -187,10 +200,14 @@ export function createUnitPlayer(lesson, sections, showChapter) {
   addEventListener("keydown", (event) => {
     const { key, target } = event;
     const hasModifier = event.altKey || event.ctrlKey || event.metaKey || event.shiftKey;
-    if (!current || current.step.isStage || hasModifier || event.defaultPrevented) return;
+    if (!current || hasModifier || event.defaultPrevented) return;
+    // The arrow keys pass a card as they pass a question, unless it has ticks to save.
+    const { isStage, kind, section } = current.step;
+    const isOpenCard = (kind === "card" || kind === "closing") && !section.querySelector(".card-points");
+    if (isStage && !(isOpenCard && key.startsWith("Arrow"))) return;
     const isFree = target instanceof Element && !target.matches(CONTROLS);
     if (!isFree && (key === "Enter" || (target !== main && target !== back))) return;
-    const choices = [...current.step.section.querySelectorAll(".lab-choice")].filter((it) => it.checkVisibility());
+    const choices = [...section.querySelectorAll(".lab-choice")].filter(isRendered);
     const choice = choices[Number(key) - 1];
     if (choice instanceof HTMLElement) choice.click();
     else if (key === "Enter" && !event.repeat) main.click();

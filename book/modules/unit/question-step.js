@@ -1,4 +1,4 @@
-// A unit's graded questions: one between its steps, or the interviewer's follow-ups at its end. Rust chooses and grades them.
+// A unit's graded questions: one between its steps, or the interviewer's follow-up at its end. Rust chooses and grades them.
 import { call } from "../core/call.js";
 import { element, prose } from "../core/elements.js";
 import { answerForm, stemParts } from "../lesson/questions.js";
@@ -6,9 +6,9 @@ import { createSection, failureMessage, mainAction } from "./section.js";
 
 /**
  * Returns a question with its form. The unit's main button says "I don't know" until there is an answer to check.
- * @param {QuizQuestion} question @param {(right: boolean) => HTMLElement} onAnswered Returns the action that leads on.
+ * @param {QuizQuestion} question @param {() => void} advance
  */
-function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswered) {
+function createCard({ id, seed, kind, accepts, options, stem, script }, advance) {
   const shownAt = performance.now();
   const { form, bar, outcome, attempt, restore } = answerForm(
     { id, kind, accepts, options: options.map(prose) },
@@ -20,7 +20,7 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
         form.classList.remove("is-unanswered");
         form.oninput = null;
         if (verdict.is_proposed) return bar.firstElementChild?.setAttribute("data-main", "");
-        bar.replaceChildren(onAnswered(verdict.right));
+        bar.replaceChildren(mainAction("Next", advance));
         // On a laptop, the choices stay in their pane, and the feedback appears below the question.
         form.after(outcome);
         outcome.focus({ preventScroll: true });
@@ -54,40 +54,28 @@ function createCard({ id, seed, kind, accepts, options, stem, script }, onAnswer
 }
 
 /**
- * @param {Pick<UnitStep, "kind" | "anchor">} identity
- * @param {(asked: { id: string, right: boolean }[]) => string} titleOf
- * @param {(asked: { id: string, right: boolean }[]) => Promise<ReviewStep | undefined>} fetchNext
- * @param {UnitControls} controls
+ * @param {Pick<UnitStep, "kind" | "anchor">} identity @param {string} heading
+ * @param {{ unit: string, question?: string }} wanted @param {UnitControls} controls
  * @returns {UnitStep}
  */
-function createAskingStep(identity, titleOf, fetchNext, controls) {
-  /** @type {{ id: string, right: boolean }[]} */
-  const asked = [];
+function createAskingStep(identity, heading, wanted, controls) {
   const [title, box] = [
-    element("h2", { className: "question-title", tabIndex: -1 }),
+    element("h2", { className: "question-title", tabIndex: -1 }, heading),
     element("div", { className: "quiz" }),
   ];
   const section = createSection(title, box);
   section.classList.add("has-picture");
   let isStarted = false;
 
-  const askNext = async () => {
-    const before = [...box.children];
-    title.textContent ||= titleOf(asked);
-    box.prepend(mainAction("Loading…", () => {}));
+  const ask = async () => {
+    box.replaceChildren(mainAction("Loading…", () => {}));
     try {
-      const [step, { questionKeys }] = await Promise.all([fetchNext(asked), import("../study/keys.js")]);
-      const question = step?.question;
-      if (!question) {
-        box.replaceChildren(...before);
-        return section.isConnected && controls.advance();
-      }
-      const index = asked.length;
-      const card = createCard(question, (right) => {
-        asked[index] = { id: question.id, right };
-        return mainAction("Next", askNext);
-      });
-      title.textContent = titleOf(asked);
+      const [{ question }, { questionKeys }] = await Promise.all([
+        call("study/next", { mode: "unit", ...wanted }),
+        import("../study/keys.js"),
+      ]);
+      if (!question) throw new Error("This unit has no question to ask.");
+      const card = createCard(question, controls.advance);
       box.replaceChildren(card);
       // The player handles Enter, except while there is an answer to check.
       const keys = questionKeys();
@@ -102,12 +90,12 @@ function createAskingStep(identity, titleOf, fetchNext, controls) {
       scrollTo(0, 0);
     } catch (error) {
       const skip = element("button", { className: "unit-link", onclick: controls.advance }, "Skip the question");
-      box.replaceChildren(failureMessage(error), skip, mainAction("Try again", askNext));
+      box.replaceChildren(failureMessage(error), skip, mainAction("Try again", ask));
     }
   };
 
   const enter = () => {
-    if (!isStarted) askNext();
+    if (!isStarted) ask();
     isStarted = true;
   };
   return { ...identity, section, enter };
@@ -117,19 +105,16 @@ function createAskingStep(identity, titleOf, fetchNext, controls) {
 export const createQuestionStep = (unit, id, controls) =>
   createAskingStep(
     { kind: "question", anchor: `ask-${id}` },
-    () => "Check your understanding",
-    async (asked) => (asked.length > 0 ? undefined : call("study/next", { mode: "unit", unit: unit.id, question: id })),
+    "Check your understanding",
+    { unit: unit.id, question: id },
     controls,
   );
 
 /** @param {UnitOutline} unit @param {UnitControls} controls */
-export const createFollowUpStep = (unit, controls) =>
+export const createFollowUpStep = ({ id }, controls) =>
   createAskingStep(
-    { kind: "follow-up", anchor: `follow-up-${unit.id}` },
-    (asked) =>
-      asked.length > 0
-        ? `The interviewer asks a ${asked.length === 1 ? "second" : "last"} question`
-        : "The interviewer follows up",
-    (asked) => call("study/next", { mode: "unit", unit: unit.id, asked }),
+    { kind: "follow-up", anchor: `follow-up-${id}` },
+    "The interviewer follows up",
+    { unit: id },
     controls,
   );

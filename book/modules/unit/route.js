@@ -7,7 +7,7 @@
 function stepsAfter(steps, index) {
   const later = steps.slice(index + 1);
   const last = later.findIndex(({ anchor }) => anchor === steps[index]?.until);
-  const next = later.findIndex(({ kind }) => kind === "challenge" || kind === "drill" || kind === "follow-up");
+  const next = later.findIndex(({ kind }) => kind === "challenge" || kind === "follow-up");
   return later.slice(0, last < 0 ? next : last + 1);
 }
 

@@ -1,47 +1,30 @@
-// A unit's step that plays a failure on the learner's store, or a puzzle. Its code downloads only when the step opens.
+// A unit's steps that take the whole window: a failure on the learner's store, a puzzle, or a card. Their code downloads only
+// when the step opens.
 import { button, element } from "../core/elements.js";
 import { createSection, failureMessage } from "./section.js";
 
-/** @param {Extract<UnitStepOutline, { kind: "challenge" | "puzzle" }>} outline @param {UnitControls} controls @returns {UnitStep} */
-export function createChallengeStep({ kind, id, title, reading, until }, controls) {
-  const anchor = `${kind}-${id}`;
+/**
+ * @param {Omit<UnitStep, "section">} identity @param {string} title @param {UnitControls} controls
+ * @param {() => Promise<(stage: HTMLElement) => Promise<{ destroy(): void }>>} download Returns what fills the stage.
+ * @returns {UnitStep}
+ */
+function createStageStep(identity, title, controls, download) {
   const section = createSection();
   /** @type {{ destroy(): void } | undefined} */
   let mounted;
-  /** The element that the challenge fills. Each visit has its own, so that a slow download can't fill a later one. @type {HTMLElement | undefined} */
+  /** The element that the step fills. Each visit has its own, so that a slow download can't fill a later one. @type {HTMLElement | undefined} */
   let stage;
-
-  /** @param {{ change: string, met: number, total: number, isProvisional: boolean }} result */
-  const announcePass = ({ change, met, total, isProvisional }) =>
-    controls.announce(
-      element(
-        "p",
-        { className: "unit-notice is-good" },
-        `✓ ${change} Your store meets ${met} of ${total} requirements${isProvisional ? " so far" : ""}. `,
-        element("a", { href: `#${anchor}` }, "Replay the run"),
-      ),
-    );
 
   const enter = async () => {
     const own = element("div", { className: "unit-stage" });
     stage = own;
     section.replaceChildren(element("h2", { className: "unit-hidden-title" }, title), own);
     try {
-      const { mountPuzzle, mountStoreChallenge } = await import("../challenge/main.js");
+      const mount = await download();
       if (stage !== own) return;
-      const teaching = controls.teaching(anchor);
-      /** @type {(...given: Parameters<typeof mountStoreChallenge>) => Promise<{ destroy(): void }>} */
-      const mount = kind === "puzzle" ? mountPuzzle : mountStoreChallenge;
-      const challenge = await mount(own, {
-        id,
-        reading: reading ?? undefined,
-        isTaught: teaching === "taught",
-        onTeachMe: teaching === "unexplained" ? undefined : () => controls.teach(anchor),
-        onPassed: announcePass,
-        onContinue: controls.advance,
-      });
-      if (stage === own) mounted = challenge;
-      else challenge.destroy();
+      const filled = await mount(own);
+      if (stage === own) mounted = filled;
+      else filled.destroy();
     } catch (error) {
       if (stage !== own) return;
       own.classList.add("has-failed");
@@ -53,5 +36,53 @@ export function createChallengeStep({ kind, id, title, reading, until }, control
     mounted?.destroy();
     [mounted, stage] = [undefined, undefined];
   };
-  return { kind, isStage: true, anchor, until, section, enter, leave };
+  return { ...identity, isStage: true, section, enter, leave };
 }
+
+/** @param {Extract<UnitStepOutline, { kind: "challenge" | "puzzle" }>} outline @param {UnitControls} controls */
+export function createChallengeStep({ kind, id, title, reading, until }, controls) {
+  const anchor = `${kind}-${id}`;
+  /** @param {{ change: string, met: number, total: number, isProvisional: boolean }} result */
+  const announcePass = ({ change, met, total, isProvisional }) =>
+    controls.announce(
+      element(
+        "p",
+        { className: "unit-notice is-good" },
+        `✓ ${change} Your store meets ${met} of ${total} requirements${isProvisional ? " so far" : ""}. `,
+        element("a", { href: `#${anchor}` }, "Replay the run"),
+      ),
+    );
+
+  return createStageStep({ kind, anchor, until }, title, controls, async () => {
+    const { mountPuzzle, mountStoreChallenge } = await import("../challenge/main.js");
+    const teaching = controls.teaching(anchor);
+    /** @type {(...given: Parameters<typeof mountStoreChallenge>) => Promise<{ destroy(): void }>} */
+    const mount = kind === "puzzle" ? mountPuzzle : mountStoreChallenge;
+    return (stage) =>
+      mount(stage, {
+        id,
+        reading: reading ?? undefined,
+        isTaught: teaching === "taught",
+        onTeachMe: teaching === "unexplained" ? undefined : () => controls.teach(anchor),
+        onPassed: announcePass,
+        onContinue: controls.advance,
+      });
+  });
+}
+
+/**
+ * @param {Omit<UnitStep, "section">} identity @param {string} id The card's ID. @param {UnitOutline} unit
+ * @param {UnitControls} controls @param {UnitOutline["probes"]} probes The follow-ups to offer after the answer.
+ */
+export const createCardStep = (identity, id, unit, controls, probes = []) =>
+  createStageStep(identity, "Answer the interviewer", controls, async () => {
+    const { mountUnitCard } = await import("../card/main.js");
+    const followUps = probes.map(({ ask, anchor }) => ({ ask, open: () => controls.jumpTo(`answer-${anchor}`) }));
+    return (stage) =>
+      mountUnitCard(stage, id, unit.id, {
+        onwardLabel: "Next",
+        // The learner may have left while the answer was being saved.
+        onDone: () => stage.isConnected && controls.advance(),
+        followUps,
+      });
+  });

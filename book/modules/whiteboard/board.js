@@ -6,8 +6,6 @@
 
 import { call } from "../core/call.js";
 import { element } from "../core/elements.js";
-import { recordCounterexample } from "../picture/open-store/runs.js";
-import { createOpenStore } from "../picture/open-store/store.js";
 import { createActions } from "./actions.js";
 import { createCanvas } from "./canvas.js";
 import { createChecklist } from "./checklist.js";
@@ -26,6 +24,8 @@ import { createInspector } from "./inspector.js";
 import { attachKeys } from "./keys.js";
 import { behaviorOf, kindOf, nameOf } from "./kinds.js";
 import { readNodeValues } from "./node-values.js";
+import { recordCounterexample } from "./open-store/runs.js";
+import { createOpenStore } from "./open-store/store.js";
 import { createPicture } from "./picture.js";
 import { createQuickAdd } from "./quick-add.js";
 import { createReview } from "./review.js";

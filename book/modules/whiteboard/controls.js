@@ -115,7 +115,7 @@ export const closestData = (target, name) =>
 const STYLES = [
   "modules/whiteboard/whiteboard.css",
   "modules/whiteboard/canvas.css",
-  "modules/picture/open-store/open-store.css",
+  "modules/whiteboard/open-store/open-store.css",
 ];
 
 /** Loads the styles, and the fonts that text is measured in. */

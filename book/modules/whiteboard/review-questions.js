@@ -27,6 +27,7 @@ function drawChoice({ name, label, value, choices }, { onAnswer }) {
     const textOf = (/** @type {typeof choices[number]} */ it) =>
       it.label === it.value ? titleOf(it.value) : capitalized(it.label);
     const options = choices.map((it) => new Option(textOf(it), it.value, false, it.value === value));
+    if (!value) options.unshift(new Option("Choose one…", "", false, true));
     const menu = element("select", { ariaLabel: label }, ...options);
     menu.onchange = () => onAnswer(name, menu.value);
     return [menu];
@@ -41,6 +42,24 @@ function drawChoice({ name, label, value, choices }, { onAnswer }) {
     });
     return element("label", { className: "wb-review-option" }, radio, capitalized(it.label));
   });
+}
+
+/** @param {AnswerField} field @param {QuestionHandlers} handlers */
+const drawCounts = (field, handlers) => [div("wb-review-counts", ...drawChoice(field, handlers))];
+
+/** Draws a question with several answers. @param {AnswerField} field @param {QuestionHandlers} handlers */
+function drawCheckboxes({ name, value, choices }, { onAnswer }) {
+  const boxes = choices.map((it) =>
+    element("input", { type: "checkbox", value: it.value, checked: value.split(",").includes(it.value) }),
+  );
+  const onchange = () => onAnswer(name, `${boxes.filter((it) => it.checked).map((it) => it.value)}`);
+  return choices.map((it, at) => element("label", { className: "wb-review-option", onchange }, boxes[at], it.label));
+}
+
+/** Shows the labels that state an answer. @param {AnswerField} field */
+function drawQuotes({ quotes }) {
+  const said = quotes.flatMap((it, at) => [at > 0 ? " and " : "", element("q", {}, it)]);
+  return quotes.length > 0 ? aside("Your drawing says ", ...said, ".") : "";
 }
 
 /** @param {AnswerField} field @param {QuestionHandlers} handlers */
@@ -72,15 +91,26 @@ function drawPart({ name, label, value, text, choices }, { onAnswer }) {
   return [div("wb-review-row wb-review-part", div("", label, isPlain ? "" : aside(text)), ...chips)];
 }
 
+/** @type {Record<string, (field: AnswerField, handlers: QuestionHandlers) => HTMLElement[]>} */
+const CONTROLS_BY_QUESTION = {
+  copies: drawCounts,
+  quorums: drawCounts,
+  paths: drawPath,
+  traffic: drawFigure,
+  values: drawCheckboxes,
+};
+
 /** @param {DrawingQuestion} question @param {QuestionHandlers} handlers */
 export const drawQuestion = ({ id, fields }, handlers) =>
   fields.map((field) => {
-    const draw = id === "paths" ? drawPath : id === "traffic" || field.choices.length === 0 ? drawFigure : drawChoice;
-    const top = div("wb-review-row", element("b", {}, capitalized(field.label)), originTag(field.is_stated));
+    const draw = CONTROLS_BY_QUESTION[id] ?? (field.choices.length === 0 ? drawFigure : drawChoice);
+    // Nothing is assumed in place of a required answer.
+    const origin = field.is_required && !field.is_stated ? "" : originTag(field.is_stated);
+    const top = div("wb-review-row", element("b", {}, capitalized(field.label)), origin);
     const group = element(
       "div",
       { className: "wb-answer", role: "group", ariaLabel: field.label },
-      ...(id === "parts" ? drawPart(field, handlers) : [top, ...draw(field, handlers)]),
+      ...(id === "parts" ? drawPart(field, handlers) : [top, drawQuotes(field), ...draw(field, handlers)]),
     );
     group.dataset.answer = field.name;
     return group;

@@ -2,6 +2,7 @@
 //
 // The calls have no state. Each sends the original text with the answers so far, and returns the design that they give.
 // That design replaces the one on the board, so the board can't be edited while a question is open.
+// An interview's import asks only the questions about the store, and gets no review.
 
 import { call } from "../core/call.js";
 import { element } from "../core/elements.js";
@@ -17,6 +18,7 @@ const CONTROLS = "input, select, button, summary";
 /**
  * @typedef {object} ReviewSession
  * @property {string} text The pasted text or the design file.
+ * @property {string} [interview] The lines that the design keeps, if this is an interview's import.
  * @property {BoardSettings} answers
  * @property {"asking" | "running" | "done"} phase
  * @property {number} step The position of the open question.
@@ -40,6 +42,9 @@ function answersThatSurvive({ answers, asked }, name) {
   const survives = (/** @type {string} */ it) => it !== name && positionOf(it) <= positionOf(name);
   return Object.fromEntries(Object.entries(answers).filter(([it]) => survives(it)));
 }
+
+/** @param {DrawingQuestion} question */
+const lacksAnswer = ({ fields }) => fields.some((it) => it.is_required && !it.is_stated);
 
 /** @param {import("./board.js").BoardParts} board */
 export function createReview(board) {
@@ -83,15 +88,17 @@ export function createReview(board) {
 
   /** @param {ReviewSession} own @param {AbortSignal} signal @param {BoardSettings} answers */
   const ask = async (own, signal, answers) => {
-    const asked = await call("board/questions", { text: own.text, answers });
+    const asked = await call("board/questions", { text: own.text, answers, is_for_interview: !!own.interview });
     const isNew = !!asked.import && asked.import.diagram !== own.asked?.import?.diagram;
-    const text = await withLegibleLayout(board, asked.design, !isNew);
+    const text = await withLegibleLayout(board, (own.interview ?? "") + asked.design, !isNew);
     signal.throwIfAborted();
     state.ignoresPositions = false;
     await design.setText(text);
     // An answer can add or remove other questions.
     const same = asked.questions.findIndex((it) => it.id === own.asked?.questions[own.step]?.id);
-    const step = same >= 0 ? same : Math.max(0, Math.min(own.step, asked.questions.length - 1));
+    const kept = same >= 0 ? same : Math.max(0, Math.min(own.step, asked.questions.length - 1));
+    const unanswered = asked.questions.findIndex(lacksAnswer);
+    const step = unanswered >= 0 ? Math.min(unanswered, kept) : kept;
     Object.assign(own, { asked, answers, step, runText: design.view().run_text, error: undefined, trace: undefined });
     board.render();
     if (isNew) board.fit();
@@ -117,9 +124,11 @@ export function createReview(board) {
       if (own.error && confirms) return;
       if (confirms) {
         const fields = own.asked?.questions[own.step]?.fields ?? [];
+        if (fields.some((it) => !it.value)) return update({ error: "Choose an answer first." });
         await ask(own, signal, { ...own.answers, ...Object.fromEntries(fields.map((it) => [it.name, it.value])) });
       }
-      if (own.step + steps >= (own.asked?.questions.length ?? 0)) return run(own, signal);
+      const isDone = own.step + steps >= (own.asked?.questions.length ?? 0);
+      if (isDone) return own.interview ? setOpen(false) : run(own, signal);
       update({ step: Math.max(0, own.step + steps), error: undefined });
     });
   /** Reviews the design on the board, after changing it to `fixed`. @param {string | null} [fixed] */
@@ -158,20 +167,24 @@ export function createReview(board) {
     if (!wanted && box.contains(document.activeElement)) board.canvas.focus();
     isOpen = wanted;
     if (wanted) board.openStore(undefined);
+    if (!wanted && session?.interview) session = undefined;
     update({ trace: undefined, load: undefined });
     if (!board.viewport.isChosen()) board.fit();
   };
-  /** Asks about a pasted text, or else about the design on the board. @param {string} [pasted] */
-  const start = async (pasted) => {
+  /** Asks about a pasted text, or else about the design on the board. @param {string} [pasted] @param {string} [interview] */
+  const start = async (pasted, interview) => {
     const { text } = await design.state();
     cancel();
     const kept =
       !pasted && isCurrent()
         ? { text: session?.text ?? text, answers: session?.answers ?? {}, asked: session?.asked }
         : {};
-    session = { text: pasted ?? text, answers: {}, phase: "asking", step: 0, ...kept };
+    session = { text: pasted ?? text, interview, answers: {}, phase: "asking", step: 0, ...kept };
     state.selected = [];
-    const asking = enqueue((own, signal) => ask(own, signal, own.answers));
+    const asking = enqueue(async (own, signal) => {
+      await ask(own, signal, own.answers);
+      if (interview && !question()) setOpen(false);
+    });
     setOpen(true);
     await asking;
   };
@@ -196,7 +209,7 @@ export function createReview(board) {
   });
   /** @param {ReviewSession} own @param {DrawingQuestion} open @returns {ReviewPage} */
   const questionPage = ({ asked, step }, open) => {
-    const isLast = step + 1 === asked?.questions.length;
+    const rest = asked?.questions.slice(step) ?? [];
     // The canvas shows the chosen diagram, so its title is enough.
     const titles = asked?.import?.diagrams.map(({ title }, at) => ({ value: `${at + 1}`, label: title })) ?? [];
     const shown = open.fields.map((it) => (it.name === "diagram" ? { ...it, choices: titles } : it));
@@ -211,11 +224,9 @@ export function createReview(board) {
     );
     const guesses = asked?.import && drawGuesses(design, asked.import, (id, kind) => answer(`${id}.kind`, kind));
     /** @type {ReviewPage["buttons"]} */
-    const buttons = [
-      ["Not sure", () => advance(1)],
-      ["Confirm", () => advance(1, true), "is-primary"],
-    ];
-    if (!isLast) buttons.unshift(["Skip the rest", () => advance(Infinity)]);
+    const buttons = [["Confirm", () => advance(1, true), "is-primary"]];
+    if (!open.fields.some((it) => it.is_required)) buttons.unshift(["Not sure", () => advance(1)]);
+    if (rest.length > 1 && !rest.some(lacksAnswer)) buttons.unshift(["Skip the rest", () => advance(Infinity)]);
     if (step > 0) buttons.unshift(["Back", () => advance(-1)]);
     return { title: open.text, content: [...fields, guesses ? fold("Check the import", ...guesses) : ""], buttons };
   };
@@ -329,7 +340,7 @@ export function createReview(board) {
         return {
           tone: "neutral",
           text: "Nothing is checked yet",
-          detail: "Confirm or correct how Kvorum read the drawing.",
+          detail: "Answer the questions about your drawing.",
         };
       if (session?.phase === "running") return { tone: "neutral", text: "Reviewing your design…" };
       const report = isCurrent() ? session?.report : undefined;

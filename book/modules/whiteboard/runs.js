@@ -6,12 +6,12 @@ import { inLanes } from "./lanes.js";
 /** How long the board waits for a further edit before it starts a run. */
 const PAUSE_MS = 200;
 /** @type {Record<string, BoardCheck["status"]>} */
-export const STATUSES = { held: "passed", fell: "failed", untested: "unknown" };
+export const STATUSES = { holds: "passed", fails: "failed", unknown: "unknown" };
 
 /** @param {string} label @param {ClaimReply} reply @param {boolean} isPartial @returns {BoardCheck} */
 function toCheck(label, { finding, why }, isPartial) {
-  const { status, summary, example, cure } = finding;
-  if (isPartial && status === "held") {
+  const { status, summary, example, steps, fix } = finding;
+  if (isPartial && status === "holds") {
     const detail = "A short search found no counterexample, but the full search can still find one.";
     return { label, status: "provisional", isPartial, detail };
   }
@@ -21,10 +21,10 @@ function toCheck(label, { finding, why }, isPartial) {
     label,
     status: STATUSES[status],
     isPartial,
-    detail: status === "fell" ? (isPlayable ? `${summary} ${example.title} ${example.why}` : why) : summary,
-    fix: cure?.text.replace(/^The claim\b/, "The requirement"),
-    edits: cure?.changes,
-    example: isPlayable ? example : undefined,
+    detail: status === "fails" ? (isPlayable ? `${summary} ${example.title} ${example.why}` : why) : summary,
+    fix: fix?.text.replace(/^The claim\b/, "The requirement"),
+    edits: fix?.changes,
+    example: isPlayable ? { ...example, steps } : undefined,
   };
 }
 

@@ -69,12 +69,13 @@ export function attachTransfer(board) {
     // An export has no guesses, and opens exactly as it was saved.
     const isForeign = !!imported && imported.guesses.length > 0;
     const file = imported ? kept + imported.text : text;
+    const hasQuestions = isForeign && (board.hasReview || !!kept);
     await board.replaceDesign(
-      isForeign && !board.hasReview ? await withLegibleLayout(board, file) : file,
+      isForeign && !hasQuestions ? await withLegibleLayout(board, file) : file,
       !!options.beforeImport,
     );
     if (options.beforeImport) options.onChange?.(await design.state());
-    if (isForeign && board.hasReview) board.review.start(text);
+    if (hasQuestions) board.review.start(text, kept);
     else if (imported) showGuesses(board, imported);
     return true;
   };

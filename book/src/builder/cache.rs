@@ -47,11 +47,12 @@ impl CourseCache {
                 .cache_dir()
                 .to_owned(),
         };
-        // The build script doesn't run again when a file is only added to a lesson.
         let sources = hash64(env!("KVORUM_SOURCES_HASH").as_bytes());
-        let key = kvorum_lessons::files().fold(sources, |hash, (_, text)| {
-            hash64_with(hash, text.as_bytes())
-        });
+        let key = kvorum_data_files::all()
+            .iter()
+            .fold(sources, |hash, (path, bytes)| {
+                hash64_with(hash64_with(hash, path.as_bytes()), bytes)
+            });
         Some(Self {
             folder,
             key,

@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 
 use kvorum::base::hash::{hash64, hash64_with};
+use kvorum_labs::AskedLine;
+use kvorum_labs::html::escape;
 use kvorum_quiz::{Bank, BankExcerpt};
-use kvorum_stage::AskedLine;
-use kvorum_stage::html::escape;
-use kvorum_study::internal::{encode_data_files, encode_plan_data_files};
+use kvorum_study::{encode_data_files, encode_plan_data_files};
 use serde_json::json;
 
-use super::{Files, bundle, data_script};
+use super::{Files, assets, data_script};
 use crate::BookError;
 use crate::player::{ENGINE, engine_wasm_script, wrap_wasm_in_script};
 use crate::preprocess::STATIC_MARKER;
@@ -40,12 +40,11 @@ pub(super) fn add_static_site_files(
     asked: &[AskedLine],
 ) -> Result<(), BookError> {
     let (questions, misconceptions, polls) = Bank::embedded_files();
-    let syllabus = kvorum_lessons::internal::syllabus();
+    let syllabus = kvorum_course::syllabus();
     let bank = json!({
         "questions": questions.iter().map(|file| file.text).collect::<Vec<_>>(),
         "misconceptions": misconceptions.text,
         "polls": polls.text,
-        "prompts": kvorum_quiz::Prompt::embedded_file().text,
         "exercises": crate::exercise_outlines(),
         "syllabus": syllabus,
     });
@@ -81,7 +80,7 @@ pub(super) fn add_static_site_files(
     let version = format!("{version:016x}");
     files.insert("build.txt".into(), version.clone().into());
     let bank = BankExcerpt::embedded().map_err(|error| BookError::Render(error.to_string()))?;
-    for (_, page) in bundle::html_pages(files) {
+    for (_, page) in assets::html_pages(files) {
         let html = String::from_utf8_lossy(page);
         let data = format!(
             "<script type=\"application/json\" id=\"kvorum-plain\" data-build=\"{version}\" \

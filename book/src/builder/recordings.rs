@@ -2,17 +2,15 @@
 //! any WebAssembly. `book/modules/core/static/recorded.js` looks each request up, and sends one that isn't here to its module.
 
 use kvorum::base::stop::Stop;
-use kvorum_lessons::interview::calls;
+use kvorum_labs::handle_stateless_call;
+use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::{MemoryStudyStore, Prompt};
-use kvorum_stage::handle_stateless_call;
+use kvorum_study::handle_board_call;
 use kvorum_study::quiz::StudyCoach;
 use serde_json::{Value, json};
 
 use super::Files;
 use crate::BookError;
-
-const BOARD_CALL: &str = "interview/board";
 
 /// Makes a page's calls on an empty progress log, and keeps each request with its reply.
 struct Recorder {
@@ -29,9 +27,7 @@ impl Recorder {
                     .call(name, request, &MemoryStudyStore::default(), 0);
                 reply.map_err(|it| it.message)
             }
-            Some((_, name)) => calls::call(name, request, Vec::new(), &|| 0)
-                .map(|it| it.body)
-                .map_err(|it| it.message),
+            Some((_, name)) => handle_board_call(name, request).map_err(|it| it.message),
             None => handle_stateless_call(call, request, &Stop::default()).map_err(|it| it.message),
         };
         let reply = reply
@@ -42,8 +38,8 @@ impl Recorder {
     }
 
     fn draw_at_rest(&mut self, text: &Value, store: &Value) -> Result<(), BookError> {
-        let request = json!({ "action": "describe-store", "text": text, "store": store });
-        let described = self.call(BOARD_CALL, &request)?;
+        let request = json!({ "text": text, "store": store });
+        let described = self.call("board/describe-store", &request)?;
         let request =
             json!({ "script": described["script"], "edited": true, "still": false, "open": true });
         self.call("run", &request).map(drop)
@@ -62,8 +58,7 @@ pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
     let bank_error = |error: kvorum_quiz::BankError| BookError::Bank(error.to_string());
     let mut recorder = Recorder {
         coach: StudyCoach::new(
-            kvorum_lessons::internal::course_bank().map_err(bank_error)?,
-            Prompt::embedded().map_err(bank_error)?,
+            kvorum_course::course_bank().map_err(bank_error)?,
             Vec::new(),
         ),
         calls: Vec::new(),
@@ -75,12 +70,12 @@ pub(super) fn add_recordings(files: &mut Files) -> Result<(), BookError> {
         &json!({ "id": id, "review": false }),
     )?;
     let (text, store) = (&opened["start"], &opened["store"]);
-    recorder.call(BOARD_CALL, &json!({ "action": "edit", "text": text }))?;
+    recorder.call("board/edit", &json!({ "text": text }))?;
     recorder.draw_at_rest(text, store)?;
     let check =
         json!({ "id": id, "round": 0, "text": text, "is_preview": true, "provisional": true });
     let verdict = recorder.call("study/challenge-check", &check)?;
-    let run = &verdict["goals"][0]["run"];
+    let run = &verdict["goals"][0]["story"];
     let request = json!({
         "script": run["script"], "key": run["key"], "lens": run["lens"], "steps": run["steps"], "has_letters": true,
     });

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use kvorum_stage::html::escape;
+use kvorum_labs::html::escape;
 
 use super::geometry::{ShapeOutline, Xy, round_to_tenth};
 use super::statement::{DrawStatement, parse_number};
@@ -38,15 +38,21 @@ impl<'a> DiagramCanvas<'a> {
         }
     }
 
-    /// Draws one line. `is_new` highlights the shape as the current lesson's addition.
-    pub(super) fn draw_statement(&mut self, line: &'a str, is_new: bool) -> Result<(), String> {
+    /// Draws one line. `is_new` highlights the shape as the current lesson's addition, and `attributes` are added to
+    /// its element.
+    pub(super) fn draw_statement(
+        &mut self,
+        line: &'a str,
+        is_new: bool,
+        attributes: &str,
+    ) -> Result<(), String> {
         if line.trim().is_empty() || line.trim_start().starts_with('#') {
             return Ok(());
         }
         let mut statement = DrawStatement::parse(line)?;
         let (shape, role) = (statement.take_word("the shape")?, statement.take_role()?);
         let new = if is_new { " is-new" } else { "" };
-        let _ = write!(self.svg, "<g class=\"d-{shape} r-{role}{new}\"");
+        let _ = write!(self.svg, "<g class=\"d-{shape} r-{role}{new}\"{attributes}");
         if let Some(step) = statement.take_option("step") {
             let steps = 1..=self.step_count;
             if !step.parse().is_ok_and(|step| steps.contains(&step)) {

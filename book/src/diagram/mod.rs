@@ -4,6 +4,7 @@
 
 mod canvas;
 mod geometry;
+mod marks;
 mod stages;
 mod statement;
 
@@ -11,11 +12,14 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
-use kvorum_stage::html::{escape, text_to_html};
+use kvorum_course::board::split_marks;
+use kvorum_labs::html::{escape, text_to_html};
+use kvorum_quiz::cards::BoardLine;
 use serde::Deserialize;
 
 use crate::Arguments;
 use canvas::DiagramCanvas;
+pub(crate) use marks::card_board_html;
 
 /// The widest line of a text form, in columns. With its indent it fits a terminal of 80 columns.
 const TEXT_COLUMNS_MAX: usize = 76;
@@ -36,6 +40,9 @@ pub struct WhiteboardDiagram {
     /// For a whiteboard that grows during an interview: the name and the caption of each stage.
     #[serde(default)]
     stages: Vec<(String, String)>,
+    /// For the board that the cards fill: the label of each mark.
+    #[serde(default)]
+    marks: BTreeMap<String, String>,
     /// The stages whose additions are highlighted. The diagram is drawn as it is after the last of them.
     #[serde(skip)]
     new_stages: Option<RangeInclusive<usize>>,
@@ -115,24 +122,7 @@ impl WhiteboardDiagram {
         let board = if self.stages.is_empty() { "" } else { " board" };
         let mut html =
             format!("<figure class=\"lesson-diagram{board}\">\n<div class=\"diagram-body\">\n");
-        for panel in &self.panels {
-            html.push_str("<div class=\"diagram-panel\">");
-            if let Some(title) = &panel.title {
-                let _ = write!(
-                    html,
-                    "<p class=\"diagram-title\">{}</p>",
-                    text_to_html(title)
-                );
-            }
-            let mut canvas = DiagramCanvas::new(self.steps.len());
-            for (line, is_new) in self.visible_lines(&panel.draw) {
-                canvas
-                    .draw_statement(line, is_new)
-                    .map_err(|error| format!("{error}, in the line: {}", line.trim()))?;
-            }
-            html.push_str(&canvas.into_svg(&escape(&panel.description)));
-            html.push_str("</div>\n");
-        }
+        html.push_str(&self.render_panels(|_| String::new())?);
         let additions = match self.lesson {
             Some(_) => "diagram-additions has-new",
             None => "diagram-additions",
@@ -144,12 +134,41 @@ impl WhiteboardDiagram {
         Ok(html)
     }
 
+    /// Draws the panels. `attributes` returns the further attributes of a shape, given its marks.
+    fn render_panels(
+        &self,
+        mut attributes: impl FnMut(BoardLine) -> String,
+    ) -> Result<String, String> {
+        let mut html = String::new();
+        for panel in &self.panels {
+            html.push_str("<div class=\"diagram-panel\">");
+            if let Some(title) = &panel.title {
+                let _ = write!(
+                    html,
+                    "<p class=\"diagram-title\">{}</p>",
+                    text_to_html(title)
+                );
+            }
+            let mut canvas = DiagramCanvas::new(self.steps.len());
+            for (line, is_new) in self.visible_lines(&panel.draw) {
+                let (line, marks) = split_marks(line);
+                canvas
+                    .draw_statement(line, is_new, &attributes(marks))
+                    .map_err(|error| format!("{error}, in the line: {}", line.trim()))?;
+            }
+            html.push_str(&canvas.into_svg(&escape(&panel.description)));
+            html.push_str("</div>\n");
+        }
+        Ok(html)
+    }
+
     fn additions_so_far(&self) -> &[String] {
         &self.additions[..self.lesson.unwrap_or(self.additions.len())]
     }
 
     fn text_lines(&self) -> impl Iterator<Item = &str> {
-        self.visible_lines(&self.text).map(|(line, _)| line)
+        let lines = self.visible_lines(&self.text);
+        lines.map(|(line, _)| split_marks(line).0)
     }
 
     /// The lines that belong to the lesson being shown, and whether that lesson added each of them. A line that

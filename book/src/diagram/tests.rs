@@ -151,3 +151,21 @@ text plain 9,29 "second" stage=b
     );
     assert!(load("board", &FILE.replace("stage=c", "stage=e")).is_err());
 }
+
+#[test]
+fn the_board_of_the_cards_labels_each_mark_once_and_a_chapter_shows_no_marks() {
+    use kvorum_quiz::cards::{Branch, board};
+
+    for branch in Branch::ALL {
+        let html = card_board_html(branch).unwrap();
+        let marks = &board(branch).marks;
+        assert_eq!(html.matches(" data-label=").count(), marks.len());
+        for mark in marks {
+            let first = format!("data-mark=\"{}\" data-label=\"{}\"", mark.name, mark.label);
+            assert!(html.contains(&first), "{first}");
+        }
+        assert!(html.contains(" data-needed-by=\"") && !html.contains("is-new"));
+    }
+    let marked = html("box plain a 50,20 60x30 \"A\" mark=a for=b,c").unwrap();
+    assert_eq!(marked, html("box plain a 50,20 60x30 \"A\"").unwrap());
+}

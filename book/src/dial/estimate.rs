@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::estimate::internal::{USUAL_SKEW, fit_miss_rate_to_memory};
-use kvorum_lessons::estimate::{Catalog, HardwareRole, Inputs, estimate_on_hardware};
+use kvorum_course::estimate::{Catalog, HardwareRole, Inputs, estimate_on_hardware};
+use kvorum_course::estimate::{USUAL_SKEW, fit_miss_rate_to_memory};
 
 use super::readings::{Measurement, ReadingSpec, Readings, Scope, read_all};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_scene::internal::SceneLens;
+use kvorum_scene::SceneLens;
 use serde::{Deserialize, Serialize};
 
 use super::readings::Scope;

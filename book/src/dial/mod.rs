@@ -1,5 +1,5 @@
 //! A dial is a slider that the learner drags toward a small goal. A lesson's `dials.toml` defines it, and every position
-//! is computed ahead, so a page needs no engine. The book's README describes the entries.
+//! is computed ahead, so a page needs no engine. `book/AUTHORING.md` describes the entries.
 //!
 //! | File | Responsibility |
 //! |---|---|
@@ -15,7 +15,7 @@ mod tree;
 
 use std::collections::BTreeMap;
 
-use kvorum_scene::internal::SceneFrame;
+use kvorum_scene::SceneFrame;
 use serde::{Deserialize, Serialize};
 use toml::Value;
 
@@ -223,7 +223,7 @@ impl Dial {
         let data = serde_json::to_string(self).map_err(|wrong| wrong.to_string())?;
         Ok(format!(
             "<div class=\"dial\" data-dial=\"{}\">\n\n{}\n\n</div>",
-            kvorum_stage::html::escape(&data),
+            kvorum_labs::html::escape(&data),
             self.markdown()
         ))
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use kvorum::base::stop::Stop;
 use kvorum::blocking::Cluster;
 use kvorum::script::{RunOptions, ScriptError, Session, StepResult, TypedStep};
-use kvorum_scene::internal::{SceneRing, SceneRun, ScriptStep};
+use kvorum_scene::{SceneRing, SceneRun, ScriptStep};
 
 use super::PositionScene;
 use super::figure::SceneSpec;

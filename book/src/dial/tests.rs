@@ -96,7 +96,7 @@ fn every_dial_of_the_course_is_shown_once_and_starts_short_of_its_goal() {
     let read =
         |path: &str| std::fs::read_to_string(lessons.join(path)).map_err(|it| it.to_string());
     let mut count = 0;
-    for lesson in kvorum_lessons::lessons() {
+    for lesson in kvorum_course::lessons() {
         let (folder, text) = (lesson.folder(), lesson.text().unwrap());
         let Ok(specs) = read(&format!("{folder}/dials.toml")) else {
             continue;

@@ -1,33 +1,20 @@
 //! Generates a design's drawing as a single HTML file. It holds the whiteboard and the replies to its calls, but no engine.
 
 use kvorum::base::stop::Stop;
-use kvorum_design_board::internal as board;
-use kvorum_stage::handle_stateless_call;
+use kvorum_design_board as board;
+use kvorum_labs::handle_stateless_call;
 use serde_json::{Map, Value, json};
 
 use super::{json_element, single_file_page};
 use crate::source::embedded_text;
-
-const STYLES: [&str; 8] = [
-    "theme/css/variables.css",
-    "theme/player/scene.css",
-    // This has the cards of the services.
-    "theme/player/player.css",
-    "modules/whiteboard/whiteboard.css",
-    "modules/whiteboard/canvas.css",
-    "modules/picture/open-store/open-store.css",
-    // This has the colors of the nodes.
-    "theme/toys/toys.css",
-    "theme/site/design.css",
-];
 
 /// Describes each store of a design, by the ID of its box.
 fn describe_stores(view: &Value) -> Map<String, Value> {
     let boxes = view["sketch"]["boxes"].as_array().into_iter().flatten();
     let described = boxes.filter_map(|each| {
         let id = each["id"].as_str()?;
-        let request = json!({ "action": "describe-store", "text": view["text"], "store": id });
-        Some((id.to_owned(), board::call(&request).ok()?))
+        let request = json!({ "text": view["text"], "store": id });
+        Some((id.to_owned(), board::call("describe-store", &request).ok()?))
     });
     described.collect()
 }
@@ -67,8 +54,8 @@ pub fn design_page(view: &Value, outcomes: &[Value]) -> Result<String, String> {
         scenes.push(request);
     }
     let data = json!({ "view": view, "outcomes": outcomes, "runs": runs, "scenes": scenes, "stores": stores });
-    let styles = STYLES.map(embedded_text).concat();
+    let styles = embedded_text("generated/single-file/design.css");
     let body = format!("<body>{}", json_element("recorded-design", &data));
     let whiteboard = embedded_text("generated/site/modules/whiteboard/main.js");
-    Ok(single_file_page("Design", &styles, &body, whiteboard))
+    Ok(single_file_page("Design", styles, &body, whiteboard))
 }

@@ -1,6 +1,6 @@
 //! Adds the states and the output of an exercise's nodes to a scene. Raft nodes become the replicas of one partition.
 
-use kvorum_lessons::exercise::{RaftNodeState, TracedRun};
+use kvorum_course::exercise::{RaftNodeState, TracedRun};
 use serde_json::{Value, json};
 
 const GROUP: &str = "Raft group";

@@ -5,9 +5,9 @@ mod labels;
 use std::collections::{BTreeMap, BTreeSet};
 
 use kvorum::sim::trace::internal::ResponseEvent;
+use kvorum_labs::typed_json;
 use kvorum_project::protocol::{Effect, KVORUM, StateReport, group_name};
 use kvorum_project::trace::{Record, Step, Trace};
-use kvorum_stage::internal::typed_json;
 use serde_json::{Value, json};
 
 /// The number of events and effects to show. They are the last ones, which lead up to the failure.

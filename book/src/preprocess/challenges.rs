@@ -5,47 +5,25 @@
 //! | `systems` | the list of the system challenges |
 //! | an ID, such as `celebrity` | a list of that challenge alone |
 //! | `moved` | the address of each main challenge's step, to which the challenges page redirects |
-//! | a lesson's number, or `all` | the lists that the books of earlier releases have |
 
+use kvorum_labs::html::escape;
+use kvorum_quiz::challenges::{StoreBranch, branch_of, successor_ids};
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
-use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, successor_ids};
-use kvorum_quiz::internal::path::unit_of_challenge;
-use kvorum_quiz::internal::path_plan::CHALLENGE_MINUTES;
-use kvorum_quiz::{LESSON_COUNT, lesson_title};
-use kvorum_stage::html::escape;
+use kvorum_quiz::path::unit_of_challenge;
+use kvorum_quiz::path_plan::CHALLENGE_MINUTES;
 
 pub(crate) fn render_challenges(words: &[String]) -> Result<String, String> {
-    let lesson = match words {
-        [all] if all == "all" => return Ok(render_course_challenges()),
-        [systems] if systems == "systems" => return Ok(render_system_challenges()),
-        [moved] if moved == "moved" => return Ok(render_step_addresses()),
-        [word] => match challenge_outlines().iter().find(|it| it.id == *word) {
-            Some(one) => return Ok(wrap_entries(&render_entry(one))),
-            None => word.parse().ok(),
-        },
+    let rendered = match words {
+        [systems] if systems == "systems" => Some(render_system_challenges()),
+        [moved] if moved == "moved" => Some(render_step_addresses()),
+        [id] => {
+            let outline = challenge_outlines().iter().find(|it| it.id == *id);
+            outline.map(|it| wrap_entries(&render_entry(it)))
+        }
         _ => None,
     };
-    let lesson = lesson.filter(|it| (1..=LESSON_COUNT).contains(it)).ok_or(
-        "expected a challenge's ID, a lesson number or 'systems', as in {{#challenges celebrity}}",
-    )?;
-    let introduction = match lesson {
-        1 => "Your store starts as a hash map. Watch it fail, and say what you would add.",
-        _ => "Keep building your store. It must still meet the earlier requirements.",
-    };
-    let list = render_list(|it| it.lesson == lesson);
-    Ok(format!("{introduction}\n\n{list}"))
-}
-
-fn render_course_challenges() -> String {
-    let lessons = (1..=LESSON_COUNT).map(|lesson| {
-        let title = lesson_title(lesson).unwrap_or_default();
-        let list = render_list(|it| it.closes_lesson() == Some(lesson));
-        format!("## {lesson}. {title}\n\n{list}\n\n")
-    });
-    let systems = render_system_challenges();
-    lessons
-        .chain([format!("## System challenges\n\n{systems}")])
-        .collect()
+    let advice = "expected a challenge's ID or 'systems', as in {{#challenges celebrity}}";
+    rendered.ok_or_else(|| advice.to_owned())
 }
 
 /// The list's heading says what kind of challenge these are, so the entries don't.
@@ -65,13 +43,6 @@ fn render_step_addresses() -> String {
         ))
     });
     format!("<div hidden>{}</div>", String::from_iter(anchors))
-}
-
-/// Lists some challenges, with those that build the store first.
-fn render_list(includes: impl Fn(&ChallengeOutline) -> bool) -> String {
-    let mut own = Vec::from_iter(challenge_outlines().iter().filter(|it| includes(it)));
-    own.sort_by_key(|it| it.closes_lesson().is_none());
-    wrap_entries(&String::from_iter(own.into_iter().map(render_entry)))
 }
 
 fn wrap_entries(entries: &str) -> String {
@@ -108,7 +79,7 @@ mod tests {
         let released = successor_ids().map(|(released, _)| released);
         let current = challenge_outlines().iter().map(|it| it.id.as_str());
         for name in current.chain(released) {
-            let id = kvorum_quiz::internal::challenges::current_id(name);
+            let id = kvorum_quiz::challenges::current_id(name);
             let is_main = branch_of(id).is_some();
             let anchor = steps
                 .split("<span ")

@@ -1,7 +1,7 @@
 //! Parses directives such as `{{#lab 02-consistent-hashing/move.kv picture=trace}}` and the info strings of code
 //! fences. Both consist of words and `name=value` settings. Values that contain spaces must be quoted.
 
-use kvorum_lessons::internal::{split_arguments, split_directive};
+use kvorum_course::{split_arguments, split_directive};
 
 /// The words and `name=value` settings after a directive's or a fence's name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

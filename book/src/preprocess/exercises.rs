@@ -1,11 +1,11 @@
 //! Expands `{{#exercises 2}}` into lists of the lesson's exercises and bug hunts, and `{{#exercises all}}` into the two
 //! tracks, the other exercises and the project. Each entry links to its workspace on the exercises page.
 
-use kvorum_lessons::chapters;
-use kvorum_lessons::exercise::internal::{is_in_lesson, is_on_a_track, store_track};
-use kvorum_lessons::exercise::{Exercise, coding_round, exercises, placement_exercise};
-use kvorum_lessons::hunt::{Hunt, hunts};
-use kvorum_stage::html::escape;
+use kvorum_course::chapters;
+use kvorum_course::exercise::{Exercise, coding_round, exercises, placement_exercise};
+use kvorum_course::exercise::{is_on_a_track, store_track};
+use kvorum_course::hunt::{Hunt, hunts};
+use kvorum_labs::html::escape;
 
 use crate::outline::practice_chapter;
 
@@ -14,10 +14,10 @@ const STORE_INTRODUCTION: &str = "Write six parts of a Dynamo-style store, in th
     them. Each part runs in a simulated cluster as you wrote it.";
 const STORE_ENDING: &str =
     "**[Run your whole store](#store)**, with all the parts that you have passed.";
-const CODING_ROUND_INTRODUCTION: &str = "These are common key-value questions from coding interviews, and you can solve \
-    them without the lessons. If you're short of time, do the first five: two caches, a database that grows over four \
-    levels against a 90-minute clock, and persistence. To add this track to your daily plan, change the plan on the \
-    [home page](index.html), or run `kvorum plan --coding-round on`.";
+const CODING_ROUND_INTRODUCTION: &str = "The first three are interview rounds of 45 minutes, which you can solve \
+    without the lessons. Each adds a requirement whenever your code passes, and ends with two spoken follow-ups. The last \
+    is like an online assessment. To add the rounds to your plan, change it on the [home page](index.html), or run \
+    `kvorum plan --coding-round on`.";
 const OTHERS_INTRODUCTION: &str = "These practice the rest of each lesson. In a bug hunt, you write a script that \
     reproduces a bug from an incident report.";
 const PROJECT_INTRODUCTION: &str = "For a longer task, [the project](project.md) grows one program into a sharded Raft \
@@ -49,7 +49,7 @@ pub(crate) fn render_lesson_exercises(words: &[String]) -> Result<String, String
         );
     }
     let mut track = coding_round();
-    track.retain(|exercise| exercise.card.lesson() == lesson && !is_in_lesson(exercise));
+    track.retain(|exercise| exercise.card.lesson() == lesson);
     if !track.is_empty() {
         text += &format!(
             "\n\nThis lesson's ideas also come up in the [coding round]({PAGE}#coding-round) of an interview:\n\n{}",
@@ -68,18 +68,8 @@ pub(crate) fn render_lesson_exercises(words: &[String]) -> Result<String, String
 }
 
 fn render_course_exercises() -> String {
-    let store = store_track();
-    let coding = coding_round().into_iter().map(|one| {
-        let is_repeated = store.iter().any(|other| other.card.id == one.card.id);
-        let entry = render_exercise_entries(vec![one], "");
-        // An id must be unique, so only an exercise's first entry has it.
-        match is_repeated {
-            true => entry.replacen(&format!(" id=\"{}\"", one.card.number), "", 1),
-            false => entry,
-        }
-    });
-    let coding = render_list(&String::from_iter(coding));
-    let store = render_list(&render_exercise_entries(store, ""));
+    let coding = render_list(&render_exercise_entries(coding_round(), ""));
+    let store = render_list(&render_exercise_entries(store_track(), ""));
     let lessons = chapters().map(|lesson| {
         let (number, title) = (lesson.number, lesson.title);
         let mut others = lesson_exercises(number);
@@ -99,9 +89,9 @@ fn render_list(entries: &str) -> String {
     format!("<ul class=\"exercises\">\n{entries}</ul>")
 }
 
-/// Returns a lesson's exercises, except for those that are only in the coding round.
+/// Returns a lesson's exercises, except for those of the coding round.
 fn lesson_exercises(lesson: u8) -> Vec<&'static Exercise> {
-    let regular = exercises().iter().filter(|one| is_in_lesson(one));
+    let regular = exercises().iter().filter(|one| !one.is_coding_round());
     regular
         .filter(|one| practice_chapter(&one.card.id, one.card.lesson()) == lesson)
         .collect()

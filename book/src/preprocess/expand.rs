@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
-use kvorum_stage::AskedLine;
-use kvorum_stage::guesses::LabGuesses;
+use kvorum_labs::AskedLine;
+use kvorum_labs::guesses::LabGuesses;
 
 use super::directive::{Arguments, Directive, Fence, directive_on};
 use super::lab::{self, Lab, Pictures, ScriptRunCache};
@@ -14,10 +14,11 @@ use super::measured::render_measurement;
 use super::place::SourceLocation;
 use super::tabs::Tab;
 use super::{
-    challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, units, worked,
+    cards, challenges, exercises, figures, interactive_figure, poll, quiz, source, tabs, titles,
+    units, worked,
 };
 use crate::dial::Dial;
-use crate::{BookError, LoadLab, WhiteboardDiagram};
+use crate::{BookError, WhiteboardDiagram};
 
 /// Directives that mdBook handles itself.
 const MDBOOK_DIRECTIVES: [&str; 5] = [
@@ -29,13 +30,14 @@ const MDBOOK_DIRECTIVES: [&str; 5] = [
 ];
 
 /// Kvorum's whole-line directives, which are listed in the error for an unknown directive.
-const DIRECTIVES: [&str; 25] = [
+const DIRECTIVES: [&str; 27] = [
     "#lesson",
     "#beat",
     "#short-answer",
     "#narration",
+    "#card",
+    "#cards",
     "#lab",
-    "#load",
     "#challenges",
     "#diagram",
     "#dial",
@@ -50,6 +52,7 @@ const DIRECTIVES: [&str; 25] = [
     "#source",
     "#bank",
     "#simulation",
+    "#titles",
     "#unit",
     "#challenge",
     "#summary",
@@ -227,8 +230,6 @@ impl Expansion {
                 let origin = format!("{}:{}, as expanded", place.file, place.line);
                 self.expand_directives(&origin, &text)
             }
-            "your-turn" => Ok(worked::YOUR_TURN.to_owned()),
-            "probe" => Ok(worked::render_probe(directive.rest)),
             "unit" => units::render_unit(place, &arguments.words),
             "challenge" => units::render_challenge(place, &arguments.words),
             "puzzle" => units::render_puzzle(place, &arguments.words),
@@ -241,8 +242,11 @@ impl Expansion {
         let words = arguments.words.as_slice();
         let read = |path: &str| read_lesson(&self.lessons, path);
         match name {
-            "load" => Ok(LoadLab::run(arguments, read)?.to_html()),
             "challenges" => challenges::render_challenges(words),
+            "card" => cards::render_card(words),
+            "cards" => cards::render_list(words),
+            "probe" => cards::render_probe(words),
+            "your-turn" => cards::render_turn(words),
             "summary" | "optional" | "follow-up" => Ok(String::new()),
             "diagram" => WhiteboardDiagram::load(arguments, read)?.to_html(),
             "dial" => Dial::load(arguments, read)?.to_html(),
@@ -264,6 +268,7 @@ impl Expansion {
                 _ => Err("expected a lesson number, as in {{#quiz 2}}".into()),
             },
             "bank" => figures::render_bank_statistics(),
+            "titles" => Ok(titles::render_titles()),
             "simulation" => Ok(figures::render_quiz_simulation()),
             other => Err(format!(
                 "unknown directive '#{other}'; use an mdBook directive or one of: {}",

@@ -1,10 +1,10 @@
 //! Renders statistics about the quiz: the contents of the question bank, and the effect of adaptive scheduling.
 
-use kvorum_quiz::internal::ScheduleComparison;
+use kvorum_labs::html::escape;
+use kvorum_labs::steps::figure;
+use kvorum_quiz::ScheduleComparison;
 use kvorum_quiz::lint::bank_statistics;
 use kvorum_quiz::simulate::ScheduleOutcome;
-use kvorum_stage::html::escape;
-use kvorum_stage::steps::figure;
 
 use super::quiz::embedded_bank;
 

@@ -1,7 +1,7 @@
 //! Expands `{{#toy NAME}}` and `{{#curve NAME}}` into static figures, which the page's JavaScript makes interactive.
 
 use kvorum::base::stop::Stop;
-use kvorum_stage::html::escape;
+use kvorum_labs::html::escape;
 use serde_json::{Value, json};
 
 use super::directive::Arguments;
@@ -52,7 +52,7 @@ pub(super) fn render_curve(arguments: &Arguments) -> Result<String, String> {
 
 /// Makes an API call at build time and returns the figure's HTML and the full JSON response.
 fn call_figure_api(call: &str, asked: &Value) -> Result<(String, Value), String> {
-    let told = kvorum_stage::handle_stateless_call(call, asked, &Stop::default());
+    let told = kvorum_labs::handle_stateless_call(call, asked, &Stop::default());
     let told = told.map_err(|declined| declined.message)?;
     Ok((told["html"].as_str().unwrap_or_default().to_owned(), told))
 }

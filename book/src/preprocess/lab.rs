@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use kvorum::script::{self, RunOptions, ScriptError, Step, StepResult};
-use kvorum_quiz::internal::spoken_result;
-use kvorum_stage::AskedLine;
-use kvorum_stage::guesses::LabGuesses;
-use kvorum_stage::html::{escape, text_to_html};
-use kvorum_stage::steps::{figure, highlighted, one_line_result, steps_html};
+use kvorum_labs::AskedLine;
+use kvorum_labs::guesses::LabGuesses;
+use kvorum_labs::html::{escape, text_to_html};
+use kvorum_labs::steps::{figure, highlighted, one_line_result, steps_html};
+use kvorum_quiz::spoken_result;
 
 use super::place::SourceLocation;
 use crate::BookError;

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
+use kvorum_labs::html::escape;
 use kvorum_quiz::{Bank, Question};
-use kvorum_stage::html::escape;
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 
 use super::headings::{PageHeading, parse_headings};

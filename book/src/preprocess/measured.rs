@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
+use kvorum_labs::html::escape;
 use kvorum_quiz::number_in;
-use kvorum_stage::html::escape;
 
 use super::directive::Arguments;
 use super::lab::{ScriptRunCache, find_labeled_step};

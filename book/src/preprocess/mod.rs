@@ -5,11 +5,11 @@
 //! | `{{#lesson 02-x/lesson.md}}` | that file from `lessons/`, expanded recursively |
 //! | `{{#lab 02-x/move.kv}}`, or a fence `kv lab=NAME` | the script, with its output and diagrams collapsed |
 //! | `{{#result}}` ... `{{#end}}`, right after a lab | text that stays hidden until the reader answers or skips the lab |
-//! | `{{#load 02-x/hot-key}}` | a load lab from that lesson's `load-labs.toml` |
 //! | `{{#challenges systems}}`, `{{#challenges celebrity}}` | links to the system challenges, or to one by its ID |
 //! | `{{#unit ID}}`, `{{#challenge ID}}` | a link to that unit of the path, or to that challenge's step |
 //! | `{{#summary}}`, `{{#optional}}`, `{{#follow-up ID}}` | nothing, because only the path uses them |
 //! | `{{#beat ID}}`, `{{#short-answer raft}}`, `{{#narration}}` | a part of the worked interview, expanded recursively |
+//! | `{{#card NAME}}`, `{{#cards 2}}` | a card's question and answer, or links to the lesson's cards |
 //! | `{{#diagram 02-x/lookup}}` | a diagram from that lesson's `diagrams.toml` |
 //! | `{{#dial 02-x/hot-key}}` | a dial from that lesson's `dials.toml`, with every position computed |
 //! | `{{#level senior}}` | the label of a deep dive: `senior` or `staff` |
@@ -25,6 +25,7 @@
 //! | `{{#measured 16.4% lab=02-x/move.kv step=moved tolerance=0.5}}`, anywhere in a line | the number, checked against a lab run |
 //! | `{{#quiz 2}}` | the link to more practice on lesson 2 |
 //! | `{{#bank}}` | statistics about the question bank, with their limits |
+//! | `{{#titles}}` | the hidden titles of the challenges, exercises and bug hunts, for a page's script |
 //! | `{{#simulation}}` | the recall of simulated learners under several review schedules |
 //! | consecutive fences `python tab`, `java tab` | one block with a tab for each language |
 //! | a fence `poll` | a question with two answers, each with its reply |
@@ -33,6 +34,7 @@
 //!
 //! A failed `->` assertion or an invalid directive fails the build, and the error gives the file and line.
 
+mod cards;
 mod challenges;
 mod directive;
 mod exercises;
@@ -52,6 +54,7 @@ mod question_places;
 mod quiz;
 mod source;
 mod tabs;
+mod titles;
 mod units;
 mod worked;
 

@@ -1,6 +1,6 @@
 //! Keeps the addresses of renamed and merged sections working. `lessons/moved.toml` lists them.
 
-use kvorum_lessons::internal::moved_sections;
+use kvorum_course::moved_sections;
 use mdbook_preprocessor::book::Book;
 
 /// The old anchors follow this heading, so a reader without JavaScript arrives at the list of deep dives.

@@ -7,8 +7,8 @@
 //! - About five in six. => ...
 //! ```
 
+use kvorum_labs::html::{escape, text_to_html};
 use kvorum_quiz::PollRound;
-use kvorum_stage::html::{escape, text_to_html};
 
 use super::place::SourceLocation;
 use super::quiz::embedded_bank;

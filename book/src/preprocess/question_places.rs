@@ -1,7 +1,7 @@
 //! Decides where a chapter asks its questions.
 
 use kvorum_quiz::Question;
-use kvorum_quiz::internal::path::{UnitStep, units};
+use kvorum_quiz::path::{UnitStep, units};
 
 const LAB: &str = "class=\"lab\"";
 

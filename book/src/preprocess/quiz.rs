@@ -3,10 +3,10 @@
 
 use std::sync::LazyLock;
 
+use kvorum_labs::PAGE_SEED;
+use kvorum_labs::html::{escape, text_to_html};
+use kvorum_labs::steps::highlighted;
 use kvorum_quiz::{AnswerVerdict, Bank, DrawnQuestion, Question, anchor_heading};
-use kvorum_stage::PAGE_SEED;
-use kvorum_stage::html::{escape, text_to_html};
-use kvorum_stage::steps::highlighted;
 
 use super::place::SourceLocation;
 use crate::BookError;

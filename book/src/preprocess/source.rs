@@ -1,6 +1,6 @@
 //! Embeds excerpts of the engine's source code in the book.
 
-use kvorum_stage::html::escape;
+use kvorum_labs::html::escape;
 
 use super::directive::Arguments;
 
@@ -30,8 +30,8 @@ pub fn source_lines(arguments: &Arguments) -> Result<(String, usize), String> {
     let [path] = arguments.words.as_slice() else {
         return Err("expected one file path, such as engine/node/src/ring/hash_ring.rs".to_owned());
     };
-    let text = kvorum_lessons::source(path)
-        .ok_or_else(|| format!("{path} is not listed in lessons/src/sources.rs"))?;
+    let text = kvorum_data_files::find_text(path)
+        .ok_or_else(|| format!("{path} is not listed in lessons/build.rs"))?;
     let (first, lines) = match arguments.setting("fn") {
         Some(name) => {
             arguments.reject_unknown_settings(&["fn"])?;

@@ -46,8 +46,8 @@ pub(crate) fn render_tab_group(group: &[Tab]) -> String {
         let fence = enclosing_code_fence(&tab.body);
         out.push_str(&format!(
             "<div class=\"tab\" data-language=\"{0}\">\n<p class=\"tab-name\">{1}</p>\n\n{fence}{0}\n{2}\n{fence}\n\n</div>\n",
-            kvorum_stage::html::escape(&tab.language),
-            kvorum_stage::html::escape(language_title(&tab.language)),
+            kvorum_labs::html::escape(&tab.language),
+            kvorum_labs::html::escape(language_title(&tab.language)),
             tab.body,
         ));
     }

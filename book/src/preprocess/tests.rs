@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use kvorum_stage::AskedLine;
+use kvorum_labs::AskedLine;
 
 use super::*;
 
@@ -197,7 +197,7 @@ fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
     let course = crate::builder::render(&crate::BookSource::Embedded, None, &Default::default());
     let asked = course.unwrap().tally.asked;
     let guesses =
-        kvorum_stage::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
+        kvorum_labs::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     // The worked interview asks about a lab of another lesson again.
     let labs = std::collections::BTreeSet::from_iter(asked.iter().map(|it| &it.lab));
@@ -232,7 +232,7 @@ fn every_prediction_lab_has_one_correct_option_and_distinct_wrong_options() {
 #[test]
 fn the_length_and_position_of_a_prediction_do_not_reveal_the_answer() {
     let labs =
-        kvorum_stage::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
+        kvorum_labs::guesses::LabGuesses::read(include_str!("../../predictions.toml")).unwrap();
     let questions = Vec::from_iter(labs.values().map(|lab| {
         let offered = lab.sorted_choices().into_iter();
         Vec::from_iter(offered.map(|text| (text.to_owned(), text == lab.right)))

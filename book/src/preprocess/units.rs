@@ -1,21 +1,21 @@
 //! Expands the directives that cut a lesson into the units of the path. In the chapter, a unit and a challenge are links.
 //! A unit's link also holds its outline, from which the page's script plays it.
 
-use kvorum_lessons::exercise::exercises;
-use kvorum_lessons::internal::moved_steps;
+use kvorum_course::exercise::exercises;
+use kvorum_course::moved_steps;
+use kvorum_labs::html::escape;
+use kvorum_quiz::cards::find_card;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{
-    Unit, UnitStep, find_puzzle, find_unit, unit_of_challenge, units,
-};
 use kvorum_quiz::lesson_title;
-use kvorum_stage::html::escape;
-use kvorum_study::internal::Puzzle;
+use kvorum_quiz::path::{Unit, UnitStep, find_puzzle, find_unit, unit_of_challenge, units};
+use kvorum_study::Puzzle;
 use serde_json::{Value, json};
 
 use super::place::SourceLocation;
 use crate::BookError;
 
-const REGENERATE: &str = "regenerate the path as book/README.md describes, and rebuild Kvorum";
+pub(super) const REGENERATE: &str =
+    "regenerate the path as book/AUTHORING.md describes, and rebuild Kvorum";
 
 /// Expands `{{#unit ID ...}}`. Its settings reach the page through the generated list of units.
 pub(super) fn render_unit(
@@ -35,30 +35,21 @@ pub(super) fn render_unit(
     ))
 }
 
-/// Expands `{{#challenge ID}}`, where the ID `drill` is the drawing from memory.
+/// Expands `{{#challenge ID}}`.
 pub(super) fn render_challenge(
     place: SourceLocation<'_>,
     words: &[String],
 ) -> Result<String, BookError> {
-    let (anchor, href, title, note) = match words {
-        [id] if id == "drill" => (
-            String::new(),
-            "drill.html".to_owned(),
-            "Draw it from memory",
-            "Draw your store on an empty board.",
-        ),
-        [id] if unit_of_challenge(id).is_some() => (
-            format!(" id=\"challenge-{id}\" data-challenge=\"{id}\""),
-            format!("#challenge-{id}"),
-            challenge_title(id),
-            "Challenge: watch your store fail, and fix it",
-        ),
-        _ => {
-            let id = words.join(" ");
-            return Err(place.error(format!("no unit has the challenge '{id}'; {REGENERATE}")));
-        }
-    };
-    Ok(render_link(&anchor, &href, title, note))
+    let id = words.join(" ");
+    if unit_of_challenge(&id).is_none() {
+        return Err(place.error(format!("no unit has the challenge '{id}'; {REGENERATE}")));
+    }
+    Ok(render_link(
+        &format!(" id=\"challenge-{id}\" data-challenge=\"{id}\""),
+        &format!("#challenge-{id}"),
+        challenge_title(&id),
+        "Challenge: watch your store fail, and fix it",
+    ))
 }
 
 /// Expands `{{#puzzle ID}}`. A puzzle that is no step opens in Review.
@@ -100,10 +91,13 @@ fn outline(unit: &Unit) -> Value {
             json!({ "kind": "challenge", "id": id, "title": challenge_title(id), "reading": reading, "until": until })
         }
         UnitStep::Section { id } => json!({ "kind": "section", "id": id }),
+        UnitStep::Card { id, card, is_opening } => {
+            let card = find_card(card).map(|it| it.id);
+            json!({ "kind": "card", "id": card, "anchor": id, "is_opening": is_opening })
+        }
         UnitStep::Question { id } => json!({ "kind": "question", "id": id }),
         UnitStep::Puzzle { id } => json!({ "kind": "puzzle", "id": id, "title": "Show me" }),
         UnitStep::Summary => json!({ "kind": "summary" }),
-        UnitStep::Drill => json!({ "kind": "drill" }),
     });
     let own_exercises = exercises().iter().map(|it| &it.card);
     let own_exercises = own_exercises
@@ -116,6 +110,10 @@ fn outline(unit: &Unit) -> Value {
         let href = format!("challenges.html?challenge={id}");
         json!({ "title": challenge_title(id), "note": "System challenge", "href": href })
     });
+    let probes = unit.probes.iter().filter_map(|probe| {
+        let card = find_card(&probe.card)?;
+        Some(json!({ "id": card.id, "anchor": probe.id, "after": probe.after, "ask": card.ask }))
+    });
     let chapter = lesson_title(unit.lesson).unwrap_or_default();
     json!({
         "id": unit.id,
@@ -124,8 +122,10 @@ fn outline(unit: &Unit) -> Value {
         "chapter": format!("{}. {chapter}", unit.lesson),
         "title": unit.title,
         "minutes": unit.minutes,
-        "say": unit.say,
         "steps": Vec::from_iter(steps),
+        "card": unit.closing_card().map(|it| it.id),
+        "branch": unit.own_card().branch.unwrap_or_default(),
+        "probes": Vec::from_iter(probes),
         "moved": moved_steps(&unit.page),
         "optional": unit.optional,
         "deep_dives": unit.deep_dives,

@@ -1,12 +1,11 @@
-//! Renders the worked interview. `kvorum_lessons` turns its beats into Markdown, whose labs the build then runs.
+//! Renders the worked interview. `kvorum_course` turns its beats into Markdown, whose labs the build then runs.
 
 use std::path::Path;
 
-use kvorum_lessons::estimate::{Catalog, HardwareRole, Worksheet, estimate_on_hardware};
-use kvorum_lessons::internal::{WORKED_PATH, expand_worked, split_probe};
-use kvorum_lessons::interview::internal::{Beat, WorkedInterview, scenario_workload};
-use kvorum_lessons::interview::scenario;
-use kvorum_stage::html::escape;
+use kvorum_course::estimate::{Catalog, HardwareRole, Worksheet, estimate_on_hardware};
+use kvorum_course::interview::scenario;
+use kvorum_course::interview::{Beat, WorkedInterview, scenario_workload};
+use kvorum_course::{WORKED_PATH, expand_worked};
 
 use super::directive::Directive;
 use super::lesson_files::read_lesson;
@@ -17,10 +16,6 @@ const SCENARIO: &str = "kv";
 const ROUNDING_MAX: f64 = 0.025;
 const BYTES_PER_TB: f64 = 1e12;
 
-/// Precedes an answer that the learner gives first. On the path, the page's script hides what follows it.
-pub(super) const YOUR_TURN: &str =
-    "<p class=\"your-turn\"><b>Your turn.</b> Answer aloud, and then compare.</p>";
-
 /// Returns the Markdown for a `beat`, `short-answer` or `narration` directive, after checking the interview's figures.
 pub(super) fn to_markdown(lessons: &Path, directive: &Directive<'_>) -> Result<String, String> {
     let located = |problem: String| format!("lessons/{WORKED_PATH}: {problem}");
@@ -28,16 +23,6 @@ pub(super) fn to_markdown(lessons: &Path, directive: &Directive<'_>) -> Result<S
     check_figures(&worked).map_err(located)?;
     let line = format!("{{{{#{} {}}}}}", directive.name, directive.rest.trim());
     expand_worked(&line, &worked)
-}
-
-/// Renders a further exchange as a fold.
-pub(super) fn render_probe(arguments: &str) -> String {
-    let (title, strong) = split_probe(arguments);
-    format!(
-        "<details class=\"probe\"><summary>{}</summary><blockquote><p>{}</p></blockquote></details>",
-        escape(title),
-        escape(strong)
-    )
 }
 
 fn check_figures(worked: &WorkedInterview) -> Result<(), String> {
@@ -82,7 +67,7 @@ mod tests {
 
     #[test]
     fn a_number_that_differs_from_the_estimate_is_rejected() {
-        let source = kvorum_lessons::files()
+        let source = kvorum_course::files()
             .find(|it| it.0 == WORKED_PATH)
             .unwrap()
             .1;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Mutex;
 
+use kvorum_labs::{AskedLine, Declined, Examiner};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{
     Attempt, AttemptKind, Bank, Clock as _, QuizError, Record, RecordError, SystemClock,
 };
-use kvorum_stage::{AskedLine, Declined, Examiner};
 use serde_json::Value;
 
 use super::live::{HttpError, lock_ignoring_poison};

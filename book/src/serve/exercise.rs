@@ -10,35 +10,41 @@ use std::sync::{Arc, Mutex};
 use axum::http::StatusCode;
 use axum::routing::MethodRouter;
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::{
     Draft, ExerciseError, Language, Saved, Settings, WORKSHOP, Workshop,
 };
-use kvorum_lessons::hunt::HUNTS;
-use kvorum_page_calls::internal::{CallTime, PageCall, dispatch_call};
+use kvorum_course::hunt::HUNTS;
+use kvorum_labs::Declined;
+use kvorum_page_calls::{CallTime, PageCall, dispatch_call};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{Clock as _, SystemClock};
-use kvorum_stage::Declined;
-use kvorum_study::exercise::PageTask;
-use kvorum_study::internal::{CodeReplay, ExerciseHost, ProgramOutput, handle_exercise_call};
-use serde::Serialize;
+use kvorum_study::exercise::{CheckReport, CodeRequest, OpenedTask, PageTask, TaskRequest};
+use kvorum_study::{CodeReplay, ExerciseHost, ProgramOutput, handle_exercise_call};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use self::check::SolutionRunner;
 use super::answer::Answers;
 use super::live::{
-    HttpError, http_error, json_route, lock_ignoring_poison, string_field, unavailable_error,
-    unknown_call_error,
+    HttpError, http_error, json_route, lock_ignoring_poison, unavailable_error, unknown_call_error,
 };
 use super::site::Site;
 
-#[expect(dead_code, reason = "this type only describes a request")]
-struct DraftRequest {
-    exercise: String,
-    language: Option<Language>,
+#[derive(Deserialize)]
+struct DraftLookRequest {
+    #[serde(flatten)]
+    task: TaskRequest,
     /// The version that the page has.
     version: Option<String>,
-    /// The text that `save` writes, if the file still has that version.
-    text: Option<String>,
+}
+
+/// Writes `text` if the file still has `version`.
+#[derive(Deserialize)]
+struct DraftSaveRequest {
+    #[serde(flatten)]
+    task: TaskRequest,
+    version: Option<String>,
+    text: String,
 }
 
 #[derive(Serialize)]
@@ -86,8 +92,8 @@ struct RequestedTask {
 }
 
 impl RequestedTask {
-    fn from_request(sent: &Value) -> Result<Self, HttpError> {
-        let (task, language) = PageTask::from_request(sent)?;
+    fn from_request(request: &TaskRequest) -> Result<Self, HttpError> {
+        let (task, language) = (request.find()?, request.language);
         Ok(Self { task, language })
     }
 
@@ -163,8 +169,8 @@ impl Exercises {
         handler(&mut self.open_workspace(wanted)?)
     }
 
-    fn open_task(&self, sent: &Value) -> Result<Value, HttpError> {
-        let wanted = RequestedTask::from_request(sent)?;
+    fn open_task(&self, request: &TaskRequest) -> Result<OpenedTask, HttpError> {
+        let wanted = RequestedTask::from_request(request)?;
         let (mut told, file) = self.with_folder_lock(&wanted, |workshop| {
             let (language, now_ms) = (wanted.language_or_default(workshop), SystemClock.now_ms());
             let told = wanted.task.open(language, &mut workshop.settings, now_ms);
@@ -172,9 +178,8 @@ impl Exercises {
             Ok((told, file.map_err(unavailable_error)?))
         })?;
         let draft = read_draft(&file)?;
-        told["file"] = self.display_path(&file).into();
-        told["text"] = draft.text.into();
-        told["version"] = draft.version.into();
+        told.file = self.display_path(&file);
+        (told.text, told.version) = (Some(draft.text), Some(draft.version));
         Ok(told)
     }
 
@@ -204,24 +209,22 @@ impl Exercises {
 }
 
 impl ServedExercise<'_> {
-    fn load_draft_if_changed(&self, sent: &Value) -> Result<DraftReply, HttpError> {
-        let wanted = RequestedTask::from_request(sent)?;
+    fn load_draft_if_changed(&self, request: &DraftLookRequest) -> Result<DraftReply, HttpError> {
+        let wanted = RequestedTask::from_request(&request.task)?;
         let file = wanted.file_path(&self.exercises.open_workspace(&wanted)?);
         let there = Draft::read(&file).map_err(unavailable_error)?;
         let version = there.as_ref().map(|draft| draft.version.clone());
-        Ok(match version.as_deref() == string_field(sent, "version") {
+        Ok(match version == request.version {
             true => DraftReply::Current { version },
             false => describe_changed_file(there),
         })
     }
 
-    fn save_draft(&self, sent: &Value) -> Result<DraftReply, HttpError> {
-        let wanted = RequestedTask::from_request(sent)?;
-        let missing = || http_error(StatusCode::BAD_REQUEST, "the request is missing \"text\"");
-        let typed = string_field(sent, "text").ok_or_else(missing)?;
+    fn save_draft(&self, request: &DraftSaveRequest) -> Result<DraftReply, HttpError> {
+        let wanted = RequestedTask::from_request(&request.task)?;
         self.exercises.with_folder_lock(&wanted, |workshop| {
             let file = wanted.file_path(workshop);
-            let saved = Draft::save(&file, typed, string_field(sent, "version"))
+            let saved = Draft::save(&file, &request.text, request.version.as_deref())
                 .map_err(unavailable_error)?;
             Ok(match saved {
                 Saved::As(version) => DraftReply::Current {
@@ -256,32 +259,48 @@ impl ExerciseHost for ServedExercise<'_> {
 
     fn change_settings<Reply>(
         &self,
-        sent: &Value,
+        request: &TaskRequest,
         change: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Reply, Declined>,
     ) -> Result<Reply, Declined> {
-        let wanted = RequestedTask::from_request(sent)?;
+        let wanted = RequestedTask::from_request(request)?;
         Ok(self.exercises.with_folder_lock(&wanted, |workshop| {
             let language = wanted.language_or_default(workshop);
+            let passed =
+                |settings: &Settings| wanted.task.exercise_levels().map(|it| it.passed(settings));
+            let before = passed(&workshop.settings);
             let reply = change(wanted.task, language, &mut workshop.settings)?;
+            if let PageTask::Exercise(exercise) = wanted.task
+                && passed(&workshop.settings) < before
+            {
+                workshop
+                    .reset_to_first_level(exercise, language)
+                    .map_err(unavailable_error)?;
+            }
             workshop.save_settings().map_err(unavailable_error)?;
             Ok(reply)
         })?)
     }
 
-    fn open(&self, sent: &Value) -> Result<Value, Declined> {
-        Ok(self.exercises.open_task(sent)?)
+    fn open(&self, request: &TaskRequest) -> Result<OpenedTask, Declined> {
+        Ok(self.exercises.open_task(request)?)
     }
 
-    fn check(&self, sent: &Value) -> Result<Value, Declined> {
-        Ok(self.exercises.check_solution(sent, self.stop.clone())?)
+    fn check(&self, request: &CodeRequest) -> Result<CheckReport, Declined> {
+        Ok(self
+            .exercises
+            .check_solution(&request.task, self.stop.clone())?)
     }
 
-    fn run(&self, sent: &Value) -> Result<ProgramOutput, Declined> {
-        Ok(self.exercises.run_program(sent, self.stop.clone())?)
+    fn run(&self, request: &CodeRequest) -> Result<ProgramOutput, Declined> {
+        Ok(self
+            .exercises
+            .run_program(&request.task, self.stop.clone())?)
     }
 
-    fn replay(&self, sent: &Value) -> Result<CodeReplay, Declined> {
-        Ok(self.exercises.replay_exercise(sent, self.stop.clone())?)
+    fn replay(&self, request: &CodeRequest) -> Result<CodeReplay, Declined> {
+        Ok(self
+            .exercises
+            .replay_exercise(&request.task, self.stop.clone())?)
     }
 }
 

@@ -7,13 +7,14 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
 use axum::http::StatusCode;
-use kvorum_design_check::internal::run_cancelable;
-use kvorum_lessons::interview::calls::{self, JournalChange, StoredJournal};
-use kvorum_lessons::interview::internal::{check_design_file_version, is_search_call};
-use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
-use kvorum_lessons::interview::transcript::Event;
+use kvorum_course::interview::calls::{self, JournalChange};
+use kvorum_course::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
+use kvorum_course::interview::stored::StoredJournal;
+use kvorum_course::interview::transcript::Event;
+use kvorum_course::interview::{check_design_file_version, is_search_call};
+use kvorum_design_check::run_cancelable;
+use kvorum_labs::Declined;
 use kvorum_quiz::{Clock as _, SystemClock};
-use kvorum_stage::Declined;
 use serde_json::Value;
 
 use super::answer::Answers;
@@ -36,17 +37,6 @@ fn canceled_error() -> HttpError {
     http_error(StatusCode::GONE, "the run was canceled")
 }
 
-pub(super) fn handle_board_call(
-    sent: &Value,
-    canceled: &Arc<AtomicBool>,
-) -> Result<Value, HttpError> {
-    let reply = run_cancelable(canceled, || calls::call("board", sent, Vec::new(), &|| 0));
-    let reply = reply.ok_or_else(canceled_error)?;
-    Ok(reply
-        .map_err(|it| Declined::new(it.status, it.message))?
-        .body)
-}
-
 impl Interviews {
     /// Creates the API state. Interviews are stored next to the progress database at `record`.
     pub(crate) fn new(record: &Path, answers: Arc<Answers>) -> Self {
@@ -65,12 +55,7 @@ impl Interviews {
     ) -> Result<Value, HttpError> {
         let turn = calls::needs_journals(name).then(|| lock_ignoring_poison(&self.turn));
         let stored = turn.iter().flat_map(|_| Journal::stored(&self.root));
-        let (journals, stored): (Vec<Journal>, Vec<StoredJournal>) = stored
-            .map(|(journal, entries)| {
-                let id = journal.id();
-                (journal, StoredJournal { id, entries })
-            })
-            .unzip();
+        let (journals, stored): (Vec<Journal>, Vec<StoredJournal>) = stored.unzip();
         // The interview goes on during a search.
         let _turn = turn.filter(|_| !is_search_call(name, sent));
         let call = || calls::call(name, sent, stored, &|| SystemClock.now_ms());
@@ -106,6 +91,10 @@ impl Interviews {
         let journal = journal
             .map_or_else(|| Journal::create(&self.root, &change.id), Ok)
             .map_err(save_failed_error)?;
+        if change.entries.is_empty() {
+            journal.store_conversion();
+            return Ok(());
+        }
         check_design_file_version(&journal).map_err(save_failed_error)?;
         if !change.progress.is_empty() {
             self.answers

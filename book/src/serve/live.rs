@@ -11,8 +11,8 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kvorum::base::stop::Stop;
-use kvorum_page_calls::internal::PageCall;
-use kvorum_stage::{Declined, handle_stateless_call};
+use kvorum_labs::{Declined, handle_stateless_call};
+use kvorum_page_calls::PageCall;
 use serde_json::{Value, json};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -110,11 +110,6 @@ pub(crate) fn parse_json_body(headers: &HeaderMap, bytes: &Bytes) -> Result<Valu
     }
     serde_json::from_slice(bytes)
         .map_err(|wrong| http_error(StatusCode::BAD_REQUEST, format!("not JSON: {wrong}")))
-}
-
-/// Returns the string field `name` of a request body.
-pub(crate) fn string_field<'v>(sent: &'v Value, name: &str) -> Option<&'v str> {
-    sent.get(name).and_then(Value::as_str)
 }
 
 /// Parses the request body and runs `handler` on a blocking thread, because handlers wait for disk I/O.

@@ -11,18 +11,18 @@ use axum::body::{Body, Bytes};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::{MethodRouter, post};
-use kvorum_lessons::interview::model::chat::{
+use kvorum_course::interview::model::chat::{
     ApiKey, ChatOutcome, ModelEndpoint, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
 use kvorum_model_client::{
     MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, nonblank_env_var,
 };
-use kvorum_page_calls::internal::dispatch_call;
-use serde::Serialize;
+use kvorum_page_calls::dispatch_call;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use super::live::{http_error, json_response, run_blocking, string_field};
+use super::live::{http_error, json_response, run_blocking};
 use super::site::Site;
 
 /// The number of lines of a streamed response that can wait for the page to read them.
@@ -40,7 +40,7 @@ struct ModelDefaults {
     key_url: Option<Option<String>>,
 }
 
-#[expect(dead_code, reason = "this type only describes a request")]
+#[derive(Deserialize)]
 struct ModelRelayRequest {
     url: String,
     model: String,
@@ -48,7 +48,8 @@ struct ModelRelayRequest {
     body: String,
     timeout_seconds: Option<u64>,
     /// Whether to respond with a line for each `preview`, before the line with the outcome.
-    stream: Option<bool>,
+    #[serde(default)]
+    stream: bool,
 }
 
 fn default_model_settings() -> Result<ModelDefaults, String> {
@@ -67,21 +68,19 @@ fn default_model_settings() -> Result<ModelDefaults, String> {
 }
 
 /// Posts the request's `body` to the endpoint at `url`.
-fn forward_to_model(sent: &Value) -> Result<ChatOutcome, String> {
-    Ok(connect(sent)?.post(string_field(sent, "body").unwrap_or_default()))
+fn forward_to_model(request: &ModelRelayRequest) -> Result<ChatOutcome, String> {
+    Ok(connect(request)?.post(&request.body))
 }
 
-fn connect(sent: &Value) -> Result<ModelClient, String> {
-    let field = |name| string_field(sent, name).unwrap_or_default();
-    let endpoint = ModelEndpoint::new(field("url"), field("model"))?;
-    let key = match ApiKey::new(field("key"))? {
+fn connect(request: &ModelRelayRequest) -> Result<ModelClient, String> {
+    let endpoint = ModelEndpoint::new(&request.url, &request.model)?;
+    let key = match ApiKey::new(request.key.as_deref().unwrap_or_default())? {
         None if nonblank_env_var(URL_VARIABLE).is_some_and(|base| endpoint.is_at(&base)) => {
             environment_key()?
         }
         key => key,
     };
-    let seconds = sent["timeout_seconds"].as_u64();
-    let seconds = seconds.unwrap_or(TIMEOUT_SECONDS_DEFAULT);
+    let seconds = request.timeout_seconds.unwrap_or(TIMEOUT_SECONDS_DEFAULT);
     ModelClient::new(endpoint, key, seconds.clamp(1, TIMEOUT_SECONDS_MAX))
 }
 
@@ -111,9 +110,11 @@ fn stream_model_reply(client: ModelClient, body: String) -> Response {
 }
 
 fn handle_call(name: &str, sent: &Value) -> Result<Response, String> {
-    if name == "send" && sent["stream"] == true {
-        let body = string_field(sent, "body").unwrap_or_default();
-        return Ok(stream_model_reply(connect(sent)?, body.to_owned()));
+    if name == "send" {
+        let request = ModelRelayRequest::deserialize(sent).map_err(|it| it.to_string())?;
+        if request.stream {
+            return Ok(stream_model_reply(connect(&request)?, request.body));
+        }
     }
     let reply = dispatch_call!(Model, name, sent, (), |it| it.to_string());
     Ok(json_response(

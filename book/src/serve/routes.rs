@@ -1,17 +1,17 @@
-//! Builds the API's routes from the table in `lessons/page-calls/src/table.rs`.
+//! Builds the API's routes from the table in `designs/page-calls/src/table.rs`.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::DefaultBodyLimit;
 use axum::routing::MethodRouter;
-use kvorum_page_calls::internal::{CallGroup, PageCall, page_calls};
-use kvorum_quiz::internal::designs::DESIGN_BYTES_MAX;
-use kvorum_quiz::internal::work::ITEM_BYTES_MAX;
+use kvorum_page_calls::{CallGroup, PageCall, page_calls};
+use kvorum_quiz::designs::DESIGN_BYTES_MAX;
+use kvorum_quiz::work::ITEM_BYTES_MAX;
+use kvorum_study::{handle_board_call, handle_search_call};
 
 use super::answer::Answers;
 use super::exercise::{self, Exercises};
-use super::interview::{self, Interviews};
+use super::interview::Interviews;
 use super::live::{self, LiveRuns, json_route};
 use super::site::Site;
 use super::work::ServedWork;
@@ -27,14 +27,13 @@ pub(super) struct CallHandlers {
 }
 
 pub(super) fn call_routes(handlers: &CallHandlers) -> Routes {
-    // The whiteboard's calls share one path.
-    let calls = BTreeMap::from_iter(page_calls().filter_map(|it| Some((it.path()?, it))));
-    calls
-        .into_iter()
-        .fold(Routes::new(), |routes, (path, call)| {
+    page_calls().filter_map(|it| Some((it.path()?, it))).fold(
+        Routes::new(),
+        |routes, (path, call)| {
             let limit = DefaultBodyLimit::max(body_bytes_max(call));
             routes.route(&path, handlers.route(call).layer(limit))
-        })
+        },
+    )
 }
 
 impl CallHandlers {
@@ -52,10 +51,10 @@ impl CallHandlers {
                 })
             }
             CallGroup::Searches => json_route(&Arc::new(()), move |(), sent, canceled| {
-                study::search(name, sent, canceled)
+                study::run_until_canceled(canceled, || handle_search_call(name, sent))
             }),
-            CallGroup::Board => json_route(&Arc::new(()), |(), sent, canceled| {
-                interview::handle_board_call(sent, canceled)
+            CallGroup::Board => json_route(&Arc::new(()), move |(), sent, canceled| {
+                study::run_until_canceled(canceled, || handle_board_call(name, sent))
             }),
             CallGroup::Interview => json_route(&self.interviews, move |it, sent, canceled| {
                 it.handle_call(name, sent, canceled)
@@ -82,7 +81,7 @@ fn body_bytes_max(call: &PageCall) -> usize {
         // JSON can quote one byte as six.
         (CallGroup::Study, "save-design") => 6 * DESIGN_BYTES_MAX + 1024,
         // This fits an imported drawing with JSON's escapes.
-        (CallGroup::Board, _) => 2 * kvorum_design::internal::IMPORT_BYTES_MAX,
+        (CallGroup::Board, _) => 2 * kvorum_design::IMPORT_BYTES_MAX,
         // This fits two versions of an item.
         (CallGroup::Work, _) => 2 * ITEM_BYTES_MAX + 1024,
         _ => BODY_BYTES_MAX,
@@ -91,9 +90,7 @@ fn body_bytes_max(call: &PageCall) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
-    use kvorum_page_calls::internal::{CallModule, CallRoute};
+    use kvorum_page_calls::{CallModule, CallRoute};
 
     use super::*;
 
@@ -112,27 +109,5 @@ mod tests {
                 "{call:?}"
             );
         }
-    }
-
-    #[test]
-    fn the_released_lists_name_exactly_the_released_calls() {
-        let released = |group: CallGroup| {
-            let calls = group
-                .calls()
-                .iter()
-                .filter(|it| it.route == CallRoute::Released);
-            BTreeSet::from_iter(calls.map(|it| it.name))
-        };
-        assert_eq!(released(CallGroup::Labs), kvorum_stage::PERFORMED.into());
-        assert_eq!(
-            released(CallGroup::Answers),
-            kvorum_stage::Examiner::CALLS.into()
-        );
-        let mut interview = released(CallGroup::Interview);
-        interview.insert("board");
-        assert_eq!(interview, kvorum_lessons::interview::calls::CALLS.into());
-        assert!(
-            released(CallGroup::Study).is_superset(&kvorum_study::quiz::StudyCoach::CALLS.into())
-        );
     }
 }

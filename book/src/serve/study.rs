@@ -1,13 +1,13 @@
-//! Handles `POST /api/study/*` and their internal routes, the calls of the home, review, progress and speaking pages.
+//! Handles `POST /api/study/*`, the calls of the home, review, progress and speaking pages.
 
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, LazyLock};
 
 use axum::http::StatusCode;
-use kvorum_design_check::internal::run_cancelable;
-use kvorum_quiz::{BankError, Clock as _, Prompt, SystemClock};
-use kvorum_stage::Declined;
-use kvorum_study::internal::handle_search_call;
+use kvorum_design_check::run_cancelable;
+use kvorum_labs::{Declined, read};
+use kvorum_quiz::{BankError, Clock as _, SystemClock};
+use kvorum_study::ExportRequest;
 use kvorum_study::quiz::{StudyCoach, with_request_time_zone};
 use serde_json::Value;
 
@@ -17,8 +17,7 @@ use super::work::ServedWork;
 
 static COACH: LazyLock<Result<StudyCoach, BankError>> = LazyLock::new(|| {
     Ok(StudyCoach::new(
-        kvorum_lessons::internal::course_bank()?,
-        Prompt::embedded()?,
+        kvorum_course::course_bank()?,
         crate::exercise_outlines(),
     ))
 });
@@ -30,8 +29,8 @@ pub(super) fn handle_study_call(
 ) -> Result<Value, HttpError> {
     // The server's imports and exports include the learner's files.
     match call {
-        "import" => return work.import(sent),
-        "export" if sent["calendar"] != true => return work.export(),
+        "import" => return work.import(&read(sent)?),
+        "export" if !read::<ExportRequest>(sent)?.calendar => return work.export(),
         _ => {}
     }
     let coach = COACH
@@ -44,14 +43,13 @@ pub(super) fn handle_study_call(
     })?)
 }
 
-/// Runs a search, until the page is closed.
-pub(super) fn search(
-    name: &str,
-    sent: &Value,
+/// Runs a call that can take long and stores nothing, until the page cancels it or is closed.
+pub(super) fn run_until_canceled(
     canceled: &Arc<AtomicBool>,
+    call: impl FnOnce() -> Result<Value, Declined>,
 ) -> Result<Value, HttpError> {
-    match run_cancelable(canceled, || handle_search_call(name, sent)) {
+    match run_cancelable(canceled, call) {
         Some(told) => Ok(told?),
-        None => Err(http_error(StatusCode::GONE, "the search was canceled")),
+        None => Err(http_error(StatusCode::GONE, "the run was canceled")),
     }
 }

@@ -276,7 +276,7 @@ fn an_answer_is_graded_and_saved() {
     let server = Running::with_one_page();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
     let question = bank.page_questions(2)[0];
-    let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_stage::PAGE_SEED);
+    let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_labs::PAGE_SEED);
     let line = match asked.view().input {
         "order" => (1..=asked.options().len())
             .map(|at| format!("{at} "))

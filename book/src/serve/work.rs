@@ -5,12 +5,13 @@
 use std::path::PathBuf;
 use std::sync::Mutex;
 
-use kvorum_lessons::internal::work::{LearnerWork, WorkError};
-use kvorum_page_calls::internal::dispatch_call;
-use kvorum_quiz::internal::work::WorkItems;
+use kvorum_course::work::{LearnerWork, WorkError};
+use kvorum_labs::Declined;
+use kvorum_page_calls::dispatch_call;
+use kvorum_quiz::work::WorkItems;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
-use kvorum_stage::Declined;
-use kvorum_study::internal::{ProgressExport, import_with, lesson_to_reset};
+use kvorum_study::quiz::validate_lesson;
+use kvorum_study::{ProgressExport, ProgressImportRequest, import_with};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -46,10 +47,11 @@ struct WorkSwap {
     found: Option<Value>,
 }
 
-#[expect(dead_code, reason = "this type only describes a request")]
+#[derive(Deserialize)]
 struct WorkResetRequest {
-    /// The lesson to reset. It must be null to reset the whole course.
-    lesson: Option<u8>,
+    /// The lesson to reset, or null for the whole course. It can't be left out.
+    #[serde(deserialize_with = "Option::deserialize")]
+    lesson: Option<u64>,
 }
 
 #[derive(Serialize)]
@@ -108,11 +110,11 @@ impl ServedWork {
         })
     }
 
-    pub(crate) fn import(&self, sent: &Value) -> Result<Value, HttpError> {
+    pub(crate) fn import(&self, request: &ProgressImportRequest) -> Result<Value, HttpError> {
         self.with_work(|work| {
             let mut import =
                 |answers: &_, imported: &_| work.import(answers, imported).map_err(work_error);
-            Ok(json!(import_with(work.record, sent, Some(&mut import))?))
+            Ok(json!(import_with(work.record, request, &mut import)?))
         })
     }
 }
@@ -134,9 +136,12 @@ fn swap_item(work: &LearnerWork<'_>, request: &WorkSwapRequest) -> Result<WorkSw
     })
 }
 
-fn reset_work(work: &LearnerWork<'_>, sent: &Value) -> Result<WorkResetReply, Declined> {
+fn reset_work(
+    work: &LearnerWork<'_>,
+    request: &WorkResetRequest,
+) -> Result<WorkResetReply, Declined> {
     let reset = work
-        .reset(lesson_to_reset(sent)?, SystemClock.now_ms())
+        .reset(validate_lesson(request.lesson)?, SystemClock.now_ms())
         .map_err(work_error)?;
     Ok(WorkResetReply {
         removed: reset.removed,

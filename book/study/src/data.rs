@@ -3,13 +3,7 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use kvorum_challenges::internal::CHALLENGE_DATA;
-use kvorum_data_files::internal::{DataFile, DataFiles};
-use kvorum_design::internal::WORDING_DATA;
-use kvorum_design_board::internal::BOARD_DATA;
-use kvorum_design_scenarios::internal::scenario::SCENARIO_DATA;
-use kvorum_interviewer::internal::INTERVIEW_DATA;
-use kvorum_quiz::internal::QUIZ_DATA;
+use kvorum_data_files::DataFile;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -21,28 +15,48 @@ enum FileContents {
     Base64(String),
 }
 
-fn embedded_files() -> impl Iterator<Item = DataFile> {
-    let crates = [
-        QUIZ_DATA,
-        CHALLENGE_DATA,
-        SCENARIO_DATA,
-        BOARD_DATA,
-        WORDING_DATA,
-        INTERVIEW_DATA,
-    ];
-    crates.into_iter().flat_map(DataFiles::all).copied()
+/// The files that the plan module reads.
+const PLAN_FILES: &[&str] = &[
+    "quizzes/challenges.toml",
+    "quizzes/concepts.toml",
+    "quizzes/cards.toml",
+    "quizzes/path.toml",
+];
+
+/// The study module also reads the files whose paths contain one of these strings. It gets the questions separately.
+const STUDY_FILES: &[&str] = &[
+    "/exercises/",
+    "/hunts/",
+    "designs/",
+    "lessons/10-mock-interview/interview/",
+    "lessons/10-mock-interview/rubric.toml",
+    "lessons/challenges/",
+    "lessons/gallery/",
+    "lessons/parts",
+    "lessons/requirements.toml",
+    "practice/exercise-runner/",
+    "practice/interviewer/providers.toml",
+    "practice/interviewer/src/",
+];
+
+fn study_files() -> impl Iterator<Item = DataFile> {
+    let files = kvorum_data_files::all().iter().copied();
+    files.filter(|(path, _)| {
+        let is_listed = STUDY_FILES.iter().any(|it| path.contains(it));
+        PLAN_FILES.contains(path) || is_listed && !path.ends_with(".rs")
+    })
 }
 
 /// Returns what a page must send to the study module in its `data/install` call.
 #[must_use]
 pub fn encode_data_files() -> Value {
-    encode_files(embedded_files())
+    encode_files(study_files())
 }
 
 /// Returns the part of [`encode_data_files`] that the plan module needs.
 #[must_use]
 pub fn encode_plan_data_files() -> Value {
-    encode_files(QUIZ_DATA.all().iter().copied())
+    encode_files(study_files().filter(|it| PLAN_FILES.contains(&it.0)))
 }
 
 fn encode_files(files: impl Iterator<Item = DataFile>) -> Value {
@@ -73,7 +87,7 @@ mod tests {
 
     #[test]
     fn the_page_gets_every_file_unchanged() {
-        let mut embedded = Vec::from_iter(embedded_files());
+        let mut embedded = Vec::from_iter(study_files());
         embedded.sort_unstable();
         assert!(embedded.iter().any(|(path, _)| path.ends_with(".bin")));
         assert!(decode_data_files(&encode_data_files()).unwrap() == embedded);
@@ -82,9 +96,12 @@ mod tests {
     #[test]
     fn editing_a_data_file_needs_no_new_module() {
         let inputs = Vec::from_iter(include_str!("../../wasm/study.inputs").lines());
-        assert!(inputs.contains(&"lessons/design/graph/presets.toml"));
-        for (path, _) in embedded_files() {
-            assert!(!inputs.contains(&path), "the module embeds {path}");
+        assert!(inputs.contains(&"designs/design/src/preset.rs"));
+        for (path, _) in kvorum_data_files::all() {
+            assert!(
+                path.ends_with(".rs") || !inputs.contains(path),
+                "the module embeds {path}"
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The calls behind `exercises.html`, which `lessons/page-calls/src/table.rs` lists. `kvorum learn` uses [`PageTask`] and
+//! The calls behind `exercises.html`, which `designs/page-calls/src/table.rs` lists. `kvorum learn` uses [`PageTask`] and
 //! [`PageCheck`] with the learner's files. The static site keeps drafts and settings in the browser, and sends them with each
 //! call.
 //!
@@ -17,7 +17,8 @@ pub(crate) mod replay;
 mod requests;
 mod task;
 
-pub use check::PageCheck;
+pub use check::{CheckReport, PageCheck};
 #[cfg(any(target_arch = "wasm32", test))]
 pub(crate) use in_page::handle_page_call;
-pub use task::{PageTask, passed_tasks};
+pub use requests::{CodeRequest, TaskRequest};
+pub use task::{OpenedTask, PageTask};

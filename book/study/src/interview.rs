@@ -6,11 +6,11 @@
 
 use std::time::Duration;
 
-use kvorum_interviewer::calls::{self, JournalChange, StoredJournal};
+use kvorum_interviewer::calls::{self, JournalChange};
+use kvorum_interviewer::stored::{StoredJournal, lines_to_append};
+use kvorum_labs::Declined;
 use kvorum_quiz::store::{AttemptFilter, RecordError};
 use kvorum_quiz::{Attempt, MemoryStudyStore, StudyStore as _};
-use kvorum_stage::Declined;
-use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::malformed;
@@ -38,14 +38,8 @@ fn handle_call(
         }
     };
     let journals = stored.iter().map(|journal| {
-        // An unreadable entry is skipped, as in a journal file, so that the rest of the interview still opens.
-        let entries = journal_entries(journal)
-            .iter()
-            .filter_map(|entry| kvorum_interviewer::transcript::Entry::deserialize(entry).ok());
-        Some(StoredJournal {
-            id: journal["id"].as_str()?.to_owned(),
-            entries: entries.collect(),
-        })
+        let id = journal["id"].as_str()?.to_owned();
+        Some(StoredJournal::read(id, journal_entries(journal)))
     });
     let journals = journals
         .collect::<Option<_>>()
@@ -55,10 +49,11 @@ fn handle_call(
     let mut reply = reply.map_err(|refusal| Declined::new(refusal.status, refusal.message))?;
     if let Some(change) = reply.change {
         let journal = stored.iter().find(|journal| journal["id"] == change.id);
+        let lines = journal.map_or(&[][..], journal_entries);
         reply.body["store"] = json!({
             "id": change.id,
-            "at": journal.map_or(0, |journal| journal_entries(journal).len()),
-            "append": change.entries,
+            "at": lines.len(),
+            "append": lines_to_append(lines, &change.entries),
             "attempts": attempts_from_change(&change).map_err(|error| Declined::new(Declined::BROKEN, error))?,
         });
     }
@@ -95,7 +90,6 @@ mod tests {
         for (name, mut request) in [
             ("begin", json!({ "scenario": "cart", "phase": "failures" })),
             ("design", json!({ "text": DESIGN })),
-            ("say", json!({ "text": "" })),
             ("run", json!({})),
         ] {
             request["now_ms"] = json!(seconds.get() * 1000);
@@ -104,13 +98,10 @@ mod tests {
                 _ => json!([{ "id": "cart-1", "entries": entries }]),
             };
             let reply = handle_call(name, &request, &uptime).unwrap();
-            // No question is open when the empty reply arrives, so it stores nothing.
-            let appended = reply["store"]["append"].as_array();
-            assert_eq!(appended.is_none(), name == "say", "{name}");
-            entries.extend(appended.cloned().unwrap_or_default());
+            entries.extend(reply["store"]["append"].as_array().unwrap().clone());
         }
         let transcript = Transcript {
-            entries: serde_json::from_value(entries.into()).unwrap(),
+            entries: StoredJournal::read(String::new(), &entries).entries,
         };
         let timed: Vec<_> = transcript.timed_entries().collect();
         let simulations: Vec<_> = timed

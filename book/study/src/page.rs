@@ -1,10 +1,9 @@
 //! The WebAssembly entry points. A request names its call as `GROUP/NAME`, such as `study/next`.
 #![expect(unsafe_code, reason = "JavaScript needs unmangled export names")]
 
-use kvorum_data_files::internal::DataFiles;
-use kvorum_design_check::internal::set_random_runs;
-use kvorum_quiz::internal::{HAS_SIMULATOR, with_script_outputs};
-use kvorum_stage::{Declined, buffer, read};
+use kvorum_design_check::set_random_runs;
+use kvorum_labs::{Declined, buffer, read};
+use kvorum_quiz::{HAS_SIMULATOR, with_script_outputs};
 use serde_json::{Value, json};
 
 use crate::unknown;
@@ -26,6 +25,7 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
     }
     let call = request["call"].as_str().unwrap_or_default();
     match call.split_once('/') {
+        #[cfg(target_arch = "wasm32")]
         Some(("data", "install")) => install_data(&request["sent"]),
         Some(("exercise", name)) if HAS_SIMULATOR => {
             crate::exercise::handle_page_call(name, request)
@@ -33,9 +33,8 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
         Some(("interview", name)) if HAS_SIMULATOR => {
             crate::interview::handle_page_call(name, request)
         }
-        Some(("internal", name)) if HAS_SIMULATOR => {
-            crate::internal::handle_search_call(name, request)
-        }
+        Some(("board", name)) if HAS_SIMULATOR => crate::board::handle_board_call(name, request),
+        Some(("challenge", name)) if HAS_SIMULATOR => crate::handle_search_call(name, request),
         Some(("study", name)) => {
             let outputs = read::<Option<_>>(&request["script_outputs"])?.unwrap_or_default();
             with_script_outputs(outputs, || crate::quiz::handle_page_call(name, request))
@@ -45,9 +44,10 @@ fn handle_request(request: &Value) -> Result<Value, Declined> {
     }
 }
 
+#[cfg(target_arch = "wasm32")]
 fn install_data(sent: &Value) -> Result<Value, Declined> {
     let files = crate::data::decode_data_files(sent).map_err(Declined::impossible)?;
-    if DataFiles::install(files) {
+    if kvorum_data_files::install(files) {
         Ok(json!({}))
     } else {
         Err(Declined::impossible("the module already has its data"))

@@ -1,10 +1,11 @@
 //! The calls of the home, review, progress and speaking pages. They keep no state besides the learner's store, so the
 //! server and the static site give the same responses. Showing the plan also saves the day's time zone.
 //!
-//! `lessons/page-calls/src/table.rs` lists the calls, with their handlers and types.
+//! `designs/page-calls/src/table.rs` lists the calls, with their handlers and types.
 
 #[cfg(any(target_arch = "wasm32", test))]
 mod browser;
+mod cards;
 mod challenge;
 mod drill;
 pub(crate) mod ending;
@@ -12,28 +13,21 @@ mod links;
 mod overview;
 mod path;
 mod progress;
-mod requests;
 mod review;
 mod schedule;
 pub(crate) mod search;
-mod speaking;
 #[cfg(test)]
 mod tests;
 pub(crate) mod transfer;
 mod whiteboard;
 
-use kvorum_challenges::internal::{
-    AnswerEdit, DrillQuestions, DrillResult, PuzzleRequest, PuzzleView,
-};
-use kvorum_page_calls::internal::dispatch_call;
+use kvorum_challenges::{AnswerEdit, DrillQuestions, DrillResult, PuzzleRequest, PuzzleView};
+use kvorum_labs::{Declined, read};
+use kvorum_page_calls::dispatch_call;
+use kvorum_quiz::HAS_SIMULATOR;
 use kvorum_quiz::exercise::ExerciseOutline;
-use kvorum_quiz::internal::HAS_SIMULATOR;
-use kvorum_quiz::internal::challenges::ChallengeAttempt;
 use kvorum_quiz::typed::at_utc_offset;
-use kvorum_quiz::{
-    Bank, Prompt, RecordError, RecordedVerdict, STAFF_CHAPTER, StudyStore, lesson_title,
-};
-use kvorum_stage::{Declined, read};
+use kvorum_quiz::{Bank, RecordError, RecordedVerdict, STAFF_CHAPTER, StudyStore, lesson_title};
 use serde_json::Value;
 
 use crate::{malformed, unknown};
@@ -42,23 +36,19 @@ use crate::{malformed, unknown};
 pub(crate) use browser::{handle_page_call, with_answer_log};
 pub use transfer::IMPORT_BYTES_MAX;
 
-pub use crate::compat::aliases::quiz::in_page_zone;
-
 /// The cap on the recorded answer time, in milliseconds (one day), because a page may be left open.
 const ELAPSED_MS_MAX: u64 = 86_400_000;
 
-/// Handles the study pages' calls for the course's questions, prompts and exercises.
+/// Handles the study pages' calls for the course's questions, cards and exercises.
 #[derive(Debug)]
 pub struct StudyCoach {
     bank: Bank,
-    prompts: Vec<Prompt>,
     exercises: Vec<ExerciseOutline>,
 }
 
 /// Everything that one call works with, besides its request.
 struct StudyContext<'a> {
     bank: &'a Bank,
-    prompts: &'a [Prompt],
     exercises: &'a [ExerciseOutline],
     store: &'a dyn StudyStore,
     now_ms: i64,
@@ -67,12 +57,8 @@ struct StudyContext<'a> {
 impl StudyCoach {
     /// Creates a coach for a course.
     #[must_use]
-    pub fn new(bank: Bank, prompts: Vec<Prompt>, exercises: Vec<ExerciseOutline>) -> Self {
-        Self {
-            bank,
-            prompts,
-            exercises,
-        }
+    pub fn new(bank: Bank, exercises: Vec<ExerciseOutline>) -> Self {
+        Self { bank, exercises }
     }
 
     /// Handles a call. Any change is saved in `store` before the response is returned.
@@ -88,7 +74,6 @@ impl StudyCoach {
     ) -> Result<Value, Declined> {
         let context = &StudyContext {
             bank: &self.bank,
-            prompts: &self.prompts,
             exercises: &self.exercises,
             store,
             now_ms,
@@ -127,7 +112,10 @@ pub fn with_request_time_zone<T>(
 }
 
 /// Checks the lesson number of a request that may have one.
-fn validate_lesson(lesson: Option<u64>) -> Result<Option<u8>, Declined> {
+///
+/// # Errors
+/// Returns [`Declined::UNKNOWN`] if the course has no such lesson.
+pub fn validate_lesson(lesson: Option<u64>) -> Result<Option<u8>, Declined> {
     let check = |number: u64| {
         let lesson = u8::try_from(number)
             .ok()

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum_lessons::{chapters, cheatsheet, lessons};
+use kvorum_course::{chapters, cheatsheet, lessons};
 
 use crate::built::BOOK;
 

@@ -1,7 +1,7 @@
 //! Tests that the interactive figures and charts match what the lessons teach, and that they reject out-of-range input.
 
 use kvorum::base::stop::Stop;
-use kvorum_stage::handle_stateless_call;
+use kvorum_labs::handle_stateless_call;
 use serde_json::{Value, json};
 
 fn ask(call: &str, sent: &Value) -> Value {

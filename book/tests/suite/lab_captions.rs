@@ -22,7 +22,7 @@ const TRANSFERS: [&str; 5] = [" brings ", " delivers ", " sends ", " copies ", "
 
 fn scenes_of(script: &str) -> Vec<Value> {
     let request = json!({ "script": script, "still": false });
-    let ran = kvorum_stage::handle_stateless_call("run", &request, &Stop::default()).unwrap();
+    let ran = kvorum_labs::handle_stateless_call("run", &request, &Stop::default()).unwrap();
     ran["scenes"].as_array().unwrap().clone()
 }
 

@@ -7,8 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use kvorum::base::stop::Stop;
-use kvorum_lessons::internal::{expand_worked, worked_interview};
-use kvorum_stage::guesses::LabGuesses;
+use kvorum_course::{expand_worked, worked_interview};
+use kvorum_labs::guesses::LabGuesses;
 use serde_json::{Value, json};
 
 /// How an event appears in a run.
@@ -204,7 +204,7 @@ fn happens(evidence: Evidence, ran: &Value) -> bool {
 /// Returns the sentences of a lab's feedback that mention an event which isn't in its run.
 fn unsupported_sentences(lab: &Lab) -> Vec<String> {
     let request = json!({ "script": lab.script, "still": false });
-    let ran = kvorum_stage::handle_stateless_call("run", &request, &Stop::default()).unwrap();
+    let ran = kvorum_labs::handle_stateless_call("run", &request, &Stop::default()).unwrap();
     let is_unsupported = |sentence: &String| {
         EVENTS.iter().any(|(phrases, evidence)| {
             phrases.iter().any(|phrase| claims(sentence, phrase)) && !happens(*evidence, &ran)

@@ -1,6 +1,8 @@
 //! The book's integration tests, linked as one executable.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 mod built;
 mod course_structure;
 mod interactive_figures;

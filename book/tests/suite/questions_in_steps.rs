@@ -1,7 +1,7 @@
 //! Checks where the built lessons ask their questions.
 
 use kvorum_quiz::Bank;
-use kvorum_quiz::internal::path::{UnitStep, units};
+use kvorum_quiz::path::{UnitStep, units};
 
 use super::built::BOOK;
 
@@ -29,11 +29,12 @@ fn a_chapter_links_to_its_units_and_has_all_their_steps() {
         let anchors = unit.steps.iter().filter_map(|step| match step {
             UnitStep::Challenge { id, .. } => Some(format!("challenge-{id}")),
             UnitStep::Puzzle { id } => Some(format!("puzzle-{id}")),
-            UnitStep::Section { id } => Some(id.clone()),
+            UnitStep::Section { id } | UnitStep::Card { id, .. } => Some(id.clone()),
             UnitStep::Question { id } => Some(format!("question-{id}")),
-            UnitStep::Summary | UnitStep::Drill => None,
+            UnitStep::Summary => None,
         });
-        let others = unit.optional.iter().chain(&unit.deep_dives).cloned();
+        let others = unit.optional.iter().chain(&unit.deep_dives);
+        let others = others.chain(unit.probes.iter().map(|it| &it.id)).cloned();
         for anchor in anchors.chain(others).chain([format!("unit-{}", unit.id)]) {
             let count = page.matches(&format!(" id=\"{anchor}\"")).count();
             assert_eq!(count, 1, "{}#{anchor}", unit.page);
@@ -45,7 +46,7 @@ fn a_chapter_links_to_its_units_and_has_all_their_steps() {
 fn a_question_has_its_own_step_soon_after_its_idea() {
     let bank = Bank::embedded().unwrap();
     let (mut checked, mut late) = (0, Vec::new());
-    for lesson in kvorum_lessons::chapters() {
+    for lesson in kvorum_course::chapters() {
         let steps = steps_of(&lesson.folder());
         for (at, step) in steps.iter().enumerate() {
             let mut ids = step.split("<section class=\"question\" data-id=\"").skip(1);

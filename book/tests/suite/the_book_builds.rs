@@ -69,7 +69,7 @@ fn the_language_reference_covers_every_verb_keyword_and_setting() {
 #[test]
 fn the_table_of_contents_names_and_links_all_ten_lessons() {
     let contents = BOOK.page("reference.html");
-    for lesson in kvorum_lessons::lessons() {
+    for lesson in kvorum_course::lessons() {
         let title = lesson.title.replace('&', "&amp;");
         assert!(contents.contains(&title), "{title}");
         let link = format!("href=\"{}.html\"", lesson.folder());
@@ -188,15 +188,4 @@ fn every_question_and_misconception_anchor_exists() {
         assert!(there, "{anchor}");
     }
     assert!(looked_at > 0);
-}
-
-#[test]
-fn a_book_can_have_its_own_load_labs() {
-    let (folder, source, out) = book_with("# Page\n\n{{#load 01-x/busy}}\n", "");
-    let labs = "[busy]\ntitle = 'Busy'\nquestion = 'What helps?'\nruns = [
-        { text = '', design.workload.duration = '5s', expect = [] },
-        { choice = 'More nodes', text = '', design.nodes = 12, expect = ['errors < 1'] }]";
-    fs::write(folder.path().join("lessons/01-x/load-labs.toml"), labs).unwrap();
-    build(&source, &out).unwrap();
-    assert!(page(&out, "page.html").contains("<summary>More nodes</summary>"));
 }

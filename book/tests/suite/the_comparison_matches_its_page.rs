@@ -1,7 +1,7 @@
 //! Tests each claim that `text/architectures.md` makes about the results of the comparison, on several seeds.
 
 use kvorum::base::stop::Stop;
-use kvorum_stage::handle_stateless_call;
+use kvorum_labs::handle_stateless_call;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

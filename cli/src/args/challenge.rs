@@ -39,8 +39,7 @@ pub(crate) enum ChallengeOperation {
     },
     /// Change the store of the challenge that you started last
     Answer {
-        /// What you would add, set or remove, in your own words
-        #[arg(required = true)]
+        /// Your idea, which shows the options, or an option's number, or a part's name
         words: Vec<String>,
     },
     /// Run your design against the challenge's goals
@@ -71,7 +70,7 @@ pub(crate) enum ChallengeOperation {
         puzzle: Option<String>,
     },
     /// Draw a store from memory for a product, in five minutes
-    #[command(name = "draw", alias = "drill")]
+    #[command(name = "draw")]
     Drill {
         /// The product, such as `carts` [default: one that needs the parts that you are forgetting]
         brief: Option<String>,

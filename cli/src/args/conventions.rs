@@ -5,14 +5,14 @@ use clap::{Arg, ArgMatches, Command, FromArgMatches as _};
 
 use super::examples::EXAMPLES;
 use super::groups::AUTHOR_COMMANDS;
-use super::{CliCommand, CommandLine, ProgressOperation, ProgressOptions, command};
+use super::{CliCommand, CommandLine, command};
 
 /// The commands without `--json`, because they print no report. Decide this for every new command.
 #[rustfmt::skip]
 const NOT_REPORTS: &[&str] = &[
     // These hold a conversation, or coach the learner. The exit code says whether a check passed.
     "", "learn", "quiz", "speak", "tour", "cluster", "exercise check", "exercise watch", "exercise run",
-    "exercise replay", "exercise torture", "exercise clock", "hunt check", "hunt trace", "challenge start", "challenge answer",
+    "exercise replay", "exercise torture", "exercise clock", "exercise follow-up", "hunt check", "hunt trace", "challenge start", "challenge answer",
     "challenge draw", "challenge hint", "challenge puzzle", "challenge reset", "challenge solution", "challenge watch",
     // These print a document, or the user's own data.
     "read", "cheatsheet", "exercise hint", "exercise solution", "hunt hint", "hunt solution", "progress export",
@@ -61,17 +61,7 @@ fn parse_command_line(line: &str) -> Result<ArgMatches, clap::Error> {
 /// Returns the parsed arguments in a form that can be compared.
 fn parse_to_debug_text(line: &str) -> String {
     let matches = parse_command_line(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-    let CommandLine { db, command } = CommandLine::from_arg_matches(&matches).unwrap();
-    match command {
-        Some(
-            CliCommand::Record(operation)
-            | CliCommand::Progress(ProgressOptions {
-                action: Some(ProgressOperation::Database(operation)),
-                ..
-            }),
-        ) => format!("{db:?} {operation:?}"),
-        command => format!("{db:?} {command:?}"),
-    }
+    format!("{:?}", CommandLine::from_arg_matches(&matches).unwrap())
 }
 
 /// Returns the output of `-h` and of `--help`, at most 80 columns wide and whatever the terminal's size.
@@ -194,10 +184,14 @@ fn every_lesson_argument_takes_a_number_a_name_or_a_topic() {
             .filter(|arg| arg.get_id() == "lesson")
         {
             let flag = if arg.is_positional() { "" } else { "--lesson" };
-            // The quiz also keeps the topic, because it starts with that.
             let with = |lesson| {
-                let parsed = parse_to_debug_text(&format!("kvorum {path} {flag} {lesson}"));
-                parsed.split(", topic: ").next().unwrap().to_owned()
+                let line = format!("kvorum {path} {flag} {lesson}");
+                let matches = parse_command_line(&line).unwrap();
+                match CommandLine::from_arg_matches(&matches).unwrap().command {
+                    // The quiz also keeps the topic, because it starts with that.
+                    Some(CliCommand::Quiz(quiz)) => quiz.lesson.unwrap().0.to_string(),
+                    command => format!("{command:?}"),
+                }
             };
             assert_eq!(with("replication"), with("3"));
             assert_eq!(with("raft"), with("3"));
@@ -209,32 +203,21 @@ fn every_lesson_argument_takes_a_number_a_name_or_a_topic() {
 }
 
 #[test]
-fn old_spellings_still_work_but_no_help_page_shows_them() {
-    for (old, new) in [
-        ("estimate --copies 5", "estimate --replication 5"),
-        (
-            "plan-topology --join n6 --copies 2",
-            "plan-topology --join n6 --replication 2",
-        ),
-        ("record check", "progress check"),
-        ("challenge drill carts", "challenge draw carts"),
-        (
-            "exercise start 2.1 --language java",
-            "exercise start 2.1 --lang java",
-        ),
-        ("record rebuild --db a", "progress rebuild --db a"),
-    ] {
+fn exercises_and_projects_accept_both_names_of_the_language_option() {
+    for start in ["exercise start 2.1", "project start"] {
         assert_eq!(
-            parse_to_debug_text(&format!("kvorum {old}")),
-            parse_to_debug_text(&format!("kvorum {new}"))
+            parse_to_debug_text(&format!("kvorum {start} --language java")),
+            parse_to_debug_text(&format!("kvorum {start} --lang java"))
         );
     }
-    parse_command_line("kvorum serve --table raft").unwrap();
-    for (_, command) in visible_commands() {
-        for page in help_pages(&command) {
-            for old in ["--copies", "kvorum record", "\n  record ", "--table raft"] {
-                assert!(!page.contains(old), "{old}: {page}");
-            }
-        }
+}
+
+#[test]
+fn the_catalog_is_printed_only_without_inputs() {
+    parse_command_line("kvorum estimate --print-catalog --db a").unwrap();
+    parse_command_line("kvorum estimate --users 5 --zones 3 --hardware ssd").unwrap();
+    for input in ["--users 5", "--zones 3", "--hardware ssd"] {
+        let error = parse_command_line(&format!("kvorum estimate --print-catalog {input}"));
+        assert_eq!(error.unwrap_err().kind(), ErrorKind::ArgumentConflict);
     }
 }

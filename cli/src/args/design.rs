@@ -65,7 +65,7 @@ pub(crate) struct DesignArgs {
     /// An operation's boxes in order, such as get=users,api,db
     #[arg(long, value_parser = parse_assignment, value_name = "OP=BOXES", help_heading = ANSWERS, conflicts_with = "list")]
     pub(crate) path: Vec<(String, String)>,
-    /// A kind, setting or part, such as db.write=quorum or part.gossip=absent
+    /// Another answer, such as values=db, db.write=2 or part.gossip=absent
     #[arg(long, value_parser = parse_assignment, value_name = "NAME=VALUE", help_heading = ANSWERS, conflicts_with = "list")]
     pub(crate) set: Vec<(String, String)>,
 }

@@ -7,7 +7,7 @@ use clap::{Subcommand, ValueEnum, ValueHint};
 use kvorum::base::internal::units::parse_integer;
 use kvorum::base::limits::{NODES_MAX, TOKENS_PER_NODE_MAX, TORTURE_STEPS_MAX};
 use kvorum::base::mutant::Mutant;
-use kvorum::blocking::PlacementKind;
+use kvorum::blocking::{PlacementKind, RealStore};
 use kvorum::node::ReplicationMode;
 
 use super::lenient::{Lenient, choice};
@@ -372,13 +372,16 @@ pub struct TortureArgs {
     /// The replication mode to test [default: leaderless, or raft with a mutant of Raft]
     #[arg(long, value_parser = Lenient(clap::value_parser!(TortureMode)))]
     pub mode: Option<TortureMode>,
+    /// Test a cluster with the settings of a real store against that store's guarantees
+    #[arg(long, value_name = "STORE", value_parser = store_parser(), conflicts_with_all = ["mode", "services", "server", "replay"])]
+    pub like: Option<RealStore>,
     /// Print the generated scenario as a script for `kvorum run`
     #[arg(long, conflicts_with = "history")]
     pub script: bool,
     /// The number of requests and faults per scenario [default: 60]
     #[arg(long, value_parser = parse_step_count)]
     pub steps: Option<usize>,
-    /// The number of nodes per cluster [default: 5]
+    /// The number of nodes per cluster [default: 5, or 6 for redis and dynamodb]
     #[arg(long, value_parser = Lenient(clap::value_parser!(u32).range(TORTURE_NODES_MIN..=i64::from(NODES_MAX))))]
     pub nodes: Option<u32>,
     /// The number of threads [default: one per CPU core]
@@ -393,27 +396,20 @@ pub struct TortureArgs {
     /// Write the client requests and responses from one run to this file, in JSON Lines format
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
     pub history: Option<PathBuf>,
-}
-
-/// All the options of `kvorum torture`.
-#[derive(Clone, Debug, clap::Args)]
-pub(crate) struct TortureOptions {
-    #[command(flatten)]
-    pub(crate) runs: TortureArgs,
     /// Simulate the Raft mode of `kvorum serve`, with Redis commands
     #[arg(long, conflicts_with_all = ["mode", "services"])]
-    pub(crate) server: bool,
+    pub server: bool,
     /// Run a scenario that --server printed, from a file or from standard input (-)
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, conflicts_with_all = [
         "mode", "services", "seeds", "seed", "steps", "nodes", "threads", "mutant", "list_mutants", "script",
     ])]
-    pub(crate) replay: Option<PathBuf>,
+    pub replay: Option<PathBuf>,
     /// Also test the cache, routing, retries and regions, and in raft mode (the default) the data services
     #[arg(long, conflicts_with = "list_mutants")]
-    pub(crate) services: bool,
+    pub services: bool,
     /// Print the summary or list of mutants as JSON
     #[arg(long, conflicts_with_all = ["script", "history"])]
-    pub(crate) json: bool,
+    pub json: bool,
 }
 
 const TORTURE_HELP: &str = "\
@@ -451,6 +447,10 @@ Exit codes:
   2    invalid usage
   3    environment error (unwritable file)
   130  interrupted";
+
+fn store_parser() -> impl TypedValueParser<Value = RealStore> {
+    choice(RealStore::ALL.map(RealStore::name)).try_map(|name| name.parse::<RealStore>())
+}
 
 fn parse_seed_count(text: &str) -> Result<u64, String> {
     parse_count(text, SEEDS_MAX).map(|seeds| seeds as u64)

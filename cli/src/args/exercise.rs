@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::builder::{EnumValueParser, TypedValueParser};
 use clap::{Subcommand, ValueEnum, ValueHint};
 use kvorum::base::internal::units::parse_integer;
-use kvorum_lessons::exercise::Language;
+use kvorum_course::exercise::Language;
 
 use super::lenient::Lenient;
 
@@ -56,7 +56,7 @@ pub(crate) enum ExerciseOperation {
         #[arg(long)]
         show_me: bool,
     },
-    /// Start the optional 90-minute clock of exercise 9.6, or show the time left
+    /// Start the clock of an exercise in levels, or show the time left
     Clock {
         /// The number or name of the exercise [default: the exercise in the current folder, or the one you started
         /// last]
@@ -64,6 +64,12 @@ pub(crate) enum ExerciseOperation {
         /// Stop the clock and discard its time
         #[arg(long)]
         stop: bool,
+    },
+    /// Answer the interviewer's follow-up questions aloud, and then compare your answers
+    FollowUp {
+        /// The number or name of the exercise [default: the exercise in the current folder, or the one you started
+        /// last]
+        exercise: Option<String>,
     },
     /// Start over with a fresh starter file (your old file is kept as a backup)
     Reset(Which),

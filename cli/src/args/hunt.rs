@@ -11,6 +11,9 @@ pub struct HuntArgs {
     /// The subcommand to run. Without one, `kvorum hunt` lists the hunts.
     #[command(subcommand)]
     pub command: Option<HuntCommand>,
+    /// Print the list of hunts as JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 const HUNT_HELP: &str = "\

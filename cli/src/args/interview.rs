@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use clap::ValueHint;
 use clap::builder::TypedValueParser as _;
-use kvorum_lessons::interview::internal::{InterviewReader, model_providers};
-use kvorum_lessons::interview::model::chat::{
+use kvorum_course::interview::model::chat::{
     REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::{InterviewReader, model_providers};
 
 use super::lenient::{Lenient, choice};
 use crate::exit::EXIT_CODES_HELP;

@@ -1,10 +1,10 @@
-//! Arguments of the study commands: `quiz`, `speak`, `learn`, `read`, `plan`, `progress`, `record`, `cheatsheet`,
+//! Arguments of the study commands: `quiz`, `speak`, `learn`, `read`, `plan`, `progress`, `cheatsheet`,
 //! `estimate` and `book`.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::{ArgMatches, Command, FromArgMatches, Subcommand, ValueHint};
+use clap::{Subcommand, ValueHint};
 use kvorum::base::internal::units::parse_integer;
 use kvorum_quiz::record::PLAN_MINUTES_MAX;
 use kvorum_quiz::simulate::{DAYS_MAX, LEARNERS_MAX};
@@ -26,8 +26,8 @@ pub struct QuizArgs {
     #[command(subcommand)]
     pub command: Option<QuizCommand>,
     /// Ask only questions from one lesson. Give its number, its name, or a topic to start with
-    #[arg(long, value_parser = parse_lesson_number)]
-    pub lesson: Option<u8>,
+    #[arg(long, value_parser = parse_lesson_and_topic)]
+    pub lesson: Option<(u8, Option<&'static Topic>)>,
     /// The number of questions [default: 10, or all of them with --exam]
     #[arg(long, value_parser = parse_question_count)]
     pub count: Option<usize>,
@@ -51,41 +51,10 @@ pub struct QuizArgs {
     pub plain: bool,
 }
 
-/// The arguments of `kvorum quiz`, with the topic that `--lesson` names. [`QuizArgs`] keeps only its lesson.
-#[derive(Clone, Debug)]
-pub(crate) struct QuizOptions {
-    pub(crate) session: QuizArgs,
-    pub(crate) topic: Option<&'static Topic>,
-}
-
-impl FromArgMatches for QuizOptions {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let name = matches
-            .get_raw("lesson")
-            .and_then(|mut it| it.next()?.to_str());
-        Ok(Self {
-            session: QuizArgs::from_arg_matches(matches)?,
-            topic: name.and_then(|name| find_lesson(name).ok()?.1),
-        })
-    }
-
-    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        *self = Self::from_arg_matches(matches)?;
-        Ok(())
-    }
-}
-
-impl clap::Args for QuizOptions {
-    fn augment_args(command: Command) -> Command {
-        QuizArgs::augment_args(command)
-    }
-
-    fn augment_args_for_update(command: Command) -> Command {
-        QuizArgs::augment_args_for_update(command)
-    }
-}
-
 const QUIZ_HELP: &str = "\
+Once you have done a unit of the path, the quiz asks about your finished units,
+and ends when their questions run out. Use --lesson to look ahead.
+
 Type your answer and press Enter. Choose options by number or letter, as in 2,
 b, \"1 4\" or 1-3.
 
@@ -161,6 +130,12 @@ pub struct SpeakArgs {
     /// The number of questions
     #[arg(long, default_value_t = 5, value_parser = parse_question_count)]
     pub count: usize,
+    /// Rehearse your interview so far: the main questions of your finished units, in the interview's order
+    #[arg(long, conflicts_with_all = ["lesson", "count"])]
+    pub interview: bool,
+    /// Switch the answer that you rehearse. Your plan's mock interview follows it
+    #[arg(long, requires = "interview", value_parser = choice(["leaderless", "raft"]))]
+    pub mode: Option<String>,
     /// The time limit for each answer, in seconds. You can also include a unit, as in `2min`
     #[arg(long, default_value = "60", value_parser = parse_speaking_time)]
     pub seconds: Duration,
@@ -170,17 +145,19 @@ pub struct SpeakArgs {
 }
 
 const SPEAK_HELP: &str = "\
-Answer each question aloud, as you would in an interview. When the time is up or
-you press Enter, you see the key points of a strong answer. To score yourself,
-type a letter and press Enter:
-  g       good: you covered the key points
-  h       hard: you covered them, but you struggled
-  a       again: you missed important points
+Answer each question aloud or by typing, as you would in an interview. When the
+time is up or you press Enter, you see the points of a strong answer. Type one
+of these, and press Enter:
+  1 3     the numbers of the points that you made, or 0 for none
+  g       good: you made every point
+  h, a    hard or again: you missed some points, without saying which
+  w       show the whole answer
+  s       skip the question
   q       quit (Ctrl-C also quits, with exit code 130)
 
-Your scores are saved, and questions that are due for review come first, as in
-`kvorum quiz`. If you pipe the output, Kvorum prints the questions with their
-key points and saves nothing.
+Your ticks are saved, but your words aren't. Questions that are due come first,
+and one with a missed point is due the next day. If you pipe the output, Kvorum
+prints the questions with their points and saves nothing.
 
 Exit codes:
   0    finished, or quit with q
@@ -203,6 +180,8 @@ pub struct LearnArgs {
     /// Write a static website to this folder instead of starting a server (same as `kvorum book build`)
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with_all = ["port", "no_open"])]
     pub out: Option<PathBuf>,
+    #[command(flatten)]
+    pub own: super::interview::ScenarioFolderArgs,
 }
 
 /// `kvorum read`
@@ -238,19 +217,13 @@ pub struct PlanArgs {
     /// interview date [default: 30]
     #[arg(long, value_parser = parse_minutes)]
     pub minutes: Option<u32>,
-    /// Set and save whether the plan includes the exercises for the coding round [default: off]
+    /// Set and save whether the plan reserves 45-minute sittings for timed coding rounds. In a terminal, Kvorum asks if
+    /// you set a date without this option [default: off]
     #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]
     pub coding_round: Option<String>,
     /// Print the output as JSON
     #[arg(long)]
     pub json: bool,
-}
-
-/// All the options of `kvorum plan`.
-#[derive(Clone, Debug, clap::Args)]
-pub(crate) struct PlanOptions {
-    #[command(flatten)]
-    pub(crate) schedule: PlanArgs,
     /// Set and save your interview's level. `senior` adds deep dives, and `staff` adds more of them and the chapter
     /// "Staff-level follow-ups" [default: senior]
     #[arg(long, value_name = "LEVEL", value_parser = choice(["mid", "senior", "staff"]))]
@@ -258,8 +231,8 @@ pub(crate) struct PlanOptions {
     /// Set and save whether the plan includes the stages of `kvorum project` [default: off]
     #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]
     pub project: Option<String>,
-    /// Set and save whether you have only two hours. The plan then starts with the 12 most important units and the
-    /// overview, in one sitting [default: off]
+    /// Set and save whether you have only two hours. The plan then starts with the 12 most important units and
+    /// your interview so far, in one day [default: off]
     #[arg(long, value_name = "on|off", value_parser = choice(["on", "off"]), hide_possible_values = true)]
     pub short: Option<String>,
     /// Check off today's first unfinished unit or reading task
@@ -273,7 +246,7 @@ pub(crate) struct PlanOptions {
 /// `kvorum progress`
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXIT_CODES_HELP, args_conflicts_with_subcommands = true)]
-pub(crate) struct ProgressOptions {
+pub(crate) struct ProgressArgs {
     /// Print the output as JSON
     #[arg(long)]
     pub json: bool,
@@ -310,8 +283,14 @@ pub(crate) enum ProgressOperation {
         #[arg(long, group = "scope")]
         all: bool,
     },
-    #[command(flatten)]
-    Database(DatabaseOperation),
+    /// Check the database for corruption, and show its location and how many answers it contains
+    Check {
+        /// Print the report as JSON
+        #[arg(long)]
+        json: bool,
+    },
+    /// Recompute your statistics and review schedule from your saved answers
+    Rebuild,
 }
 
 /// `kvorum cheatsheet`
@@ -323,79 +302,76 @@ pub struct CheatsheetArgs {
     pub lesson: Option<u8>,
 }
 
-/// `kvorum estimate`
+/// `kvorum estimate`. The bindings send the options in the group `inputs` as JSON.
 #[derive(Clone, Debug, clap::Args, serde::Deserialize)]
-#[command(after_help = ESTIMATE_HELP)]
+#[command(after_help = ESTIMATE_HELP, group = clap::ArgGroup::new("inputs").multiple(true))]
 #[serde(deny_unknown_fields)]
 pub struct EstimateArgs {
     /// The number of daily active users
-    #[arg(long, value_name = "COUNT")]
+    #[arg(long, group = "inputs", value_name = "COUNT")]
     pub users: Option<String>,
     /// The number of requests that each user makes per day
-    #[arg(long, value_name = "COUNT")]
+    #[arg(long, group = "inputs", value_name = "COUNT")]
     pub requests: Option<String>,
     /// The ratio of peak traffic to average traffic
-    #[arg(long, value_name = "FACTOR")]
+    #[arg(long, group = "inputs", value_name = "FACTOR")]
     pub peak: Option<String>,
     /// The fraction of requests that are writes, such as 20% or 0.2 (the rest are `workload.reads` in a design)
-    #[arg(long, value_name = "SHARE")]
+    #[arg(long, group = "inputs", value_name = "SHARE")]
     pub writes: Option<String>,
     /// The number of stored items (`workload.keys` in a design) [default: one per user]
-    #[arg(long, value_name = "COUNT")]
+    #[arg(long, group = "inputs", value_name = "COUNT")]
     pub items: Option<String>,
     /// The size of one item, including its key (`workload.size` in a design)
-    #[arg(long, value_name = "BYTES")]
+    #[arg(long, group = "inputs", value_name = "BYTES")]
     pub item: Option<String>,
     /// The replication factor
-    #[arg(long = "replication", alias = "copies", value_name = "N")]
+    #[arg(long = "replication", group = "inputs", value_name = "N")]
     #[serde(rename = "replication")]
     pub copies: Option<String>,
     /// The number of replicas that each read queries
-    #[arg(long, value_name = "R")]
+    #[arg(long, group = "inputs", value_name = "R")]
     pub read: Option<String>,
     /// The space amplification (bytes on disk for each byte of live data)
-    #[arg(long, value_name = "FACTOR")]
+    #[arg(long, group = "inputs", value_name = "FACTOR")]
     pub space_amp: Option<String>,
     /// The write amplification (bytes written to disk for each byte that a client writes)
-    #[arg(long, value_name = "FACTOR")]
+    #[arg(long, group = "inputs", value_name = "FACTOR")]
     pub write_amp: Option<String>,
     /// The cache miss rate, such as 20% or 0.2. This is the fraction of a replica's reads that go to disk
-    #[arg(long, value_name = "SHARE")]
+    #[arg(long, group = "inputs", value_name = "SHARE")]
     pub miss: Option<String>,
     /// The disk capacity of each node
-    #[arg(long, value_name = "BYTES")]
+    #[arg(long, group = "inputs", value_name = "BYTES")]
     pub disk: Option<String>,
     /// The disk throughput that each node can use, such as 250MB/s or 2Gbps
-    #[arg(long, value_name = "RATE")]
+    #[arg(long, group = "inputs", value_name = "RATE")]
     pub disk_rate: Option<String>,
     /// The network throughput that each node can use, such as 250MB/s or 2Gbps
-    #[arg(long, value_name = "RATE")]
+    #[arg(long, group = "inputs", value_name = "RATE")]
     pub network_rate: Option<String>,
     /// The rate at which a failed node is rebuilt, such as 250MB/s or 2Gbps
-    #[arg(long, value_name = "RATE")]
+    #[arg(long, group = "inputs", value_name = "RATE")]
     pub rebuild_rate: Option<String>,
     /// The number of availability zones
-    #[arg(long, value_name = "COUNT")]
+    #[arg(long, group = "inputs", value_name = "COUNT")]
     pub zones: Option<String>,
-}
-
-/// All the options of `kvorum estimate`.
-#[derive(Clone, Debug, clap::Args)]
-pub(crate) struct EstimateOptions {
-    #[command(flatten)]
-    pub(crate) inputs: EstimateArgs,
     /// The hardware profile: ssd, nvme, cache, or a name from your catalog [default: the first store profile]
     #[arg(long, value_name = "NAME")]
-    pub(crate) hardware: Option<String>,
+    #[serde(skip)]
+    pub hardware: Option<String>,
     /// A TOML file of hardware profiles and prices to use instead of the built-in ones
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath)]
-    pub(crate) catalog: Option<PathBuf>,
+    #[serde(skip)]
+    pub catalog: Option<PathBuf>,
     /// Print the built-in catalog with its sources, as a template for your own
-    #[arg(long, conflicts_with_all = ["hardware", "catalog", "EstimateArgs"])]
-    pub(crate) print_catalog: bool,
+    #[arg(long, conflicts_with_all = ["hardware", "catalog", "inputs"])]
+    #[serde(skip)]
+    pub print_catalog: bool,
     /// Print the worksheet as JSON
     #[arg(long, conflicts_with = "print_catalog")]
-    pub(crate) json: bool,
+    #[serde(skip)]
+    pub json: bool,
 }
 
 const ESTIMATE_HELP: &str = "\
@@ -435,17 +411,8 @@ pub enum BookAction {
     },
 }
 
-/// The subcommands of `kvorum progress` that maintain the progress database.
-#[derive(Clone, Debug, Subcommand)]
-pub(crate) enum DatabaseOperation {
-    /// Check the database for corruption, and show its location and how many answers it contains
-    Check {
-        /// Print the report as JSON
-        #[arg(long)]
-        json: bool,
-    },
-    /// Recompute your statistics and review schedule from your saved answers
-    Rebuild,
+fn parse_lesson_and_topic(name: &str) -> Result<(u8, Option<&'static Topic>), String> {
+    find_lesson(name).map(|(lesson, topic)| (lesson.number, topic))
 }
 
 fn parse_question_count(text: &str) -> Result<usize, String> {

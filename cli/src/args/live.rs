@@ -5,7 +5,6 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use clap::ValueHint;
-use clap::builder::PossibleValue;
 use kvorum::NodeId;
 use kvorum::base::internal::units::parse_integer;
 use kvorum::script::values::duration;
@@ -49,7 +48,7 @@ pub struct ServeArgs {
     /// How a leaderless cluster handles concurrent writes, like `conflict=` in a script.
     /// With `cas`, each key's replicas agree on each write. With
     /// `lww`, the last write wins. With `siblings`, all versions are kept. Implies --mode leaderless [default: cas]
-    #[arg(long, value_parser = choice(["cas".into(), "lww".into(), "siblings".into(), PossibleValue::new("raft").hide(true)]))]
+    #[arg(long, value_parser = choice(["cas", "lww", "siblings"]))]
     pub table: Option<String>,
     /// The number of Raft groups. With more than one, the keys of a command must share a hash slot, as in Redis Cluster
     /// [default: 1]
@@ -58,6 +57,10 @@ pub struct ServeArgs {
     /// The cluster's password.
     #[command(flatten)]
     pub password: PasswordArgs,
+    /// Remove the cluster's password, so that any client can use its data. Otherwise, a cluster that had a password
+    /// doesn't start without one
+    #[arg(long, conflicts_with = "password_file")]
+    pub remove_password: bool,
     /// The port for node n1. The other nodes use the ports that follow it. Use 0 to choose free ports
     #[arg(long, default_value_t = 7379)]
     pub port: u16,
@@ -91,19 +94,12 @@ pub struct ServeArgs {
     /// Not supported. The option is parsed only so that the error message can explain why.
     #[arg(long, hide = true)]
     pub join: Option<String>,
-}
-
-/// All the options of `kvorum serve`.
-#[derive(Clone, Debug, clap::Args)]
-pub(crate) struct ServeOptions {
-    #[command(flatten)]
-    pub(crate) cluster: ServeArgs,
     /// The replication mode [default: raft, or leaderless if you pass a setting that Raft doesn't have]
     #[arg(long, value_parser = choice(["raft", "leaderless"]), display_order = 0)]
-    pub(crate) mode: Option<String>,
+    pub mode: Option<String>,
     /// The replication factor of a leaderless cluster. With Raft, every node stores every key
     #[arg(long, value_name = "N", display_order = 0, value_parser = parse_integer::<usize>)]
-    pub(crate) replication: Option<usize>,
+    pub replication: Option<usize>,
 }
 
 /// `kvorum serve-node`
@@ -127,6 +123,9 @@ pub struct TopArgs {
     /// Collect statistics for one second, print them and exit. This is the default when the output is piped
     #[arg(long)]
     pub once: bool,
+    /// Like --once, but print JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 const ROLES_HELP: &str = "In Raft mode, you can also name nodes by their role for a key:
@@ -154,6 +153,9 @@ pub struct FaultArgs {
     pub with: Option<String>,
     /// The remaining nodes, if the fault involves more than two
     pub more: Vec<String>,
+    /// Print the active faults as JSON
+    #[arg(long)]
+    pub json: bool,
 }
 
 /// `kvorum node`
@@ -235,16 +237,9 @@ pub struct RestoreArgs {
     /// The number of nodes in the new cluster
     #[arg(long, default_value_t = 3, value_name = "COUNT", value_parser = parse_integer::<u32>)]
     pub nodes: u32,
-}
-
-/// All the options of `kvorum restore`.
-#[derive(Clone, Debug, clap::Args)]
-pub(crate) struct RestoreOptions {
-    #[command(flatten)]
-    pub(crate) backup: RestoreArgs,
     /// The number of shards in the new cluster [default: as many as in the backup]
     #[arg(long, value_name = "COUNT", value_parser = parse_integer::<usize>)]
-    pub(crate) shards: Option<usize>,
+    pub shards: Option<usize>,
 }
 
 fn parse_setting(text: &str) -> Result<(String, String), String> {

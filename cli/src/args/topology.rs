@@ -42,7 +42,7 @@ pub struct PlanTopologyArgs {
     #[arg(long, default_value_t = 16, value_parser = Lenient(clap::value_parser!(u32).range(1..=i64::from(TOKENS_PER_NODE_MAX))))]
     pub tokens: u32,
     /// The replication factor [default: 3, or the number of nodes if there are fewer than 3]
-    #[arg(long = "replication", alias = "copies", value_name = "N", value_parser = parse_integer::<usize>)]
+    #[arg(long = "replication", value_name = "N", value_parser = parse_integer::<usize>)]
     pub copies: Option<usize>,
     /// The partitioning strategy
     #[arg(long, default_value = "ring", value_parser = Lenient(clap::value_parser!(PlacementName)))]

@@ -8,8 +8,6 @@ use unicode_width::UnicodeWidthChar as _;
 
 use crate::console::terminal::{ASIDE, COMMAND, TITLE};
 
-pub use crate::compat::aliases::console::rendered;
-
 /// The indentation of code blocks.
 const CODE_INDENT: &str = "    ";
 /// The number of spaces between two table columns.

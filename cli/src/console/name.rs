@@ -11,14 +11,12 @@ use std::sync::{LazyLock, OnceLock};
 
 use anstyle::Style;
 use clap::CommandFactory as _;
-use kvorum_lessons::exercise::on_path;
+use kvorum_course::exercise::on_path;
 
 use crate::args::CommandLine;
 use crate::console::shell::ShellSyntax;
 use crate::console::terminal::{COMMAND, Terminal};
 use crate::exit::Stop;
-
-pub use crate::compat::aliases::console::{list_by_help, typed};
 
 /// The program name that messages use before they are rewritten.
 const WRITTEN: &str = "kvorum";

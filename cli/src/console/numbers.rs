@@ -2,18 +2,16 @@
 
 use std::fmt;
 
-pub use crate::compat::aliases::console::{counted, grouped};
-
 /// Formats a count with a singular or plural noun, such as `1 key`, `2 keys` or `3 entries`.
 #[must_use]
 pub fn count_with_noun(count: impl fmt::Display, noun: &str) -> String {
-    kvorum_design::internal::count_with_noun(count, noun)
+    kvorum_design::count_with_noun(count, noun)
 }
 
 /// Formats a number with commas as thousands separators.
 #[must_use]
 pub fn format_with_commas(number: u64) -> String {
-    kvorum_design::internal::format_with_commas(number)
+    kvorum_design::format_with_commas(number)
 }
 
 /// Formats a byte count in binary units, such as `1.5 MiB`.

@@ -8,25 +8,25 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use anstyle::Style;
-use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, IMPORT_BYTES_MAX};
-use kvorum_design_board::internal::{DesignReview, RunnableDesign, ask_about_design};
-use kvorum_design_check::internal::{caption_with_wait, counterexample_steps, finding_json};
-use kvorum_design_scenarios::internal::trial::{ClaimFinding, ClaimStatus, SearchProgress};
-use kvorum_lessons::estimate::Catalog;
-use kvorum_load_model::internal::review_tables;
+use kvorum_course::estimate::Catalog;
+use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, IMPORT_BYTES_MAX};
+use kvorum_design_board::{DesignReview, RunnableDesign, UNANSWERED, ask_about_design};
+use kvorum_design_check::caption_with_wait;
+use kvorum_design_scenarios::design::advice_before_fixes;
+use kvorum_design_scenarios::trial::{CheckResult, ClaimVerdict, SearchProgress};
+use kvorum_load_model::review_tables;
 use kvorum_load_model::{
     CostItem, LoadMetrics, LoadResult, MachineTier, MonthlyCost, format_latency,
 };
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::design_api::requirements::{RequirementsError, RequirementsPlan};
-use super::design_input::{
-    DesignInput, FILE_BYTES_MAX, empty_file_note, invalid_file_error, read_file_or_stdin,
-};
+use super::design_input::{DesignInput, FILE_BYTES_MAX, invalid_file_error, read_file_or_stdin};
 use super::design_library::{example_text, list_designs, saved_text};
 use super::design_parts::print_parts;
 use super::design_review::{
-    ask_on_terminal, given_answers, print_questions, print_review, run_review,
+    ask_on_terminal, given_answers, missing_options, print_advice, print_questions, print_review,
+    run_review,
 };
 use super::design_tables::print_tables;
 use crate::args::DesignArgs;
@@ -67,7 +67,8 @@ pub(crate) fn run_design_command(
     let (mut input, mut answers) = (DesignInput::parse(source, text)?, given_answers(args)?);
     let invalid = |message| invalid_file_error(source, &[message]);
     let drawing = DesignDrawing::parse(&input.text).unwrap_or_default();
-    let has_questions = args.review || input.is_sketch() && args.save.is_none();
+    let is_undecided = input.is_sketch() || drawing.review.contains_key(UNANSWERED);
+    let has_questions = args.review || is_undecided && args.save.is_none();
     let is_reviewed = has_questions
         || args.questions
         || !answers.is_empty()
@@ -75,6 +76,7 @@ pub(crate) fn run_design_command(
     if has_questions && terminal.is_interactive() && !args.json && !args.questions {
         ask_on_terminal(&input.source, &mut answers, &catalog, terminal)?;
     }
+    let mut missing = Vec::new();
     if is_reviewed {
         let (asked, imported) =
             ask_about_design(&input.source, &answers, &catalog).map_err(invalid)?;
@@ -92,6 +94,13 @@ pub(crate) fn run_design_command(
             }
             return Ok(Exit::Done);
         }
+        missing = missing_options(&asked);
+        if args.review && args.save.is_some() && !missing.is_empty() {
+            return Err(invalid(format!(
+                "the review can't be saved without its required answers; add these options:\n  {}",
+                missing.join("\n  ")
+            )));
+        }
         if let Some(obstacle) = asked.obstacle.filter(|_| args.save.is_none()) {
             return Err(invalid(format!(
                 "{obstacle}. To correct that, see --questions, or use --save design.toml and edit the file"
@@ -107,6 +116,7 @@ pub(crate) fn run_design_command(
         .map_err(invalid)?;
     if let Some(review) = review.as_ref().filter(|_| !args.json) {
         print_review(review, terminal)?;
+        print_advice(&missing, terminal)?;
         // The rest of the report is for what the review doesn't cover.
         if drawing.claims.is_empty()
             && drawing.events.is_empty()
@@ -128,7 +138,7 @@ fn run_design(
     catalog: &Catalog,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
-    let runnable = RunnableDesign::parse(&input.text, catalog)
+    let runnable = super::design_input::parse_design(&input.text, catalog)
         .map_err(|problems| invalid_file_error(source, &problems))?;
     let plan = (args.requirements)
         .map(|twists| RequirementsPlan::new(&runnable, twists))
@@ -152,8 +162,6 @@ fn run_design(
         }
         write_file(path, &load.to_svg())?;
     }
-    let notes = runnable.notes_with(&load);
-    let if_empty = Vec::from_iter(empty_file_note(&input.text));
     let spinner = terminal.spinner("Checking the claims".to_owned());
     let progress = |step: SearchProgress| {
         let verb = if step.curing {
@@ -169,19 +177,18 @@ fn run_design(
         .unwrap_or_default();
     spinner.finish_and_clear();
     if args.json {
-        let list = |findings: &[ClaimFinding]| findings.iter().map(finding_json).collect::<Value>();
         let mut fields = vec![
             ("design", runnable.reading_json()),
             ("load", json!(load)),
             ("summary", json!(load.summary())),
-            ("notes", json!([if_empty, notes].concat())),
-            ("claims", list(&claims)),
+            ("notes", json!(load.notes)),
+            ("claims", json!(claims)),
         ];
         fields.extend(
             checked
                 .scenario
                 .as_ref()
-                .map(|it| ("requirements", list(it))),
+                .map(|it| ("requirements", json!(it))),
         );
         fields.extend(checked.store.as_ref().map(|it| ("store", it.to_json())));
         fields.extend(input.imported.as_ref().map(|it| ("import", json!(it))));
@@ -194,7 +201,6 @@ fn run_design(
         );
         writeln!(terminal, "{{{}}}", fields.join(","))?;
     } else {
-        print_notes(&if_empty, terminal)?;
         if !claims.is_empty() || args.requirements.is_none() {
             print_claims(&claims, terminal)?;
         }
@@ -206,9 +212,12 @@ fn run_design(
         if let Some(store) = &checked.store {
             store.print(checked.scenario.is_some(), terminal)?;
         }
+        let has_fix = (claims.iter().chain(checked.counted())).any(|it| it.fix.is_some());
+        let advice = advice_before_fixes(&input.text).filter(|_| has_fix);
+        print_notes(advice.map(str::to_owned).as_slice(), terminal)?;
         print_notes(&runnable.warnings(), terminal)?;
         writeln!(terminal)?;
-        print_load_result(runnable.graph(), &load, &notes, terminal)?;
+        print_load_result(runnable.graph(), &load, terminal)?;
         print_cost(runnable.graph(), &load.cost, terminal)?;
         writeln!(terminal)?;
         input.print_import(terminal)?;
@@ -218,7 +227,7 @@ fn run_design(
         claims
             .iter()
             .chain(checked.counted())
-            .all(|it| it.status != ClaimStatus::Fell),
+            .all(|it| it.status != ClaimVerdict::Fails),
     ))
 }
 
@@ -288,14 +297,13 @@ fn print_reading(
 fn print_load_result(
     graph: &DesignGraph,
     load: &LoadResult,
-    notes: &[String],
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     terminal.title("Load (a queueing model, not a measurement)")?;
     terminal.print_prose(&load.summary().join(" "))?;
     writeln!(terminal)?;
     print_charts(graph, load, terminal)?;
-    print_notes(notes, terminal)
+    print_notes(&load.notes, terminal)
 }
 
 pub(super) fn print_notes(notes: &[String], terminal: &mut Terminal) -> Result<(), Stop> {
@@ -443,7 +451,7 @@ fn print_cost(
     Ok(())
 }
 
-fn print_claims(claims: &[ClaimFinding], terminal: &mut Terminal) -> Result<(), Stop> {
+fn print_claims(claims: &[CheckResult], terminal: &mut Terminal) -> Result<(), Stop> {
     if claims.is_empty() {
         return terminal.print_prose(
             "No guarantees were checked. To check some, start the file with a line such as claims = [\"durable\"]. \
@@ -455,20 +463,16 @@ fn print_claims(claims: &[ClaimFinding], terminal: &mut Terminal) -> Result<(), 
 }
 
 pub(super) fn print_findings(
-    findings: &[ClaimFinding],
+    findings: &[CheckResult],
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     for finding in findings {
-        let steps = finding
-            .example
-            .as_ref()
-            .and_then(|it| counterexample_steps(&it.fault, &it.script))
-            .unwrap_or_default();
+        let steps = &finding.steps;
         let (status, style, why) = match finding.status {
-            ClaimStatus::Fell if !steps.is_empty() => ("fails", BAD, finding.summary.clone()),
-            ClaimStatus::Held => ("holds", GOOD, finding.summary.clone()),
-            ClaimStatus::Fell => ("fails", BAD, finding.explanation()),
-            ClaimStatus::Untested => ("not tested", TITLE, finding.summary.clone()),
+            ClaimVerdict::Fails if !steps.is_empty() => ("fails", BAD, finding.summary()),
+            ClaimVerdict::Holds => ("holds", GOOD, finding.summary()),
+            ClaimVerdict::Fails => ("fails", BAD, finding.explanation()),
+            ClaimVerdict::Unknown => ("not tested", TITLE, finding.summary()),
         };
         let indent = STATUS_COLUMNS + 2;
         terminal.print_item(
@@ -484,11 +488,11 @@ pub(super) fn print_findings(
             } else {
                 BAD
             };
-            let caption = caption_with_wait(&steps, index);
+            let caption = caption_with_wait(steps, index);
             terminal.print_beside(&format!("{:indent$}{:2}. ", "", index + 1), style, &caption)?;
         }
-        if let Some(cure) = &finding.cure {
-            terminal.print_item(" ".repeat(indent), indent, Style::new(), &cure.text)?;
+        if let Some(fix) = &finding.fix {
+            terminal.print_item(" ".repeat(indent), indent, Style::new(), &fix.text)?;
         }
     }
     Ok(())

@@ -6,12 +6,13 @@ use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 
 use kvorum::live::text::{self, TextError};
-use kvorum_design::internal::{
-    DesignDocument, DesignDrawing, DrawingFormat, ImportedDesign, check_graph_version,
-    import_drawing, unreadable_format,
+use kvorum_course::estimate::Catalog;
+use kvorum_design::{
+    BehaviorKind, DesignDocument, DesignDrawing, DrawingFormat, ImportedDesign,
+    check_graph_version, import_drawing, unreadable_format,
 };
-use kvorum_design_board::internal::RunnableDesign;
-use kvorum_lessons::estimate::Catalog;
+use kvorum_design_board::RunnableDesign;
+use kvorum_design_scenarios::design::open_design_file;
 
 use super::design::print_notes;
 use crate::console::terminal::Terminal;
@@ -70,14 +71,21 @@ pub(super) fn invalid_file_error(path: &Path, problems: &[impl Display]) -> Stop
     Stop::Usage(lines.collect::<Vec<_>>().join("\n"))
 }
 
-/// Returns a note if a file has only blank lines and comments. The older format reads that as a default design.
-pub(super) fn empty_file_note(text: &str) -> Option<String> {
-    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
-    let note = "The design file is empty, so this report is about a default store. Add boxes and arrows, or run \
-        `kvorum design` for a list of examples.";
-    lines
-        .all(|it| it.is_empty() || it.starts_with('#'))
-        .then(|| note.to_owned())
+/// Reads a design that is about to run. Unlike an unfinished whiteboard, it must keep its data somewhere, or its latency
+/// and its bill would describe a system that does nothing.
+pub(super) fn parse_design<'a>(
+    text: &str,
+    catalog: &'a Catalog,
+) -> Result<RunnableDesign<'a>, Vec<String>> {
+    use BehaviorKind::{Cache, Limiter, Queue, Store};
+    let design = RunnableDesign::parse(text, catalog)?;
+    let mut boxes = design.graph().boxes.iter();
+    match boxes.any(|it| it.preset.is_opaque || matches!(it.kind(), Store | Cache | Queue | Limiter)) {
+        true => Ok(design),
+        false => Err(vec![
+            "the design has no store; add a box that holds its data, such as db = \"store\", and an arrow to it".to_owned(),
+        ]),
+    }
 }
 
 fn has_extension(path: &Path, extensions: &[&str]) -> bool {
@@ -167,18 +175,18 @@ impl DesignInput {
         path: &Path,
         terminal: &mut Terminal,
     ) -> Result<Exit, Stop> {
+        let opened = open_design_file(&self.text).map_err(|it| invalid_file_error(source, &it))?;
         let to_mermaid = || {
-            match DesignDrawing::is_graph_file(&self.text) {
-            true => DesignDocument::parse(&self.text).map(|it| it.to_mermaid()).map_err(|it| invalid_file_error(source, &[it.message])),
-            false => Err(invalid_file_error(source, &["only a file with [boxes] and arrows can become a flowchart; open it on the whiteboard to convert it".to_owned()])),
-        }
+            DesignDocument::parse(&opened)
+                .map(|it| it.to_mermaid())
+                .map_err(|it| invalid_file_error(source, &[it.message]))
         };
         if self.imported.is_none() && !DesignDrawing::is_graph_file(&self.text) {
             RunnableDesign::parse(&self.text, Catalog::built_in())
                 .map_err(|it| invalid_file_error(source, &it))?;
         }
         let text = match path {
-            _ if has_extension(path, &["toml"]) => self.text.clone(),
+            _ if has_extension(path, &["toml"]) => opened.to_string(),
             _ if has_extension(path, &["mmd", "mermaid"]) => to_mermaid()?,
             _ if has_extension(path, &["md"]) => format!("```mermaid\n{}```\n", to_mermaid()?),
             _ => {

@@ -4,8 +4,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_design::internal::{DesignDocument, GALLERY};
-use kvorum_quiz::internal::designs::{self, SavedDesign};
+use kvorum_design::{DesignDocument, gallery};
+use kvorum_quiz::designs::{self, SavedDesign};
 use serde_json::json;
 
 use crate::console::terminal::Terminal;
@@ -21,12 +21,12 @@ fn saved_designs(db: Option<&Path>, terminal: &mut Terminal) -> Result<Vec<Saved
 }
 
 pub(super) fn example_text(name: &str) -> Result<&'static str, String> {
-    GALLERY
+    gallery()
         .iter()
         .find(|it| it.id == name)
         .map(|it| it.text)
         .ok_or_else(|| {
-            let names = Vec::from_iter(GALLERY.iter().map(|it| it.id)).join(", ");
+            let names = Vec::from_iter(gallery().iter().map(|it| it.id)).join(", ");
             format!("there is no example '{name}'; choose one of {names}")
         })
 }
@@ -48,7 +48,7 @@ pub(super) fn saved_text(
 
 pub(super) fn list_designs(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let saved = Vec::from_iter(saved_designs(db, terminal)?.into_iter().map(|it| it.name));
-    let examples = GALLERY.iter().map(|it| {
+    let examples = gallery().iter().map(|it| {
         (
             it.id,
             DesignDocument::parse(it.text)

@@ -3,7 +3,7 @@
 use std::io::Write as _;
 
 use anstyle::Style;
-use kvorum_design::internal::{DesignGraph, ListedPart};
+use kvorum_design::{DesignGraph, ListedPart};
 
 use crate::console::terminal::{ASIDE, TITLE, Terminal};
 use crate::exit::Stop;

@@ -3,11 +3,13 @@
 use std::io::{self, Write as _};
 
 use anstyle::Style;
-use kvorum_design_board::internal::{
-    AnswerField, ClaimVerdict, DesignReview, DrawingQuestion, ReportLine, ReviewAnswers,
-    ReviewQuestions, ask_about_design, review_design,
+use kvorum_course::estimate::Catalog;
+use kvorum_design::capitalize;
+use kvorum_design_board::{
+    AnswerField, DesignReview, DrawingQuestion, ReportLine, ReviewAnswers, ReviewQuestions,
+    ask_about_design, review_design,
 };
-use kvorum_lessons::estimate::Catalog;
+use kvorum_design_check::{ClaimVerdict, join_with_and};
 
 use crate::args::DesignArgs;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal, printable};
@@ -44,13 +46,44 @@ pub(super) fn given_answers(args: &DesignArgs) -> Result<ReviewAnswers, Stop> {
     Ok(answers)
 }
 
-/// Returns the option that gives a field its current value.
-fn as_option(AnswerField { name, value, .. }: &AnswerField) -> String {
+/// Returns the option that gives a field its current value. An empty field shows what it takes.
+fn as_option(field: &AnswerField) -> String {
+    let (name, choices) = (
+        &field.name,
+        field.choices.iter().map(|it| it.value.as_str()),
+    );
+    let value = match (field.value.as_str(), name.as_str()) {
+        ("", "problem") => "ID".to_owned(),
+        ("", _) => Vec::from_iter(choices).join("|"),
+        (value, _) => value.to_owned(),
+    };
     match name.split_once('.') {
         Some(("path", operation)) => format!("--path {operation}={value}"),
-        Some(_) => format!("--set {name}={value}"),
-        None => format!("--{name} {value}"),
+        None if name != "values" => format!("--{name} {value}"),
+        _ => format!("--set {name}={value}"),
     }
+}
+
+/// Returns an option for each required answer that is missing, with the labels that state it.
+pub(super) fn missing_options(asked: &ReviewQuestions) -> Vec<String> {
+    let mut options = Vec::new();
+    for field in asked.questions.iter().flat_map(|it| &it.fields) {
+        if !field.is_missing() {
+            continue;
+        }
+        let quotes = describe_quotes(field).map(|it| format!(" ({it})"));
+        options.push(as_option(field) + &quotes.unwrap_or_default());
+        // The further answers depend on which store is chosen.
+        if field.name == "values" && field.choices.len() > 1 {
+            break;
+        }
+    }
+    options
+}
+
+fn describe_quotes(field: &AnswerField) -> Option<String> {
+    let quotes = Vec::from_iter(field.quotes.iter().map(|it| format!("\"{it}\"")));
+    (!quotes.is_empty()).then(|| format!("your drawing says {}", join_with_and(&quotes)))
 }
 
 fn print_field(
@@ -59,7 +92,27 @@ fn print_field(
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let answer = format!("{}: {}", field.label, field.text);
-    terminal.print_beside("  ", Style::new(), &answer)?;
+    terminal.print_beside("  ", Style::new(), answer.trim_end())?;
+    if let Some(quotes) = describe_quotes(field) {
+        terminal.print_item(
+            "    ",
+            4,
+            Style::new(),
+            &format!("{}.", capitalize(&quotes)),
+        )?;
+    }
+    if question.id == "values" && field.choices.len() > 1 {
+        terminal.print_item("    ", 4, ASIDE, "Choose one, or several with commas.")?;
+    }
+    if field.choices.iter().all(|it| it.value == it.label) && field.is_required {
+        let values = Vec::from_iter(field.choices.iter().map(|it| it.value.as_str()));
+        return terminal.print_item(
+            "    ",
+            4,
+            ASIDE,
+            &format!("Choose from {}.", values.join(", ")),
+        );
+    }
     if question.id == "paths" || field.name.ends_with(".kind") {
         let values = Vec::from_iter(field.choices.iter().map(|it| it.value.as_str())).join(", ");
         let lead = if question.id == "paths" {
@@ -103,16 +156,12 @@ pub(super) fn print_questions(
         }
         for field in question.fields.iter().filter(|_| question.id != "parts") {
             print_field(question, field, terminal)?;
-            terminal.print_item(
-                if field.is_stated {
-                    "    Stated: "
-                } else {
-                    "    Assumed: "
-                },
-                13,
-                Style::new(),
-                &as_option(field),
-            )?;
+            let lead = match (field.is_stated, field.is_required) {
+                (true, _) => "    Stated: ",
+                (_, true) => "    Required: ",
+                _ => "    Assumed: ",
+            };
+            terminal.print_item(lead, lead.len(), Style::new(), &as_option(field))?;
         }
         writeln!(terminal)?;
     }
@@ -140,7 +189,7 @@ fn parse_corrections(line: &str, fields: &[AnswerField]) -> Result<ReviewAnswers
         .collect()
 }
 
-/// Asks for each value that no option has given. An empty line confirms the suggestion, and the end of the input skips the rest.
+/// Asks for each value that no option has given. An empty line confirms a suggestion, and the end of the input skips the rest.
 pub(super) fn ask_on_terminal(
     text: &str,
     answers: &mut ReviewAnswers,
@@ -149,7 +198,7 @@ pub(super) fn ask_on_terminal(
 ) -> Result<(), Stop> {
     let (mut done, mut shown) = (Vec::from_iter(answers.keys().cloned()), "");
     terminal.print_prose(
-        "Press Enter to confirm an answer, type another, or type ? if you aren't sure.",
+        "Type each answer, or ? if you aren't sure. Enter confirms one that is in brackets.",
     )?;
     while let Ok((asked, _)) = ask_about_design(text, answers, catalog) {
         let next = asked.questions.iter().find_map(|question| {
@@ -176,7 +225,10 @@ pub(super) fn ask_on_terminal(
             write!(terminal, "  [confirm, or correct as in +1 -2] > ")?;
         } else {
             print_field(question, field, terminal)?;
-            write!(terminal, "  [{}] > ", printable(&field.value))?;
+            match field.value.as_str() {
+                "" => write!(terminal, "  > ")?,
+                value => write!(terminal, "  [{}] > ", printable(value))?,
+            }
         }
         terminal.flush()?;
         let mut line = String::new();
@@ -186,6 +238,7 @@ pub(super) fn ask_on_terminal(
         let line = line.trim();
         let given = match line {
             "?" => Ok(ReviewAnswers::new()),
+            "" if field.value.is_empty() => Err("Type one of the choices.".to_owned()),
             "" => Ok(fields
                 .iter()
                 .map(|it| (it.name.clone(), it.value.clone()))
@@ -245,6 +298,15 @@ pub(super) fn print_review(review: &DesignReview, terminal: &mut Terminal) -> Re
             }
         }
     }
+    Ok(())
+}
+
+/// Says how to go on after a review, which lacked the `missing` options.
+pub(super) fn print_advice(missing: &[String], terminal: &mut Terminal) -> Result<(), Stop> {
     writeln!(terminal)?;
+    if !missing.is_empty() {
+        terminal.print_prose("Add these options, which --questions explains:")?;
+        return (missing.iter()).try_for_each(|it| terminal.print_item("  ", 4, Style::new(), it));
+    }
     terminal.print_prose("To confirm or correct an assumption, use the options that --questions lists. To edit the design, add --review --save design.toml, and drop that file on the whiteboard.")
 }

@@ -2,8 +2,7 @@
 
 use std::io::Write as _;
 
-use kvorum_design_check::internal::{SCALE_NOTE, finding_json};
-use kvorum_design_scenarios::internal::trial::ClaimFinding;
+use kvorum_design_check::SCALE_NOTE;
 use serde_json::{Value, json};
 
 use super::design::print_findings;
@@ -15,10 +14,9 @@ const TITLE_COLUMNS: usize = 46;
 
 impl StoreReport {
     pub(super) fn to_json(&self) -> Value {
-        let list = |findings: &[ClaimFinding]| Value::from_iter(findings.iter().map(finding_json));
         json!({
-            "requirements": list(&self.requirements),
-            "trade_offs": list(&self.trade_offs),
+            "requirements": self.requirements,
+            "trade_offs": self.trade_offs,
             "figures": self.figures,
         })
     }

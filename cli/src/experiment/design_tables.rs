@@ -3,7 +3,7 @@
 use std::io::Write as _;
 
 use anstyle::Style;
-use kvorum_load_model::internal::TableReview;
+use kvorum_load_model::TableReview;
 
 use crate::console::terminal::{TITLE, Terminal};
 use crate::exit::Stop;

@@ -4,19 +4,17 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum::live::read_text;
-use kvorum_design::internal::format_count;
-use kvorum_lessons::estimate::internal::{USUAL_SKEW, fit_miss_rate_to_memory};
-use kvorum_lessons::estimate::{
+use kvorum_course::estimate::{
     Catalog, Hardware, HardwareRole, Inputs, estimate_on_hardware, format_quantity,
 };
+use kvorum_course::estimate::{USUAL_SKEW, fit_miss_rate_to_memory};
+use kvorum_design::format_count;
 use kvorum_quiz::typed;
 use serde_json::json;
 
-use crate::args::{EstimateArgs, EstimateOptions};
+use crate::args::EstimateArgs;
 use crate::console::terminal::{ASIDE, TITLE, Terminal};
 use crate::exit::{Exit, Stop};
-
-pub use crate::compat::commands::estimate;
 
 /// The widths of the worksheet's name and value columns, in characters.
 const NAME_COLUMNS: usize = 26;
@@ -28,20 +26,16 @@ const CATALOG_BYTES_MAX: usize = 1 << 20;
 ///
 /// # Errors
 /// Returns [`Stop::Usage`] if an input value is invalid.
-pub(crate) fn run_estimate(
-    options: &EstimateOptions,
-    terminal: &mut Terminal,
-) -> Result<Exit, Stop> {
-    let args = &options.inputs;
-    if options.print_catalog {
-        write!(terminal, "{}", Catalog::BUILT_IN_TOML)?;
+pub(crate) fn run_estimate(args: &EstimateArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    if args.print_catalog {
+        write!(terminal, "{}", Catalog::built_in_toml())?;
         return Ok(Exit::Done);
     }
-    let own_catalog = options.catalog.as_deref().map(read_catalog).transpose()?;
+    let own_catalog = args.catalog.as_deref().map(read_catalog).transpose()?;
     let catalog = own_catalog.as_ref().unwrap_or(Catalog::built_in());
     let spell_flag = |name: &str| format!("--{name}");
-    let (inputs, hardware) = prepare_inputs(args, options.hardware.as_deref(), catalog, spell_flag)
-        .map_err(Stop::Usage)?;
+    let (inputs, hardware) =
+        prepare_inputs(args, args.hardware.as_deref(), catalog, spell_flag).map_err(Stop::Usage)?;
     if args.miss.is_none() && inputs.miss_rate > Inputs::default().miss_rate {
         terminal.note(&format!(
             "The working set doesn't fit in memory, so the estimate sends {:.0}% of the reads to disk. Use --miss to set that.",

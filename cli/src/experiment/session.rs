@@ -7,9 +7,6 @@ use kvorum::script::Step;
 use crate::console::terminal::{ASIDE, BAD, COMMAND, GOOD, Terminal, clipped, printable};
 use crate::exit::Stop;
 
-#[allow(deprecated)]
-pub use crate::compat::first_release::session::counted;
-
 /// The column at which `->` is aligned, unless the command is too long.
 pub const ARROW_COLUMN: usize = 40;
 /// The indentation of the error details under a line, in columns.

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum_server::cluster::{ClusterFolder, ClusterPassword, LivePlan, PASSWORD_VARIABLE};
-use kvorum_server::internal::disk_warning_field;
+use kvorum_server::disk_warning_field;
 use kvorum_server::resp::RespClient;
 
 use super::to_cli_error;

@@ -8,12 +8,10 @@ use kvorum_server::cluster::{ClusterFolder, SyncWhen};
 
 use super::access::RunningCluster;
 use super::{format_data_option, to_cli_error};
-use crate::args::{BackupArgs, RestoreOptions};
+use crate::args::{BackupArgs, RestoreArgs};
 use crate::console::numbers::{bytes, count_with_noun, format_with_commas};
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
-
-pub use crate::compat::commands::restore;
 
 /// How long a node can take to respond, in addition to the cluster's request timeout.
 const RESPONSE_MARGIN: Duration = Duration::from_secs(10);
@@ -76,10 +74,12 @@ fn back_up_running_cluster(
     let mut failures = String::new();
     for &node in cluster.plan.members().iter().chain(cluster.plan.leaving()) {
         let why = match cluster.connect(node, cluster.plan.config.timeout + RESPONSE_MARGIN) {
-            Ok(mut client) => match back_up_running(&mut client, &args.file, progress) {
-                Err(Error::Unavailable { detail }) => detail,
-                result => return result.map_err(to_cli_error),
-            },
+            Ok(mut client) => {
+                match back_up_running(&cluster.plan, &mut client, &args.file, progress) {
+                    Err(Error::Unavailable { detail }) => detail,
+                    result => return result.map_err(to_cli_error),
+                }
+            }
             Err(why) => why.to_string(),
         };
         failures += &format!("\n  {node}: {why}");
@@ -122,8 +122,7 @@ fn back_up_stopped_cluster(
 ///
 /// # Errors
 /// Fails if the backup is damaged, or if the folder isn't empty or can't be written.
-pub(crate) fn run_restore(options: &RestoreOptions, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let (args, shards) = (&options.backup, options.shards);
+pub(crate) fn run_restore(args: &RestoreArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let folder = ClusterFolder(args.folder.data.clone());
     if args.file.is_dir() {
         return Err(Stop::Usage(format!(
@@ -133,7 +132,7 @@ pub(crate) fn run_restore(options: &RestoreOptions, terminal: &mut Terminal) -> 
     }
     let spinner = terminal.spinner("Checking the backup".to_owned());
     let progress = |done| spinner.set_message(format!("Wrote {}", bytes(done)));
-    let restored = backup::restore_with_shards(&args.file, &folder, args.nodes, shards, &progress);
+    let restored = backup::restore(&args.file, &folder, args.nodes, args.shards, &progress);
     spinner.finish_and_clear();
     let summary = restored.map_err(to_cli_error)?;
     terminal.print_prose(&format!(
@@ -141,12 +140,14 @@ pub(crate) fn run_restore(options: &RestoreOptions, terminal: &mut Terminal) -> 
         format_key_count(&summary),
         folder.0.display(),
         count_with_noun(args.nodes, "node"),
-        count_with_noun(shards.unwrap_or(summary.shards), "shard"),
+        count_with_noun(args.shards.unwrap_or(summary.shards), "shard"),
     ))?;
-    terminal.suggest_command(
-        "Start it with: ",
-        &format!("kvorum serve{}", format_data_option(&folder)),
-    )?;
+    let mut start = format!("kvorum serve{}", format_data_option(&folder));
+    if summary.requires_password {
+        terminal.print_prose("The original cluster required a password, so this one does too.")?;
+        start += " --password-file FILE";
+    }
+    terminal.suggest_command("Start it with: ", &start)?;
     Ok(Exit::Done)
 }
 

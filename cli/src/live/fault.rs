@@ -6,7 +6,6 @@ use std::time::Instant;
 
 use kvorum::NodeId;
 use kvorum_server::cluster::{ClusterFolder, LiveFaults};
-use kvorum_server::internal::has_disk_fault;
 use kvorum_server::resp::Resp;
 use serde_json::json;
 
@@ -72,7 +71,7 @@ pub fn fault(args: &FaultArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
             await_node_start_or_stop(folder, &faults, *node)?;
         }
         for node in plan.nodes() {
-            let may_block = has_disk_fault(&faults, node);
+            let may_block = faults.has_disk_fault(node);
             let timeout = if may_block { BLOCKED_TIMEOUT } else { TIMEOUT };
             // A node that is down can be skipped, because it reads the faults file when it starts.
             if let Ok(mut client) = cluster.connect(node, timeout)

@@ -14,8 +14,6 @@ use crate::console::numbers::count_with_noun;
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 
-pub use crate::compat::aliases::live::change;
-
 /// The timeout for a node's response.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a running node gets to find a new leader before it counts as failed.

@@ -2,7 +2,7 @@
 
 use kvorum_server::cluster::ClusterFolder;
 
-use crate::args::{ServeArgs, ServeOptions};
+use crate::args::ServeArgs;
 use crate::exit::Stop;
 
 const RAFT: &str = "raft";
@@ -10,8 +10,8 @@ const RAFT: &str = "raft";
 const LEADERLESS_TABLE_DEFAULT: &str = "cas";
 
 /// Returns the cluster's arguments with the table type and the settings that `options` ask for.
-pub(crate) fn apply_mode(options: &ServeOptions) -> Result<ServeArgs, Stop> {
-    let mut args = options.cluster.clone();
+pub(crate) fn apply_mode(options: &ServeArgs) -> Result<ServeArgs, Stop> {
+    let mut args = options.clone();
     if let Some(factor) = options.replication {
         if args.settings.iter().any(|(name, _)| name == "replication") {
             let why = "--replication and replication= set the same thing; remove one of them";
@@ -22,9 +22,9 @@ pub(crate) fn apply_mode(options: &ServeOptions) -> Result<ServeArgs, Stop> {
     }
     match (options.mode.as_deref(), args.table.as_deref()) {
         (None, _) => {}
-        (Some(mode), Some(table)) if (mode == RAFT) != (table == RAFT) => {
+        (Some(RAFT), Some(table)) => {
             return Err(Stop::Usage(format!(
-                "--table {table} can't be used with --mode {mode}; remove one of them"
+                "--table {table} can't be used with --mode raft; remove one of them"
             )));
         }
         (Some(_), Some(_)) => {}

@@ -11,9 +11,9 @@ use anstyle::Style;
 use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum::blocking::owners_needed;
+use kvorum_course::exercise::on_path;
 use kvorum_keyspace::commands::COMMAND_GROUPS;
 use kvorum_keyspace::session::SESSION_COMMANDS;
-use kvorum_lessons::exercise::on_path;
 use kvorum_server::cluster::{
     ClusterFolder, ClusterPassword, LivePlan, PASSWORD_VARIABLE, SyncWhen,
 };
@@ -28,8 +28,6 @@ use crate::console::name::{list_commands, quoted};
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::{Terminal, printable_path};
 use crate::exit::{Exit, Stop};
-
-pub use crate::compat::aliases::live::{node, runs_inside};
 
 /// The width of the group name in the list of Redis commands, in columns.
 const GROUP_COLUMNS: usize = 14;
@@ -57,6 +55,11 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     }
     let password =
         ClusterPassword::read(args.password.password_file.as_deref()).map_err(to_cli_error)?;
+    if args.remove_password && password.is_some() {
+        return Err(Stop::Usage(format!(
+            "--remove-password can't be used while a password is set; unset {PASSWORD_VARIABLE}, or omit the option"
+        )));
+    }
     // The supervisor rejects an address that isn't loopback, so don't bind one here.
     let wants_ports = args.port == 0 && args.bind.is_loopback();
     let reserved = wants_ports
@@ -70,14 +73,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     super::project::reject_project_folder(path)?;
     let folder = ClusterFolder(path.to_owned());
     let chooses_table = args.table.is_none() && !folder.holds_cluster();
-    let drops_password =
-        password.is_none() && folder.plan().is_ok_and(|plan| plan.requires_password());
-    let mut settings = settings_from_args(args, port);
-    settings.extend(
-        password
-            .as_ref()
-            .map(|_| ("auth".to_owned(), "on".to_owned())),
-    );
+    let settings = settings_from_args(args, port, password.is_some());
     let mut supervisor =
         Supervisor::claim(folder.clone(), settings, args.restart_after).map_err(to_cli_error)?;
     if args.stop_on_eof {
@@ -105,12 +101,6 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
         .map(|name| {
             format!("Using --table cas instead of the default, raft, which has no {name}= setting.")
         });
-    let warning = drops_password.then(|| {
-        format!(
-            "Warning: this cluster last ran with a password, but now has none. To require one, restart it with \
-             --password-file or {PASSWORD_VARIABLE}."
-        )
-    });
     let members = plan.nodes().count();
     let resized = args
         .nodes
@@ -121,7 +111,7 @@ pub fn serve(args: &ServeArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
                 count_with_noun(members, "node")
             )
         });
-    for why in fallback.into_iter().chain(warning).chain(resized) {
+    for why in fallback.into_iter().chain(resized) {
         match args.json {
             true => terminal.print_to_stderr(why),
             false => drop(terminal.print_prose(&why)),
@@ -166,8 +156,12 @@ pub fn serve_node(args: &ServeNodeArgs) -> Result<Exit, Stop> {
     Ok(Exit::Done)
 }
 
-fn settings_from_args(args: &ServeArgs, port: u16) -> BTreeMap<String, String> {
+fn settings_from_args(args: &ServeArgs, port: u16, has_password: bool) -> BTreeMap<String, String> {
+    let auth = has_password
+        .then_some("on")
+        .or(args.remove_password.then_some("off"));
     let options = [
+        ("auth", auth.map(str::to_owned)),
         ("nodes", args.nodes.map(|count| count.to_string())),
         ("table", args.table.clone()),
         ("shards", args.shards.map(|count| count.to_string())),
@@ -190,7 +184,7 @@ pub(super) fn current_program_command() -> Command {
         command.args(["-P", "-m", "kvorum"]);
         return command;
     }
-    // On Linux, the executable that the JAR unpacks has already been deleted, so fall back to `/proc/self/exe`.
+    // On Linux, the executable that the JAR unpacks may have been deleted, so fall back to `/proc/self/exe`.
     let file = std::env::current_exe().ok().filter(|file| file.exists());
     Command::new(file.unwrap_or_else(|| "/proc/self/exe".into()))
 }

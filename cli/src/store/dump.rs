@@ -7,7 +7,7 @@ use std::sync::Arc;
 use kvorum::Error;
 use kvorum::storage::Store;
 use kvorum::vfs::ScratchDisk;
-use kvorum_keyspace::internal::has_changes_to_redo;
+use kvorum_keyspace::shard::has_changes_to_redo;
 
 use super::{open_existing_store, open_read_only, storage_error};
 use crate::console::interrupt::Interrupt;

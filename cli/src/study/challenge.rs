@@ -15,10 +15,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{
-    ChallengeProgress, ChallengeStatus, DesignOrigin, OpeningDesign,
-};
-use kvorum_lessons::internal::work::ChallengeDraft;
+use kvorum_challenges::{ChallengeProgress, ChallengeStatus, DesignOrigin, OpeningDesign};
+use kvorum_course::work::ChallengeDraft;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde_json::json;
@@ -29,7 +27,6 @@ use crate::args::ChallengeOperation;
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal, printable_path};
 use crate::exit::{Exit, Stop};
 use crate::files::write_file;
-pub(crate) use drill::drill_on_path;
 use folder::StartedChallenge;
 pub(crate) use play::{ChallengeEnd, play_on_path, print_hints};
 pub(crate) use puzzle::{PuzzleHost, play_hosted_puzzle, play_puzzle};
@@ -245,7 +242,7 @@ fn print_task(open: &OpenChallenge<'_>, terminal: &mut Terminal) -> Result<(), S
     } else if is_store {
         terminal.print_item("", 0, TITLE, &challenge.ask())?;
         terminal.suggest_command(
-            "Say it in your own words: ",
+            "Type your idea, and then pick an option: ",
             "kvorum challenge answer \"...\"",
         )?;
         "Or edit the file's list of parts. Then run "

@@ -3,8 +3,8 @@
 use std::io::Write as _;
 
 use kvorum_book::{Arguments, Directive, directive_on};
-use kvorum_lessons::exercise::overview;
-use kvorum_lessons::{chapters, cheatsheet, whole_cheatsheet};
+use kvorum_course::exercise::overview;
+use kvorum_course::{chapters, cheatsheet, whole_cheatsheet};
 
 use crate::args::CheatsheetArgs;
 use crate::console::markdown::render;

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use indicatif::{ProgressBar, ProgressStyle};
-use kvorum_book::internal::{BuildStep, Progress};
+use kvorum_book::{BuildStep, Progress};
 
 use crate::console::terminal::Terminal;
 

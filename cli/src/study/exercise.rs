@@ -4,6 +4,7 @@ mod aid;
 mod check;
 mod course;
 mod debug;
+mod follow_up;
 mod judge;
 mod levels;
 mod lint;
@@ -16,7 +17,7 @@ mod watch;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use kvorum_lessons::exercise::{Exercise, ExerciseError, Harness, Language, Sheet, Workshop, find};
+use kvorum_course::exercise::{Exercise, ExerciseError, Harness, Language, Sheet, Workshop, find};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::watching::InputMode;
@@ -27,7 +28,6 @@ use crate::exit::{Exit, Stop};
 use crate::topic::find_exercise;
 use course::Course;
 
-pub use crate::compat::commands::exercise;
 pub(crate) use course::{CourseLearner, available_exercises, priority_topics};
 
 /// Runs a subcommand of `kvorum exercise`, in which the learner implements and tests a part of the store.
@@ -94,6 +94,10 @@ pub(crate) fn run_exercise(
             let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
             levels::start_or_stop_clock(exercise, *stop, workshop, terminal)
         }
+        ExerciseOperation::FollowUp { exercise } => {
+            let exercise = named_or_current_exercise(exercise.as_deref(), &open_workspace()?)?;
+            follow_up::ask_follow_ups(exercise, db, terminal)
+        }
         ExerciseOperation::Reset(Which { exercise, lang }) => {
             let mut workshop = open_workspace()?;
             let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
@@ -111,6 +115,8 @@ pub(crate) fn run_exercise(
                 printable(&file),
                 printable(&kept)
             )?;
+            levels::print_current_level(exercise, language, &workshop, terminal)?;
+            levels::suggest_clock(exercise, &workshop, terminal)?;
             Ok(Exit::Done)
         }
         ExerciseOperation::Torture {
@@ -188,7 +194,14 @@ fn write_starter(
     }
     let text = format!("{} {what}", display_path(&file));
     terminal.print_prose(&text)?;
+    levels::start_round_clock(exercise, language, workshop)?;
     debug::mention_cluster_program(exercise, language, workshop, terminal)?;
+    if is_new && levels::current_level(exercise, workshop) > 1 {
+        terminal
+            .print_prose("Your levels and your clock carry over from your earlier solution.")?;
+        let reset = format!("kvorum exercise reset {}", card.number);
+        terminal.suggest_command("To start again at level 1: ", &reset)?;
+    }
     levels::print_current_level(exercise, language, workshop, terminal)?;
     levels::suggest_clock(exercise, workshop, terminal)?;
     Ok(file)

@@ -7,8 +7,8 @@ mod list;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::hunt::{HUNTS, Hunt, find, run_incident_script};
+use kvorum_course::exercise::Workshop;
+use kvorum_course::hunt::{HUNTS, Hunt, find, run_incident_script};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use crate::args::{HuntArgs, HuntCommand};

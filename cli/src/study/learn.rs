@@ -3,8 +3,8 @@
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use kvorum_book::internal::{build_with_progress, serve_with_progress};
 use kvorum_book::{BookError, BookSource, PyodidePackage, ServeOptions};
+use kvorum_book::{build_with_progress, serve_with_progress};
 use tempfile::NamedTempFile;
 
 use super::course_progress::CourseProgress;

@@ -1,6 +1,7 @@
 //! Plays the path in the terminal. Enter does the plan's next task, and a number opens that unit.
 
 mod bookmarks;
+mod cards;
 mod dial;
 mod ending;
 mod input;
@@ -13,8 +14,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use clap::Parser as _;
-use kvorum_quiz::internal::path::{PathFigure, PathProgress, Unit, units};
-use kvorum_quiz::internal::path_plan::{NextTask, PathPlan, TaskKind, leave_task};
+use kvorum_quiz::path::{PathFigure, PathProgress, Unit, units};
+use kvorum_quiz::path_plan::{NextTask, PathPlan, TaskKind, leave_task};
 use kvorum_quiz::{Bank, Clock as _, Record, SystemClock};
 
 use self::bookmarks::Bookmarks;
@@ -22,13 +23,14 @@ use self::input::{Reply, has_player, read_reply};
 use self::picture::{print_legend, print_path, print_rule};
 use self::player::{UnitEnd, UnitPlayer};
 use self::refuted::offer_refuted_challenge;
-use crate::args::CommandLine;
+use crate::args::{CliCommand, CommandLine};
 use crate::console::terminal::{TITLE, Terminal};
 use crate::dispatch::run_command;
 use crate::exit::{Exit, Stop};
 use crate::study::challenge::{ChallengeEnd, play_puzzle, searches};
 use crate::study::exercise::available_exercises;
 use crate::study::record::{self, database_error};
+use crate::study::speak::ask_cards;
 
 /// The learner's place on the path. Loading it doesn't create the progress database.
 pub(super) struct Standing {
@@ -255,19 +257,14 @@ impl<'a> Sitting<'a> {
         match end {
             UnitEnd::Finished => {
                 ending::print_outcome(unit, &record, self.bank, terminal)?;
-                let goes_on = ending::wait_for_attempt(terminal)?;
-                ending::print_sentence(unit, &self.standing, terminal)?;
-                return Ok(goes_on);
+                ending::print_standing(unit, &self.standing, terminal)?;
+                return Ok(true);
             }
             UnitEnd::Left => {
                 writeln!(terminal)?;
                 self.print_overview(terminal)?;
             }
-            // The path won't open this unit again, so the learner would never see its sentence.
-            UnitEnd::QuitInFollowUp if self.standing.progress.is_done(unit) => {
-                ending::print_sentence(unit, &self.standing, terminal)?;
-            }
-            UnitEnd::Quit | UnitEnd::QuitInFollowUp => ending::print_farewell(terminal)?,
+            UnitEnd::Quit => ending::print_farewell(terminal)?,
         }
         Ok(matches!(end, UnitEnd::Left))
     }
@@ -277,7 +274,11 @@ impl<'a> Sitting<'a> {
         let line = CommandLine::try_parse_from(task.command.split_whitespace());
         let line = line.map_err(|refusal| Stop::Usage(refusal.to_string()))?;
         writeln!(terminal)?;
-        match run_command(line.command.as_ref(), self.db, terminal) {
+        let ran = match &line.command {
+            Some(CliCommand::Speak(args)) => ask_cards(args, self.db, terminal),
+            command => run_command(command.as_ref(), self.db, terminal),
+        };
+        match ran {
             Ok(Exit::Interrupted) => Err(Stop::Interrupted),
             // A text or an exercise may leave nothing that checks it off. The others stay until they are done or skipped.
             Ok(_) if matches!(task.kind, TaskKind::Other) => {

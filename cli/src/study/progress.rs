@@ -3,11 +3,12 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_quiz::internal::path::{PathProgress, UnitState, units};
-use kvorum_quiz::{Clock as _, Progress, SystemClock, render_progress};
+use kvorum_quiz::path::{ProgressReport, units};
+use kvorum_quiz::path_plan::PathPlan;
+use kvorum_quiz::{Clock as _, SystemClock, render_progress};
 use serde_json::json;
 
-use crate::args::{ProgressOperation, ProgressOptions};
+use crate::args::{ProgressArgs, ProgressOperation};
 use crate::console::name::with_program_name;
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
@@ -15,23 +16,20 @@ use crate::study::exercise::available_exercises;
 use crate::study::transfer::{export_progress, import_progress, reset_progress};
 use crate::study::{maintenance, record};
 
-pub use crate::compat::commands::progress;
-
 /// Prints the learner's progress as text or JSON, or runs a subcommand.
 ///
 /// # Errors
 /// Returns [`Stop::Environment`] if the progress database can't be used, and [`Stop::Usage`] if the file to import is
 /// invalid.
 pub(crate) fn run_progress(
-    args: &ProgressOptions,
+    args: &ProgressArgs,
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     match &args.action {
         None => show_progress(args.json, db, terminal),
-        Some(ProgressOperation::Database(operation)) => {
-            maintenance::maintain_database(operation, db, terminal)
-        }
+        Some(ProgressOperation::Check { json }) => maintenance::check_database(*json, db, terminal),
+        Some(ProgressOperation::Rebuild) => maintenance::rebuild_database(db, terminal),
         Some(ProgressOperation::Export { file }) => export_progress(file.as_deref(), db, terminal),
         Some(ProgressOperation::Import { file }) => import_progress(file, db, terminal),
         Some(ProgressOperation::Reset { lesson, .. }) => reset_progress(*lesson, db, terminal),
@@ -44,23 +42,35 @@ fn show_progress(json: bool, db: Option<&Path>, terminal: &mut Terminal) -> Resu
     let now_ms = SystemClock.now_ms();
     if json {
         let offers = available_exercises(db, terminal)?;
-        let released = Progress::with_offers(&record, &bank, now_ms, &offers);
-        let mut report = json!(released.map_err(record::quiz_error)?);
-        let path = PathProgress::load(&record, &bank, now_ms).map_err(record::database_error)?;
-        report["learned"] = json!(path.learned_count());
-        report["ready"] = json!(path.ready_count());
-        report["unit_count"] = json!(units().len());
+        let plan = PathPlan::load(&record, &bank, now_ms, &offers).map_err(record::quiz_error)?;
+        let report =
+            ProgressReport::load(&record, &bank, now_ms).map_err(record::database_error)?;
+        let path = &report.path;
         let rows = units().iter().map(|unit| {
             json!({
                 "id": unit.id,
                 "lesson": unit.lesson,
                 "title": unit.title,
                 "status": path.status(unit),
-                "is_learned": path.state(unit) == UnitState::Learned,
+                "is_learned": path.is_learned(unit),
                 "is_done": path.is_done(unit),
             })
         });
-        report["units"] = rows.collect();
+        let report = json!({
+            "learned": report.figure.learned,
+            "can_say": report.figure.can_say,
+            "answer_count": report.figure.answers,
+            "ready": path.ready_count(),
+            "due": report.figure.due,
+            "unit_count": units().len(),
+            "units": Vec::from_iter(rows),
+            "lessons": report.lessons,
+            "trend": report.history,
+            "weak": report.weak,
+            "calibration": record.calibration().map_err(record::database_error)?,
+            "plan": record.plan().map_err(record::database_error)?,
+            "next": plan.next_step(),
+        });
         writeln!(terminal, "{report}")?;
     } else {
         let (columns, colour) = (terminal.columns(), terminal.is_coloured());

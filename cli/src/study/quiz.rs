@@ -6,7 +6,7 @@ pub mod simulate;
 use std::io;
 use std::path::Path;
 
-use kvorum_quiz::internal::path::run_topic_session;
+use kvorum_quiz::path::run_topic_session;
 use kvorum_quiz::{Clock as _, Ending, Line, Lines, Mode, QuizError, SessionOptions, SystemClock};
 
 use crate::args::{QUESTIONS_MAX, QuizArgs};
@@ -16,7 +16,6 @@ use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 use crate::study::exercise::priority_topics;
 use crate::study::record;
-use crate::topic::Topic;
 
 /// The default number of questions in a quiz session.
 const QUESTIONS_USUAL: usize = 10;
@@ -26,17 +25,12 @@ const QUESTIONS_USUAL: usize = 10;
 /// # Errors
 /// Returns [`Stop::Environment`] if the progress database can't be used, and [`Stop::Usage`] if the lesson has no
 /// questions or no poll.
-pub fn quiz(args: &QuizArgs, db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    run_quiz(args, None, db, terminal)
-}
-
-/// Like [`quiz`], but starts with the questions about `topic`.
 pub(crate) fn run_quiz(
     args: &QuizArgs,
-    topic: Option<&Topic>,
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
+    let topic = args.lesson.and_then(|(_, topic)| topic);
     let headings = topic.map_or(&[][..], |it| &it.sections);
     let record = record::open(db, terminal)?;
     let bank = record::bank()?;
@@ -48,7 +42,7 @@ pub(crate) fn run_quiz(
     let calls = priority_topics(&record)?;
     let options = SessionOptions {
         mode: mode_from_args(args),
-        lesson: args.lesson,
+        lesson: args.lesson.map(|(lesson, _)| lesson),
         count: args.count.unwrap_or(usual),
         seed: args
             .seed
@@ -57,7 +51,7 @@ pub(crate) fn run_quiz(
         width: terminal.columns(),
         plain: args.plain,
         calls: &calls,
-        paragraph: &kvorum_lessons::paragraph,
+        paragraph: &kvorum_course::paragraph,
     };
     let is_by_key = !args.plain;
     let summary = run_quiz_session(terminal, is_by_key, |terminal| {
@@ -76,7 +70,7 @@ pub(crate) fn exit_code_for(ending: Ending) -> Exit {
 
 fn mode_from_args(args: &QuizArgs) -> Mode {
     match (args.poll, args.lesson) {
-        (true, Some(lesson)) => Mode::Poll(lesson),
+        (true, Some((lesson, _))) => Mode::Poll(lesson),
         _ if args.place => Mode::Placement,
         _ if args.exam => Mode::Exam,
         _ if args.review => Mode::Review,

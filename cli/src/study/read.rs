@@ -3,11 +3,11 @@
 mod part;
 
 pub use self::part::diagram;
-use kvorum_lessons::Lesson;
-use kvorum_lessons::internal::units::{step_text, summary_text};
-use kvorum_lessons::internal::{expand_worked, section_text, worked_interview};
+use kvorum_course::Lesson;
+use kvorum_course::units::{step_text, summary_text};
+use kvorum_course::{expand_worked, section_text, worked_interview};
 use kvorum_quiz::Bank;
-use kvorum_quiz::internal::path::UnitStep;
+use kvorum_quiz::path::UnitStep;
 
 use self::part::{Page, Reader, split_into_parts};
 use crate::args::ReadArgs;
@@ -56,7 +56,7 @@ pub(crate) fn step_pages(
     bank: &Bank,
     columns: usize,
 ) -> Result<Vec<Page>, Stop> {
-    let text = kvorum_lessons::lesson(lesson).and_then(|lesson| match step {
+    let text = kvorum_course::lesson(lesson).and_then(|lesson| match step {
         UnitStep::Section { id } => step_text(lesson, id),
         UnitStep::Summary => summary_text(lesson).map(|text| {
             // With only the lesson's title, the step would look like the start of the lesson.
@@ -91,7 +91,7 @@ fn find_text(name: &str) -> Result<(u8, String), Stop> {
     match name.to_ascii_lowercase().as_str() {
         "source" => return Ok((0, kvorum_book::SOURCE_GUIDE.to_owned())),
         "overview" => {
-            let text = expand_worked(kvorum_book::internal::OVERVIEW, worked_interview());
+            let text = expand_worked(kvorum_book::OVERVIEW, worked_interview());
             return Ok((0, text.map_err(Stop::Usage)?));
         }
         _ => {}
@@ -141,12 +141,12 @@ fn topic_text(lesson: &Lesson, topic: &Topic) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use kvorum_quiz::internal::path::units;
+    use kvorum_quiz::path::units;
 
     use super::*;
 
     #[test]
-    fn every_step_of_the_path_has_text_and_only_a_lab_or_the_learners_turn_has_a_second_page() {
+    fn every_step_of_the_path_has_text_and_only_a_lab_has_a_second_page() {
         let bank = Bank::embedded().unwrap();
         for unit in units() {
             for step in &unit.steps {
@@ -156,15 +156,8 @@ mod tests {
                     _ => continue,
                 };
                 let pages = step_pages(unit.lesson, step, &bank, 80).unwrap();
-                let is_turn = pages[0].is_learners_turn;
                 let pages = Vec::from_iter(pages.into_iter().map(|it| it.text));
-                assert_eq!(pages.len(), 1 + usize::from(is_lab || is_turn), "{step:?}");
-                let has_reason = |page: &String| page.contains("Why it's strong");
-                assert_eq!(
-                    pages.iter().position(has_reason),
-                    is_turn.then_some(1),
-                    "{step:?}"
-                );
+                assert_eq!(pages.len(), 1 + usize::from(is_lab), "{step:?}");
                 assert!(!pages[0].contains("Result:"), "{step:?}");
                 assert!(!is_lab || pages[1].starts_with("Result:\n"), "{step:?}");
                 for hidden in ["{{#", "Challenge:", "Quick poll", "Make your prediction"] {

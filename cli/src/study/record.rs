@@ -3,15 +3,13 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::internal::work::{LearnerWork, WorkError};
+use kvorum_course::exercise::Workshop;
+use kvorum_course::work::{LearnerWork, WorkError};
 use kvorum_quiz::{AttemptKind, Bank, QuizError, Record, RecordError, default_path};
 
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::Terminal;
 use crate::exit::Stop;
-
-pub use crate::compat::aliases::study::{beside, existing, refused, unusable};
 
 /// Returns the path of the progress database: the value of `--db` or `KVORUM_DB`, or the default location.
 ///
@@ -139,7 +137,7 @@ pub fn sibling_path(db: Option<&Path>, name: &str) -> Option<PathBuf> {
 /// # Errors
 /// Returns [`Stop::Environment`] if the bank can't be parsed.
 pub fn bank() -> Result<Bank, Stop> {
-    kvorum_lessons::internal::course_bank().map_err(|error| quiz_error(error.into()))
+    kvorum_course::course_bank().map_err(|error| quiz_error(error.into()))
 }
 
 /// Converts a progress database error to an environment error. The message already tells the user what to do.

@@ -6,10 +6,10 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
-use kvorum_design_scenarios::internal::scenario::{built_in_scenario_files, check_identifier};
-use kvorum_lessons::interview::internal::set_user_scenarios;
-use kvorum_lessons::interview::scenario;
-use kvorum_lessons::interview::transcript::{Entry, Event};
+use kvorum_course::interview::scenario;
+use kvorum_course::interview::set_user_scenarios;
+use kvorum_course::interview::transcript::{Entry, Event};
+use kvorum_design_scenarios::scenario::{built_in_scenario_files, check_identifier};
 
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};

@@ -4,11 +4,10 @@ use std::fs::OpenOptions;
 use std::io::{self, BufRead, BufReader, Write as _};
 use std::path::Path;
 
-use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::internal::work::{WorkError, WorkExport};
-use kvorum_quiz::internal::designs;
-use kvorum_quiz::internal::work::{parse_export, take_work};
-use kvorum_quiz::record::Imported;
+use kvorum_course::exercise::Workshop;
+use kvorum_course::work::{WorkError, WorkExport};
+use kvorum_quiz::designs;
+use kvorum_quiz::work::{parse_export, take_work};
 use kvorum_quiz::{Clock as _, Record, RecordError, SystemClock};
 
 use crate::console::numbers::count_with_noun;
@@ -107,7 +106,6 @@ pub(super) fn import_progress(
         }
     };
     let begin = input.fill_buf();
-    let has_entries = begin.as_ref().is_ok_and(|begin| begin.contains(&b'{'));
     if begin.is_ok_and(|begin| begin.starts_with(b"SQLite format 3")) {
         let file = file.display();
         return Err(Stop::Usage(format!(
@@ -124,6 +122,12 @@ pub(super) fn import_progress(
         other => record::database_error(other),
     };
     let mut export = parse_export(&record, &mut input).map_err(rejected)?;
+    if export.is_blank() {
+        let file = file.display();
+        return Err(Stop::Usage(format!(
+            "{file} is empty, so there is nothing to import"
+        )));
+    }
     let work = take_work(&mut export);
     if let Some(bad) = export.bad_lines().first() {
         let (path, what) = (record.path().to_owned(), bad.error.clone());
@@ -134,12 +138,6 @@ pub(super) fn import_progress(
         Err(WorkError::Database(error)) => return Err(rejected(error)),
         Err(error) => return Err(Stop::Environment(error.to_string())),
     };
-    if imported == Imported::default() && !has_entries {
-        let file = file.display();
-        return Err(Stop::Usage(format!(
-            "{file} is empty, so there is nothing to import"
-        )));
-    }
     let taken = count_with_noun(imported.answers, "answer");
     let mut text = format!("{taken} imported");
     if imported.known > 0 {
@@ -150,9 +148,17 @@ pub(super) fn import_progress(
         text.push_str(&format!(", plus {}", count_with_noun(drawn, "design")));
     }
     if imported.marks > 0 {
-        text.push_str(&format!(", plus {} plan or reset entries", imported.marks));
+        text.push_str(", plus changes to your plan or your path");
     }
     writeln!(terminal, "{text}.")?;
+    if imported.still_reset > 0 {
+        terminal.print_prose(&format!(
+            "The file also has {} that you reset on this computer, and a reset answer doesn't count. To undo a reset, \
+             import the backup that it saved, from the backups folder next to {}.",
+            count_with_noun(imported.still_reset, "answer"),
+            printable_path(record.path())
+        ))?;
+    }
     for lesson in imported.restored {
         writeln!(
             terminal,

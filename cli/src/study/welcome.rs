@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_quiz::internal::path_plan::PathPlan;
+use kvorum_quiz::path_plan::PathPlan;
 
 use crate::args::RELEASE;
 use crate::console::name::{print_command_summaries, with_program_name};
@@ -42,6 +42,9 @@ pub fn welcome(db: Option<&Path>, terminal: &mut Terminal) -> Result<Exit, Stop>
     if is_new {
         terminal.print_prose(ABOUT)?;
         writeln!(terminal)?;
+    }
+    if standing.figure.answers > 0 {
+        terminal.title(standing.figure.can_say_line())?;
     }
     terminal.title(standing.figure)?;
     match past_interview_ms {

@@ -2,12 +2,12 @@
 
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{part_table, stem};
-use kvorum_lessons::chapters;
-use kvorum_lessons::internal::{moved_sections, syllabus};
-use kvorum_quiz::internal::concepts::concepts;
-use kvorum_quiz::internal::path::{UnitStep, units};
-use kvorum_quiz::internal::syllabus::section_id;
+use kvorum_course::chapters;
+use kvorum_course::{moved_sections, syllabus};
+use kvorum_design::{part_table, stem};
+use kvorum_quiz::concepts::concepts;
+use kvorum_quiz::path::units;
+use kvorum_quiz::syllabus::section_id;
 
 /// The maximum number of topics that an ambiguous name offers.
 const CHOICES_MAX: usize = 8;
@@ -36,7 +36,7 @@ impl Topic {
         let names = other_names.iter().copied().chain([title]);
         Some(Self {
             title: title.to_owned(),
-            lesson: kvorum_lessons::lesson(lesson.parse().ok()?)?.number,
+            lesson: kvorum_course::lesson(lesson.parse().ok()?)?.number,
             sections: anchors.collect(),
             names: names.map(stems).collect(),
         })
@@ -69,10 +69,9 @@ static TERMS: LazyLock<Vec<Topic>> = LazyLock::new(|| {
 static TITLES: LazyLock<Vec<Topic>> = LazyLock::new(|| {
     let lessons = chapters().map(|it| Topic::new(it.title, &[], &[format!("{}/", it.number)]));
     let units = units().iter().map(|unit| {
-        let sections = unit.steps.iter().filter_map(|step| match step {
-            UnitStep::Section { id } => Some(format!("{}/{id}", unit.lesson)),
-            _ => None,
-        });
+        // A follow-up's card has no text of its own in the chapter.
+        let sections = unit.sections().filter(|id| !id.starts_with("probe-"));
+        let sections = sections.map(|id| format!("{}/{id}", unit.lesson));
         Topic::new(&unit.title, &[&unit.id], &Vec::from_iter(sections))
     });
     let parts = part_table().parts.iter().map(|part| {
@@ -96,7 +95,7 @@ static HEADINGS: LazyLock<Vec<Topic>> = LazyLock::new(|| {
 
 /// Reads entries such as "write-ahead log (WAL)", each of which links to the section that teaches it.
 fn glossary_topics() -> impl Iterator<Item = Topic> {
-    let entries = kvorum_book::internal::GLOSSARY.split("\n### ").skip(1);
+    let entries = kvorum_book::GLOSSARY.split("\n### ").skip(1);
     entries.filter_map(|entry| {
         let (heading, text) = entry.split_once('\n')?;
         let mut names = heading.split(['(', ')']).map(str::trim);
@@ -167,7 +166,7 @@ pub(super) fn nearest_term(name: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use kvorum_lessons::internal::section_text;
+    use kvorum_course::section_text;
 
     use super::*;
 
@@ -177,7 +176,7 @@ mod tests {
         for topic in TERMS.iter().chain(TITLES.iter()) {
             let found = look_up(&topic.argument());
             assert!(matches!(found, TopicLookup::Found(_)), "{topic:?}");
-            let lesson = kvorum_lessons::lesson(topic.lesson).unwrap();
+            let lesson = kvorum_course::lesson(topic.lesson).unwrap();
             for anchor in &topic.sections {
                 assert!(section_text(lesson, anchor).is_some(), "{topic:?}");
             }

@@ -4,9 +4,9 @@
 mod index;
 
 use kvorum::script::nearest;
-use kvorum_lessons::exercise::{Card, Exercise, exercises, find};
-use kvorum_lessons::{Lesson, by_slug, chapters, lesson};
-use kvorum_quiz::internal::path::{UnitStep, units};
+use kvorum_course::exercise::{Card, Exercise, exercises, find};
+use kvorum_course::{Lesson, by_slug, chapters, lesson};
+use kvorum_quiz::path::units;
 
 pub(crate) use self::index::Topic;
 use self::index::{TopicLookup, has_all, has_letters, look_up, nearest_term, stems};
@@ -147,12 +147,10 @@ fn is_only_part_of_a_concept(card: &Card, name: &str) -> bool {
 
 /// Returns whether a unit that teaches `topic` ends with a link to this exercise.
 fn is_offered_for(card: &Card, topic: &Topic) -> bool {
-    let teaches =
-        |step: &UnitStep| matches!(step, UnitStep::Section { id } if topic.sections.contains(id));
     units().iter().any(|unit| {
         unit.lesson == topic.lesson
             && unit.exercises.contains(&card.number)
-            && unit.steps.iter().any(teaches)
+            && unit.sections().any(|id| topic.sections.contains(id))
     })
 }
 

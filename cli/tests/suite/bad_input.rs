@@ -43,7 +43,7 @@ fn a_non_utf8_script_is_rejected() {
     place
         .run(&["run", "picture.kv"])
         .ends_with(2)
-        .complains("picture.kv: line 1, column 10: not UTF-8 text (byte 0xFF)")
+        .complains("picture.kv: line 1, column 10: not UTF-8 text")
         .complains("save it again as UTF-8");
 }
 

@@ -29,7 +29,7 @@ fn a_passing_design_is_recorded_and_the_next_challenge_opens_on_the_courses_stor
     assert_eq!(first_status(&place), "begun");
 
     let own = place.read(FIRST).replace("db", "shop");
-    place.write(FIRST, own.replace("memory", "synced"));
+    place.write(FIRST, own.replace("memory", "WAL"));
     place.run(&start).says("you were working on");
     let passed = place.run(&check).ends_with(0).says("Passed.");
     fits(&passed.says("Say this in the interview"));
@@ -39,7 +39,7 @@ fn a_passing_design_is_recorded_and_the_next_challenge_opens_on_the_courses_stor
     assert!(place.read(SECOND).contains("users -> db"));
     let verdict = place.run(&["challenge", "check", "--json"]).ends_with(1);
     let verdict: Value = serde_json::from_str(&verdict.out).unwrap();
-    assert_eq!(verdict["goals"][0]["status"], "missed");
+    assert_eq!(verdict["goals"][0]["status"], "fails");
 
     let review = place.run(&["challenge", "start", "power-failure", "--review"]);
     review.says("missed").says("power-failure-review-1.toml");
@@ -91,8 +91,8 @@ fn bad_input_gets_advice_and_is_not_an_attempt() {
             "challenge start full-disk",
         ),
         (&["solution"], "--show-me"),
-        (&["drill", "cart"], "carts"),
-        (&["drill", "carts", "--lesson", "2"], "starts at lesson 4"),
+        (&["draw", "cart"], "carts"),
+        (&["draw", "carts", "--lesson", "2"], "starts at lesson 4"),
     ] {
         place
             .run(&[&["challenge"], args].concat())
@@ -119,8 +119,8 @@ fn a_challenge_works_from_inside_its_folder_and_by_its_path() {
     };
     inside(&["answer", "xyzzy"])
         .ends_with(2)
-        .complains("no change to make");
-    fits(&inside(&["answer", "append", "to a file first"]).says("Added: Write-ahead log"));
+        .complains("You said: xyzzy");
+    fits(&inside(&["answer", "a", "commit log"]).says("Added: Write-ahead log"));
     inside(&["check"]).ends_with(0);
     inside(&["start"]).ends_with(0).says("\ndouble-charge.toml");
     inside(&["check", "power-failure.toml"]).ends_with(0);
@@ -186,7 +186,7 @@ fn last_attempt(place: &Place) -> Value {
 }
 
 #[test]
-fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
+fn a_question_stays_open_between_commands_and_a_wrong_pick_counts_as_a_hint() {
     let place = Place::new();
     let answer = |words| place.run(&["challenge", "answer", words]);
     place.run(&["challenge", "start"]).ends_with(0);
@@ -195,16 +195,41 @@ fn a_question_stays_open_between_commands_and_a_picked_part_counts_as_a_hint() {
         .ends_with(2)
         .complains("3. Append each write to a file");
     place.run(&["challenge", "reset"]).ends_with(0);
-    answer("3").ends_with(2).complains("no change to make");
+    answer("3").ends_with(2).complains("closest");
     answer("what is a write-ahead log?")
         .ends_with(2)
-        .complains("3. Give me a hint");
-    answer("3").ends_with(2).complains("challenge hint");
-    answer("no").ends_with(2).complains("closest");
+        .complains("closest");
+    answer("hint").ends_with(2).complains("challenge hint");
+    answer("1").ends_with(2).complains("since the last save");
     assert_eq!(place.read(FIRST), start);
     fits(&answer("3").ends_with(0).says("Added: Write-ahead log"));
-    place.run(&["challenge", "check"]).ends_with(0);
+    let check = place.run(&["challenge", "check"]).ends_with(0);
+    check.says("what is a write-ahead log?");
     assert_eq!(last_attempt(&place)["hints"], 1);
+
+    place
+        .run(&["challenge", "start", "stale-read"])
+        .ends_with(0);
+    place
+        .run(&["challenge", "answer"])
+        .ends_with(2)
+        .complains("2. W = 2");
+    answer("2").ends_with(2).complains("2. R = 2");
+    answer("2").ends_with(0);
+    place.run(&["challenge", "check"]).ends_with(0);
+    assert_eq!(last_attempt(&place)["hints"], 0);
+}
+
+#[test]
+fn a_drawing_numbers_the_matching_parts_and_asks_for_w_and_r() {
+    let lines = "ring\n3 replicas\n9\n1\nhinted handoff, sloppy quorum\n2\n2\nshow\n";
+    let drawn = Place::new().feed(&["challenge", "draw", "carts", "--lesson", "8"], lines);
+    fits(
+        &drawn
+            .says("1. Replication")
+            .says("Type a number from 1")
+            .says("N = 3, W = 2, R = 2"),
+    );
 }
 
 #[test]
@@ -255,7 +280,7 @@ fn another_right_answer_passes_no_later_challenge() {
 #[test]
 fn a_drill_counts_only_once_it_has_run() {
     let place = Place::new();
-    let drill = |input: &str| place.feed(&["challenge", "drill", "--lesson", "2"], input);
+    let drill = |input: &str| place.feed(&["challenge", "draw", "--lesson", "2"], input);
     let saved = || place.run(&["progress", "export"]).out;
     drill("wal\ndone\n")
         .ends_with(0)
@@ -270,7 +295,7 @@ fn a_drill_counts_only_once_it_has_run() {
             .says("recalled: 3 of 4"),
     );
     assert!(saved().contains("part/idempotency keys/recall"));
-    let passed = drill("wal, hash slots\nrequest IDs\ndone\n\n\n\n\n\n").ends_with(0);
+    let passed = drill("wal, hash slots\nidempotency keys\ndone\n\n\n\n\n\n").ends_with(0);
     fits(
         &passed
             .says("Warehouse stock")

@@ -1,6 +1,6 @@
 //! Tests the coding round track: its place in the list and the plan, its complexity checks and its follow-up questions.
 
-use kvorum_lessons::exercise::{Language, coding_round, exercises, find};
+use kvorum_course::exercise::{Language, coding_round, exercises, find};
 
 use crate::command::Place;
 
@@ -45,7 +45,7 @@ fn the_list_leads_with_the_two_tracks() {
         first_words.map(str::to_owned).collect()
     };
     let track = Vec::from_iter(coding_round().iter().map(|one| one.card.number.clone()));
-    assert_eq!(track[..2], ["9.4", "9.5"]);
+    assert_eq!(track, ["4.7", "1.4", "9.8", "4.4", "9.6"]);
     let all = place.run(&["exercise", "list"]).ends_with(0).out;
     let (store, rest) = all.split_once("The coding round\n").unwrap();
     let (round, others) = rest.split_once("More exercises\n").unwrap();
@@ -53,11 +53,11 @@ fn the_list_leads_with_the_two_tracks() {
     let store = numbers(store);
     assert_eq!(store, ["2.1", "5.1", "7.1", "8.1", "3.2", "8.2"]);
     assert_eq!(numbers(round), track);
-    assert!(
-        ["1.1", "1.3", "2.1", "9.7"]
-            .iter()
-            .all(|one| round.contains(one))
-    );
+    for moved in [
+        "1.1", "1.3", "4.5", "4.6", "5.4", "9.4", "9.5", "9.7", "10.4",
+    ] {
+        assert!(numbers(others).iter().any(|one| one == moved), "{moved}");
+    }
     assert!(
         numbers(others)
             .iter()
@@ -85,8 +85,7 @@ fn the_plan_includes_the_track_only_on_request() {
     // With this much time, the plan finishes every exercise that it is offered.
     let without = exercises(&place, &["--interview", "in 9 weeks", "--minutes", "240"]);
     let track = coding_round();
-    // Every plan has 1.1 and 2.1, because the lessons' other exercises build on them.
-    let with = without + track.len() as u64 - 2;
+    let with = without + track.len() as u64;
     let progress = |place: &Place| {
         let ran = place.run(&["progress", "--json"]).ends_with(0);
         serde_json::from_str::<serde_json::Value>(&ran.out).unwrap()["trend"].clone()
@@ -163,6 +162,7 @@ fn levels_are_revealed_one_at_a_time_and_the_file_is_kept() {
         let passed = place.run(&["exercise", "check"]).ends_with(0);
         passed.says("levels: passed").says("within the limit of 90");
         place.run(&["exercise", "reset"]).ends_with(0);
+        assert!((2..=4).all(|level| !level_file(level).exists()));
         let again = place.run(&start).ends_with(0).says("level 1 of 4");
         again.says("exercise clock 9.6");
     }
@@ -183,6 +183,63 @@ fn a_linear_solution_fails_and_a_pass_shows_the_follow_ups() {
 
     place.write(file, find("9.4").unwrap().solution(Language::Python));
     let passed = place.run(&["exercise", "check"]).ends_with(0);
-    let passed = passed.says("A hit takes O(1) time").says("Next: 9.5");
-    assert_eq!(passed.out.matches("Follow-up question:").count(), 3);
+    let passed = passed.says("exercise follow-up 9.4").says("Next: ");
+    assert!(passed.out.lines().count() < 24 && !passed.out.contains("mutex"));
+    let asked = place
+        .run(&["exercise", "follow-up"])
+        .ends_with(0)
+        .says("mutex");
+    assert_eq!(asked.out.matches("Follow-up question:").count(), 3);
+}
+
+#[test]
+fn a_round_runs_against_the_clock_and_ends_with_two_cards() {
+    let place = Place::new();
+    let file = "kvorum-exercises/9.8-cache-round/cache.py";
+    let start = ["exercise", "start", "9.8", "--lang", "python"];
+    place.run(&start).ends_with(0).says("45 minutes left");
+    let solution = find("9.8").unwrap().solution(Language::Python);
+    place.write(file, solution.replace("with self._lock:", "if True:"));
+    // The race belongs to the last level, so the learner first gets that level's task.
+    let revealed = place.run(&["exercise", "check"]).ends_with(1);
+    let revealed = revealed
+        .says("Level 2 of 3: passed")
+        .says("Level 3: Threads");
+    assert!(!revealed.out.contains("thread 1"));
+    let race = place.run(&["exercise", "check"]).ends_with(1);
+    race.says("thread 1").says("level 3 of 3");
+
+    place.write(file, solution);
+    let passed = place.run(&["exercise", "check"]).ends_with(0);
+    let passed = passed.says("Level 1 took 0:").says("ahead of pace");
+    let passed = passed.says("exercise follow-up 9.8");
+    assert!(passed.out.lines().count() < 24 && !passed.out.contains("O(log n)"));
+    let cards = place.run(&["exercise", "follow-up"]).ends_with(0);
+    cards.says("Question 2 of 2").says("bottleneck");
+    let other_language = place.run(&["exercise", "start", "9.8", "--lang", "java"]);
+    other_language.ends_with(0).says("exercise reset 9.8");
+    place.run(&start).ends_with(0);
+
+    place
+        .run(&["exercise", "reset"])
+        .ends_with(0)
+        .says("level 1 of 3");
+    let folder = std::fs::read_dir(place.path("kvorum-exercises/9.8-cache-round")).unwrap();
+    for name in folder.map(|entry| entry.unwrap().file_name().display().to_string()) {
+        assert!(
+            !name.contains("level") && !name.contains("failure"),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn every_round_ends_with_two_cards_of_the_deck() {
+    let rounds = Vec::from_iter(exercises().iter().filter(|one| one.is_round()));
+    assert_eq!(rounds.len(), 3);
+    for round in rounds {
+        let names = round.follow_up_cards().iter();
+        let found = names.filter_map(|name| kvorum_quiz::cards::find_card(name));
+        assert_eq!(found.count(), 2, "{}", round.card.id);
+    }
 }

@@ -1,24 +1,24 @@
 //! A design gets the same verdict by itself, as the answer to a scenario, and in a challenge.
 
-#[path = "../../../lessons/design/check/tests/verdicts/generator.rs"]
+#[path = "../../../designs/check/tests/verdicts/generator.rs"]
 mod generator;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use kvorum_challenges::internal::{GoalResult, SystemChallenge};
-use kvorum_design::internal::DesignGraph;
-use kvorum_design_check::internal::run_cancelable;
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::design::board::RunnableDesign;
-use kvorum_lessons::interview::requirements::Requirements;
-use kvorum_lessons::interview::trial::{ClaimFinding, ClaimStatus, SearchProgress};
+use kvorum_challenges::{GoalResult, SystemChallenge};
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::design::board::RunnableDesign;
+use kvorum_course::interview::requirements::Requirements;
+use kvorum_course::interview::trial::{CheckResult, ClaimVerdict, SearchProgress};
+use kvorum_design::DesignGraph;
+use kvorum_design_check::run_cancelable;
 
 const WORKLOAD: &str = "workload = { rate = '500', keys = '1M', duration = '5s' }";
 
 /// Checks a file as the page, the command and both packages do, but stops the search for a fix.
-fn check_file(text: &str) -> ClaimFinding {
+fn check_file(text: &str) -> CheckResult {
     let design = RunnableDesign::parse(text, Catalog::built_in()).expect(text);
     let (flag, mut finding) = (Arc::new(AtomicBool::new(false)), None);
     let progress = &mut |it: SearchProgress| flag.store(it.curing, Ordering::Relaxed);
@@ -26,12 +26,9 @@ fn check_file(text: &str) -> ClaimFinding {
     finding.unwrap()
 }
 
-fn check_challenge(graph: &DesignGraph, claim: &str) -> ClaimFinding {
+fn check_challenge(graph: &DesignGraph, claim: &str) -> CheckResult {
     let rules = format!("goals = [{{ text = 'Goal', claim = '{claim}' }}]\n{WORKLOAD}");
-    judge_as_challenge(graph, &rules)[0]
-        .finding
-        .clone()
-        .unwrap()
+    judge_as_challenge(graph, &rules).remove(0).result
 }
 
 /// Judges a design in a challenge that offers all of its settings. `rules` has the goals and the workload.
@@ -83,7 +80,7 @@ fn a_scenario_and_a_challenge_agree_on_capacity_and_cost() {
         let [peak, zone, cost] =
             ["stores the data", "keeps up while a zone", "costs at most"].map(check);
         let budget = String::from_iter(cost.claim.chars().filter(char::is_ascii_digit));
-        let in_challenge = |finding: &ClaimFinding| {
+        let in_challenge = |finding: &CheckResult| {
             let file = &finding.example.as_ref().unwrap().script;
             let workload = &file[file.find("[attributes]").unwrap()..];
             judge_as_challenge(
@@ -92,13 +89,19 @@ fn a_scenario_and_a_challenge_agree_on_capacity_and_cost() {
             )
         };
         let at_peak = in_challenge(&peak);
-        assert_eq!(at_peak[0].status, peak.status, "{store}: {at_peak:?}");
-        assert_eq!(at_peak[1].status, cost.status, "{store}: {at_peak:?}");
+        assert_eq!(
+            at_peak[0].result.status, peak.status,
+            "{store}: {at_peak:?}"
+        );
+        assert_eq!(
+            at_peak[1].result.status, cost.status,
+            "{store}: {at_peak:?}"
+        );
         // A scenario reports a lack of space only at the peak.
-        if peak.status == ClaimStatus::Held {
-            assert_eq!(in_challenge(&zone)[0].status, zone.status, "{store}");
+        if peak.status == ClaimVerdict::Holds {
+            assert_eq!(in_challenge(&zone)[0].result.status, zone.status, "{store}");
         }
-        verdicts.push([peak, zone, cost].map(|it| it.status == ClaimStatus::Held));
+        verdicts.push([peak, zone, cost].map(|it| it.status == ClaimVerdict::Holds));
     }
     let expected = [
         [true; 3],

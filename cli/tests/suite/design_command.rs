@@ -1,15 +1,15 @@
 //! Tests `kvorum design`.
 
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::requirements::Requirements;
-use kvorum_lessons::interview::trial::ClaimStatus;
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::requirements::Requirements;
+use kvorum_course::interview::trial::ClaimVerdict;
 use serde_json::Value;
 
 use crate::command::Place;
 
-const CACHED: &str = "scenario = 'kv'\nclaims = ['get shows every acknowledged put']\nnodes = 90\nzones = 3\ntokens = 32\n\
-    [workload]\nduration = '10s'\nevents = ['2s: restart cache']\n[cache]\nleases = 'on'\n";
+const CACHED: &str = "scenario = 'kv'\nclaims = ['get shows every acknowledged put']\narrows = ['client -> store', 'client -> cache']\n\
+    [workload]\nduration = '10s'\nevents = ['2s: restart cache']\n[boxes]\nclient = {}\ncache.leases = 'on'\nstore.nodes = 90\n";
 
 #[test]
 fn a_design_gets_charts_a_cost_and_a_result_for_each_claim() {
@@ -24,13 +24,12 @@ fn a_design_gets_charts_a_cost_and_a_result_for_each_claim() {
     );
     ran.says("cache hits")
         .says("DynamoDB")
-        .says("doesn't model tokens = 32")
         .says("holds       get shows");
     assert!(place.read("load.svg").contains("<svg"));
     place
         .feed(
             &["design", "-"],
-            format!("{CACHED}[levels]\nget = 1\nput = 1"),
+            format!("{CACHED}store.read = 1\nstore.write = 1"),
         )
         .ends_with(1)
         .says("fails");
@@ -47,7 +46,7 @@ fn requirements_are_checked_only_on_request() {
         .feed(&["design", "-", "--requirements=1"], text)
         .ends_with(1);
     ran.says("fails       a value is kept for 30m")
-        .says("The claim passes with ttl = \"30m\".")
+        .says("ttl = \"30m\"")
         .says("fails       costs at most $3,500");
     place
         .feed(&["design", "-", "--requirements=3"], text)
@@ -72,7 +71,7 @@ fn a_catalog_replaces_the_prices() {
     let place = Place::new();
     place.write(
         "prices.toml",
-        Catalog::BUILT_IN_TOML.replace("= 560.64", "= 100"),
+        Catalog::built_in_toml().replace("= 560.64", "= 100"),
     );
     let ran = place.feed(
         &["design", "-", "--json", "--catalog", "prices.toml"],
@@ -125,7 +124,7 @@ fn a_store_of_parts_meets_the_scenario_only_with_the_parts_that_protect_its_data
             .iter()
             .filter(|it| it.requirement_id() == topic);
         assert!(
-            checks.any(|it| it.run(&design, &mut |_| {}).status == ClaimStatus::Fell),
+            checks.any(|it| it.run(&design, &mut |_| {}).status == ClaimVerdict::Fails),
             "{part}"
         );
     }
@@ -155,10 +154,10 @@ fn a_hash_map_needs_no_scenario_for_its_requirements_and_a_fix_adds_a_part() {
         [&json["store"]["requirements"], &called["result"]].map(|it| it.as_array().unwrap());
     assert_eq!(printed.len(), called.len());
     for (finding, result) in printed.iter().zip(called) {
-        let fix = finding["cure"]["text"].as_str();
+        let fix = finding["fix"]["text"].as_str();
         assert_eq!(
             fix.is_some(),
-            finding["status"] == "fell",
+            finding["status"] == "fails",
             "{}",
             finding["claim"]
         );

@@ -1,9 +1,9 @@
 //! Each design in the gallery gives the results that its description states.
 
-use kvorum_design::internal::{DesignDocument, GALLERY};
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::board::RunnableDesign;
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::board::RunnableDesign;
+use kvorum_course::interview::trial::ClaimVerdict::{Fails, Holds};
+use kvorum_design::{DesignDocument, gallery};
 use kvorum_load_model::LoadResult;
 
 /// The claims that each description says will fail. All of the other claims must hold.
@@ -42,8 +42,8 @@ fn assert_load(id: &str, load: &LoadResult) {
 
 #[test]
 fn each_design_has_the_results_that_it_describes() {
-    assert_eq!(GALLERY.len(), FLAWS.len());
-    for (design, (id, flaws)) in GALLERY.iter().zip(FLAWS) {
+    assert_eq!(gallery().len(), FLAWS.len());
+    for (design, (id, flaws)) in gallery().iter().zip(FLAWS) {
         assert_eq!(design.id, id);
         let runnable = RunnableDesign::parse(design.text, Catalog::built_in()).unwrap();
         assert_load(id, &runnable.run_load_model().unwrap());
@@ -54,9 +54,9 @@ fn each_design_has_the_results_that_it_describes() {
         );
         for (index, claim) in claims.iter().enumerate() {
             let expected = if flaws.contains(&claim.as_str()) {
-                Fell
+                Fails
             } else {
-                Held
+                Holds
             };
             let finding = runnable.test_claim(index, &mut |_| {}).unwrap();
             assert_eq!(finding.status, expected, "{id}: {claim}");
@@ -66,7 +66,7 @@ fn each_design_has_the_results_that_it_describes() {
 
 #[test]
 fn each_design_has_a_title_labels_and_boxes_that_do_not_overlap() {
-    for design in GALLERY {
+    for design in gallery() {
         let document = DesignDocument::parse(design.text).unwrap();
         assert!(
             document.title.is_some() && document.description.is_some(),

@@ -1,11 +1,11 @@
 //! Graph files get the results that theory predicts, with and without a scenario.
 
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::design::board::RunnableDesign;
-use kvorum_lessons::interview::requirements::Requirements;
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held, Untested};
-use kvorum_lessons::interview::trial::{self, ClaimFinding};
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::design::board::RunnableDesign;
+use kvorum_course::interview::requirements::Requirements;
+use kvorum_course::interview::trial::ClaimVerdict::{Fails, Holds, Unknown};
+use kvorum_course::interview::trial::{self, CheckResult};
 use serde_json::Value;
 
 use crate::command::Place;
@@ -31,13 +31,13 @@ fn file(scenario: &str, claim: &str, arrows: &str, store: &str) -> String {
     )
 }
 
-fn test_claim(text: &str) -> ClaimFinding {
+fn test_claim(text: &str) -> CheckResult {
     let runnable = RunnableDesign::parse(text, Catalog::built_in())
         .unwrap_or_else(|it| panic!("{it:?}\n{text}"));
     runnable.test_claim(0, &mut |_| {}).unwrap()
 }
 
-fn check(text: &str, topic: &str) -> ClaimFinding {
+fn check(text: &str, topic: &str) -> CheckResult {
     let design = Design::read(text).unwrap();
     let requirements = Requirements::new(design.scenario, 0);
     let check = requirements
@@ -73,7 +73,11 @@ fn a_report_has_the_reading_a_backlog_and_the_steps_of_a_counterexample() {
     let replay = kvorum::script::run("", example["script"].as_str().unwrap(), &Default::default());
     assert!(!replay.unwrap().passed());
     assert_eq!(
-        example["steps"].as_array().unwrap().last().unwrap()["kind"],
+        report["claims"][0]["steps"]
+            .as_array()
+            .unwrap()
+            .last()
+            .unwrap()["kind"],
         "violation"
     );
 }
@@ -81,16 +85,16 @@ fn a_report_has_the_reading_a_backlog_and_the_steps_of_a_counterexample() {
 #[test]
 fn an_older_file_has_a_reading_and_needs_no_scenario_for_claims() {
     Place::new()
-        .feed(&["design", "-"], "")
+        .feed(&["design", "-"], "nodes = 5")
         .ends_with(0)
         .says("leaderless");
     for (claim, rest, status) in [
-        ("durable", "", Held),
-        ("durable", "durability = 'memory'", Fell),
-        ("p99 get under 50ms", "", Held),
-        ("p99 get under 50ms", "workload.rate = '9M'", Fell),
+        ("durable", "", Holds),
+        ("durable", "durability = 'memory'", Fails),
+        ("p99 get under 50ms", "", Holds),
+        ("p99 get under 50ms", "workload.rate = '9M'", Fails),
     ] {
-        let text = format!("claims = ['{claim}']\nworkload.duration = '5s'\n{rest}");
+        let text = format!("nodes = 5\nclaims = ['{claim}']\nworkload.duration = '5s'\n{rest}");
         assert_eq!(test_claim(&text).status, status, "{text}");
     }
 }
@@ -103,29 +107,35 @@ fn a_scenarios_claim_is_judged_on_the_whole_graph() {
         "two clients cannot both lock",
     );
     for (scenario, claim, arrows, store, status) in [
-        ("kv", available, DIRECT, "write = 'all'", Fell),
-        ("kv", available, QUEUED, "write = 'all'", Held),
-        ("kv", fresh, DIRECT, RAFT, Held),
-        ("kv", fresh, QUEUED, RAFT, Fell),
-        ("kv", fresh, "'users -> box -> db'", RAFT, Untested),
-        ("kv", "put is durable", DIRECT, "", Held),
-        ("kv", "put is durable", DIRECT, "conflict = 'lww'", Fell),
-        ("locks", lock, DIRECT, RAFT, Fell),
-        ("locks", lock, DIRECT, "kind = 'raft'\nfencing = true", Held),
-        ("likes", "each like counts once", QUEUED, RAFT, Fell),
+        ("kv", available, DIRECT, "write = 'all'", Fails),
+        ("kv", available, QUEUED, "write = 'all'", Holds),
+        ("kv", fresh, DIRECT, RAFT, Holds),
+        ("kv", fresh, QUEUED, RAFT, Fails),
+        ("kv", fresh, "'users -> box -> db'", RAFT, Unknown),
+        ("kv", "put is durable", DIRECT, "", Holds),
+        ("kv", "put is durable", DIRECT, "conflict = 'lww'", Fails),
+        ("locks", lock, DIRECT, RAFT, Fails),
+        (
+            "locks",
+            lock,
+            DIRECT,
+            "kind = 'raft'\nfencing = true",
+            Holds,
+        ),
+        ("likes", "each like counts once", QUEUED, RAFT, Fails),
         (
             "session",
             "a value ends within 31m",
             DIRECT,
             "ttl = '30m'",
-            Held,
+            Holds,
         ),
         (
             "session",
             "a value ends within 31m",
             CACHED,
             "ttl = '30m'",
-            Fell,
+            Fails,
         ),
     ] {
         let text = file(scenario, claim, arrows, store);
@@ -144,7 +154,7 @@ fn a_stateless_box_keeps_the_requirements_that_its_store_meets() {
     );
     let flags = "scenario = 'flags'\nclaims = ['durable']\nzones = 5\nreplication = 5\nlevels.check = 1\n[balancer]";
     for finding in [check(&session, "consistency"), check(flags, "availability")] {
-        assert_eq!(finding.status, Held, "{}", finding.explanation());
+        assert_eq!(finding.status, Holds, "{}", finding.explanation());
     }
 }
 
@@ -152,7 +162,7 @@ fn a_stateless_box_keeps_the_requirements_that_its_store_meets() {
 fn a_default_cache_in_front_of_raft_is_cured_by_leases() {
     for scenario in ["", "kv"] {
         let cure = test_claim(&file(scenario, "no stale reads", CACHED, RAFT))
-            .cure
+            .fix
             .unwrap();
         assert!(cure.text.contains("leases = \"on\" on cache"), "{cure:?}");
     }
@@ -176,25 +186,25 @@ fn load_requirements_use_every_box_and_the_scenarios_own_load() {
             .replace("[boxes.api]", &format!("[boxes.api]\nnodes = {servers}"))
     };
     let enough = "kind = 'raft'\nnodes = 57";
-    assert_eq!(check(&sized(60, enough), "throughput").status, Held);
-    assert_eq!(check(&sized(1, enough), "throughput").status, Fell);
+    assert_eq!(check(&sized(60, enough), "throughput").status, Holds);
+    assert_eq!(check(&sized(1, enough), "throughput").status, Fails);
     assert_eq!(
         check(
             &sized(60, "kind = 'raft'\nnodes = 30\nkeys = 100"),
             "throughput"
         )
         .status,
-        Fell
+        Fails
     );
     let expensive = check(&sized(900, enough), "budget");
-    assert_eq!(expensive.status, Fell);
+    assert_eq!(expensive.status, Fails);
     RunnableDesign::parse(&expensive.example.unwrap().script, Catalog::built_in()).unwrap();
 }
 
 #[test]
 fn a_cache_without_a_store_has_the_only_copy() {
     let text = file("cache", "durable", DIRECT, "kind = 'redis'");
-    assert_eq!(test_claim(&text).status, Fell);
+    assert_eq!(test_claim(&text).status, Fails);
 }
 
 #[test]
@@ -208,13 +218,13 @@ fn a_claim_about_a_data_service_needs_no_scenario() {
             &format!("{RAFT}\nindex.scope = '{scope}'"),
         )
     };
-    assert_eq!(test_claim(&indexed("local")).status, Held);
-    assert_eq!(test_claim(&indexed("global")).status, Fell);
+    assert_eq!(test_claim(&indexed("local")).status, Holds);
+    assert_eq!(test_claim(&indexed("global")).status, Fails);
     let missing = test_claim(&file("", claim, DIRECT, RAFT));
-    assert!(missing.status == Fell && missing.explanation().contains("has no secondary index"));
+    assert!(missing.status == Fails && missing.explanation().contains("has no secondary index"));
     assert!(
         missing
-            .cure
+            .fix
             .unwrap()
             .text
             .contains("index.scope = \"local\"")
@@ -291,20 +301,50 @@ fn the_load_run_refutes_what_a_few_requests_cant() {
     ] {
         let text =
             file("", claim, QUEUED, RAFT).replace("'5k'", "'30k'") + "reads = '50%'\nskew = 0";
-        assert_eq!(test_claim(&text).status, Held, "{claim}");
+        assert_eq!(test_claim(&text).status, Holds, "{claim}");
         let finding = test_claim(&text.replace(from, to));
         assert!(
-            finding.status == Fell && finding.explanation().contains(why),
+            finding.status == Fails && finding.explanation().contains(why),
             "{finding:?}"
         );
     }
 }
 
 #[test]
-fn an_empty_design_file_is_called_empty() {
+fn a_design_file_without_a_store_is_an_error_that_says_what_to_add() {
     let place = Place::new();
-    for text in ["", " \n\n", "# My design\n"] {
-        let ran = place.feed(&["design", "-"], text);
-        ran.ends_with(0).says("The design file is empty");
+    for text in [
+        "",
+        " \n\n",
+        "# My design\n",
+        "title = 'My design'",
+        "claims = ['durable']",
+        "scenario = 'kv'",
+        "[workload]\nrate = '10k'",
+        "[regions]\ncount = 2",
+        "scenario = 'kv'\n[load]\nusers = '1M'",
+        "arrows = []\n[boxes]",
+    ] {
+        for option in ["--json", "--review", "--svg=load.svg"] {
+            let ran = place.feed(&["design", "-", option], text).ends_with(2);
+            assert_eq!(ran.complains("has no store").out, "", "{option} {text}");
+        }
+        for call in ["run_load", "check_claims"] {
+            let request = serde_json::json!({ "call": call, "text": text });
+            let ran = place.feed(&["design-calls"], format!("{request}\n"));
+            ran.ends_with(0).says("has no store");
+        }
     }
+    let stateless = "arrows = ['users -> api']\n[boxes]\nusers = 'client'\napi = 'service'";
+    let ran = place.feed(&["design", "-"], stateless).ends_with(2);
+    assert_eq!(ran.complains("has no store").out, "");
+    let request = serde_json::json!({ "call": "run_load", "text": stateless });
+    let ran = place.feed(&["design-calls"], format!("{request}\n"));
+    ran.says("has no store");
+    // The message's own example runs.
+    place
+        .feed(&["design", "-"], "")
+        .complains("arrows = [\"users -> db\"]");
+    let advised = "arrows = [\"users -> db\"]\n[boxes]\nusers = \"client\"\ndb = \"store\"";
+    place.feed(&["design", "-"], advised).ends_with(0);
 }

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::command::Place;
+use crate::design_review::decide;
 
 const FLOWCHART: &str = "graph LR\n  u[Users] --> m[Mystery] --> d[(Postgres)]\n";
 
@@ -18,7 +19,9 @@ fn a_flowchart_is_reviewed_and_its_guesses_are_shown() {
         "{}",
         asked.out
     );
-    let ran = Place::new().feed(&["design", "-"], FLOWCHART).ends_with(0);
+    let options = format!("design -{}", decide(FLOWCHART, ""));
+    let arguments = Vec::from_iter(options.split(' '));
+    let ran = Place::new().feed(&arguments, FLOWCHART).ends_with(0);
     let ran = ran
         .says("assumed  Mystery: kind = service")
         .says("--save")
@@ -90,4 +93,31 @@ fn an_oversized_drawing_is_rejected() {
         .run(&["design", "big.excalidraw"])
         .ends_with(2)
         .complains("limit of 8 MiB");
+}
+
+#[test]
+fn the_fix_for_an_older_file_can_be_followed() {
+    let place = Place::new();
+    let file = "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\narchitecture = 'primary'\nzones = 3\n";
+    place.write("old.toml", file);
+    let report = |name| {
+        let out = place.run(&["design", name]).ends_with(1).out;
+        Vec::from_iter(out.split_whitespace()).join(" ")
+    };
+    let old = report("old.toml");
+    assert!(
+        old.contains("add --save new.toml") && !old.contains("minreplicas"),
+        "{old}"
+    );
+    place
+        .run(&["design", "old.toml", "--save", "new.toml"])
+        .ends_with(0);
+    assert!(place.read("new.toml").contains("[boxes]"));
+    assert_eq!(place.read("old.toml"), file);
+    let new = report("new.toml");
+    let claims = new.split(" Load (").next().unwrap();
+    assert!(
+        old.starts_with(claims) && !new.contains("older format"),
+        "{new}"
+    );
 }

@@ -1,10 +1,10 @@
 //! A store's parts reach the command, the whiteboard and the interview.
 
-use kvorum_design::internal::DesignDrawing;
-use kvorum_design_scenarios::internal::design::graph::with_scenario_operations;
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::design::board;
-use kvorum_lessons::interview::scenario;
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::design::board;
+use kvorum_course::interview::scenario;
+use kvorum_design::DesignDrawing;
+use kvorum_design_scenarios::design::graph::with_scenario_operations;
 use serde_json::{Value, json};
 
 use crate::command::Place;
@@ -34,17 +34,16 @@ fn the_report_lists_the_parts_with_their_prices_and_notes() {
 fn an_edit_on_the_whiteboard_keeps_the_parts_and_states_the_version() {
     for list in ["[]", "[\"ring\", \"B-tree\"]"] {
         let text = format!("scenario = 'kv'\n{STORE}parts = {list}");
-        let mut view = board::call(&json!({ "action": "edit", "text": text })).unwrap();
+        let mut view = board::call("edit", &json!({ "text": text })).unwrap();
         view["sketch"]["boxes"][1]["settings"]["nodes"] = "4".into();
         let edited =
-            board::call(&json!({ "action": "edit", "text": text, "sketch": view["sketch"] }))
-                .unwrap();
+            board::call("edit", &json!({ "text": text, "sketch": view["sketch"] })).unwrap();
         let saved = edited["text"].as_str().unwrap();
         assert!(
             saved.contains(list) && saved.contains("version = 2"),
             "{saved}"
         );
-        assert_eq!(Design::read(saved).unwrap().number("replication"), 1);
+        assert_eq!(Design::read(saved).unwrap().store().options.replication, 1);
     }
 }
 
@@ -61,8 +60,8 @@ fn a_store_opens_in_every_scenario() {
         with_scenario_operations(&mut drawing, |it| it.open_store("db")).unwrap();
         let [closed, open] = [text, drawing.to_toml()].map(|it| Design::read(&it).unwrap());
         assert_eq!(
-            open.setting("conflict"),
-            closed.setting("conflict"),
+            open.store().setting("conflict"),
+            closed.store().setting("conflict"),
             "{}",
             each.id
         );

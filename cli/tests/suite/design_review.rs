@@ -1,16 +1,17 @@
 //! `kvorum design` asks about a drawing, and then reviews it.
 
-use kvorum_design::internal::DesignDocument;
+use kvorum_design::DesignDocument;
 use kvorum_quiz::Record;
-use kvorum_quiz::internal::designs::{self, SaveMode};
+use kvorum_quiz::designs::{self, SaveMode};
 use serde_json::Value;
 
 use crate::command::Place;
 
-const LINKS: &str = "graph LR\nu[Users] --> api[API] --> db[(Postgres)]\n";
-const RING: &str = "graph LR\nu[Users] --> c[Coordinator] --> a[Node 1] & b[Node 2] & d[Node 3]\n";
+pub const LINKS: &str = "graph LR\nu[Users] --> api[API] --> db[(Postgres)]\n";
+pub const RING: &str =
+    "graph LR\nu[Users] --> c[Coordinator] --> a[Node 1] & b[Node 2] & d[Node 3]\n";
 
-fn run_json(text: &str, options: &str) -> Value {
+pub fn run_json(text: &str, options: &str) -> Value {
     let arguments = Vec::from_iter(
         ["design", "-", "--json"]
             .into_iter()
@@ -19,35 +20,65 @@ fn run_json(text: &str, options: &str) -> Value {
     serde_json::from_str(&Place::new().feed(&arguments, text).ends_with(0).out).unwrap()
 }
 
-fn field(asked: &Value, name: &str) -> Value {
-    let mut fields = asked["questions"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .flat_map(|it| it["fields"].as_array().unwrap());
-    fields
+pub fn field(asked: &Value, name: &str) -> Value {
+    fields(asked)
+        .into_iter()
         .find(|it| it["name"] == name)
         .unwrap_or_else(|| panic!("no {name} in {asked}"))
         .clone()
 }
 
-fn text(value: &Value) -> &str {
+pub fn text(value: &Value) -> &str {
     value.as_str().unwrap()
+}
+
+pub fn fields(asked: &Value) -> Vec<&Value> {
+    let questions = asked["questions"].as_array().unwrap().iter();
+    Vec::from_iter(questions.flat_map(|it| it["fields"].as_array().unwrap()))
+}
+
+/// Adds each required answer that `options` lacks. That is the prefilled one, or else a common one.
+pub fn decide(drawing: &str, options: &str) -> String {
+    let mut options = options.to_owned();
+    loop {
+        let asked = run_json(drawing, &format!("--questions {options}"));
+        let is_missing = |it: &&Value| it["is_required"] == true && it["is_stated"] == false;
+        let Some(field) = fields(&asked).into_iter().find(is_missing) else {
+            return options;
+        };
+        let name = text(&field["name"]);
+        let label = text(&field["label"]).to_lowercase();
+        let is_about = |names: &[&str]| names.iter().any(|it| label.contains(&it.to_lowercase()));
+        let value = match (text(&field["value"]), name.rsplit('.').next().unwrap()) {
+            ("", "problem") => "other",
+            ("", "architecture") if is_about(&["Postgres", "MySQL"]) => "primary",
+            ("", "architecture") if is_about(&["Spanner"]) => "raft",
+            ("", "architecture") => "leaderless",
+            ("", "replication") => "3",
+            ("", "write") if text(&field["label"]).contains("primary") => "1",
+            ("", "write" | "read") => "2",
+            ("", _) => text(&field["choices"][0]["value"]),
+            (prefilled, _) => prefilled,
+        };
+        options += &format!(" --set {name}={value}");
+    }
 }
 
 #[test]
 fn a_finding_is_conditional_until_its_cause_is_stated_and_its_fix_removes_it() {
-    let options = "--problem shortener --rate 100 --data 1GB";
-    let assumed = &run_json(LINKS, options)["review"]["findings"][0];
+    let drawing = "graph LR\nu[Users] --> api[API] --> db[(Cassandra)]";
+    let options = decide(drawing, SMALL_STORE);
+    let assumed = &run_json(drawing, &options)["review"]["findings"][0];
     assert!(
-        text(&assumed["text"]).starts_with("If \"Postgres\" replicates asynchronously"),
+        text(&assumed["text"]).starts_with("If \"Cassandra\" fsyncs its log only periodically"),
         "{assumed}"
     );
     assert_eq!(
         assumed["steps"].as_array().unwrap().last().unwrap()["kind"],
         "violation"
     );
-    let stated = &run_json(LINKS, &format!("{options} --set db.write=1"))["review"]["findings"][0];
+    let options = format!("{options} --set db.fsync=10s");
+    let stated = &run_json(drawing, &options)["review"]["findings"][0];
     assert!(
         text(&stated["text"]).starts_with("Because") && stated["assumption"].is_null(),
         "{stated}"
@@ -61,12 +92,8 @@ fn a_finding_is_conditional_until_its_cause_is_stated_and_its_fix_removes_it() {
 }
 
 #[test]
-fn a_store_is_asked_only_about_the_parts_that_it_never_mentions() {
-    let review = review(
-        "A key-value store with a commit log.",
-        RING,
-        "--rate 100 --data 1GB",
-    );
+fn a_store_is_asked_only_about_the_parts_that_are_not_drawn() {
+    let review = review(&format!("{RING}a --> w[Commit log]"), SMALL_STORE);
     let warning = review["warnings"].to_string();
     assert!(
         warning.contains("Tombstones") && !warning.contains("Write-ahead"),
@@ -77,10 +104,8 @@ fn a_store_is_asked_only_about_the_parts_that_it_never_mentions() {
 
 #[test]
 fn a_saved_design_remembers_what_was_assumed_until_it_is_edited() {
-    let asked = run_json(
-        &with_notes("A URL shortener", LINKS),
-        "--questions --rate 200",
-    );
+    let options = decide(LINKS, "--problem shortener --rate 200");
+    let asked = run_json(LINKS, &format!("--questions {options}"));
     assert_eq!(field(&asked, "problem")["value"], "shortener");
     assert_eq!(field(&asked, "rate")["value"], "200");
     let again = run_json(text(&asked["design"]), "--questions");
@@ -142,6 +167,10 @@ fn no_answer_is_ignored() {
         ("--set=db.kind=x", "no kind"),
         ("--set=x.nodes=3", "no box \"x\""),
         ("--set=db.architecture=ring", "leaderless"),
+        ("--set=db.replication=0", "replication"),
+        ("--set=db.write=4", "from 1 to 3"),
+        ("--set=values=api", "one or more of: db"),
+        ("--set=values=", "one or more of: db"),
         ("--set=part.gossip=absent", "no question"),
     ] {
         Place::new()
@@ -202,16 +231,12 @@ fn a_picture_is_named() {
         .complains("PNG");
 }
 
-const SMALL_STORE: &str = "--problem kv --rate 100 --data 1GB";
+pub const SMALL_STORE: &str = "--problem kv --rate 100 --data 1GB";
 const SMALL_LINKS: &str = "--problem shortener --rate 100 --data 1GB";
 
-fn with_notes(notes: &str, drawing: &str) -> String {
-    format!("{notes}\n```mermaid\n{drawing}\n```")
-}
-
 /// Reviews a drawing, and checks that each finding has its replay, its fix and its question.
-fn review(notes: &str, drawing: &str, options: &str) -> Value {
-    let review = run_json(&with_notes(notes, drawing), options)["review"].take();
+pub fn review(drawing: &str, options: &str) -> Value {
+    let review = run_json(drawing, &decide(drawing, options))["review"].take();
     for finding in review["findings"].as_array().unwrap() {
         assert!(
             finding["steps"][0].is_object() || finding["load_design"].is_string(),
@@ -226,45 +251,16 @@ fn review(notes: &str, drawing: &str, options: &str) -> Value {
 }
 
 /// Returns the first item of a list whose field has these words.
-fn find<'a>(list: &'a Value, name: &str, words: &str) -> Option<&'a Value> {
+pub fn find<'a>(list: &'a Value, name: &str, words: &str) -> Option<&'a Value> {
     list.as_array()
         .unwrap()
         .iter()
         .find(|it| text(&it[name]).contains(words))
 }
 
-fn suggested_design(notes: &str, drawing: &str, options: &str) -> String {
-    text(
-        &run_json(
-            &with_notes(notes, drawing),
-            &format!("--questions {options}"),
-        )["design"],
-    )
-    .to_owned()
-}
-
-#[test]
-fn notes_prefill_a_detail_unless_they_deny_it() {
-    for (notes, is_sharded) in [
-        ("", false),
-        ("The links are in logical shards.", true),
-        ("We don't use logical shards.", false),
-    ] {
-        assert_eq!(
-            suggested_design(notes, LINKS, SMALL_LINKS).contains("partitions"),
-            is_sharded,
-            "{notes}"
-        );
-    }
-}
-
 #[test]
 fn a_store_gets_no_credit_and_no_bill_for_what_was_not_drawn() {
-    let review = review(
-        "This is a small project. Compaction is not implemented.",
-        RING,
-        SMALL_STORE,
-    );
+    let review = review(RING, "--problem kv --data 1GB --set part.compaction=absent");
     assert_eq!(find(&review["checks"], "verdict", "holds"), None);
     assert_eq!(
         find(&review["checks"], "claim", "reclaims").unwrap()["verdict"],
@@ -272,7 +268,7 @@ fn a_store_gets_no_credit_and_no_bill_for_what_was_not_drawn() {
     );
     assert_eq!(find(&review["checks"], "claim", "is refused"), None);
     assert_eq!(
-        find(&review["values"], "text", "replication = ").unwrap()["is_stated"],
+        find(&review["values"], "text", "sloppy = ").unwrap()["is_stated"],
         false
     );
     assert!(!text(&review["description"]).contains('$'));
@@ -281,7 +277,7 @@ fn a_store_gets_no_credit_and_no_bill_for_what_was_not_drawn() {
 #[test]
 fn an_overload_is_only_a_question_until_its_load_is_stated() {
     for (data, is_finding) in [("", false), ("--data 3TB", true)] {
-        let review = review("", LINKS, &format!("--problem shortener --rate 100 {data}"));
+        let review = review(LINKS, &format!("--problem shortener --rate 100 {data}"));
         assert_eq!(
             find(&review["findings"], "text", "isn't sharded").is_some(),
             is_finding
@@ -297,7 +293,7 @@ fn an_overload_is_only_a_question_until_its_load_is_stated() {
 fn a_fix_can_change_a_path() {
     let drawing =
         "graph LR\nUsers --> API --> Kafka --> Worker --> db[(Spanner)]\nAPI -->|reads| db";
-    let review = review("", drawing, SMALL_LINKS);
+    let review = review(drawing, SMALL_LINKS);
     let fix = text(&find(&review["findings"], "text", "key is free").unwrap()["fix"]);
     assert!(
         fix.contains("check passes") && fix.contains("API -> Spanner"),
@@ -316,7 +312,7 @@ fn a_fix_names_each_setting_that_was_tested_and_the_drawn_box_that_has_it() {
         ("graph LR\nUsers --> API --> Redis", SMALL_LINKS),
         (RING, "--problem kv --rate 100 --data 1GB"),
     ] {
-        let review = review("", drawing, options);
+        let review = review(drawing, options);
         let read = |file| DesignDocument::parse(text(file)).unwrap().drawing;
         let drawn = read(&review["design"]);
         for finding in review["findings"].as_array().unwrap() {
@@ -345,9 +341,10 @@ fn caches_absorb_a_viral_link_and_clicks_have_their_own_size() {
     let paths =
         "--path shorten=Users,CDN,API,DynamoDB --path redirect=Users,CDN,API,Redis,DynamoDB,SQS,DB";
     let review = review(
-        "",
         drawing,
-        &format!("--problem shortener --rate 50k --reads 90% --data 30TB {paths}"),
+        &format!(
+            "--problem shortener --rate 50k --reads 90% --data 30TB --set values=DynamoDB {paths}"
+        ),
     );
     assert_eq!(find(&review["findings"], "claim", "viral"), None);
     assert!(!text(&review["description"]).contains("one machine"));
@@ -428,7 +425,7 @@ fn a_confirmed_path_keeps_its_order_and_its_recipient() {
 fn a_failure_that_any_drawing_would_have_is_a_standard_question() {
     for (answer, is_finding) in [("", false), ("--set Users.idempotent=off", true)] {
         let options = format!("--problem jobs --rate 100 --data 1GB {answer}");
-        let review = review("", "graph LR\nUsers --> API --> Spanner", &options);
+        let review = review("graph LR\nUsers --> API --> Spanner", &options);
         assert_eq!(
             find(&review["findings"], "text", "idempotency key").is_some(),
             is_finding
@@ -443,20 +440,16 @@ fn a_failure_that_any_drawing_would_have_is_a_standard_question() {
 }
 
 #[test]
-fn a_stated_node_count_keeps_the_sharding_in_the_notes() {
-    assert!(
-        suggested_design("It has logical shards.", LINKS, "--set db.nodes=30")
-            .contains("partitions")
-    );
-}
-
-#[test]
 fn a_store_that_sizes_itself_is_checked_at_that_size() {
-    for (keys, code) in [("1M", 0), ("10000M", 1)] {
+    // Only in the larger cluster can a network partition elect a replica that is behind, which MongoDB's rule prevents.
+    for (keys, words) in [("1M", "No counterexample"), ("10000M", "not tested")] {
         let file = format!(
-            "claims = ['durable']\narrows = ['client -> db']\nworkload = {{ rate = '100', keys = '{keys}', duration = '5s' }}\n[boxes]\nclient = {{}}\ndb = {{ kind = 'sql', partitions = 1024, write = 'quorum', nodes = 'auto' }}"
+            "claims = ['durable']\narrows = ['client -> db']\nworkload = {{ rate = '100', keys = '{keys}', duration = '5s' }}\n[boxes]\nclient = {{}}\ndb = {{ kind = 'mongodb', partitions = 1024, nodes = 'auto' }}"
         );
-        Place::new().feed(&["design", "-"], file).ends_with(code);
+        Place::new()
+            .feed(&["design", "-"], file)
+            .ends_with(0)
+            .says(words);
     }
 }
 
@@ -464,7 +457,7 @@ fn a_store_that_sizes_itself_is_checked_at_that_size() {
 fn a_sketch_gets_no_credit_for_the_assumed_durability_of_a_queue() {
     let drawing = "graph LR\nu[Users] --> api[API] --> q[Message queue] --> push[Push service]";
     let options = "--problem chat --rate 100 --path send=u,api,q,push --path history=none";
-    let review = review("", drawing, options);
+    let review = review(drawing, options);
     let check = find(&review["checks"], "claim", "is lost").unwrap();
     assert_eq!(check["verdict"], "unknown", "{check}");
     assert!(
@@ -490,7 +483,7 @@ fn a_dashed_arrow_is_asynchronous_only_if_its_label_or_an_answer_says_so() {
             field(&asked, "API.waits")["value"] == "no",
             verdict == "fails"
         );
-        let review = review("", &drawing, &options);
+        let review = review(&drawing, &options);
         let check = find(&review["checks"], "claim", "durable").unwrap();
         assert_eq!(check["verdict"], verdict, "{label} {answer}: {check}");
     }
@@ -507,7 +500,7 @@ fn a_dashed_arrow_is_asynchronous_only_if_its_label_or_an_answer_says_so() {
 fn a_failover_that_no_drawing_shows_is_only_a_question() {
     let options =
         "--problem other --rate 100 --data 3TB --set db.write=quorum --set db.partitions=1024";
-    let review = review("", LINKS, options);
+    let review = review(LINKS, options);
     assert_eq!(find(&review["findings"], "text", "without consensus"), None);
     assert!(text(&review["description"]).contains("Who chooses the new primary"));
     assert_ne!(
@@ -544,47 +537,8 @@ fn a_recipient_at_the_end_of_a_path_is_not_another_sender() {
 }
 
 #[test]
-fn notes_only_prefill_the_checklist() {
-    for (notes, part, answer) in [
-        (
-            "There is no TLS, backup or anti-entropy.",
-            "merkle-trees",
-            "absent",
-        ),
-        (
-            "## Roadmap\n### Soon\n- Merkle trees",
-            "merkle-trees",
-            "absent",
-        ),
-        (
-            "## Goals and non-goals\n- Repair with Merkle trees",
-            "merkle-trees",
-            "present",
-        ),
-        ("## Roadmap\n- [x] Merkle trees", "merkle-trees", "present"),
-        (
-            "## Roadmap\n- TLS\n## Design\n- Merkle trees",
-            "merkle-trees",
-            "present",
-        ),
-        ("Nodes don't keep a redo log.", "write-ahead-log", "absent"),
-        ("Last write wins.", "version-vectors", "absent"),
-        ("It uses sloppy quorums.", "sloppy-quorums", "present"),
-        ("", "gossip", "unknown"),
-    ] {
-        let asked = run_json(&with_notes(notes, RING), "--questions --problem kv");
-        let field = field(&asked, &format!("part.{part}"));
-        assert_eq!(
-            (text(&field["value"]), &field["is_stated"]),
-            (answer, &false.into()),
-            "{notes}"
-        );
-    }
-}
-
-#[test]
 fn decided_checks_share_their_reasons_and_open_ones_take_one_line() {
-    let confirmed = review("", LINKS, SMALL_LINKS);
+    let confirmed = review(LINKS, SMALL_LINKS);
     let report = text(&confirmed["description"]);
     assert_eq!(report.matches("has the listed machines").count(), 1);
     for check in confirmed["checks"].as_array().unwrap() {
@@ -594,7 +548,7 @@ fn decided_checks_share_their_reasons_and_open_ones_take_one_line() {
             "{check}"
         );
     }
-    let skipped = review("", LINKS, "");
+    let skipped = review(LINKS, "");
     let lines = text(&skipped["description"]).lines();
     assert_eq!(lines.filter(|it| it.starts_with("  open")).count(), 1);
 }
@@ -602,11 +556,7 @@ fn decided_checks_share_their_reasons_and_open_ones_take_one_line() {
 #[test]
 fn a_store_without_files_is_not_asked_about_compaction() {
     for (answer, is_asked) in [("absent", false), ("present", true)] {
-        let review = review(
-            "",
-            RING,
-            &format!("{SMALL_STORE} --set part.sstables={answer}"),
-        );
+        let review = review(RING, &format!("{SMALL_STORE} --set part.sstables={answer}"));
         assert_eq!(
             review["warnings"].to_string().contains("Compaction"),
             is_asked
@@ -619,10 +569,9 @@ fn a_path_that_runs_differently_is_not_called_stated() {
     let drawing = format!("{LINKS}api --> Redis");
     for (path, is_stated) in [("u,API,Redis,db", true), ("u,API,db,Redis", false)] {
         let review = review(
-            "",
             &drawing,
             &format!(
-                "--problem leaderboard --rate 100 --set Redis.policy=through --path rank={path}"
+                "--problem leaderboard --rate 100 --set values=db --set Redis.policy=through --path rank={path}"
             ),
         );
         assert_eq!(
@@ -640,7 +589,6 @@ fn a_path_that_runs_differently_is_not_called_stated() {
 #[test]
 fn the_size_limit_of_the_model_is_no_finding() {
     let review = review(
-        "",
         "graph LR\nUsers --> API --> Cassandra",
         "--problem other --rate 100 --data 90000TB",
     );
@@ -655,7 +603,6 @@ fn the_size_limit_of_the_model_is_no_finding() {
 #[test]
 fn a_design_without_a_database_is_not_told_about_one() {
     let review = review(
-        "",
         "graph LR\nUsers --> API --> Redis",
         "--problem chat --rate 100",
     );
@@ -679,26 +626,16 @@ fn a_count_of_drawn_nodes_is_applied_or_rejected() {
 }
 
 #[test]
-fn nothing_in_a_drawing_or_its_notes_is_stated() {
-    let notes = "# URL shortener\nThe importer did 30K rows/sec on 12 nodes. We store 4 TB, with R = 1 and W = 1.";
-    let drawing =
-        "graph LR\nUsers --> key --> db[MySQL] -->|async| Replica\nkey --> Redis[Redis (6 nodes)]";
-    let asked = run_json(&with_notes(notes, drawing), "--questions");
+fn nothing_in_a_drawing_is_stated() {
+    let drawing = "graph LR\nUsers --> key --> db[MySQL N=2] -->|async| Replica\nkey --> Redis[Redis (6 nodes)]";
+    let asked = run_json(drawing, "--questions");
     assert!(
-        !asked["questions"]
-            .to_string()
-            .contains("\"is_stated\":true"),
+        fields(&asked).iter().all(|it| it["is_stated"] == false),
         "{asked}"
     );
-    let review = review(notes, drawing, "");
-    assert!(
-        !review["values"].to_string().contains("\"is_stated\":true"),
-        "{review}"
-    );
-    assert!(
-        text(&review["findings"][0]["text"]).starts_with("If "),
-        "{review}"
-    );
+    let review = review(drawing, "");
+    let nodes = find(&review["values"], "text", "nodes = 6").unwrap();
+    assert_eq!(nodes["is_stated"], false);
     assert_eq!(find(&review["checks"], "verdict", "holds"), None);
     assert!(
         text(&review["capacity"][0]).contains("what \"key\" is"),
@@ -709,22 +646,23 @@ fn nothing_in_a_drawing_or_its_notes_is_stated() {
 
 #[test]
 fn an_option_or_a_design_file_confirms_that_a_part_is_absent() {
-    let notes = "We don't have a journal.";
     let lead = |review: &Value| {
         let finding = find(&review["findings"], "text", "log a write");
-        text(&finding.unwrap()["text"])
+        text(&finding.unwrap_or_else(|| panic!("{review}"))["text"])
             .split(' ')
             .next()
             .unwrap()
             .to_owned()
     };
-    assert_eq!(lead(&review(notes, RING, SMALL_STORE)), "If");
-    let saved = suggested_design(notes, RING, SMALL_STORE);
-    assert_eq!(lead(&run_json(&saved, "")["review"]), "If");
+    let absent = "--set part.write-ahead-log=absent";
     assert_eq!(
-        lead(&run_json(&saved, "--set part.write-ahead-log=absent")["review"]),
+        lead(&review(RING, &format!("{SMALL_STORE} {absent}"))),
         "Because"
     );
+    // Earlier releases saved such an assumption when the notes denied the part.
+    let saved = include_str!("../fixtures/review-18a8fc54.toml");
+    assert_eq!(lead(&run_json(saved, "")["review"]), "If");
+    assert_eq!(lead(&run_json(saved, absent)["review"]), "Because");
     let file = "arrows = ['client -> db']\n[boxes]\nclient = {}\ndb = { parts = ['replication', 'quorums'] }";
     assert_eq!(lead(&run_json(file, SMALL_STORE)["review"]), "Because");
 }
@@ -732,23 +670,13 @@ fn an_option_or_a_design_file_confirms_that_a_part_is_absent() {
 #[test]
 fn the_answer_about_replication_decides_what_runs() {
     let group = "graph LR\nUsers --> Leader --> a[Follower 1] & b[Follower 2]";
-    for (notes, drawing, suggested) in [
-        ("", group, "primary"),
-        ("The nodes run Raft.", group, "raft"),
-        ("We didn't use Raft.", group, "primary"),
-        ("", RING, "leaderless"),
-        ("A key's primary uses hinted handoff.", RING, "leaderless"),
-    ] {
-        let page = with_notes(notes, drawing);
-        assert_eq!(
-            field(&run_json(&page, "--questions"), "store.architecture")["value"],
-            suggested,
-            "{notes}"
-        );
+    for (drawing, values) in [(group, "Leader"), (RING, "a")] {
         for answer in ["primary", "raft", "leaderless"] {
             let asked = run_json(
-                &page,
-                &format!("--questions --problem kv --set store.architecture={answer}"),
+                drawing,
+                &format!(
+                    "--questions --problem kv --set values={values} --set store.architecture={answer}"
+                ),
             );
             let saved = field(
                 &run_json(text(&asked["design"]), "--questions"),
@@ -769,25 +697,17 @@ fn confirming_every_suggestion_changes_none_and_gives_a_bill() {
         "graph LR\nUsers --> key -.-> Database --> Replica",
         "graph LR\nUsers --> API --> Redis",
     ] {
-        let page = with_notes(
-            "A key-value store with gossip and replicas, but no Bloom filters.",
-            drawing,
-        );
         let suggestions = |options: &str| {
-            let asked = run_json(&page, &format!("--questions {options}"));
-            let fields = asked["questions"]
-                .as_array()
-                .unwrap()
-                .iter()
-                .flat_map(|it| it["fields"].as_array().unwrap());
+            let asked = run_json(drawing, &format!("--questions {options}"));
+            let fields = fields(&asked).into_iter();
             Vec::from_iter(
                 fields.map(|it| format!("--set {}={}", text(&it["name"]), text(&it["value"]))),
             )
             .join(" ")
         };
-        let options = suggestions("");
+        let options = suggestions(&decide(drawing, "--problem kv"));
         assert_eq!(suggestions(&options), options);
-        let review = &run_json(&page, &options)["review"];
+        let review = &run_json(drawing, &options)["review"];
         assert!(
             review["is_confirmed"] == true && text(&review["capacity"][0]).contains('$'),
             "{review}"
@@ -804,9 +724,10 @@ fn a_primary_with_one_replica_gets_no_outage_finding() {
             .map(|it| format!("--set {it}.kind={kind}"))
             .join(" ");
         let review = review(
-            "",
             drawing,
-            &format!("--problem cache --rate 1k --data 1GB {kinds}"),
+            &format!(
+                "--problem cache --rate 1k --data 1GB --set store.architecture=primary --set store.replication=2 {kinds}"
+            ),
         );
         assert!(
             find(&review["values"], "text", "architecture = primary").is_some(),
@@ -820,7 +741,7 @@ fn a_primary_with_one_replica_gets_no_outage_finding() {
 fn a_dual_write_is_named_apart_from_the_standard_questions() {
     for (queue, is_named) in [("", false), ("& Kafka", true)] {
         let drawing = format!("graph LR\nUsers --> Chat[Chat service] --> Cassandra {queue}");
-        let review = review("", &drawing, "--problem chat --rate 100 --data 1GB");
+        let review = review(&drawing, "--problem chat --rate 100 --data 1GB");
         assert_eq!(
             review["warnings"].to_string().contains("dual write"),
             is_named
@@ -845,7 +766,7 @@ fn a_long_path_has_a_short_description() {
 #[test]
 fn an_overloaded_cache_is_not_said_to_fail_no_requests() {
     let options = "--problem cache --rate 1M --data 1GB --set Redis.nodes=1";
-    let review = review("", "graph LR\nUsers --> API --> Redis", options);
+    let review = review("graph LR\nUsers --> API --> Redis", options);
     let finding = find(&review["findings"], "claim", "serves").unwrap();
     assert!(text(&finding["text"]).contains("cache misses"), "{finding}");
     assert!(
@@ -871,7 +792,10 @@ fn a_queue_is_blamed_only_if_the_reply_does_not_wait_for_the_store() {
         let drawing = format!(
             "graph LR\n{arrows}\napi --> q[Kafka] --> w[Cleanup worker] --> db[(PostgreSQL)]"
         );
-        let review = review("", &drawing, "--problem other --rate 100 --data 1GB");
+        let review = review(
+            &drawing,
+            "--problem other --rate 100 --data 1GB --set values=db",
+        );
         let check = find(&review["checks"], "claim", "read-your-writes").unwrap();
         assert_eq!(check["verdict"], "fails", "{check}");
         text(&check["assumption"]).to_owned()

@@ -1,7 +1,7 @@
 //! Claims about designs with regions, routing and a retry policy get the result that theory predicts.
 
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::trial::{self, CheckResult, ClaimVerdict};
 
 use crate::sample::OneIn as _;
 
@@ -13,22 +13,19 @@ const LIGHT_LOAD: &str = "workload = { rate = '1k', keys = '1M', duration = '5s'
 const RAFT: &str = "architecture = 'raft'\n";
 const CONSENSUS: &str = "architecture = 'raft'\n[regions]\ndesign = 'consensus'\n";
 
-fn search(scenario: &str, claim: &str, rest: &str) -> ClaimFinding {
+fn search(scenario: &str, claim: &str, rest: &str) -> CheckResult {
     let text = format!(
         "scenario = '{scenario}'\nclaims = ['{claim}']\nnodes = 9\nzones = 3\n{LIGHT_LOAD}{rest}"
     );
     let design = Design::read(&text).unwrap_or_else(|problems| panic!("{text}\n{problems:?}"));
-    match design.claims.first() {
-        Some(claim) => trial::search_claim(&design, claim, &mut |_| {}),
-        None => trial::test_claim_at_index(&design, 0).unwrap(),
-    }
+    trial::search_claim(&design, &design.claims[0], &mut |_| {})
 }
 
 /// Asserts that a claim holds if `cause` is `None`, and otherwise that it fails in a run whose description has `cause`.
 fn assert_result(scenario: &str, claim: &str, rest: &str, cause: Option<&str>) {
     let finding = search(scenario, claim, rest);
     let context = format!("{claim}\n{rest}\n{finding:#?}");
-    let status = cause.map_or(ClaimStatus::Held, |_| ClaimStatus::Fell);
+    let status = cause.map_or(ClaimVerdict::Holds, |_| ClaimVerdict::Fails);
     assert_eq!(finding.status, status, "{context}");
     assert!(
         cause.is_none_or(|it| finding.explanation().contains(it)),
@@ -172,12 +169,12 @@ fn retries_are_safe_only_with_an_idempotency_key_that_the_store_remembers() {
 #[test]
 fn the_runs_for_every_part_are_valid_scripts_in_every_scenario() {
     let parts = "[balancer]\n[client]\nretries = 1\n[regions]\ncount = 3\ndesign = 'LAYOUT'";
-    let older = include_str!("../../../lessons/tests/fixtures/older-designs.toml");
+    let older = include_str!("../../../practice/course/tests/fixtures/older-designs.toml");
     let samples = older.split("'''").skip(1).step_by(2);
     // Seven shares no factor with the number of layouts, so the short run still tries each one.
     let step = std::env::var_os("EXHAUSTIVE").map_or(7, |_| 1);
     for (index, sample) in samples.enumerate().one_in(step) {
-        let is_raft = Design::read(sample).unwrap().setting("architecture") == "raft";
+        let is_raft = sample.contains("architecture = \"raft\"");
         let layouts = ["standby", "active-active", "consensus"];
         let layout = layouts[index % if is_raft { 3 } else { 2 }];
         let text = format!("{sample}\n{}", parts.replace("LAYOUT", layout));
@@ -191,6 +188,6 @@ fn the_runs_for_every_part_are_valid_scripts_in_every_scenario() {
 #[test]
 fn lease_reads_run_in_the_search() {
     let finding = search("kv", FRESH, &format!("{RAFT}leasereads = true"));
-    assert_eq!(finding.status, ClaimStatus::Held);
+    assert_eq!(finding.status, ClaimVerdict::Holds);
     assert!(finding.example.unwrap().script.contains("leasereads=on"));
 }

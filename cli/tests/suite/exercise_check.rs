@@ -5,7 +5,7 @@
     reason = "tests prepare real files for the command"
 )]
 
-use kvorum_lessons::exercise::{Language, find};
+use kvorum_course::exercise::{Language, find};
 use serde_json::Value;
 
 use crate::command::{Place, Ran};

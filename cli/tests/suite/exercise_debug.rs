@@ -12,7 +12,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
-use kvorum_lessons::exercise::{Exercise, Language, Layer, Workshop, exercises, find};
+use kvorum_course::exercise::{Exercise, Language, Layer, Workshop, exercises, find};
 
 use crate::command::{Place, Ran};
 

@@ -5,9 +5,9 @@
     reason = "tests prepare real files for the command"
 )]
 
-use kvorum_design::internal::part_table;
-use kvorum_lessons::exercise::internal::Story;
-use kvorum_lessons::exercise::{Language, Workshop, find};
+use kvorum_course::exercise::Story;
+use kvorum_course::exercise::{Language, Workshop, find};
+use kvorum_design::part_table;
 
 use crate::command::{Place, Ran};
 use crate::sample::OneIn as _;

@@ -1,7 +1,7 @@
 //! Tests `kvorum exercise torture`. A buggy node fails with a short reproduction script, and the reference solution
 //! passes.
 
-use kvorum_lessons::exercise::Language;
+use kvorum_course::exercise::Language;
 
 use crate::command::Place;
 
@@ -65,7 +65,7 @@ fn a_raft_cluster_names_the_violated_property() {
             "Liveness is violated",
         ),
     ] {
-        let exercise = kvorum_lessons::exercise::find(name).unwrap();
+        let exercise = kvorum_course::exercise::find(name).unwrap();
         let (card, solution) = (&exercise.card, exercise.solution(Language::Python));
         let file = format!("kvorum-exercises/{}/{}", card.folder(), card.python);
         place.run(&["exercise", "start", name]).ends_with(0);

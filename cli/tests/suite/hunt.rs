@@ -1,6 +1,6 @@
 //! End-to-end tests of `kvorum hunt`, with scripts that miss the bug, expect too much, and find the bug.
 
-use kvorum_lessons::hunt::hunts;
+use kvorum_course::hunt::hunts;
 use serde_json::Value;
 
 use crate::command::{Place, Ran};

@@ -1,7 +1,7 @@
 //! Tests `kvorum interview` from the first question to the report, including resuming after a stop or a kill.
 
-use kvorum_lessons::interview::phase::Phase;
-use kvorum_lessons::interview::{model_answer, scenario};
+use kvorum_course::interview::phase::Phase;
+use kvorum_course::interview::{model_answer, scenario};
 
 use crate::command;
 use crate::command::Place;
@@ -102,7 +102,7 @@ fn the_next_attempt_has_the_other_variant_unless_a_design_file_names_the_problem
     let place = Place::new();
     place.write(
         "kv.toml",
-        "scenario = 'kv'\nclaims = ['no acknowledged put is lost']",
+        "scenario = 'kv'\nclaims = ['no acknowledged put is lost']\narrows = ['users -> db']\nboxes = { users = 'client', db = 'store' }",
     );
     for (more, reply) in [
         (&[][..], "never be stale"),
@@ -229,8 +229,9 @@ fn an_interview_ends_early_and_is_assessed_later() {
 fn an_interview_from_the_first_release_opens() {
     let place = Place::new();
     std::fs::create_dir_all(place.path("interviews/cart-1")).unwrap();
-    let journal =
-        include_str!("../../../lessons/tests/fixtures/interviews-0.1.0/cart-1/answers.jsonl");
+    let journal = include_str!(
+        "../../../practice/course/tests/fixtures/interviews-0.1.0/cart-1/answers.jsonl"
+    );
     place.write("interviews/cart-1/answers.jsonl", journal);
     place
         .run(&["interview", "--review"])
@@ -240,7 +241,11 @@ fn an_interview_from_the_first_release_opens() {
     let ran = place.run(&["interview", "--open", "cart-1"]).ends_with(0);
     ran.says("Verdict: lean no hire, 2.1")
         .says("keyword match, earlier version");
-    assert_eq!(place.read("interviews/cart-1/answers.jsonl"), journal);
+    assert!(
+        place
+            .read("interviews/cart-1/answers.jsonl")
+            .starts_with(journal)
+    );
 }
 
 #[test]
@@ -292,13 +297,13 @@ fn every_partner_guide_fits_on_two_pages_and_the_stores_follows_the_worked_inter
             ])
             .ends_with(0)
     };
-    for scenario in kvorum_lessons::interview::scenario::all() {
+    for scenario in kvorum_course::interview::scenario::all() {
         let guide = guide(&scenario.id).says("Facts to share").says("[ ] 4 ");
         let lines = guide.out.lines().count();
         assert!(lines <= 2 * PAGE_LINES, "{}: {lines} lines", scenario.id);
     }
-    guide("kv").says("? I cut off the leader's zone.");
-    guide("kv.always-writable").says("? Wait. You said R + W > N.");
+    guide("kv").says("? You run Raft across three zones, and I cut off");
+    guide("kv.always-writable").says("? An isolated zone just accepted a write.");
 }
 
 #[test]

@@ -167,12 +167,12 @@ fn every_failure_falls_back_and_loses_nothing() {
         (
             response("429 Slow\r\nRetry-After: 0", ""),
             "limiting your requests (HTTP 429)",
-            Some(2),
+            Some(3),
         ),
         (
             response("429 Slow\r\nRetry-After: Wed, 01 Jan 2020 00:00:00 GMT", ""),
             "limiting your requests (HTTP 429)",
-            Some(2),
+            Some(3),
         ),
         (
             response(
@@ -194,6 +194,12 @@ fn every_failure_falls_back_and_loses_nothing() {
         ),
         (response("502 Oops", &echo), "failed (HTTP 502).", Some(1)),
         (response("401 No", &echo), "Check the API key", Some(1)),
+        (response("403 No", &echo), "Check the API key", Some(1)),
+        (
+            response("403 No", r#"{"error": "The cap was reached."}"#),
+            "denied access (HTTP 403: The cap was reached)",
+            Some(1),
+        ),
         (response("400 No", ""), "rejected the request", Some(2)),
         (response(&redirect, ""), "doesn't follow redirects", Some(1)),
         (
@@ -257,6 +263,7 @@ fn every_failure_falls_back_and_loses_nothing() {
 fn a_rate_limit_and_a_rejected_schema_are_retried() {
     let mock = MockModel::start(&[
         &response("429 Slow\r\nRetry-After: 1", ""),
+        &response("503 Busy", ""),
         &response("400 No", r#"{"error": {"message": "unknown field"}}"#),
         &reply(&json!({ "question": "" })),
         &score(ANSWER, 3),
@@ -268,7 +275,7 @@ fn a_rate_limit_and_a_rejected_schema_are_retried() {
         .iter()
         .map(|(_, body)| body["response_format"].is_object())
         .collect();
-    assert_eq!(has_schema, [true, true, false, false]);
+    assert_eq!(has_schema, [true, true, true, false, false]);
 }
 
 #[test]
@@ -352,6 +359,29 @@ fn nothing_is_sent_without_consent_and_the_key_stays_with_its_endpoint() {
     Ran::of(command.output().unwrap()).ends_with(0);
     assert!(own.requests()[0].0.contains("Bearer from-a-file\r\n"));
     assert_eq!(other.requests().len(), 1);
+}
+
+#[test]
+fn a_hosted_model_is_reached_through_the_proxy_or_not_at_all() {
+    let (proxy, place) = (MockModel::start(&[&response("407 No", "")]), Place::new());
+    let test = |variables: &[(&str, &str)]| {
+        let mut command = proxy.command(&place, &["--test-model", "--allow-sending"]);
+        for name in ["https_proxy", "all_proxy", "http_proxy", "no_proxy"] {
+            command.env_remove(name).env_remove(name.to_uppercase());
+        }
+        command.env("KVORUM_MODEL_URL", "https://models.invalid/v1");
+        command.envs(variables.iter().copied());
+        let ran = Ran::of(command.output().unwrap());
+        Vec::from_iter(ran.err.split_whitespace()).join(" ")
+    };
+    let socks = ("all_proxy", "socks5://127.0.0.1:1");
+    assert!(test(&[socks]).contains("all_proxy names a SOCKS proxy"));
+    let error = test(&[socks, ("https_proxy", proxy.url.trim_end_matches("/v1"))]);
+    assert!(error.contains("the proxy in https_proxy"), "{error}");
+    let [(head, _)] = &proxy.requests()[..] else {
+        panic!("the proxy must get one request");
+    };
+    assert!(head.starts_with("CONNECT models.invalid:443") && !head.contains(KEY));
 }
 
 #[cfg(unix)]

@@ -1,6 +1,6 @@
 //! Users copy a scenario, edit its files, and load it from a folder.
 
-use kvorum_lessons::interview::scenario;
+use kvorum_course::interview::scenario;
 
 use crate::command::{Place, Ran};
 

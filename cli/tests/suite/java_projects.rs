@@ -9,7 +9,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use kvorum_lessons::exercise::{Language, exercises, find};
+use kvorum_course::exercise::{Language, exercises, find};
 
 use crate::command::{Place, Ran};
 

@@ -15,7 +15,7 @@ fn report(place: &Place, line: &str, code: i32) -> Value {
 fn the_estimate_has_the_node_count_of_the_text() {
     let place = Place::new();
     let sheet = report(&place, "estimate --replication 5 --items 10b", 0);
-    let text = place.run(&["estimate", "--copies", "5", "--items", "10b"]);
+    let text = place.run(&["estimate", "--replication", "5", "--items", "10b"]);
     text.says(&format!("You need {} nodes", sheet["nodes"]));
     assert_ne!(
         sheet["nodes"],
@@ -126,8 +126,8 @@ fn torture_reports_its_summary_and_a_script_for_a_failure() {
 #[test]
 fn the_redis_commands_depend_on_the_mode() {
     let place = Place::new();
-    let commands = |options| report(&place, &format!("serve --commands {options}"), 0);
-    assert_eq!(commands("--mode raft"), commands("--table raft"));
+    let commands = |options| report(&place, format!("serve --commands {options}").trim_end(), 0);
+    assert_eq!(commands("--mode raft"), commands(""));
     assert_eq!(commands("--mode leaderless"), commands("--table cas"));
     assert_ne!(commands("--mode raft"), commands("--mode leaderless"));
 }

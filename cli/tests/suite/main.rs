@@ -1,6 +1,8 @@
 //! Runs the `kvorum` command as a user would. These tests are linked as one executable.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 mod advice;
 mod bad_input;
 mod challenge;
@@ -15,6 +17,7 @@ mod design_gallery;
 mod design_graphs;
 mod design_import;
 mod design_parts;
+mod design_questions;
 mod design_review;
 mod design_sandbox;
 mod design_services;
@@ -32,7 +35,6 @@ mod jar_launcher;
 mod java_projects;
 mod json_reports;
 mod learn;
-mod old_names;
 mod paging;
 mod path;
 mod plain_output;
@@ -63,3 +65,4 @@ mod two_devices;
 #[cfg(unix)]
 mod typed_text;
 mod work_transfer;
+mod work_versions;

@@ -32,8 +32,8 @@ fn piped_output_is_plain_text_and_includes_lab_results() {
 #[test]
 fn every_diagram_of_a_lesson_or_a_cheat_sheet_has_its_text_form() {
     let place = Place::new();
-    for lesson in kvorum_lessons::lessons() {
-        let sheet = kvorum_lessons::cheatsheet(lesson.number);
+    for lesson in kvorum_course::lessons() {
+        let sheet = kvorum_course::cheatsheet(lesson.number);
         for (command, source) in [("read", lesson.text()), ("cheatsheet", sheet)] {
             let ran = place.run(&[command, &lesson.number.to_string()]);
             assert_eq!(
@@ -98,7 +98,7 @@ mod on_a_terminal {
 
 #[test]
 fn no_lesson_tells_the_reader_to_use_a_control_that_only_a_browser_has() {
-    for lesson in kvorum_lessons::chapters() {
+    for lesson in kvorum_course::chapters() {
         let words = Vec::from_iter(lesson.text().unwrap().split_whitespace());
         // A control's name is capitalized, and a terminal has only keys.
         let control = words.windows(2).find(|pair| {

@@ -4,7 +4,8 @@ use std::io::{Read as _, Write as _};
 use std::process::{Child, Stdio};
 
 use kvorum_quiz::Record;
-use kvorum_quiz::internal::path::{UnitStep, find_unit, units};
+use kvorum_quiz::cards::find_card;
+use kvorum_quiz::path::{UnitStep, find_unit, units};
 use serde_json::Value;
 
 use crate::command::{Place, Ran};
@@ -89,6 +90,7 @@ impl Learner {
             let advice = self.screen.rsplit("\n\n").next().unwrap();
             self.types(match advice {
                 _ if advice.contains("\"done\"") => "done",
+                _ if advice.contains("0 for none") => "1",
                 _ if advice.contains("Enter") => "",
                 _ => "n",
             });
@@ -137,21 +139,23 @@ fn continue_alone_finishes_the_path() {
         learner
             .continues_to(&format!("Unit {} of 30: {}", unit.number, unit.title))
             .continues_to(FOLLOW_UP)
-            .continues_to("Another question")
-            .continues_to(&format!("Unit {} · End", unit.number))
-            .sees("in an interview?");
-        let sentence = Vec::from_iter(unit.say.split_whitespace()).join(" ");
+            .types("n");
+        if let Some(card) = unit.closing_card() {
+            let point = &card.points[0].text;
+            learner.sees(&card.ask).misses(point).types("my own words");
+            learner.sees(point).types("1").sees("You made 1 of");
+        }
+        learner.continues_to(&format!("Unit {} · End", unit.number));
         let survived = learner.screen.matches('✓').count();
         assert!(survived >= unit.challenges().count(), "{}", learner.screen);
         // Before the mock interview, every unit has a challenge, a dial or a puzzle to talk about.
         let (_, ending) = learner.screen.split_once("· End").unwrap();
-        let (outcome, _) = ending.split_once("How would you sum up").unwrap();
+        let (outcome, _) = ending.split_once("You can say").unwrap();
         assert!(
             unit.lesson == 10 || outcome.contains(char::is_alphabetic),
             "{}",
             learner.screen
         );
-        learner.misses(&sentence).types("").sees(&sentence);
         learner
             .sees("0 of 30 learned Review will ask you about this unit again.")
             .misses("kvorum read")
@@ -203,10 +207,11 @@ fn teach_me_shows_the_steps_and_asks_again_with_the_model_answer() {
     let place = Place::new();
     let mut learner = Learner::start(&place, "8");
     learner.sees("Fix the failure").misses("model answer");
+    learner.types("").sees("Which is closest to your idea?");
     learner.types("").sees("Why replicate data");
     assert!(passed_challenges(&place).is_empty());
     learner.continues_to("Fix the failure").sees("model answer");
-    learner.types("").sees("Passed so far.");
+    learner.types("t").sees("Passed so far.");
     assert_eq!(passed_challenges(&place), ["dead-disk"]);
     // The steps that it showed aren't repeated.
     learner.types("").sees("Fix the failure").quits();
@@ -259,7 +264,7 @@ fn teach_me_gives_hints_and_an_earlier_unit_if_no_step_explains_the_challenge() 
     let mut learner = Learner::start(&place, "25");
     learner.sees("switches to your cache");
     learner
-        .types("")
+        .types("t")
         .sees("Hint 1")
         .sees("Unit 9, \"The leader dies\"");
     learner.types("").sees("model answer").quits();
@@ -271,10 +276,11 @@ fn i_know_this_goes_to_the_follow_up_from_a_text_or_a_challenge() {
         let place = Place::new();
         let mut learner = Learner::start(&place, unit);
         learner.types("k").sees(FOLLOW_UP).misses("How it works");
-        learner.types("n").sees("Why:").sees("Another question");
-        // The unit is done, so this is the last chance to see its sentence.
+        learner.types("n").sees("Why:").sees("Say it");
         learner.quits();
-        learner.sees("In the interview, say");
+        // The unit is done, so its card waits in Review.
+        let card = units()[unit.parse::<usize>().unwrap() - 1].own_card();
+        place.run(&["speak", "--count", "1"]).says(&card.ask);
         assert!(passed_challenges(&place).is_empty());
         let summary = place.run(&[]).ends_with(0).says("◐ not learned");
         assert!(!summary.out.contains(&format!("Continue: Unit {unit},")));
@@ -300,7 +306,7 @@ fn the_next_start_resumes_at_the_same_step_and_never_repeats_a_passed_challenge(
     let record = kvorum_quiz::Record::open(&place.record()).unwrap();
     let damaged = [("place/power-failure".to_owned(), "[{".into())];
     let write = || Ok::<_, kvorum_quiz::RecordError>(damaged.into());
-    kvorum_quiz::internal::work::update_rows(&record, write).unwrap();
+    kvorum_quiz::work::update_rows(&record, write).unwrap();
     let mut learner = Learner::start(&place, "2");
     learner
         .sees("You have passed the challenge")
@@ -338,7 +344,7 @@ fn the_place_that_an_earlier_release_saved_moves_into_the_database() {
 fn quitting_during_teach_me_still_returns_to_the_challenge() {
     let place = Place::new();
     Learner::start(&place, "8")
-        .types("")
+        .types("t")
         .sees("Why replicate data")
         .quits();
     let mut learner = Learner::start(&place, "");
@@ -352,13 +358,11 @@ fn quitting_during_teach_me_still_returns_to_the_challenge() {
 #[test]
 fn a_lab_hides_its_result_until_the_prediction() {
     let place = Place::new();
-    let number = find_unit("ring").unwrap().number.to_string();
+    let number = find_unit("cap").unwrap().number.to_string();
     let mut learner = Learner::start(&place, &number);
     learner.continues_to("Type your prediction");
-    learner
-        .sees("What percentage of the keys move?")
-        .misses("one key in six");
-    learner.types("half").sees("Result:").sees("one key in six");
+    learner.sees("What does a read return").misses("Result:");
+    learner.types("half").sees("Result:").sees("eggs, tea");
     learner.sees("You predicted: half").quits();
 }
 
@@ -388,18 +392,18 @@ fn a_place_at_a_step_that_has_left_its_unit_resumes_at_the_one_that_replaces_it(
     let write =
         || Ok::<_, kvorum_quiz::RecordError>([("place/slow-nodes".to_owned(), saved)].into());
     let record = Record::open(&place.record()).unwrap();
-    kvorum_quiz::internal::work::update_rows(&record, write).unwrap();
+    kvorum_quiz::work::update_rows(&record, write).unwrap();
     Learner::start(&place, "19").sees("A paused node").quits();
 }
 
 #[test]
 fn a_right_prediction_is_confirmed_and_b_is_not_graded_as_an_option() {
     let place = Place::new();
-    let mut learner = Learner::start(&place, "5");
-    learner.continues_to("A sixth node joins a well-balanced ring");
+    let mut learner = Learner::start(&place, "12");
+    learner.continues_to("Type your prediction");
     learner
-        .types("1/6")
-        .sees("You predicted: 1/6. That's right.");
+        .types("eggs, tea")
+        .sees("You predicted: eggs, tea. That's right.");
     learner.continues_to("Type ? for a hint");
     let answers = || Record::open(&place.record()).unwrap().count().unwrap();
     let before = answers();
@@ -420,7 +424,26 @@ fn a_due_review_comes_first_and_can_be_skipped() {
     learner.sees("Continue: Review ").sees("Question 1 of");
     // Stopping the review doesn't put it off.
     learner.types("q").sees("Continue: Review ");
-    learner.types("s").sees("Continue: Unit 2,").quits();
+    learner.types("s").sees("Continue: Answer 1 card aloud");
+    learner.types("").sees("you missed a point last time");
+    learner.types("").sees("Which of these did you say?");
+    learner.types("g").sees("You can say 1 of 1 answer.");
+    learner.sees("Continue: Unit 2,").quits();
+}
+
+#[test]
+fn the_worked_interviews_follow_ups_are_offered_and_answered_first() {
+    let place = Place::new();
+    let probe = find_card(&units()[27].probes[0].card).unwrap();
+    let mut learner = Learner::start(&place, "28");
+    learner
+        .continues_to(&format!("1. {}", probe.ask))
+        .types("1");
+    learner.sees(&probe.ask).misses(&probe.points[0].text);
+    learner.types("").sees(&probe.points[0].text);
+    learner.types("0").sees("due tomorrow").misses(&probe.ask);
+    learner.quits();
+    assert!(place.exported_log().contains(&probe.id.to_string()));
 }
 
 #[test]
@@ -474,25 +497,29 @@ mod on_a_terminal {
         replies(&mut typist, "");
         typist.sees("How it works, 1 of");
         replies(&mut typist, "k");
-        for heading in [FOLLOW_UP, "Another question"] {
-            typist.sees(heading);
-            typist.sees(PROMPT.trim_start());
-            typist.types("n\r");
-            while typist
-                .sees_one_of(&["Press Enter for more", "Press Enter to continue"])
-                .0
-                == 0
-            {
-                typist.types("\r");
-                // The line editor draws the prompt a second time.
-                typist.sees("\n");
-            }
-            typist.types("i\r");
-            typist.sees("now counts as correct");
-            typist.sees("Press Enter to continue");
+        typist.sees(FOLLOW_UP);
+        typist.sees(PROMPT.trim_start());
+        typist.types("n\r");
+        while typist
+            .sees_one_of(&["Press Enter for more", "Press Enter to continue"])
+            .0
+            == 0
+        {
             typist.types("\r");
+            // The line editor draws the prompt a second time.
+            typist.sees("\n");
         }
+        typist.types("i\r");
+        typist.sees("now counts as correct");
+        typist.sees("Press Enter to continue");
+        typist.types("\r");
+        typist.sees(" s left");
+        typist.types("quite a few questions first\r");
+        typist.sees("0 for none");
+        typist.sees(PROMPT.trim_start());
+        typist.types("g\r");
         replies(&mut typist, "");
+        typist.sees("You can say 1 of 1 answer");
         typist.sees("1 of 30 learned");
         typist.sees("Continue: Unit 2");
         replies(&mut typist, "q");
@@ -518,6 +545,29 @@ mod on_a_terminal {
             place.run(&[]).ends_with(0).says("(where you stopped)");
         }
     }
+}
+
+#[test]
+fn a_puzzle_resumes_with_its_moves_also_after_an_import() {
+    let (laptop, other) = (Place::new(), Place::new());
+    let play = |place: &Place, moves| place.feed(&["challenge", "puzzle", "stale"], moves);
+    let import = |place: &Place, text: &str| {
+        let imported = place.feed(&["progress", "import", "-"], text).ends_with(0);
+        assert!(!imported.out.contains("version"), "{}", imported.out);
+    };
+    play(&laptop, "cut A\nq\n").ends_with(0);
+    let earlier = laptop.run(&["progress", "export"]).out;
+    play(&laptop, "put B\nq\n").says("2. put");
+    import(&other, &laptop.run(&["progress", "export"]).out);
+    import(&other, &earlier);
+    play(&other, "get A\n").says("Solved.");
+
+    import(&other, &earlier);
+    assert!(!play(&other, "q\n").out.contains("1. cut"));
+    laptop
+        .run(&["progress", "reset", "--lesson", "3"])
+        .ends_with(0);
+    assert!(!play(&laptop, "q\n").out.contains("1. cut"));
 }
 
 #[test]

@@ -187,7 +187,7 @@ fn invalid_arguments_are_rejected_with_an_explanation() {
             "'heavy' is not a valid weight",
         ),
         (
-            &["--join", "n6", "--copies", "6"],
+            &["--join", "n6", "--replication", "6"],
             "--replication is 6: must be from 1 to 5",
         ),
         (&["--join", "n6", "--bytes", "much"], "'much' is not a size"),

@@ -57,7 +57,7 @@ fn progress_is_text_or_json() {
         report["learned"] == 0 && report["ready"] == 0 && report["unit_count"] == 30,
         "{report}"
     );
-    assert!(report["readiness"]["share"].is_f64(), "{report}");
+    assert!(report["readiness"].is_null(), "no answer gives no score");
 }
 
 #[test]
@@ -145,11 +145,7 @@ fn a_study_plan_is_saved_and_lists_the_tasks_for_today() {
         (&again["days"], &again["minutes"]),
         (&20.into(), &40.into())
     );
-    let (with, without) = (&again["on_the_day_with"], &again["on_the_day_without"]);
-    assert!(
-        with.as_f64().unwrap() > without.as_f64().unwrap(),
-        "{again}"
-    );
+    assert_eq!(again["ahead"].as_array().unwrap().len(), 20, "{again}");
     place.run(&["progress"]).ends_with(0).says("in 20 days");
 }
 
@@ -219,4 +215,35 @@ fn an_unusable_database_path_exits_with_an_environment_error() {
         .run(&["progress", "--db", "file/record.sqlite"])
         .ends_with(3)
         .complains("--db");
+}
+
+#[test]
+fn an_import_counts_only_answers_and_names_those_that_were_reset_here() {
+    let place = Place::new();
+    let entry = |kind: &str, item: &str, right: bool| {
+        let attempt = serde_json::json!({
+            "at_ms": 1_000, "kind": kind, "item": item, "revision": "", "lesson": 1, "seed": 0, "answer": "",
+            "right": right, "elapsed_ms": 0, "hints": 0, "misconceptions": [],
+        });
+        format!("{}\n", serde_json::json!({ "attempt": attempt }))
+    };
+    let entries = [
+        entry("quiz", "first", false),
+        entry("quiz", "first", true),
+        entry("quiz", "second", true),
+        entry("poll", "unit/requirements/follow-up", true),
+        entry("poll", "plan/short-path", true),
+        entry("mock", "part/wal", true),
+    ];
+    let import = |text: &str| place.feed(&["progress", "import", "-"], text);
+    import(" \n").ends_with(2).complains("is empty");
+    import(&entries.concat()).says("2 answers imported, plus changes");
+    import(&entries.concat()).says("0 answers imported, 2 already present.");
+    place
+        .run(&["progress", "reset", "--lesson", "1"])
+        .says("keeps its 2 answers");
+    import(&entries.concat())
+        .says("0 answers imported.")
+        .says("has 2 answers that you reset on this computer")
+        .says("backups");
 }

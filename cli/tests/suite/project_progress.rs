@@ -48,7 +48,7 @@ fn checks_are_recorded_once_and_survive_an_export() {
 
     let reference = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../lessons/project/languages/python/reference"
+        "/../practice/project/languages/python/reference"
     );
     for file in std::fs::read_dir(reference)
         .unwrap()

@@ -4,6 +4,7 @@
 use std::process::Command;
 
 use crate::command::Place;
+use crate::stored_formats::interviews::assert_every_line_is_kept;
 
 fn released_folder() -> Place {
     let place = Place::new();
@@ -28,7 +29,7 @@ fn the_progress_database_and_its_export_keep_every_line() {
         .ends_with(0);
     for place in [released, fresh] {
         place
-            .run(&["record", "check"])
+            .run(&["progress", "check"])
             .ends_with(0)
             .says("healthy, 18 answers");
         assert_eq!(place.exported_log(), export);
@@ -38,11 +39,11 @@ fn the_progress_database_and_its_export_keep_every_line() {
 #[test]
 fn interviews_keep_every_entry_and_their_verdict_and_can_be_resumed() {
     let place = released_folder();
-    let journals = kvorum_lessons::interview::journal::Journal::stored(&place.path("interviews"));
+    let journals = kvorum_course::interview::journal::Journal::stored(&place.path("interviews"));
     assert_eq!(journals.len(), 2);
-    for (journal, entries) in journals {
+    for (journal, stored) in journals {
         let text = place.read(&format!("interviews/{}/answers.jsonl", journal.id()));
-        assert_eq!(entries.len(), text.lines().count());
+        assert_every_line_is_kept(&text, &stored.entries);
     }
     let finished = place.run(&["interview", "--open", "cart-1"]).ends_with(0);
     finished
@@ -66,7 +67,7 @@ fn interviews_keep_every_entry_and_their_verdict_and_can_be_resumed() {
 fn design_files_keep_their_claims() {
     let place = released_folder();
     for design in ["design.toml", "interviews/locks-1/design.toml"] {
-        let design = kvorum_lessons::interview::design::Design::read(&place.read(design)).unwrap();
+        let design = kvorum_course::interview::design::Design::read(&place.read(design)).unwrap();
         assert_eq!(design.claims.len(), 2);
     }
 }

@@ -16,6 +16,22 @@ fn piped_output_prints_questions_and_key_points_without_waiting() {
 }
 
 #[test]
+fn the_run_through_lists_the_cards_of_finished_units_and_raft_waits_for_its_unit() {
+    let place = Place::new();
+    let rehearse = |more: &[&str]| place.run(&[&["speak", "--interview"], more].concat());
+    rehearse(&[]).ends_with(0).says("no questions yet");
+    place.run(&["plan", "--done"]).ends_with(0);
+    rehearse(&[]).ends_with(0).says("Question 1 of 1");
+    rehearse(&["--mode", "raft"])
+        .ends_with(2)
+        .complains("finish unit 29");
+    rehearse(&["--lesson", "3"]).ends_with(2);
+    let progress = place.run(&["progress"]).ends_with(0);
+    progress.says("You can say 0 of 1 answer");
+    place.run(&["progress", "--json"]).says("\"can_say\":0");
+}
+
+#[test]
 fn an_invalid_time_limit_is_rejected() {
     let place = Place::new();
     for seconds in ["2", "soon", "3h"] {
@@ -36,17 +52,17 @@ fn a_score_is_saved_and_the_terminal_is_restored() {
     typist.sees(" s left");
     typist.types("\r");
     typist.sees("You took ");
-    typist.sees("a for again.");
+    typist.sees("0 for none.");
     let (rows, overflowed) = typist.rows();
     assert!(!overflowed, "{rows:#?}");
     assert!(!rows.iter().any(|row| row.contains("s left")), "{rows:#?}");
     typist.types("g\r");
-    typist.sees("Saved. This question is due again in 2 days.");
+    typist.sees("Saved. This card is due in 2 days.");
     typist.sees("Question 2 of 5");
     typist.sees("Time is up.");
-    typist.sees("a for again.");
+    typist.sees("0 for none.");
     typist.types("q\r");
-    typist.sees("1 answered aloud: 1 good, 0 hard, 0 again.");
+    typist.sees("You answered 1, and made every point in 1.");
     assert_eq!(typist.is_over().0, Some(0));
     assert!(typist.is_a_shell_s());
     let kept = place.run(&["progress", "export"]).ends_with(0);

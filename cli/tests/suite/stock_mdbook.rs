@@ -254,7 +254,7 @@ fn every_code_block_in_the_course_is_runnable_or_marked_as_text_or_shell() {
                         .feed(&["design", "-"], &body)
                         .says("Monthly cost");
                 }
-                // A test in `lessons/project/src/protocol.rs` parses this example.
+                // A test in `practice/project/src/protocol.rs` parses this example.
                 Some("json") if name.ends_with("project-protocol.md") => {}
                 _ => panic!("{name}: a fence that nothing runs: ```{info}"),
             }

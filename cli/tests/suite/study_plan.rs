@@ -1,8 +1,6 @@
 //! Simulates a new learner following the study plan for several days, to check that every suggested command exists and
 //! works.
 
-use clap::Parser as _;
-use kvorum_cli::args::Args;
 use serde_json::Value;
 
 use crate::command;
@@ -62,11 +60,10 @@ fn does(place: &Place, block: &Value) -> String {
         place.run(&["plan", "--done"]).ends_with(0).says("done  ");
         return block["activity"].as_str().unwrap().to_owned();
     }
-    // The released parser doesn't know this subcommand, so running it is the only way to check it.
+    let parsed = kvorum_cli::args::command().try_get_matches_from(&words);
+    parsed.unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
     if words[1] == "challenge" {
         place.run(&words[1..]).ends_with(0);
-    } else {
-        Args::try_parse_from(&words).unwrap_or_else(|refusal| panic!("{command}: {refusal}"));
     }
     if ["quiz", "cheatsheet", "speak", "read"].contains(&words[1]) {
         // Any five consecutive lines include a valid answer to any question. An ordering question has four to six
@@ -113,6 +110,7 @@ fn commands_from_the_first_and_last_days_of_a_study_plan_work() {
         "model_answer",
         "review",
         "speaking",
+        "run_through",
         "exam",
         "drawing",
         "drill",
@@ -220,20 +218,25 @@ fn a_calendar_cancels_the_days_that_an_earlier_interview_drops() {
 }
 
 #[test]
-fn the_short_path_is_saved_and_has_twelve_units_and_the_overview() {
+fn the_short_path_is_saved_and_has_twelve_units_and_a_run_through() {
     let place = Place::new();
     let ran = place.run(&["plan", "--short", "on"]).ends_with(0);
-    ran.says("It skips Raft");
+    ran.says("skips Raft");
     let activities = Vec::from_iter(today(&place).iter().map(|it| it["activity"].clone()));
     assert_eq!(
         activities,
-        [["unit"; 12].as_slice(), &["overview"]].concat()
+        [["unit"; 12].as_slice(), &["run_through"]].concat()
     );
-    for _ in &activities {
+    for _ in &activities[1..] {
         place.run(&["plan", "--done"]).ends_with(0);
     }
     let ran = place.run(&["plan", "--done"]).ends_with(2);
     ran.complains("no unit or reading left");
+    // Enter starts the run-through, and s puts it off.
+    place
+        .feed(&[], "s\n")
+        .ends_with(0)
+        .says("Continue: Your interview so far");
     place.run(&["plan"]).ends_with(0).says("do unit 3,");
     place.run(&["plan", "--short", "off"]).ends_with(0);
     assert!(today(&place).len() < activities.len());
@@ -294,18 +297,55 @@ fn the_staff_chapter_can_be_read_at_any_level() {
 }
 
 #[test]
-fn a_plan_says_when_the_coding_round_does_not_fit() {
-    const WARNING: &str = "leave no time for coding";
+fn a_coding_round_gets_whole_sittings_and_the_plan_names_the_units_that_give_way() {
     let place = Place::new();
-    let plan = |minutes| {
-        let options = ["--coding-round", "on", "--minutes", minutes];
-        let command = [&["plan", "--interview", "in 2 weeks"], &options[..]].concat();
-        place.run(&command).ends_with(0).out
+    let plan = |more: &[&str]| {
+        let ran = place.run(&[&["plan", "--interview", "in 2 weeks"], more].concat());
+        let text = ran.ends_with(0).out.replace("\r\n ", "");
+        Vec::from_iter(text.split_whitespace()).join(" ")
     };
-    assert!(plan("30").contains(WARNING));
-    assert!(!plan("90").contains(WARNING));
-    assert!(plan("45").contains("Your time runs out"));
-    let calendar = place.run(&["plan", "--calendar", "-"]).ends_with(0).out;
-    assert!(calendar.replace("\r\n ", "").contains("exercise 9.6"));
-    assert!(!plan("120").contains("Your time runs out"));
+    assert!(plan(&[]).contains("Do you also have a coding round? kvorum plan --coding-round on"));
+    let text = plan(&["--coding-round", "on"]);
+    assert!(text.contains("gets 2 sittings") && text.contains("leaves out units 25 ("));
+    assert!(!plan(&["--minutes", "60"]).contains("leaves out"));
+    let calendar = plan(&["--calendar", "-"]);
+    let sittings = calendar.split("Run: kvorum exercise watch ").skip(1);
+    let rounds = Vec::from_iter(sittings.map(|rest| &rest[..3]));
+    assert_eq!(rounds, ["4.7", "1.4", "9.8"], "{calendar}");
+    assert!(plan(&["--minutes", "120", "--calendar", "-"]).contains("exercise 9.6"));
+
+    let args = ["plan", "--interview", "in 4 days", "--minutes", "90"];
+    place.run(&args).ends_with(0);
+    let first = place.run(&[]).ends_with(0);
+    first.says("Continue: Do coding round 4.7");
+}
+
+#[cfg(unix)]
+#[test]
+fn setting_a_date_in_a_terminal_asks_about_a_coding_round() {
+    let place = Place::new();
+    for (keys, reply, has_sittings) in [
+        ("[y/N]", "y\r", true),
+        ("[Y/n]", "\r", true),
+        ("[Y/n]", "no\r", false),
+    ] {
+        let command = place.command(&["plan", "--interview", "in 2 weeks"]);
+        let mut typist = command::pty::Typist::start(command, 80);
+        typist.sees(&format!("Do you also have a coding round? {keys}"));
+        typist.types(reply);
+        typist.sees("Next: ");
+        assert_eq!(typist.is_over().0, Some(0));
+        let saved = place.run(&["plan"]).ends_with(0).out;
+        assert_eq!(saved.contains("gets 2 sittings"), has_sittings, "{saved}");
+    }
+}
+
+#[test]
+fn the_quiz_ends_with_the_finished_units_questions_and_offers_the_next_unit() {
+    let place = Place::new();
+    place.run(&["plan", "--done"]).ends_with(0);
+    let ran = place.feed(&["quiz", "--seed", "1"], "n\n\n".repeat(20));
+    let ran = ran.ends_with(0).says("(lesson 1");
+    assert!(!ran.out.contains("(lesson 2"), "{}", ran.out);
+    ran.says("no more questions today").says("with unit 2,");
 }

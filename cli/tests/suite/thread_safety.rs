@@ -234,3 +234,210 @@ fn java_races_and_deadlocks_are_found_and_explained() {
     let no_lock = ("public synchronized", "public");
     fails(&place, "java", JAVA_WITH_LOCKS, no_lock, NOT_LINEARIZABLE);
 }
+
+/// A correct store whose `HashMap` gains keys only under a write lock, while each key has a lock of its own.
+const JAVA_WITH_HASH_MAP: &str = "
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.concurrent.locks.*;
+import java.util.function.Supplier;
+
+public class CasStore {
+    public record Versioned(long value, long version) {}
+    final Map<String, Versioned> entries = new HashMap<>();
+    final Map<String, Object> locks = new ConcurrentHashMap<>();
+    final ReadWriteLock table = new ReentrantReadWriteLock();
+
+    <T> T holding(Lock lock, Supplier<T> work) {
+        lock.lock();
+        try { return work.get(); } finally { lock.unlock(); }
+    }
+    Object lock(String key) { return locks.computeIfAbsent(key, unused -> new Object()); }
+    Versioned find(String key) { return holding(table.readLock(), () -> entries.get(key)); }
+    Versioned current(String key) { return Objects.requireNonNullElse(find(key), new Versioned(0, 0)); }
+    Versioned write(String key, long value) {
+        Versioned next = new Versioned(value, current(key).version + 1);
+        holding(next.version == 1 ? table.writeLock() : table.readLock(), () -> entries.put(key, next));
+        return next;
+    }
+
+    public Versioned get(String key) { synchronized (lock(key)) { return find(key); } }
+    public long put(String key, long value) { synchronized (lock(key)) { return write(key, value).version; } }
+    public boolean compareAndSet(String key, long version, long value) {
+        synchronized (lock(key)) { return current(key).version == version && write(key, value) != null; }
+    }
+    public Versioned increment(String key, long delta) {
+        synchronized (lock(key)) { return write(key, current(key).value + delta); }
+    }
+}
+";
+
+#[test]
+fn a_java_collection_must_be_thread_safe_or_locked() {
+    let place = Place::new();
+    check(&place, "java", JAVA_WITH_HASH_MAP, 1).ends_with(0);
+    let only_key_locks = ("table.writeLock()", "table.readLock()");
+    let racy = JAVA_WITH_HASH_MAP.replace(only_key_locks.0, only_key_locks.1);
+    let shared = |name| format!("two threads can be inside one {name} at once");
+    let report = fails(
+        &place,
+        "java",
+        JAVA_WITH_HASH_MAP,
+        only_key_locks,
+        &shared("HashMap"),
+    );
+    assert!(report.contains("changes the HashMap at line"), "{report}");
+    fails(
+        &place,
+        "java",
+        &racy,
+        ("new HashMap<>", "new TreeMap<>"),
+        &shared("TreeMap"),
+    );
+
+    let locked_read = "holding(table.readLock(), () -> entries.get(key));";
+    fails(
+        &place,
+        "java",
+        JAVA_WITH_HASH_MAP,
+        (locked_read, "entries.get(key);"),
+        &shared("HashMap"),
+    );
+    let view_outside_the_lock = "holding(table.readLock(), () -> entries.keySet()).contains(key)
+        ? holding(table.readLock(), () -> entries.get(key)) : null;";
+    fails(
+        &place,
+        "java",
+        JAVA_WITH_HASH_MAP,
+        (locked_read, view_outside_the_lock),
+        &shared("HashMap"),
+    );
+
+    for safe in [
+        "new ConcurrentSkipListMap<>()",
+        "Collections.synchronizedMap(new HashMap<>())",
+    ] {
+        check(&place, "java", &racy.replace("new HashMap<>()", safe), 1).ends_with(0);
+    }
+}
+
+/// A lock-free store, which also records each use in a collection. The tests fill in the words in capitals.
+const JAVA_WITH_USES: &str = "
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.concurrent.locks.*;
+import java.util.function.*;
+
+public class CasStore {
+    public record Versioned(long value, long version) {}
+    final Map<String, Versioned> entries = new ConcurrentHashMap<>();
+    final ReadWriteLock table = new ReentrantReadWriteLock();
+    final Lock shared = table.readLock(), alone = table.writeLock();
+    FIELDS
+
+    void holding(Lock lock, Runnable work) {
+        lock.lock();
+        try { work.run(); } finally { lock.unlock(); }
+    }
+    Versioned write(String key, LongUnaryOperator change, long version) {
+        ON_WRITE;
+        while (true) {
+            Versioned old = entries.get(key), from = old == null ? new Versioned(0, 0) : old;
+            if (version >= 0 && from.version != version) return null;
+            Versioned next = new Versioned(change.applyAsLong(from.value), from.version + 1);
+            if (old == null ? entries.putIfAbsent(key, next) == null : entries.replace(key, old, next)) return next;
+        }
+    }
+
+    public Versioned get(String key) { ON_READ; return entries.get(key); }
+    public long put(String key, long value) { return write(key, old -> value, -1).version; }
+    public boolean compareAndSet(String key, long version, long value) { return write(key, old -> value, version) != null; }
+    public Versioned increment(String key, long delta) { return write(key, old -> old + delta, -1); }
+}
+";
+
+fn with_uses([fields, on_write, on_read]: [&str; 3]) -> String {
+    JAVA_WITH_USES
+        .replace("FIELDS", fields)
+        .replace("ON_WRITE", on_write)
+        .replace("ON_READ", on_read)
+}
+
+#[test]
+fn every_kind_of_unsynchronized_use_of_a_java_collection_fails() {
+    let place = Place::new();
+    let (plain, in_access_order) = (
+        "final Map<String, Long> uses = new HashMap<>();",
+        "final Map<String, Long> uses = new LinkedHashMap<>(16, 0.75f, true);",
+    );
+    let locked_put = "holding(alone, () -> uses.put(key, 1L))";
+    let (moved, resized) = ("moved an entry", "added or removed an element");
+    let cases = [
+        ([in_access_order, locked_put, "holding(shared, () -> uses.get(key))"], moved),
+        // The JDK calls the method reference, so the learner's class has no such call.
+        ([plain, locked_put, "Optional.of(key).map(uses::get)"], resized),
+        ([plain, locked_put, "new TreeMap<>(uses)"], resized),
+        // Each put evicts an entry, so the size never changes.
+        (
+            [
+                r#"static class Latest extends LinkedHashMap<Object, Long> {
+                    Latest() { put("", 1L); }
+                    protected boolean removeEldestEntry(Map.Entry<Object, Long> eldest) { return size() > 1; }
+                    void touch() { super.put(new Object(), 1L); }
+                }
+                final Latest uses = new Latest();"#,
+                "uses.touch()",
+                "",
+            ],
+            resized,
+        ),
+        (
+            [
+                r#"final Map<String, Long> uses = new HashMap<>(Map.of("all", 0L));"#,
+                r#"holding(shared, () -> uses.merge("all", 1L, Long::sum))"#,
+                "",
+            ],
+            "replaced a value",
+        ),
+        (
+            [
+                "final Map<String, Long> raw = new HashMap<>(), uses = Collections.synchronizedMap(raw);
+                final Set<String> keys = Collections.unmodifiableSet(raw.keySet());",
+                "uses.put(key, 1L)",
+                "keys.contains(key)",
+            ],
+            resized,
+        ),
+    ];
+    for (uses, change) in cases {
+        let ran = check(&place, "java", &with_uses(uses), 1).ends_with(1);
+        let report = Vec::from_iter(ran.out.split_whitespace()).join(" ");
+        assert!(report.contains(change), "{uses:?}\n{report}");
+    }
+}
+
+#[test]
+fn java_collections_that_are_used_correctly_pass() {
+    let uses = [
+        "final Map<String, Long> lru = new LinkedHashMap<>(16, 0.75f, true), inOrder = new LinkedHashMap<>();
+        final Map<String, Long> raw = new HashMap<>(), wrapped = Collections.synchronizedMap(raw);
+        final Set<String> own = new HashSet<>() {
+            public synchronized boolean add(String key) { return super.add(key); }
+        };
+        volatile Map<String, Long> copied = new HashMap<>();
+        final BiFunction<String, Long, Long> put = wrapped::put;
+        final IntSupplier size = wrapped::size;",
+        "holding(alone, () -> { lru.put(key, 1L); inOrder.put(key, 1L); });
+        put.apply(key, 1L);
+        own.add(key);
+        var copy = new HashMap<>(copied);
+        copy.put(key, 1L);
+        copied = copy",
+        "holding(alone, () -> lru.get(key));
+        holding(shared, () -> Optional.of(key).map(inOrder::get));
+        synchronized (wrapped) { raw.keySet().stream().map(String::length).forEach(length -> size.getAsInt()); }
+        wrapped.keySet().contains(key);
+        copied.get(key)",
+    ];
+    check(&Place::new(), "java", &with_uses(uses), 1).ends_with(0);
+}

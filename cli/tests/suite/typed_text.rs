@@ -1,4 +1,5 @@
 //! Tests that typed text stays text: an interview loses none of it, and a file name can't control the terminal.
+#![expect(clippy::disallowed_methods, reason = "these tests read real files")]
 
 use std::fs;
 
@@ -9,7 +10,7 @@ const INTERVIEW: [&str; 5] = ["interview", "--scenario", "kv", "--phase", "api"]
 const JOURNAL: &str = "interviews/kv-1/answers.jsonl";
 
 fn saved_answers(place: &Place) -> Vec<String> {
-    let journals = kvorum_lessons::interview::journal::Journal::all(&place.path("interviews"));
+    let journals = kvorum_course::interview::journal::Journal::all(&place.path("interviews"));
     let answers = journals[0].1.transcript.answers();
     answers
         .iter()
@@ -51,27 +52,14 @@ fn every_line_that_is_not_a_command_is_part_of_the_answer() {
 }
 
 #[test]
-fn an_answer_is_the_same_in_every_encoding_whether_piped_or_edited() {
+fn an_answer_is_the_same_in_utf8_and_utf16_whether_piped_or_edited() {
     let text = "#1 is “café”.\r\n# €5";
     let utf16 = Vec::from_iter(
         format!("\u{feff}{text}")
             .encode_utf16()
             .flat_map(u16::to_le_bytes),
     );
-    for (text, bytes) in [
-        (text, text.as_bytes()),
-        (text, &utf16),
-        (text, b"#1 is \x93caf\xE9\x94.\r# \x805"),
-        // Shift-JIS, EUC-JP, GBK, EUC-KR, Windows-1251, and three lines in Windows-1252.
-        ("キーをハッシュで分散します。", b"\x83L\x81[\x82\xF0\x83n\x83b\x83V\x83\x85\x82\xC5\x95\xAA\x8EU\x82\xB5\x82\xDC\x82\xB7\x81B"),
-        ("Raft で複製します。", b"Raft \xA4\xC7\xCA\xA3\xC0\xBD\xA4\xB7\xA4\xDE\xA4\xB9\xA1\xA3"),
-        ("我会使用一致性哈希。", b"\xCE\xD2\xBB\xE1\xCA\xB9\xD3\xC3\xD2\xBB\xD6\xC2\xD0\xD4\xB9\xFE\xCF\xA3\xA1\xA3"),
-        ("복제본은 세 개입니다.", b"\xBA\xB9\xC1\xA6\xBA\xBB\xC0\xBA \xBC\xBC \xB0\xB3\xC0\xD4\xB4\xCF\xB4\xD9."),
-        ("Три реплики на ключ.", b"\xD2\xF0\xE8 \xF0\xE5\xEF\xEB\xE8\xEA\xE8 \xED\xE0 \xEA\xEB\xFE\xF7."),
-        ("“Déjà vu” — naïve, £5 ± ½", b"\x93D\xE9j\xE0 vu\x94 \x97 na\xEFve, \xA35 \xB1 \xBD"),
-        ("São três réplicas, ¿señor?", b"S\xE3o tr\xEAs r\xE9plicas, \xBFse\xF1or?"),
-        ("———— ÄÖÜß", b"\x97\x97\x97\x97 \xC4\xD6\xDC\xDF"),
-    ] {
+    for bytes in [text.as_bytes(), &utf16] {
         let (piped, edited) = (Place::new(), Place::new());
         piped.feed(&INTERVIEW, bytes).ends_with(0);
         edited.write("text", bytes);
@@ -80,6 +68,27 @@ fn an_answer_is_the_same_in_every_encoding_whether_piped_or_edited() {
             assert_eq!(saved_answers(&place), [text.replace('\r', "")]);
         }
     }
+}
+
+#[test]
+fn an_answer_in_a_legacy_encoding_is_reported_and_not_lost() {
+    let (piped, edited, bytes) = (Place::new(), Place::new(), b"caf\xE9 au lait");
+    piped
+        .feed(&INTERVIEW, bytes)
+        .ends_with(0)
+        .says("Save the input as UTF-8");
+    assert_eq!(saved_answers(&piped), ["caf\u{fffd} au lait"]);
+
+    edited.write("text", bytes);
+    with_editor(
+        &edited,
+        "cp text \"$1\"; printf %s \"$1\" >name",
+        "Typed\n/edit\n",
+    )
+    .says("line 1, column 4: not UTF-8 text");
+    assert_eq!(saved_answers(&edited), ["Typed"]);
+    let draft = edited.path(&edited.read("name"));
+    assert_eq!(fs::read(draft).unwrap(), bytes);
 }
 
 #[test]

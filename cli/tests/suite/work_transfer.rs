@@ -39,7 +39,7 @@ fn say_in_interview(place: &Place, words: &str) {
 
 fn draw(place: &Place, words: &str) -> Ran {
     place
-        .feed(&["challenge", "drill", "--lesson", "2"], words)
+        .feed(&["challenge", "draw", "--lesson", "2"], words)
         .ends_with(0)
 }
 
@@ -114,8 +114,14 @@ fn all_work_continues_on_another_computer_and_comes_back() {
     draw(&other, "continue\nvnodes\n").says("Your store so far");
     say_in_interview(&other, "quince");
 
+    let before = work(&export(&one));
     import(&one, &export(&other)).ends_with(0);
-    assert_eq!(work(&export(&one)), work(&export(&other)));
+    let mut after = work(&export(&one));
+    let copies = Vec::from_iter(after.extract_if(.., |key, _| key.starts_with("copy/")));
+    assert_eq!(after, work(&export(&other)));
+    let (key, drawing) = before.iter().find(|it| it.0.starts_with("drill/")).unwrap();
+    let copies = Vec::from_iter(copies.into_iter().map(|it| it.1));
+    assert_eq!(copies, [json!({ "key": key, "value": drawing })]);
     run(&one, "interview --export-prompt kv-1")
         .says("marmalade")
         .says("quince");
@@ -156,7 +162,7 @@ fn a_file_that_changed_on_one_side_wins_in_both_directions() {
         for file in &earlier {
             let ran = import(to, file).ends_with(0);
             assert_eq!(to.read(PYTHON), text);
-            assert!(!ran.out.contains("kept both"), "{ran:#?}");
+            assert!(!ran.out.contains("different"), "{ran:#?}");
         }
     }
     assert_eq!(one.read(&format!("{PYTHON}.1")), "second");
@@ -215,7 +221,7 @@ fn an_export_that_is_cut_between_any_two_lines_is_rejected() {
     }
     import(
         &place,
-        &good.replacen(r#""version":2"#, r#""version":3"#, 1),
+        &good.replacen(r#""version":3"#, r#""version":4"#, 1),
     )
     .ends_with(2)
     .complains("Use the newer Kvorum");
@@ -362,7 +368,7 @@ fn a_reset_reaches_drafts_and_its_backup_undoes_it() {
 fn an_export_names_the_code_that_it_cannot_find() {
     let place = Place::new();
     run(&place, "hunt start 1");
-    let file = format!("kvorum-hunts/{}", kvorum_lessons::hunt::hunts()[0].file());
+    let file = format!("kvorum-hunts/{}", kvorum_course::hunt::hunts()[0].file());
     place.write(&file, run(&place, "hunt solution --show-me").out);
     run(&place, "hunt check");
     assert_eq!(run(&place, "progress export").err, "");

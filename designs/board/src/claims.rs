@@ -1,6 +1,5 @@
 //! Lists the claims that a design for a scenario can choose from.
 
-use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 use serde::Serialize;
 
@@ -23,16 +22,16 @@ pub(super) struct BoardClaim {
 }
 
 /// Returns a claim in its standard spelling, or unchanged if it isn't valid.
-pub(super) fn normalize_claim(scenario: &Scenario, sentence: &str) -> String {
+fn normalize_claim(scenario: &Scenario, sentence: &str) -> String {
     parse_claim(scenario, sentence).map_or_else(|_| sentence.to_owned(), |claim| claim.text)
 }
 
-pub(super) fn is_numeric_parameter(word: &str) -> bool {
+fn is_numeric_parameter(word: &str) -> bool {
     word.starts_with(|first: char| first.is_ascii_digit())
 }
 
 /// Returns a claim without its duration or number, such as `p99 add under _`.
-pub(super) fn mask_claim_parameters(sentence: &str) -> String {
+fn mask_claim_parameters(sentence: &str) -> String {
     let words = sentence.split(' ');
     let words = words.map(|word| {
         if is_numeric_parameter(word) {

@@ -1,6 +1,6 @@
 //! Describes the data that a design's tables can hold. The page needs this even while a table has a mistake.
 
-use kvorum_design::internal::{AttributeOptions, DesignDrawing, GraphOperation, format_count};
+use kvorum_design::{AttributeOptions, DesignDrawing, GraphOperation, format_count};
 use serde::Serialize;
 
 use crate::design::graph::with_scenario_operations;

@@ -1,25 +1,22 @@
-//! The calls of the whiteboard component, which edits only graph files.
-//!
-//! An older file is shown through its conversion, and keeps its own text until the first edit.
+//! The calls of the whiteboard component. A file keeps its own text until the first edit.
 
-use kvorum_design::internal::{
-    DesignDocument, DrawingFormat, GALLERY, IMPORT_BYTES_MAX, ImportedDesign, guess_kind,
+use kvorum_design::{
+    DesignDocument, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, gallery, guess_kind,
     import_drawing, unreadable_format,
 };
-use kvorum_design_check::internal::finding_json;
+use kvorum_design_check::CheckResult;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::file::BoardFile;
+use super::file::{BoardFile, open_text};
 use super::graph_file::{self, GraphSketch};
 use super::graph_view::{self, BoardView};
-use super::request::{CourseSource, requested_effort};
+use super::request::requested_effort;
 use super::review::{
-    DesignReview, ReviewAnswers, ReviewQuestions, ask_about_design, review_design,
+    DesignReview, ReviewAnswers, ReviewQuestions, ask_about_design, ask_about_import, review_design,
 };
-use super::{BoardMode, RunnableDesign, TEXT_BYTES_MAX, convert, find_scenario, too_long_message};
+use super::{RunnableDesign, TEXT_BYTES_MAX, find_scenario, too_long_message};
 use crate::design::SettingEdit;
 use crate::scenario::Scenario;
 
@@ -45,7 +42,7 @@ pub(super) struct EditRequest {
 }
 
 /// Applies a sketch or a fix to a design file, and describes the result.
-pub(super) fn edit(_: CourseSource, request: &EditRequest) -> Result<BoardView, String> {
+pub(super) fn edit(request: &EditRequest) -> Result<BoardView, String> {
     let interview = request.scenario.as_deref().map(find_scenario).transpose()?;
     let text = apply_edits(interview, request)?;
     Ok(graph_view::view(interview, &text))
@@ -69,16 +66,13 @@ impl LoadReply {
         let load = runnable.run_load_model().map_err(|it| it.message)?;
         Ok(Self {
             summary: load.summary(),
-            notes: runnable.notes_with(&load),
+            notes: load.notes.clone(),
             load,
         })
     }
 }
 
-pub(super) fn run_load(
-    _: CourseSource,
-    TextMessage { text }: &TextMessage,
-) -> Result<LoadReply, String> {
+pub(super) fn run_load(TextMessage { text }: &TextMessage) -> Result<LoadReply, String> {
     LoadReply::new(&parse_runnable(text)?)
 }
 
@@ -93,18 +87,14 @@ pub(super) struct ClaimRequest {
     provisional: Option<bool>,
 }
 
-/// A `ClaimFinding` whose example also has its steps, which that released type has no field for.
-type FindingJson = Value;
-
 #[derive(Serialize)]
 pub(super) struct ClaimReply {
     why: String,
-    finding: FindingJson,
+    finding: CheckResult,
 }
 
-/// A scenario rewords and reorders its claims, so the claim's own index comes from a file that has only this one.
+/// A scenario respells its claims, so the claim's own index comes from a file that has only this one.
 pub(super) fn check_claim(
-    _: CourseSource,
     ClaimRequest {
         text,
         claim,
@@ -125,7 +115,7 @@ pub(super) fn check_claim(
         .ok_or("the design has no such claim")?;
     Ok(ClaimReply {
         why: finding.explanation(),
-        finding: finding_json(&finding),
+        finding,
     })
 }
 
@@ -135,10 +125,7 @@ pub(super) struct ImportReply {
     import: Option<ImportedDesign>,
 }
 
-pub(super) fn import(
-    _: CourseSource,
-    TextMessage { text }: &TextMessage,
-) -> Result<ImportReply, String> {
+pub(super) fn import(TextMessage { text }: &TextMessage) -> Result<ImportReply, String> {
     let is_drawing = text.len() > IMPORT_BYTES_MAX
         || DrawingFormat::detect(text).is_some()
         || unreadable_format(text.as_bytes()).is_some();
@@ -147,11 +134,8 @@ pub(super) fn import(
     Ok(ImportReply { import })
 }
 
-pub(super) fn export_mermaid(
-    _: CourseSource,
-    TextMessage { text }: &TextMessage,
-) -> Result<TextMessage, String> {
-    let graph = convert::to_graph_file(text, BoardMode::Sandbox)?;
+pub(super) fn export_mermaid(TextMessage { text }: &TextMessage) -> Result<TextMessage, String> {
+    let graph = open_text(text)?;
     let document = DesignDocument::parse(&graph).map_err(|it| it.message)?;
     let text = document.to_mermaid();
     Ok(TextMessage { text })
@@ -163,10 +147,7 @@ pub(super) struct KindGuess {
 }
 
 /// Guesses a kind of box from its name.
-pub(super) fn guess(
-    _: CourseSource,
-    TextMessage { text }: &TextMessage,
-) -> Result<KindGuess, String> {
+pub(super) fn guess(TextMessage { text }: &TextMessage) -> Result<KindGuess, String> {
     let kind = guess_kind(text).map(|it| it.name.as_str());
     Ok(KindGuess { kind })
 }
@@ -185,9 +166,9 @@ struct ExampleDesign {
     description: String,
 }
 
-pub(super) fn list_examples(_: CourseSource) -> Result<ExampleDesigns, String> {
+pub(super) fn list_examples() -> Result<ExampleDesigns, String> {
     let mut designs = Vec::new();
-    for each in GALLERY {
+    for each in gallery() {
         let document = DesignDocument::parse(each.text).map_err(|it| it.message)?;
         designs.push(ExampleDesign {
             id: each.id,
@@ -206,6 +187,9 @@ pub(super) struct ReviewRequest {
     text: String,
     #[serde(default)]
     answers: ReviewAnswers,
+    /// Whether the drawing goes onto an interview's board, where it gets no review.
+    #[serde(default)]
+    is_for_interview: bool,
 }
 
 #[derive(Serialize)]
@@ -216,19 +200,17 @@ pub(super) struct QuestionsReply {
 }
 
 /// Applies the answers so far, and lists the questions about the design.
-pub(super) fn ask_questions(
-    _: CourseSource,
-    request: &ReviewRequest,
-) -> Result<QuestionsReply, String> {
-    let (asked, import) = ask_about_design(&request.text, &request.answers, Catalog::built_in())?;
+pub(super) fn ask_questions(request: &ReviewRequest) -> Result<QuestionsReply, String> {
+    let ask = match request.is_for_interview {
+        true => ask_about_import,
+        false => ask_about_design,
+    };
+    let (asked, import) = ask(&request.text, &request.answers, Catalog::built_in())?;
     Ok(QuestionsReply { asked, import })
 }
 
-pub(super) fn review(
-    course: CourseSource,
-    request: &ReviewRequest,
-) -> Result<DesignReview, String> {
-    let design = ask_questions(course, request)?.asked.design;
+pub(super) fn review(request: &ReviewRequest) -> Result<DesignReview, String> {
+    let design = ask_questions(request)?.asked.design;
     review_design(&design, Catalog::built_in(), &mut || {})
 }
 
@@ -253,17 +235,8 @@ fn apply_edits(
     if request.sketch.is_none() && request.fix.is_empty() {
         return Ok(text);
     }
-    let mode = interview.map_or(BoardMode::Sandbox, |_| BoardMode::Interview);
     let unreadable = |message: String| format!("fix the design file first: {message}");
-    // The cure of an older file names the settings of that format.
-    let older = convert::open_older_file(&text, mode).map_err(|it| unreadable(it.message))?;
-    if let Some(fixed) = older
-        .filter(|_| request.sketch.is_none())
-        .and_then(|it| it.apply_fix(&request.fix))
-    {
-        return Ok(fixed);
-    }
-    let text = convert::to_graph_file(&text, mode).map_err(unreadable)?;
+    let text = open_text(&text).map_err(unreadable)?;
     let mut file = BoardFile::parse(&text).map_err(|it| unreadable(it.message))?;
     let document = DesignDocument::parse(&text).map_err(|it| unreadable(it.message))?;
     let old = GraphSketch::new(&document);

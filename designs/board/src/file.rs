@@ -1,18 +1,19 @@
 //! Reads and edits a design file in place, keeping its comments, its order and the settings that an edit doesn't name.
 
+use std::borrow::Cow;
+
 use kvorum::base::internal::toml_advice::syntax_advice;
-use kvorum_design::internal::line_number_at;
+use kvorum_design::line_number_at;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml_edit::{Array, DocumentMut, Item, Table, TableLike, Value};
-use toml_parser::lexer::TokenKind;
 
 use super::{BoardProblem, TEXT_BYTES_MAX, too_long_message};
-use crate::design::check_version;
+use crate::design::{check_version, extract_comments, open_design_file};
 use crate::scenario::{self, Scenario};
 
 /// The position of a new section, which puts it after all those that were parsed.
-pub(super) const NEW_SECTION_POSITION: isize = isize::MAX - 1;
+const NEW_SECTION_POSITION: isize = isize::MAX - 1;
 
 /// A design file with valid TOML syntax. Its drawing and its settings may still be invalid.
 #[derive(Debug)]
@@ -61,7 +62,7 @@ impl BoardFile {
     }
 
     /// Returns the value of a setting such as `workload.rate`, as it is written.
-    pub(super) fn written_value(&self, name: &str) -> Option<&Value> {
+    fn written_value(&self, name: &str) -> Option<&Value> {
         match name.split_once('.') {
             Some((section, key)) => self.document.get(section)?.get(key)?.as_value(),
             None => self.document.get(name)?.as_value(),
@@ -72,7 +73,7 @@ impl BoardFile {
         scenario::find(self.written_value("scenario")?.as_str()?)
     }
 
-    pub(super) fn workload_events(&self) -> Vec<String> {
+    fn workload_events(&self) -> Vec<String> {
         Vec::from_iter(texts_of(self.written_value("workload.events")).map(str::to_owned))
     }
 
@@ -90,26 +91,18 @@ impl BoardFile {
 
     pub(super) fn set_setting(&mut self, name: &str, value: Option<&str>) {
         let Some(value) = value else {
-            self.take_setting(name);
+            if self.written_value(name).is_some() {
+                let (table, key) = self.setting_table_and_key(name);
+                table.remove(key);
+            }
             return;
         };
         let (table, key) = self.setting_table_and_key(name);
         replace_entry(table, key, to_toml_value(value).into());
     }
 
-    /// Removes a setting, and returns it with the comments above it.
-    pub(super) fn take_setting(&mut self, name: &str) -> Option<(Item, toml_edit::Decor)> {
-        self.written_value(name)?;
-        let (table, key) = self.setting_table_and_key(name);
-        let decor = table.key(key)?.leaf_decor().clone();
-        Some((table.remove(key)?, decor))
-    }
-
     /// Returns the table that holds a setting, and the setting's key in it.
-    pub(super) fn setting_table_and_key<'a>(
-        &mut self,
-        name: &'a str,
-    ) -> (&mut dyn TableLike, &'a str) {
+    fn setting_table_and_key<'a>(&mut self, name: &'a str) -> (&mut dyn TableLike, &'a str) {
         match name.split_once('.') {
             Some((section, key)) => (self.get_or_create_section(section), key),
             None => (self.document.as_table_mut(), name),
@@ -128,18 +121,24 @@ impl BoardFile {
     }
 }
 
+/// Opens a design file for a call whose error is one message.
+pub(super) fn open_text(text: &str) -> Result<Cow<'_, str>, String> {
+    open_design_file(text)
+        .map_err(|problems| Vec::from_iter(problems.iter().map(ToString::to_string)).join("; "))
+}
+
 /// Reads some of a file's keys, and reports the line of one that has the wrong type.
-pub(super) fn deserialize<T: DeserializeOwned>(text: &str) -> Result<T, BoardProblem> {
+fn deserialize<T: DeserializeOwned>(text: &str) -> Result<T, BoardProblem> {
     toml::from_str(text)
         .map_err(|error| problem_at(text, error.message(), error.span().map(|span| span.start)))
 }
 
-pub(super) fn problem_at(text: &str, message: &str, offset: Option<usize>) -> BoardProblem {
+fn problem_at(text: &str, message: &str, offset: Option<usize>) -> BoardProblem {
     BoardProblem::general(message).at_line(offset.map(|it| line_number_at(text, it)))
 }
 
 /// Converts a value from script syntax to TOML.
-pub(super) fn to_toml_value(text: &str) -> Value {
+fn to_toml_value(text: &str) -> Value {
     match (text, text.parse::<i64>()) {
         ("on", _) => true.into(),
         ("off", _) => false.into(),
@@ -206,13 +205,6 @@ fn texts_of(list: Option<&Value>) -> impl Iterator<Item = &str> {
 }
 
 /// Identifies an item of a list of sentences for [`replace_list`].
-pub(super) fn text_of(value: &Value) -> String {
+fn text_of(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_owned()
-}
-
-fn extract_comments(text: &str) -> Vec<String> {
-    let tokens = toml_parser::Source::new(text).lex();
-    let comments = tokens.filter(|token| token.kind() == TokenKind::Comment);
-    let spans = comments.filter_map(|token| text.get(token.span().start()..token.span().end()));
-    spans.map(|comment| comment.trim_end().to_owned()).collect()
 }

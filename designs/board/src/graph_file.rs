@@ -1,8 +1,6 @@
 //! Edits a file that has `[boxes]` and `arrows`. Entries that an edit doesn't change keep their spelling and comments.
 
-use kvorum_design::internal::{
-    DesignDocument, DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings,
-};
+use kvorum_design::{DesignDocument, DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings};
 use serde::{Deserialize, Serialize};
 use toml_edit::{DocumentMut, InlineTable, Value};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::StoreArchitecture::{self, Leaderless, Primary, Raft};
-use kvorum_design::internal::{
+use kvorum_design::StoreArchitecture::{self, Leaderless, Primary, Raft};
+use kvorum_design::{
     ArrowOptions, AttributeOptions, BehaviorKind, BoxPreset, CallOptions, DesignDrawing,
     OperationOptions, OptionRange, OptionSpec, PatternOptions, RegionOptions, SettingsByName,
     TableOptions, WorkloadOptions, WrittenSettings, capitalize, find_preset, part_table, presets,
@@ -31,7 +31,7 @@ const MAIN_SETTINGS: [(&str, &[&str]); 10] = [
 ];
 
 /// The store's settings that only some architectures have, with any values to suggest.
-const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 21] = [
+const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 24] = [
     (
         "read",
         &[Leaderless],
@@ -60,6 +60,9 @@ const BY_ARCHITECTURE: [(&str, &[StoreArchitecture], &[&str]); 21] = [
     ("hints", &[Leaderless], &[]),
     ("readrepair", &[Leaderless], &[]),
     ("antientropy", &[Leaderless], &[]),
+    ("fsync", &[Leaderless], &[]),
+    ("evenzones", &[Leaderless], &[]),
+    ("failfast", &[Leaderless], &[]),
     ("splitting", &[Raft], &[]),
 ];
 
@@ -107,6 +110,9 @@ fn field_label(form: &str, name: &str) -> String {
         (_, "bloom") => "Bloom filters".to_owned(),
         (_, "partitionmap") => "Partition map".to_owned(),
         (_, "zoneaware") => "Zone-aware placement".to_owned(),
+        (_, "fsync") => "Interval between fsyncs".to_owned(),
+        (_, "evenzones") => "Even spread over zones".to_owned(),
+        (_, "failfast") => "Fail fast".to_owned(),
         (_, "hints") => "Hinted handoff".to_owned(),
         (_, "readrepair") => "Read repair".to_owned(),
         (_, "antientropy") => "Anti-entropy".to_owned(),

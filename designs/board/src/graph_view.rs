@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{CLAIM_WORDINGS, SystemGuarantee};
-use kvorum_design::internal::{DesignDocument, DesignDrawing, DesignGraph, WrittenSettings};
+use kvorum_design::{CLAIM_WORDINGS, SystemGuarantee};
+use kvorum_design::{DesignDocument, DesignDrawing, DesignGraph, WrittenSettings};
 use kvorum_estimator::Catalog;
 use serde::Serialize;
 
@@ -13,9 +13,8 @@ use super::file::BoardFile;
 use super::graph_file::GraphSketch;
 use super::graph_forms::{BoardKind, FormField};
 use super::reading::BoardReading;
-use super::{
-    BoardMode, BoardProblem, RunnableDesign, claims, convert, find_interview_problem, graph_forms,
-};
+use super::{BoardProblem, RunnableDesign, claims, find_interview_problem, graph_forms};
+use crate::design::open_design_file;
 use crate::scenario::Scenario;
 
 /// The claim about latency that a design without a scenario is offered.
@@ -58,22 +57,14 @@ pub(super) fn view(interview: Option<&Scenario>, text: &str) -> BoardView {
 }
 
 fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<BoardView, BoardProblem> {
-    let mode = interview.map_or(BoardMode::Sandbox, |_| BoardMode::Interview);
-    let is_converted = convert::open_older_file(text, mode)?.is_some();
     let file = BoardFile::parse(text)?;
-    let graph_text = convert::to_graph_file(text, mode).map_err(BoardProblem::general)?;
+    let graph_text = open_design_file(text).map_err(|mut problems| problems.swap_remove(0))?;
     let document =
         DesignDocument::parse(&graph_text).map_err(|it| BoardProblem::general(it.message))?;
-    let (runnable, mut problems) =
-        match RunnableDesign::from_graph_file(&graph_text, Catalog::built_in()) {
-            Ok(runnable) => (Some(runnable), Vec::new()),
-            Err(problems) => (None, problems),
-        };
-    for problem in problems.iter_mut().filter(|_| is_converted) {
-        problem.line = None;
-    }
-    // An older file gives the results that it always has, unless only its conversion can run.
-    let runs_unconverted = is_converted && RunnableDesign::parse(text, Catalog::built_in()).is_ok();
+    let (runnable, mut problems) = match RunnableDesign::read(text, Catalog::built_in()) {
+        Ok(runnable) => (Some(runnable), Vec::new()),
+        Err(problems) => (None, problems),
+    };
     problems.extend(interview.and_then(|it| find_interview_problem(it, &file)));
 
     let graph = runnable.as_ref().map(RunnableDesign::graph);
@@ -96,10 +87,7 @@ fn describe_file(interview: Option<&Scenario>, text: &str) -> Result<BoardView, 
     }
     Ok(BoardView {
         text: text.to_owned(),
-        run_text: match runs_unconverted {
-            true => text.to_owned(),
-            false => document.drawing.to_toml(),
-        },
+        run_text: document.drawing.to_toml(),
         title: document.title,
         ready: problems.is_empty(),
         problems,
@@ -150,7 +138,7 @@ fn claim_choices(scenario: Option<&Scenario>, text: &str, written: &[&str]) -> V
 }
 
 /// Returns the claims that the board suggests for any design, each with its meaning.
-pub(super) fn usual_claims() -> impl Iterator<Item = (String, &'static str)> {
+fn usual_claims() -> impl Iterator<Item = (String, &'static str)> {
     use SystemGuarantee::{EvenLoad, FewVersions, Latency, Retained, Service, Store};
     let general = CLAIM_WORDINGS.iter().filter(|it| {
         !matches!(

@@ -3,18 +3,16 @@
 //! The page edits graph files, which have `[boxes]` and `arrows`. `request` lists its calls, `graph_file` writes its edits,
 //! and `graph_view` and `graph_forms` describe a file for it. `open_store` has the calls about one store, and
 //! `review` has the questions about a drawing and its review. `runnable` prepares a file for its runs.
-//!
-//! `compat` has the older format, which `convert` opens, and the requests with which released programs edit it.
 
 #![allow(
     missing_docs,
-    reason = "most items are internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
 mod claims;
-mod compat;
-mod convert;
-mod data;
 mod data_view;
 mod editor;
 mod file;
@@ -27,37 +25,21 @@ mod request;
 mod review;
 mod runnable;
 
-use kvorum_design_scenarios::internal::trial::{self, cure_edits};
-use kvorum_design_scenarios::internal::{design, requirements, scenario};
+use kvorum_design_scenarios::trial::{self, cure_edits};
+use kvorum_design_scenarios::{design, requirements, scenario};
 use serde::Serialize;
 
 use design::Problem;
 use file::BoardFile;
-use runnable::RunnableDesign;
 use scenario::Scenario;
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::data::BOARD_DATA;
-    pub use crate::editor::blank_file_text;
-    pub use crate::reading::page_reading_json;
-    pub use crate::request::{CourseSource, call, handle_page_call};
-    pub use crate::review::*;
-    pub use crate::runnable::{RunnableDesign, test_store_requirement};
-}
+pub use crate::editor::blank_file_text;
+pub use crate::request::call;
+pub use crate::review::*;
+pub use crate::runnable::{RunnableDesign, test_store_requirement};
 
 /// The maximum size of a design file on the whiteboard, in bytes.
 const TEXT_BYTES_MAX: usize = 64 << 10;
-
-/// Where a whiteboard is used.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum BoardMode {
-    /// The design runs only when it is submitted.
-    Interview,
-    /// The design also runs under load, and needs no scenario.
-    Sandbox,
-}
 
 /// Something that the candidate has to draw or change before the design can run.
 #[derive(Debug, Serialize)]

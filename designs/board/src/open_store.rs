@@ -1,20 +1,21 @@
 //! The calls of the open store, which shows one store's parts and requirements.
 
-use kvorum_design::internal::{
-    BoxIndex, DesignDocument, DesignDrawing, DesignGraph, DrawingError, EditedStore, PartChange,
-    PartLookup, PartSpec, WrittenSettings, find_equivalent, find_node_count, look_up_part,
-    part_table, phrase_key,
+use kvorum_design::{
+    BoxIndex, ChoiceRow, DesignDocument, DesignDrawing, DesignGraph, DrawingError, EditedStore,
+    PartChange, PartLookup, PartSpec, PartSuggestion, StoreEdit, WrittenSettings, describe_inexact,
+    find_equivalent, find_node_count, look_up_part, part_table, read_exact, suggest_parts,
 };
-use kvorum_design_check::internal::{
-    Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, NodeNames, RequirementResult,
+use kvorum_design_check::{
+    CheckResult, Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, NodeNames,
     SCALE_NOTE, StoreFigure, StoreMove, check_requirement, opening_script, store_figures,
     store_requirements,
 };
 use kvorum_estimator::Catalog;
 use serde::{Deserialize, Serialize};
 
-use super::request::{CourseSource, requested_effort};
-use super::{BoardMode, RunnableDesign, convert, cure_edits};
+use super::file::open_text;
+use super::request::requested_effort;
+use super::{RunnableDesign, cure_edits};
 use crate::design::SettingEdit;
 use crate::design::graph::with_scenario_operations;
 
@@ -28,7 +29,7 @@ pub(super) struct StoreRequest {
     text: String,
     /// The ID of the store, or of one of its drawn nodes.
     store: String,
-    /// A part in any wording, or a setting.
+    /// What the user has typed, or the name of a part or a setting.
     #[serde(default)]
     name: String,
     /// The setting's new value.
@@ -132,24 +133,36 @@ struct RequirementCard {
 }
 
 /// The reply to a change of a store.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 pub(super) struct PartEdit {
     /// What the page has to apply to the file, as it applies a fix.
     edits: Vec<SettingEdit>,
     /// What changed, or why nothing did.
     message: String,
-    /// The names of the parts that the user may have meant.
-    suggestions: Vec<String>,
+    /// The parts that the user may have meant.
+    suggestions: Vec<PartSuggestion>,
+    /// The numbers that the user has to pick next.
+    rows: Vec<ChoiceRow>,
 }
 
 impl PartEdit {
-    fn declined(message: &str, nearest: &[&PartSpec]) -> Self {
+    fn declined(message: &str) -> Self {
         Self {
-            edits: Vec::new(),
             message: message.to_owned(),
-            suggestions: nearest.iter().map(|it| it.name.clone()).collect(),
+            ..Self::default()
         }
     }
+}
+
+/// What the user has typed so far in a field for a part.
+#[derive(Debug, Deserialize)]
+pub(super) struct PartSearchRequest {
+    typed: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct FoundParts {
+    suggestions: Vec<PartSuggestion>,
 }
 
 #[derive(Serialize)]
@@ -157,17 +170,11 @@ pub(super) struct StoreFigures {
     figures: Vec<StoreFigure>,
 }
 
-pub(super) fn describe(
-    _: CourseSource,
-    request: &StoreRequest,
-) -> Result<StoreDescription, String> {
+pub(super) fn describe(request: &StoreRequest) -> Result<StoreDescription, String> {
     with_store(&request.text, &request.store, describe_store)
 }
 
-pub(super) fn experiment(
-    _: CourseSource,
-    request: &ExperimentRequest,
-) -> Result<ExperimentReply, String> {
+pub(super) fn experiment(request: &ExperimentRequest) -> Result<ExperimentReply, String> {
     let play = |text: &str| {
         let store = with_store(text, &request.store, describe_store)?;
         let words = [store.write_verb, store.write_suffix];
@@ -202,17 +209,14 @@ pub(super) fn experiment(
     })
 }
 
-pub(super) fn measure(_: CourseSource, request: &StoreRequest) -> Result<StoreFigures, String> {
+pub(super) fn measure(request: &StoreRequest) -> Result<StoreFigures, String> {
     let figures = with_store(&request.text, &request.store, |graph, index| {
         Some(store_figures(graph, index))
     })?;
     Ok(StoreFigures { figures })
 }
 
-pub(super) fn check(
-    _: CourseSource,
-    request: &RequirementRequest,
-) -> Result<RequirementResult, String> {
+pub(super) fn check(request: &RequirementRequest) -> Result<CheckResult, String> {
     let requirement = store_requirements().iter().find(|it| it.id == request.name);
     let requirement = requirement.ok_or("a store has no such requirement")?;
     let effort = requested_effort(request.provisional);
@@ -221,13 +225,13 @@ pub(super) fn check(
     })
 }
 
-pub(super) fn remove_part(_: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
-    edit(request, &|it| it.remove_part(&request.store, &request.name))
+pub(super) fn remove_part(request: &StoreRequest) -> Result<PartEdit, String> {
+    edit(request, |it| it.remove_part(&request.store, &request.name))
 }
 
-pub(super) fn set(_: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
+pub(super) fn set(request: &StoreRequest) -> Result<PartEdit, String> {
     let setting = (request.name.as_str(), request.value.as_str());
-    edit(request, &|it| {
+    edit(request, |it| {
         it.set_store_settings(&request.store, &[setting])
     })
 }
@@ -237,8 +241,7 @@ fn with_store<Reply>(
     store: &str,
     work: impl FnOnce(&DesignGraph, BoxIndex) -> Option<Reply>,
 ) -> Result<Reply, String> {
-    let text = convert::to_graph_file(text, BoardMode::Sandbox)?;
-    let runnable = RunnableDesign::parse(&text, Catalog::built_in())
+    let runnable = RunnableDesign::parse(text, Catalog::built_in())
         .map_err(|problems| format!("the design can't run yet: {}", problems.join("; ")))?;
     let graph = runnable.graph();
     graph
@@ -315,200 +318,134 @@ fn describe_store(graph: &DesignGraph, index: BoxIndex) -> Option<StoreDescripti
     })
 }
 
-/// What the reader of answers made of the entries that aren't names.
-struct DescribedParts {
-    drawing: DesignDrawing,
-    /// The entries that it accounts for, and the sentences about its changes.
-    entries: Vec<String>,
-    sentences: Vec<String>,
-}
-
 fn read_drawing(text: &str) -> Result<DesignDrawing, String> {
-    let text = convert::to_graph_file(text, BoardMode::Sandbox)?;
+    let text = open_text(text)?;
     let document = DesignDocument::parse(&text).map_err(|it| it.message)?;
     Ok(document.drawing)
 }
 
-/// Returns the request's store, unless the drawing is unfinished.
-fn open_for_words(request: &StoreRequest) -> Option<EditedStore> {
-    let mut drawing = read_drawing(&request.text).ok()?;
-    with_scenario_operations(&mut drawing, |it| {
-        EditedStore::new(it.clone(), &request.store).ok()
-    })
+pub(super) fn search_parts(request: &PartSearchRequest) -> Result<FoundParts, String> {
+    let suggestions = suggest_parts(&request.typed);
+    Ok(FoundParts { suggestions })
 }
 
-/// Returns whether an entry says more than its names and settings, as "the leader waits for a majority" describes Raft.
-fn needs_reader(store: &EditedStore, entry: &String, course: CourseSource) -> bool {
-    let Ok(named) = store.drawing.clone().add_part(store.id(), entry) else {
-        return matches!(look_up_part(entry), PartLookup::Unclear { .. });
-    };
-    let read = store.after_description(core::slice::from_ref(entry), course());
-    let added = read.map(|it| it.0.parts_beyond(store)).unwrap_or_default();
-    added
-        .iter()
-        .any(|it| !it.is_built_in && !named.added.contains(it))
-}
-
-fn read_descriptions(
-    course: CourseSource,
-    request: &StoreRequest,
-    entries: &[&str],
-) -> Option<DescribedParts> {
-    let phrases = entries.iter().filter(|it| find_node_count(it).is_none());
-    let phrases = Vec::from_iter(phrases.map(ToString::to_string));
-    let mut entries = phrases.clone();
-    let is_name = |entry: &str| phrase_key(entry).is_some() && !entry.contains('=');
-    entries.retain(|it| !is_name(it) && !matches!(look_up_part(it), PartLookup::NotRun { .. }));
-    entries.first()?;
-    let store = open_for_words(request)?;
-    entries.retain(|it| needs_reader(&store, it, course));
-    entries.first()?;
-    let (edited, sentences, unread) = store.after_description(&phrases, course())?;
-    entries.retain(|entry| !unread.contains(&entry.trim_start_matches("and ")));
-    (!entries.is_empty()).then_some(DescribedParts {
-        drawing: edited.drawing,
-        entries,
-        sentences,
-    })
-}
-
-pub(super) fn add_part(course: CourseSource, request: &StoreRequest) -> Result<PartEdit, String> {
-    // In a list, an entry that isn't a part mustn't cost the learner the other entries.
-    let entries = Vec::from_iter(request.name.split(',').map(str::trim));
-    let described = read_descriptions(course, request, &entries);
-    let is_described = |entry: &str| {
-        described
-            .iter()
-            .flat_map(|it| &it.entries)
-            .any(|it| it == entry)
-    };
-    let (mut parts, mut count, mut notes) = (Vec::new(), None, Vec::new());
-    for &entry in &entries {
-        match look_up_part(entry) {
-            _ if is_described(entry) => {}
-            _ if let Some(nodes) = find_node_count(entry) => {
-                count = Some(nodes);
-                notes.push(format!("The number of nodes is now {nodes}."));
-            }
-            PartLookup::NotRun { note, .. }
-                if entries.len() > 1 && find_equivalent(entry).is_none() =>
-            {
-                notes.push(format!("Not added: '{entry}'. {note}"));
-            }
-            PartLookup::Unclear { nearest }
-                if entries.len() > 1 && !entry.is_empty() && !entry.contains('=') =>
-            {
-                let guess = nearest
-                    .first()
-                    .map(|it| format!(" Did you mean {}?", it.title));
-                notes.push(format!(
-                    "Not added: '{entry}', which Kvorum doesn't know.{}",
-                    guess.unwrap_or_default()
-                ));
-            }
-            _ => parts.push(entry),
-        }
-    }
-    let wording = &parts.join(", ");
-    let mut added = edit(request, &|it| {
-        if let Some(described) = &described {
-            it.clone_from(&described.drawing);
-        }
-        let mut change = match parts.is_empty() {
-            true => PartChange::default(),
-            false => it.add_part(&request.store, wording)?,
-        };
-        if let Some(count) = count {
-            it.set_store_settings(&request.store, &[("nodes", count)])?;
-        }
-        if let Some(described) = &described {
-            change.notes.splice(..0, described.sentences.clone());
-        } else if wording.contains('=') {
-            // With W = R = 1, the picture has no part that shows the quorum sizes.
+/// Applies exact text, or a size such as "57 nodes". Any other text gets a list of the parts that it brings up.
+pub(super) fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
+    let (typed, store) = (request.name.as_str(), request.store.as_str());
+    if let Some(count) = find_node_count(typed).filter(|_| typed.split_whitespace().count() == 2) {
+        return edit(request, |drawing| {
+            let mut change = drawing.set_store_settings(store, &[("nodes", count)])?;
             change
                 .notes
-                .splice(..0, describe_quorums(it, &request.store));
+                .push(format!("The number of nodes is now {count}."));
+            Ok(change)
+        });
+    }
+    let Some(edits) = read_exact(typed) else {
+        let mut suggestions = suggest_parts(typed);
+        let message = match look_up_part(typed) {
+            PartLookup::NotRun { note, nearest } if find_equivalent(typed).is_none() => {
+                suggestions = Vec::from_iter(nearest.iter().map(|it| PartSuggestion {
+                    label: it.title.clone(),
+                    text: it.name.clone(),
+                }));
+                format!("Nothing changed. {note}")
+            }
+            _ => describe_inexact(typed, &suggestions),
+        };
+        return Ok(PartEdit {
+            suggestions,
+            ..PartEdit::declined(&message)
+        });
+    };
+    let mut rows = Vec::new();
+    let mut reply = edit(request, |drawing| {
+        let before = EditedStore::new(drawing.clone(), store);
+        let mut change = apply_edits(drawing, store, &edits)?;
+        // An unfinished drawing can be edited, but it has no numbers yet.
+        if let (Ok(before), Ok(after)) = (before, EditedStore::new(drawing.clone(), store)) {
+            rows = after.ask_for_quorums(&before, &edits);
+            // With W = R = 1, the picture has no part that shows the quorum sizes.
+            if let Some([n, w, r]) = after.quorum_sizes()
+                && (!rows.is_empty() || edits.iter().any(|it| matches!(it, StoreEdit::Set(..))))
+            {
+                let sizes = format!("The store has N = {n}, W = {w} and R = {r}.");
+                change.notes.insert(0, sizes);
+            }
         }
         Ok(change)
     })?;
-    if !notes.is_empty() {
-        if !added.edits.is_empty() || added.message.is_empty() {
-            added.message = format!("{} {}", added.message, notes.join(" "))
-                .trim()
-                .to_owned();
-        }
-        return Ok(added);
+    if reply.edits.is_empty() && reply.message.is_empty() {
+        "The store already has that.".clone_into(&mut reply.message);
     }
-    Ok(match look_up_part(wording) {
-        PartLookup::NotRun { note, nearest } if find_equivalent(wording).is_none() => {
-            PartEdit::declined(&note, &nearest)
-        }
-        PartLookup::Unclear { .. }
-            if added.edits.is_empty()
-                && open_for_words(request)
-                    .is_some_and(|it| it.has_described_parts(wording, course())) =>
-        {
-            PartEdit::declined("The store already has that.", &[])
-        }
-        PartLookup::Unclear { nearest } if added.edits.is_empty() => PartEdit::declined(
-            match nearest.is_empty() {
-                true => "Kvorum doesn't know that part. Try other words for it.",
-                false => "Kvorum doesn't know that part. Did you mean one of these?",
-            },
-            &nearest,
-        ),
-        _ if added.edits.is_empty() && added.message.is_empty() => {
-            PartEdit::declined("The store already has that.", &[])
-        }
-        _ => added,
-    })
+    Ok(PartEdit { rows, ..reply })
 }
 
-fn describe_quorums(drawing: &DesignDrawing, store: &str) -> Option<String> {
-    let graph = drawing.read().ok()?;
-    let [n, w, r] = graph
-        .boxes
-        .iter()
-        .find(|it| it.id == store)?
-        .quorum_sizes()?;
-    Some(format!("The store has N = {n}, W = {w} and R = {r}."))
+/// Makes the removals, and then adds everything else as one list, in the wordings of a design file.
+fn apply_edits(
+    drawing: &mut DesignDrawing,
+    store: &str,
+    edits: &[StoreEdit],
+) -> Result<PartChange, DrawingError> {
+    let (mut removed, mut added) = (Vec::new(), Vec::new());
+    for edit in edits {
+        match edit {
+            StoreEdit::Remove(wording) => removed.push(wording.as_str()),
+            StoreEdit::Add(wording) => added.push(wording.clone()),
+            StoreEdit::Set(name, value) => added.push(match name.as_str() {
+                "write" => format!("w = {value}"),
+                "read" => format!("r = {value}"),
+                _ => format!("n = {value}"),
+            }),
+        }
+    }
+    let removal = match removed.is_empty() {
+        true => PartChange::default(),
+        false => drawing.remove_part(store, &removed.join(", "))?,
+    };
+    if added.is_empty() {
+        return Ok(removal);
+    }
+    let mut change = drawing.add_part(store, &added.join(", "))?;
+    change
+        .notes
+        .splice(..0, list_parts("Removed", &removal.removed));
+    Ok(change)
+}
+
+fn list_parts(verb: &str, parts: &[&PartSpec]) -> Option<String> {
+    let titles = Vec::from_iter(parts.iter().map(|it| it.title.as_str())).join(", ");
+    (!parts.is_empty()).then(|| format!("{verb}: {titles}."))
 }
 
 fn edit(
     StoreRequest { text, store, .. }: &StoreRequest,
-    change: &dyn Fn(&mut DesignDrawing) -> Result<PartChange, DrawingError>,
+    change: impl FnOnce(&mut DesignDrawing) -> Result<PartChange, DrawingError>,
 ) -> Result<PartEdit, String> {
     let old = read_drawing(text)?;
     let mut new = old.clone();
     let change = match with_scenario_operations(&mut new, change) {
         Ok(change) => change,
         // The picture shows only this store, so its messages needn't name it.
-        Err(error) => return Ok(PartEdit::declined(error.message_inside(store), &[])),
+        Err(error) => return Ok(PartEdit::declined(error.message_inside(store))),
     };
     // The notes already name the parts that a new one replaces.
     let (verb, parts) = match change.added.is_empty() {
         true => ("Removed", change.removed),
         false => ("Added", change.added),
     };
-    let titles = Vec::from_iter(parts.iter().map(|it| it.title.as_str())).join(", ");
-    let mut sentences = Vec::from_iter((!parts.is_empty()).then(|| format!("{verb}: {titles}.")));
+    let mut sentences = Vec::from_iter(list_parts(verb, &parts));
     sentences.extend(change.notes);
     Ok(PartEdit {
         edits: cure_edits(&old, &new),
         message: sentences.join(" "),
-        suggestions: Vec::new(),
+        ..PartEdit::default()
     })
 }
 
 #[cfg(test)]
 mod tests {
-    use kvorum_design::internal::CourseWords;
-
-    use super::{PartEdit, StoreRequest};
-
-    fn add_part(request: &StoreRequest) -> Result<PartEdit, String> {
-        super::add_part(CourseWords::none, request)
-    }
+    use super::{StoreRequest, add_part};
 
     #[test]
     fn a_number_of_machines_sets_the_size_of_the_store() {
@@ -541,24 +478,39 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_list_keeps_its_parts_beside_a_size_and_an_idea_that_does_not_run() {
-        let reply = add_part(&StoreRequest {
-            text: "arrows = ['users -> db']\n[boxes]\nusers = { kind = 'client' }\ndb = { parts = ['hash ring'] }".to_owned(),
+    fn type_into(parts: &str, typed: &str) -> super::PartEdit {
+        let request = StoreRequest {
+            text: format!(
+                "arrows = ['users -> db']\n[boxes]\nusers = {{ kind = 'client' }}\ndb = {{ parts = [{parts}] }}"
+            ),
             store: "db".to_owned(),
-            name: "3 replicas, load shedding, WAL, last arrival wins, W=2 R=1, 57 nodes".to_owned(),
+            name: typed.to_owned(),
             value: String::new(),
-        });
-        let message = reply.unwrap().message;
-        for said in [
-            "Write-ahead log",
-            "Replication",
-            "Not added: 'load shedding'",
-            "Not added: 'last arrival wins', which Kvorum doesn't know. Did you mean Last write wins?",
-            "Quorums",
-            "is now 57.",
-        ] {
-            assert!(message.contains(said), "{message}");
-        }
+        };
+        add_part(&request).unwrap()
+    }
+
+    #[test]
+    fn a_list_applies_only_if_each_entry_is_exact() {
+        let reply = type_into("'hash ring'", "3 replicas, WAL, W=2 R=1");
+        assert!(reply.edits.is_empty() && reply.message.contains("\"3 replicas\""));
+        let reply = type_into("'hash ring'", &reply.suggestions[0].text);
+        assert_eq!(
+            reply.message,
+            "Added: Write-ahead log, Replication, Quorums. The store has N = 3, W = 2 and R = 1."
+        );
+        let reply = type_into("'hash ring'", "load shedding");
+        assert!(reply.edits.is_empty() && reply.message.contains("doesn't simulate"));
+        assert!(type_into("'hash ring'", "add 2 nodes").edits.is_empty());
+    }
+
+    #[test]
+    fn sloppy_quorums_ask_for_w_and_r_only_if_the_store_waits_for_one_replica() {
+        let parts = "'hash ring', 'replication', 'hinted handoff'";
+        let rows = type_into(parts, "sloppy quorum").rows;
+        assert_eq!(rows[0].choices, ["W = 1", "W = 2", "W = 3"]);
+        assert_eq!(rows[1].choices, ["R = 1", "R = 2", "R = 3"]);
+        assert!(type_into(parts, "sloppy quorum, W = 1").rows.is_empty());
+        assert!(type_into(parts, "sloppy quorum, quorums").rows.is_empty());
     }
 }

@@ -1,9 +1,8 @@
 //! Describes a design as it was understood, for the page and for `--json`.
 
-use kvorum_design::internal::{ArrowIndex, format_percent};
-use kvorum_load_model::internal::{TableReview, review_tables};
+use kvorum_design::{ArrowIndex, format_percent};
+use kvorum_load_model::{TableReview, review_tables};
 use serde::Serialize;
-use serde_json::{Value, json};
 
 use crate::RunnableDesign;
 
@@ -30,7 +29,6 @@ struct BoxReading {
 #[derive(Serialize)]
 struct BoardOperation {
     title: String,
-    /// Only pages get this field and the next two.
     name: String,
     /// Its fraction of all requests, and that fraction as the title prints it.
     fraction: f64,
@@ -75,19 +73,4 @@ impl BoardReading {
             tables: (!graph.tables.is_empty()).then(|| review_tables(graph, runnable.catalog)),
         }
     }
-}
-
-/// Returns the reading as a page gets it.
-#[must_use]
-pub fn page_reading_json(runnable: &RunnableDesign<'_>) -> Value {
-    json!(BoardReading::new(runnable))
-}
-
-/// Returns the reading in its released form, which lacks the fields that only pages need.
-pub(crate) fn released_reading_json(runnable: &RunnableDesign<'_>) -> Value {
-    let mut reading = page_reading_json(runnable);
-    for operation in reading["operations"].as_array_mut().into_iter().flatten() {
-        *operation = json!({ "title": operation["title"], "steps": operation["steps"] });
-    }
-    reading
 }

@@ -1,20 +1,19 @@
 //! Prepares a design file for its two runs. The whiteboard page and `kvorum design` both start here.
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
-use kvorum_design_check::internal::{
+use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
+use kvorum_design_check::{
     CheckEffort, DrawingEdits, GoalPriority, StoreRequirement, store_requirements,
 };
-use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::{review_tables, run_graph, validate_graph};
 use kvorum_load_model::{DesignError, LoadResult};
-use serde_json::Value;
+use kvorum_load_model::{review_tables, run_graph, validate_graph};
+use serde_json::{Value, json};
 
-use super::{BoardMode, BoardProblem, convert};
-use crate::design::{Design, Problem, find_setting_line_number};
-use crate::reading::released_reading_json;
+use super::BoardProblem;
+use crate::design::{Design, Problem, find_setting_line_number, open_design_file};
+use crate::reading::BoardReading;
 use crate::requirements::Requirements;
-use crate::trial::{ClaimFinding, DesignGoal, DesignUnderTest, SearchProgress, reopen_graph_file};
+use crate::trial::{CheckResult, DesignGoal, DesignUnderTest, SearchProgress};
 
 /// A valid design file, with or without a scenario.
 #[derive(Clone, Debug)]
@@ -24,7 +23,6 @@ pub struct RunnableDesign<'a> {
     /// The drawing as it is written.
     pub(crate) written: DesignDrawing,
     pub(crate) claims: Vec<SystemClaim>,
-    pub(crate) notes: Vec<String>,
     pub(crate) catalog: &'a Catalog,
 }
 
@@ -38,22 +36,16 @@ impl<'a> RunnableDesign<'a> {
             Some(line) => format!("line {line}: {}", problem.message),
             None => problem.message,
         };
-        let runnable = match convert::open_older_file(text, BoardMode::Sandbox) {
-            Ok(None) => Self::from_graph_file(text, catalog),
-            Ok(Some(older)) => older.to_runnable(text, catalog),
-            Err(problem) => Err(vec![problem]),
-        };
-        runnable.map_err(|problems| problems.into_iter().map(describe).collect())
+        Self::read(text, catalog).map_err(|problems| problems.into_iter().map(describe).collect())
     }
 
-    pub(super) fn from_graph_file(
-        text: &str,
-        catalog: &'a Catalog,
-    ) -> Result<Self, Vec<BoardProblem>> {
+    pub(super) fn read(text: &str, catalog: &'a Catalog) -> Result<Self, Vec<BoardProblem>> {
         let line_of = |id: &str| find_setting_line_number(text, &format!("boxes.{id}"));
         let unreadable =
             |it: DrawingError| vec![BoardProblem::general(it.message).at_box(it.box_id.as_deref())];
-        let drawing = DesignDrawing::parse(text).map_err(unreadable)?;
+        let opened = open_design_file(text)
+            .map_err(|problems| Vec::from_iter(problems.into_iter().map(BoardProblem::from)))?;
+        let drawing = DesignDrawing::parse(&opened).map_err(unreadable)?;
         let at_line = |Problem { line, message }| {
             let mut ids = drawing.boxes.iter().map(|it| it.id.as_str());
             let problem = BoardProblem::general(message).at_line((line > 1).then_some(line));
@@ -87,26 +79,20 @@ impl<'a> RunnableDesign<'a> {
             graph,
             written: design
                 .as_ref()
-                .and_then(Design::written_drawing)
-                .unwrap_or(&drawing)
+                .map_or(&drawing, Design::written_drawing)
                 .clone(),
             design,
             claims: Vec::new(),
-            notes: Vec::new(),
             catalog,
         }
         .with_claims(text, &drawing.claims)
     }
 
     /// Parses the file's claims, unless its scenario has done so.
-    pub(crate) fn with_claims(
-        mut self,
-        text: &str,
-        sentences: &[String],
-    ) -> Result<Self, Vec<BoardProblem>> {
+    fn with_claims(mut self, text: &str, sentences: &[String]) -> Result<Self, Vec<BoardProblem>> {
         let (mut problems, line) = (Vec::new(), || find_setting_line_number(text, "claims"));
         self.claims
-            .extend(self.design.iter().flat_map(Design::all_claims));
+            .extend(self.design.iter().flat_map(|it| it.claims.clone()));
         for sentence in sentences.iter().filter(|_| self.design.is_none()) {
             match SystemClaim::parse(sentence, &self.graph) {
                 Ok(claim) => self.claims.push(claim),
@@ -129,12 +115,6 @@ impl<'a> RunnableDesign<'a> {
     pub fn design(&self) -> Option<&Design> {
         self.design.as_ref()
     }
-
-    /// Describes what the load run leaves out of this design.
-    #[must_use]
-    pub fn omission_notes(&self) -> &[String] {
-        &self.notes
-    }
 }
 
 pub(super) fn table_warnings(graph: &DesignGraph, catalog: &Catalog) -> Vec<String> {
@@ -153,7 +133,7 @@ pub fn test_store_requirement(
     runnable: &RunnableDesign<'_>,
     requirement: &StoreRequirement,
     progress: &mut dyn FnMut(SearchProgress),
-) -> ClaimFinding {
+) -> CheckResult {
     let others = store_requirements()
         .iter()
         .filter(|it| it.id != requirement.id);
@@ -176,8 +156,6 @@ pub fn test_store_requirement(
         .test_and_fix(0, progress)
 }
 
-/// The interface for the whiteboard and `kvorum design`. It is hidden but released, so it must stay compatible.
-#[doc(hidden)]
 impl RunnableDesign<'_> {
     /// Returns the graph that runs.
     #[must_use]
@@ -196,7 +174,7 @@ impl RunnableDesign<'_> {
         &self,
         index: usize,
         progress: &mut dyn FnMut(SearchProgress),
-    ) -> Option<ClaimFinding> {
+    ) -> Option<CheckResult> {
         self.test_claim_with(index, &CheckEffort::default(), progress)
     }
 
@@ -205,7 +183,7 @@ impl RunnableDesign<'_> {
         index: usize,
         effort: &CheckEffort,
         progress: &mut dyn FnMut(SearchProgress),
-    ) -> Option<ClaimFinding> {
+    ) -> Option<CheckResult> {
         let requirements = (self.design.as_ref()).map(|it| Requirements::new(it.scenario, 0));
         let required = requirements.iter().flat_map(Requirements::checks);
         let claimed = self.claims.iter().cloned().map(DesignGoal::Claimed);
@@ -226,9 +204,8 @@ impl RunnableDesign<'_> {
             written: DrawingEdits::new(&self.written),
             graph: self.graph.clone(),
             goals,
-            catalog: Some(self.catalog),
+            catalog: self.catalog,
             effort: effort.clone(),
-            reopen: reopen_graph_file,
         }
     }
 
@@ -242,20 +219,9 @@ impl RunnableDesign<'_> {
         .concat()
     }
 
-    /// Returns the notes of the file and those of its load run, each once.
-    #[must_use]
-    pub fn notes_with(&self, load: &LoadResult) -> Vec<String> {
-        self.notes
-            .iter()
-            .filter(|own| !load.notes.iter().any(|it| it.contains(*own)))
-            .chain(&load.notes)
-            .cloned()
-            .collect()
-    }
-
     /// Describes the design as it was understood.
     #[must_use]
     pub fn reading_json(&self) -> Value {
-        released_reading_json(self)
+        json!(BoardReading::new(self))
     }
 }

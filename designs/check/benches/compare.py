@@ -1,9 +1,9 @@
 """Compares two `kvorum` executables on `kvorum design FILE --requirements`.
 
-    python3 lessons/design/check/benches/compare.py OLD NEW [FILE...]
+    python3 designs/check/benches/compare.py OLD NEW [FILE...]
 
 It prints each design's processor time, peak memory and number of runs, and fails if NEW is 25% slower on any.
-The default design is `cart.toml`. `lessons/design/README.md` says how to get 200 others.
+The default design is `cart.toml`. `designs/README.md` says how to get 200 others.
 """
 
 import json

@@ -1,10 +1,12 @@
 //! Times the provisional and the full check of two sound designs: `cargo bench -p kvorum-design-check`.
 #![expect(clippy::disallowed_methods, reason = "a benchmark reads the clock")]
 
+use kvorum_lessons as _;
+
 use std::time::Instant;
 
-use kvorum_design::internal::{DesignDrawing, SystemClaim};
-use kvorum_design_check::internal::{CheckContext, CheckEffort, ClaimStatus, check};
+use kvorum_design::{DesignDrawing, SystemClaim};
+use kvorum_design_check::{CheckContext, CheckEffort, ClaimVerdict, check};
 
 fn main() -> Result<(), Box<dyn core::error::Error>> {
     for text in [include_str!("six-boxes.toml"), include_str!("design.toml")] {
@@ -26,7 +28,7 @@ fn main() -> Result<(), Box<dyn core::error::Error>> {
                     &mut || runs += 1,
                 );
                 // A claim that fails ends its search early, which would flatter the result.
-                assert_eq!(result.status, ClaimStatus::Held, "{claim}");
+                assert_eq!(result.status, ClaimVerdict::Holds, "{claim}");
             }
             let (boxes, seconds) = (graph.boxes.len(), start.elapsed().as_secs_f64());
             println!(

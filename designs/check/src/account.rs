@@ -1,7 +1,7 @@
 //! What a result says beyond its verdict, as typed values, and the only code that words them. The command, the pages, the
 //! assistant and the report all print [`ResultAccount::summary`], or [`ResultAccount::limits`] in a table's row.
 
-use kvorum_design::internal::join_with_and;
+use kvorum_design::join_with_and;
 use serde::{Deserialize, Serialize};
 
 use crate::choice::NamedCause;
@@ -54,6 +54,26 @@ pub struct MeasuredOutages {
 pub struct WaivedFault {
     pub id: String,
     pub description: String,
+}
+
+/// Writes an account as its summary, so that no reader of JSON has to word it. Reading it back keeps the words.
+pub(crate) mod as_summary {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use super::ResultAccount;
+
+    pub(crate) fn serialize<S: Serializer>(
+        account: &ResultAccount,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&account.summary())
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<ResultAccount, D::Error> {
+        String::deserialize(deserializer).map(|it| ResultAccount::from_evidence(&it))
+    }
 }
 
 fn append_new<T: PartialEq>(all: &mut Vec<T>, more: Vec<T>) {

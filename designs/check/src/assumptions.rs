@@ -1,11 +1,11 @@
 //! States what a verdict relies on, where a real system could differ from the runs.
 
 use kvorum::replication::CLOCK_DRIFT_PERCENT_MAX;
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{
     BoxBehavior, ClaimScope, DesignGraph, GraphBox, ReplicaLevel, StoreArchitecture, SystemClaim,
 };
-use kvorum_design_search::internal::{FaultClass, SystemFinding};
+use kvorum_design_search::{FaultClass, SystemFinding};
 
 use crate::check::CheckContext;
 use crate::verdict::CheckResult;
@@ -18,6 +18,22 @@ pub(crate) fn qualify_failure(
     fault: FaultClass,
     mut result: CheckResult,
 ) -> CheckResult {
+    let culprit = result.culprit.as_ref().and_then(|it| graph.find_box(it));
+    let can_forget_copied_write = culprit.is_some_and(|index| {
+        let store = graph.boxes[index].as_store();
+        store.is_some_and(|it| it.fsync_interval > 0.0) && graph.regions_of(index).len() > 1
+    });
+    if can_forget_copied_write
+        && claim.guarantee == EventuallyConsistent
+        && matches!(fault, FaultClass::Power | FaultClass::RegionLoss)
+    {
+        let doubt = "With a periodic fsync, one region can lose a write that another has. Only a repair between the regions \
+            would restore it, and these runs have none. To test the rest, set fsync = 0.";
+        return CheckResult {
+            claim: result.claim,
+            ..CheckResult::untested(doubt)
+        };
+    }
     let waits_for_some_replicas = |arrow: &usize| {
         let store = graph.target(*arrow).as_store();
         let primary = store.filter(|it| it.architecture == StoreArchitecture::Primary);
@@ -42,6 +58,17 @@ pub(crate) fn qualify_failure(
             .get("write")
             .is_some_and(|it| it == "majority")
     };
+    if waiting
+        .iter()
+        .any(|&it| graph.target(it).preset.promotes_newest)
+    {
+        let doubt = "This run's failover may promote a replica that is behind, but a MongoDB member never votes for a \
+            candidate that is behind it. To test that rule, describe the store with Raft.";
+        return CheckResult {
+            claim: result.claim,
+            ..CheckResult::untested(doubt)
+        };
+    }
     if waiting.iter().any(names_majority) {
         let doubt = "This depends on which replica a failover may promote. If only an up-to-date one can win the election, as in \
             MongoDB, describe the store with Raft. If any can, as in Redis Cluster, give W as a number.";
@@ -105,7 +132,8 @@ pub(crate) fn assumptions_of_pass(
             relies_on_promotion
                 && FaultClass::Delay.threatens(claim.guarantee)
                 && has_run(FaultClass::Divide),
-            "This assumes that a failover promotes the newest replica in reach, even if its links are slow.",
+            "This assumes that a failover promotes the newest replica in reach, even if its links are slow. In MongoDB, a \
+             member never votes for a candidate that is behind it.",
         ),
         (
             skips_clocks && uses_timestamps,

@@ -1,7 +1,7 @@
 //! Decides whether a load run shows enough capacity, and stays within a budget or a limit. A scenario, a challenge and a
 //! review each choose the workload and the events, but share these rules.
 
-use kvorum_design::internal::{OptionRange, format_count, format_dollars};
+use kvorum_design::{OptionRange, format_count, format_dollars};
 use kvorum_estimator::Inputs;
 use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
 use serde::Deserialize;

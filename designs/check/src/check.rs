@@ -3,13 +3,13 @@
 use core::fmt::Debug;
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{
     BehaviorKind, BoxIndex, ClaimScope, DesignDrawing, DesignGraph, GraphBox, HOLDS_SETTING,
     RecentResults, ServiceClaim, StoreClaim, SystemClaim,
 };
-use kvorum_design_search::internal::{
-    FaultClass, FaultRules, SearchStage, SystemFinding, join_with_and, search_system,
+use kvorum_design_search::{
+    FAULT_TABLE, FaultClass, FaultRules, SearchStage, SystemFinding, join_with_and, search_system,
 };
 use kvorum_estimator::Catalog;
 
@@ -17,11 +17,13 @@ use crate::account::{ResultAccount, WaivedFault};
 use crate::assumptions::{assumptions_of_pass, qualify_failure};
 use crate::difference::compare_with_cluster;
 use crate::effort::{CheckEffort, is_canceled};
-use crate::finding::ClaimStatus::{Fell, Held};
+use crate::finding::ClaimVerdict::{Fails, Holds};
+use crate::products::{CheckedGuarantee, qualify_products};
 use crate::scripts::{
     Data, InterviewFault, StoreRequirement, run_fault_scripts, run_service_scripts,
     test_at_full_size,
 };
+use crate::unrun::boxes_of_claim;
 use crate::verdict::{CheckResult, RefutingRun};
 
 /// The number of results to remember for each kind of run.
@@ -72,7 +74,7 @@ pub fn check(
     }
     let sized = context
         .catalog
-        .and_then(|it| kvorum_load_model::internal::size_primaries(graph, it));
+        .and_then(|it| kvorum_load_model::size_primaries(graph, it));
     let graph = sized.as_ref().unwrap_or(graph);
     let mut parts = CheckParts {
         graph,
@@ -94,23 +96,31 @@ pub fn check(
     let result = parts.result.unwrap_or(CheckResult::untested(reason));
     let mut result = result.unless_doubtful(find_doubt(graph, claim, context));
     // A waiver doesn't matter to a claim that has failed anyway.
-    if result.status != Fell {
+    if result.status != Fails {
         result.account.waivers = context.waivers(claim);
     }
-    if matches!(claim.guarantee, Retained(_)) && result.status == Held {
+    if matches!(claim.guarantee, Retained(_)) && result.status == Holds {
         let scope = "This covers only expiry and eviction, and not failures.";
         result.account.scope = Some(scope.to_owned());
     }
     if claim.guarantee == Linearizable
-        && result.status == Fell
+        && result.status == Fails
         && !matches!(context.effort, CheckEffort::Replay(_))
-        && check(graph, &claim.with_guarantee(Fresh(0.0)), context, progress).status == Held
+        && check(graph, &claim.with_guarantee(Fresh(0.0)), context, progress).status == Holds
     {
         let caveat = "The weaker claim \"no stale reads\" holds. Many textbooks call that strong consistency, as with R + W > N. \
             Linearizability also requires that once anyone can read a value, nobody reads an older one.";
         result.account.caveats.push(caveat.to_owned());
     }
     result.claim.clone_from(&claim.text);
+    let checked = || {
+        let faults = FAULT_TABLE.iter().filter(|it| it.scope <= claim.scope);
+        let mut faults = Vec::from_iter(faults.map(|it| it.kind));
+        faults.retain(|it| it.threatens(claim.guarantee) && !context.rules.waived.contains(it));
+        let guarantee = claim.guarantee;
+        Some(CheckedGuarantee { guarantee, faults })
+    };
+    let result = qualify_products(graph, &boxes_of_claim(graph, claim), &checked, result);
     crate::unrun::qualify_claim(graph, claim, result)
 }
 
@@ -291,7 +301,7 @@ struct CheckParts<'a, 'p> {
 impl CheckParts<'_, '_> {
     /// Runs a further part of the check, unless the claim has failed.
     fn add(&mut self, part: impl FnOnce(&mut dyn FnMut()) -> Option<CheckResult>) {
-        if self.result.as_ref().is_none_or(|it| it.status != Fell)
+        if self.result.as_ref().is_none_or(|it| it.status != Fails)
             && let Some(next) = part(self.progress)
         {
             self.result = Some(next.after(self.result.take()));
@@ -305,12 +315,22 @@ impl CheckParts<'_, '_> {
         let mut scripted = context.clone();
         (scripted.catalog, scripted.effort) = (None, CheckEffort::WithoutRandomRuns);
         let input = (&graph.drawing, claim, scripted);
+        // A store that purges by age has scripts for its deletes. For other claims, only the search's counterexample has steps.
+        let mut stores = graph.boxes.iter().filter_map(GraphBox::as_store);
+        let searches_first = context.faults.is_empty()
+            && claim.guarantee != StaysDeleted
+            && stores.any(|it| it.purges_by_age);
+        if searches_first {
+            self.add(|progress| search(graph, searched.as_ref()?, context, progress));
+        }
         self.add(|progress| {
             reuse_or_run(&RECENT_SCRIPTS, &input, &context.effort, progress, |it| {
                 run_fault_scripts(graph, claim, context, searched.is_none(), it)
             })
         });
-        self.add(|progress| search(graph, searched.as_ref()?, context, progress));
+        if !searches_first {
+            self.add(|progress| search(graph, searched.as_ref()?, context, progress));
+        }
         if matches!(claim.guarantee, Available(_))
             && context.effort != CheckEffort::WithoutRandomRuns
         {
@@ -375,7 +395,7 @@ impl CheckParts<'_, '_> {
                 Err(error) => Some(CheckResult::untested(&error.message)),
             };
             result
-                .filter(|it| it.status != Held)
+                .filter(|it| it.status != Holds)
                 .map(|it| it.with_reason("This service relies on the store to keep its writes."))
         });
     }

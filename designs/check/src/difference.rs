@@ -2,9 +2,7 @@
 
 use kvorum::blocking::{ClusterConfig, Conflict};
 use kvorum::node::ReadRepair;
-use kvorum_design::internal::{
-    BoxIndex, DesignGraph, ManagedStore, StoreArchitecture, StoreReadRepair,
-};
+use kvorum_design::{BoxIndex, DesignGraph, ManagedStore, StoreArchitecture, StoreReadRepair};
 use serde::{Deserialize, Serialize};
 
 use crate::scripts::format_seconds;
@@ -14,7 +12,7 @@ pub enum RunDifference {
     Setting(ChangedSetting),
     /// The ID of a load balancer that a load run added.
     AddedBalancer(String),
-    /// An entry in a list of parts that Kvorum doesn't implement, and the part that ran in its place.
+    /// A product or an entry in a list of parts that Kvorum doesn't implement, and what ran in its place.
     RanAs {
         entry: String,
         part: String,

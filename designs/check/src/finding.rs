@@ -1,5 +1,4 @@
-//! The results of searching for counterexamples to a design's claims. They can be stored in a transcript or sent to a
-//! page.
+//! The parts of a [`CheckResult`](crate::verdict::CheckResult), and the progress of the search that leads to it.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,62 +11,16 @@ pub struct SettingEdit {
     pub value: Option<String>,
 }
 
-/// The results of searching for a counterexample to each of a design's claims.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct DesignFindings {
-    /// The result for each claim, in the order of the design file.
-    pub claims: Vec<ClaimFinding>,
-    /// The claims that the prompt requires but the design doesn't make.
-    pub unclaimed: Vec<String>,
-    /// The total number of runs, including those that tested possible fixes.
-    pub runs: u32,
-}
-
-/// The outcome of the search for a counterexample to a claim.
+/// The outcome of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum ClaimStatus {
-    /// The claim was tested, and no run contradicted it. This is evidence, not proof.
-    Held,
+pub enum ClaimVerdict {
+    /// No run contradicted the claim. This is evidence, not proof.
+    Holds,
     /// A run contradicted the claim.
-    Fell,
-    /// No run could test the claim, it depends on a part that isn't simulated, or the search couldn't finish.
-    Untested,
-}
-
-/// The result of searching for a counterexample to one claim.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ClaimFinding {
-    /// The text of the claim.
-    pub claim: String,
-    /// Whether the claim held.
-    pub status: ClaimStatus,
-    /// The number of runs that were tried.
-    pub runs: u32,
-    /// A sentence about the extent of the search, or about why the claim is untested.
-    pub summary: String,
-    /// The faults under which at least one run tested the claim.
-    pub faults: Vec<FaultTally>,
-    /// The counterexample, or a passing run if the claim held. `None` if the claim is untested, or if it held only in
-    /// runs of the whole design.
-    pub example: Option<ExampleRun>,
-    /// A change to the design that makes a failed claim hold, if one was found.
-    pub cure: Option<VerifiedCure>,
-}
-
-impl ClaimFinding {
-    /// Describes the example run and the extent of the search.
-    #[must_use]
-    pub fn explanation(&self) -> String {
-        match (&self.example, self.status) {
-            (Some(run), ClaimStatus::Fell) => format!("{} {} {}", run.title, run.why, self.summary),
-            (Some(run), _) => format!(
-                "{} In one of the runs: {} {}",
-                self.summary, run.title, run.why
-            ),
-            (None, _) => self.summary.clone(),
-        }
-    }
+    Fails,
+    /// The runs couldn't test the claim. This never passes.
+    Unknown,
 }
 
 /// How often a claim was tested under one fault.

@@ -16,51 +16,50 @@
 
 #![allow(
     missing_docs,
-    reason = "every item is internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
+
+#[cfg(test)]
+use kvorum_lessons as _;
 
 mod account;
 mod assumptions;
 mod capacity;
 mod check;
 mod choice;
-mod compat;
 mod difference;
 mod effort;
 mod experiment;
 mod finding;
 mod fix;
 mod load;
+mod products;
 mod scripts;
 mod steps;
 mod unrun;
 mod verdict;
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use kvorum_design_search::internal::{FAULT_TABLE, FaultClass, FaultRules, join_with_and};
+pub use kvorum_design_search::{FAULT_TABLE, FaultClass, FaultRules, join_with_and};
 
-    pub use crate::account::{ResultAccount, WaivedFault};
-    pub use crate::capacity::{LoadDemand, LoadMeasure, LoadVerdict, fill_ratio_max, judge_budget};
-    pub use crate::check::{CheckContext, check, stores_with_service};
-    pub use crate::choice::{
-        DesignChoice, DesignHarm, FoundCause, NamedCause, design_choices, find_cause,
-        find_cause_of_run, name_cause_of_run, running_value,
-    };
-    pub use crate::difference::RunDifference;
-    pub use crate::effort::*;
-    pub use crate::experiment::*;
-    pub use crate::finding::*;
-    pub use crate::fix::{
-        DesignFix, DrawingEdits, EditableDesign, EditedPlace, FixableDesign, GoalPriority,
-        complete_fix, find_fix, find_shared_fix,
-    };
-    pub use crate::load::{
-        LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,
-    };
-    pub use crate::scripts::*;
-    pub use crate::steps::*;
-    pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
-    pub use kvorum_scene::internal::*;
-}
+pub use crate::account::{ResultAccount, WaivedFault};
+pub use crate::capacity::{LoadDemand, LoadMeasure, LoadVerdict, fill_ratio_max, judge_budget};
+pub use crate::check::{CheckContext, check, stores_with_service};
+pub use crate::choice::{
+    DesignChoice, DesignHarm, FoundCause, NamedCause, design_choices, find_cause,
+    find_cause_of_run, name_cause_of_run, running_value,
+};
+pub use crate::difference::RunDifference;
+pub use crate::effort::*;
+pub use crate::experiment::*;
+pub use crate::finding::*;
+pub use crate::fix::{
+    DesignFix, DrawingEdits, EditableDesign, EditedPlace, FixableDesign, GoalPriority, find_fix,
+    find_shared_fix,
+};
+pub use crate::load::{
+    LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,
+};
+pub use crate::scripts::*;
+pub use crate::steps::*;
+pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
+pub use kvorum_scene::*;

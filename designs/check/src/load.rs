@@ -1,16 +1,16 @@
 //! Judges a claim by the design's own load run. The search sends too few requests to see overload or a backlog.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BehaviorKind, DataRole, DesignGraph, FlowStep, SystemClaim, SystemGuarantee,
 };
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::{is_spike, run_or_reuse};
 use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
+use kvorum_load_model::{is_spike, run_or_reuse};
 
 use crate::account::ResultAccount;
 use crate::capacity::{FAILED_RATIO_MAX, LoadVerdict, P99_ERROR_RATIO_MAX};
 use crate::check::sent_operations;
-use crate::finding::{ClaimStatus, ExampleRun, FaultFootprint};
+use crate::finding::{ClaimVerdict, ExampleRun, FaultFootprint};
 use crate::scripts::format_seconds;
 use crate::verdict::{CheckResult, RefutingRun};
 
@@ -99,13 +99,12 @@ pub(crate) fn test_under_load(
         }
         _ if sent.is_empty() => return None,
         SystemGuarantee::Latency(limit) => {
-            let keeps_event = |it: &str| {
-                claim.scope > kvorum_design::internal::ClaimScope::Healthy || is_spike(it, graph)
-            };
+            let keeps_event =
+                |it: &str| claim.scope > kvorum_design::ClaimScope::Healthy || is_spike(it, graph);
             let mut result = run(&keeps_event, &|it| {
                 judge_each(it, &|name, metrics| judge_latency(name, metrics, "", limit))
             });
-            if let (ClaimStatus::Held, Some(run)) = (result.status, &result.example) {
+            if let (ClaimVerdict::Holds, Some(run)) = (result.status, &result.example) {
                 result.account.evidence.insert(0, run.why.clone());
             }
             return Some(result);
@@ -122,7 +121,7 @@ pub(crate) fn test_under_load(
         }),
         _ => return None,
     };
-    (result.status != ClaimStatus::Held).then_some(result)
+    (result.status != ClaimVerdict::Holds).then_some(result)
 }
 
 /// Returns whether a box may pass a write on after acknowledging it.

@@ -1,89 +1,9 @@
-//! Fits a whole design's counterexample into [`ClaimFinding`] and into an interview's journal. Neither has a field for
-//! its steps, so they follow the script as one comment.
+//! Presents the steps of a whole design's counterexample.
 
-use kvorum_design::internal::{BehaviorKind, DesignGraph};
-use serde_json::{Value, json};
+use kvorum_design::{BehaviorKind, DesignGraph};
 
-use super::finding::ClaimFinding;
-use crate::scripts::RequirementResult;
-use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
-
-const STEPS_COMMENT: &str = "\n# steps: ";
-
-impl From<CheckResult> for ClaimFinding {
-    fn from(result: CheckResult) -> Self {
-        let CheckResult {
-            claim,
-            status,
-            runs,
-            account,
-            faults,
-            mut example,
-            steps,
-            fix,
-            ..
-        } = result;
-        if let Some(run) = example.as_mut().filter(|_| !steps.is_empty()) {
-            run.script += &format!("{STEPS_COMMENT}{}\n", json!(steps));
-        }
-        Self {
-            claim,
-            status,
-            runs,
-            summary: account.summary(),
-            faults,
-            example,
-            cure: fix,
-        }
-    }
-}
-
-/// Separates a script from its steps. An older journal has only the steps.
-fn split_script(script: &str) -> (&str, &str) {
-    script
-        .rsplit_once(STEPS_COMMENT)
-        .unwrap_or(if script.starts_with("[{") {
-            ("", script)
-        } else {
-            (script, "")
-        })
-}
-
-#[must_use]
-pub fn runnable_script(script: &str) -> &str {
-    split_script(script).0
-}
-
-/// Returns a run's steps, or `None` unless it is a run of the whole design.
-#[must_use]
-pub fn counterexample_steps(fault: &str, script: &str) -> Option<Vec<CounterexampleStep>> {
-    fault
-        .starts_with(SYSTEM_FAULT_PREFIX)
-        .then(|| serde_json::from_str(split_script(script).1).unwrap_or_default())
-}
-
-/// Moves the steps from the `script` of a JSON object to its `steps`, if there are any.
-#[must_use]
-pub fn with_steps(mut object: Value, steps: Option<Vec<CounterexampleStep>>) -> Value {
-    if let Some(steps) = steps {
-        (object["script"], object["steps"]) = (
-            json!(object["script"].as_str().map(runnable_script)),
-            json!(steps),
-        );
-    }
-    object
-}
-
-/// Returns a finding as pages and `--json` get it.
-#[must_use]
-pub fn finding_json(finding: &ClaimFinding) -> Value {
-    let (mut object, run) = (json!(finding), finding.example.as_ref());
-    object["example"] = with_steps(
-        object["example"].take(),
-        run.and_then(|it| counterexample_steps(&it.fault, &it.script)),
-    );
-    object
-}
+use crate::scripts::StoreStory;
+use crate::verdict::{CheckResult, CounterexampleStep, StoreMoment};
 
 /// Retells a counterexample as the run of one store, which a page plays on that store's nodes. Returns `None` if a box
 /// other than that store holds data in it, or fails.
@@ -108,7 +28,7 @@ pub fn steps_on_open_store(
     if !is_about_store || steps.iter().all(|it| it.boxes == [store.as_str()]) {
         return None;
     }
-    let retold = RequirementResult::from_search(&CheckResult {
+    let retold = StoreStory::from_search(&CheckResult {
         steps: steps.to_vec(),
         ..CheckResult::untested("")
     });

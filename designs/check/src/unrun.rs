@@ -1,19 +1,19 @@
 //! Keeps a verdict from being about another store than the one that the user meant.
 //!
 //! A store's list can have entries that Kvorum doesn't implement. If such an entry ran as its equivalent, the verdict says so.
-//! Otherwise, a check that it could affect is not tested. `[[ideas]]` in `lessons/design/graph/parts.toml` has the facts.
+//! Otherwise, a check that it could affect is not tested. `[[ideas]]` in `lessons/parts.toml` has the facts.
 
-use kvorum_design::internal::CheckSubject::{
+use kvorum_design::CheckSubject::{
     self, Conflicts, Consistency, Load, Memory, Persistence, Placement, Replication, Retries,
     Services, Sessions,
 };
-use kvorum_design::internal::SystemGuarantee::{self, *};
-use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox, SystemClaim};
-use kvorum_design_search::internal::join_with_and;
+use kvorum_design::SystemGuarantee::{self, *};
+use kvorum_design::{BoxIndex, DesignGraph, GraphBox, SystemClaim};
+use kvorum_design_search::join_with_and;
 
 use crate::check::sent_operations;
 use crate::difference::RunDifference;
-use crate::finding::ClaimStatus::{Fell, Held, Untested};
+use crate::finding::ClaimVerdict::{Fails, Holds, Unknown};
 use crate::verdict::CheckResult;
 
 const LOAD_SUBJECTS: &[CheckSubject] = &[Load, Placement, Replication];
@@ -37,7 +37,7 @@ fn subjects_of(guarantee: SystemGuarantee) -> &'static [CheckSubject] {
 /// Returns the verdict on a claim that no run could decide, which saves the search.
 pub(crate) fn decline_claim(graph: &DesignGraph, claim: &SystemClaim) -> Option<CheckResult> {
     let verdict = qualify_claim(graph, claim, assumed_pass(&claim.text));
-    (verdict.status == Untested).then_some(verdict)
+    (verdict.status == Unknown).then_some(verdict)
 }
 
 /// Does the same for one store's requirement.
@@ -47,14 +47,14 @@ pub(crate) fn decline_requirement(
     guarantee: SystemGuarantee,
 ) -> Option<CheckResult> {
     let verdict = qualify(graph, &[store], subjects_of(guarantee), assumed_pass(""));
-    (verdict.status == Untested).then_some(verdict)
+    (verdict.status == Unknown).then_some(verdict)
 }
 
 /// Whatever withdraws a pass also withdraws a failure.
 fn assumed_pass(claim: &str) -> CheckResult {
     CheckResult {
         claim: claim.to_owned(),
-        status: Held,
+        status: Holds,
         ..CheckResult::untested("")
     }
 }
@@ -68,7 +68,13 @@ pub(crate) fn qualify_claim(
     if graph.boxes.iter().all(|it| it.unrun.is_empty()) {
         return result;
     }
-    let stores = match claim.guarantee {
+    let boxes = boxes_of_claim(graph, claim);
+    qualify(graph, &boxes, subjects_of(claim.guarantee), result)
+}
+
+/// Returns the boxes that a claim depends on.
+pub(crate) fn boxes_of_claim(graph: &DesignGraph, claim: &SystemClaim) -> Vec<BoxIndex> {
+    match claim.guarantee {
         Store(_) => Vec::from_iter(graph.main_store()),
         _ => {
             let mut operations = sent_operations(graph, claim);
@@ -78,8 +84,7 @@ pub(crate) fn qualify_claim(
             );
             reached_boxes(graph, operations)
         }
-    };
-    qualify(graph, &stores, subjects_of(claim.guarantee), result)
+    }
 }
 
 /// Applies the rule to one store's requirement. A verdict that isn't tested has no story to show.
@@ -134,7 +139,7 @@ fn qualify(
     subjects: &[CheckSubject],
     mut result: CheckResult,
 ) -> CheckResult {
-    if result.status == Untested {
+    if result.status == Unknown {
         return result;
     }
     let overlaps = |own: &[CheckSubject]| own.iter().any(|it| subjects.contains(it));
@@ -148,7 +153,7 @@ fn qualify(
                     entry: entry.clone(),
                     part: name.to_owned(),
                 }));
-            } else if is_affected || result.status == Fell && overlaps(part.could_help) {
+            } else if is_affected || result.status == Fails && overlaps(part.could_help) {
                 blocking.push(part);
             }
         }

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design_search::internal::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
+use kvorum_design_search::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
 use serde::{Deserialize, Serialize};
 
-use crate::account::{ResultAccount, ViolationRecord};
+use crate::account::{ResultAccount, ViolationRecord, as_summary};
 use crate::effort::CheckEffort;
-use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
+use crate::finding::ClaimVerdict::{self, Fails, Holds, Unknown};
 use crate::finding::{ExampleRun, FaultFootprint, FaultTally, VerifiedCure};
+use crate::scripts::StoreStory;
 
 /// How the fault id of a run of the whole design starts.
 pub const SYSTEM_FAULT_PREFIX: &str = "system-";
@@ -54,21 +55,35 @@ pub enum RefutingRun {
 }
 
 /// Everything that is known about one claim. Every screen prints from it.
-#[derive(Clone, Debug, PartialEq)]
+///
+/// The progress log stores a refuted requirement in this form, and reads back only the verdict, its words and its story.
+/// A new field that is read back needs a default.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CheckResult {
     pub claim: String,
-    pub status: ClaimStatus,
+    pub status: ClaimVerdict,
     pub runs: u32,
+    /// What was tried, why the claim isn't tested, or the anomaly and its cause.
+    #[serde(rename = "summary", with = "as_summary")]
     pub account: ResultAccount,
+    #[serde(skip_deserializing)]
     pub faults: Vec<FaultTally>,
     /// The counterexample, or a passing run of a script or of the load model.
+    #[serde(skip_deserializing)]
     pub example: Option<ExampleRun>,
-    /// The story of a counterexample from the search of the whole design.
+    /// The steps of a counterexample, on the design's own boxes. A load run and a scenario's own script have none.
+    #[serde(skip_deserializing, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<CounterexampleStep>,
+    /// The run inside one store that a scene plays, if the caller has asked for one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub story: Option<StoreStory>,
     /// The edits with which the claim held, once a search has found them.
+    #[serde(skip_deserializing)]
     pub fix: Option<VerifiedCure>,
+    #[serde(skip)]
     pub(crate) refuting_run: Option<RefutingRun>,
     /// The ID of the box that has the wrong value or gave the wrong answer, in a counterexample from the search.
+    #[serde(skip)]
     pub(crate) culprit: Option<String>,
 }
 
@@ -77,6 +92,17 @@ impl CheckResult {
     #[must_use]
     pub fn summary(&self) -> String {
         self.account.summary()
+    }
+
+    /// Describes the example run and the extent of the search.
+    #[must_use]
+    pub fn explanation(&self) -> String {
+        let summary = self.summary();
+        match (&self.example, self.status) {
+            (Some(run), Fails) => format!("{} {} {summary}", run.title, run.why),
+            (Some(run), _) => format!("{summary} In one of the runs: {} {}", run.title, run.why),
+            (None, _) => summary,
+        }
     }
 
     /// Returns the effort that repeats only this result's counterexample, if it has one.
@@ -111,23 +137,39 @@ impl CheckResult {
 
     #[must_use]
     pub fn untested(reason: &str) -> Self {
+        Self::new(Unknown, reason)
+    }
+
+    /// Returns a result that has only a sentence to show, such as a comparison of a figure with its limit.
+    #[must_use]
+    pub fn new(status: ClaimVerdict, evidence: &str) -> Self {
         Self {
             claim: String::new(),
-            status: Untested,
+            status,
             runs: 0,
-            account: ResultAccount::from_evidence(reason),
+            account: ResultAccount::from_evidence(evidence),
             faults: Vec::new(),
             example: None,
             steps: Vec::new(),
+            story: None,
             fix: None,
             refuting_run: None,
             culprit: None,
         }
     }
 
+    /// Returns the result of a check that its story decides, such as a measurement.
+    pub(crate) fn from_story(story: StoreStory) -> Self {
+        let result = Self::new(story.status, &story.summary);
+        Self {
+            story: Some(story),
+            ..result
+        }
+    }
+
     pub(crate) fn from_run(run: ExampleRun, refuting_run: Option<RefutingRun>) -> Self {
         Self {
-            status: if refuting_run.is_some() { Fell } else { Held },
+            status: if refuting_run.is_some() { Fails } else { Holds },
             runs: 1,
             faults: vec![FaultTally {
                 id: run.fault.clone(),
@@ -149,7 +191,7 @@ impl CheckResult {
             runs,
         };
         let mut result = Self {
-            status: Held,
+            status: Holds,
             runs: found.runs,
             faults: found.faults.into_iter().map(tally).collect(),
             account: passed,
@@ -197,7 +239,7 @@ impl CheckResult {
                 hit: FaultFootprint::default(),
             });
             result.culprit = run.culprit;
-            (result.status, result.refuting_run) = (Fell, Some(RefutingRun::Plan(run.plan)));
+            (result.status, result.refuting_run) = (Fails, Some(RefutingRun::Plan(run.plan)));
         }
         result.unless_doubtful(found.doubt)
     }
@@ -205,9 +247,9 @@ impl CheckResult {
     /// Withdraws a pass if there is a `reason` why the runs can't confirm it. A counterexample still counts.
     #[must_use]
     pub fn unless_doubtful(self, reason: Option<String>) -> Self {
-        match reason.filter(|_| self.status != Fell) {
+        match reason.filter(|_| self.status != Fails) {
             Some(reason) => Self {
-                status: Untested,
+                status: Unknown,
                 account: ResultAccount::from_evidence(&reason),
                 example: None,
                 ..self
@@ -227,12 +269,12 @@ impl CheckResult {
             }
         }
         let decisive = match (self.status, next.status) {
-            (Held, Held) => {
+            (Holds, Holds) => {
                 self.account.join(next.account);
                 self.example = self.example.or(next.example);
                 self
             }
-            (Held, _) | (Untested, Fell) => next,
+            (Holds, _) | (Unknown, Fails) => next,
             _ => self,
         };
         Self {

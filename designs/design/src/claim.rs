@@ -1,6 +1,7 @@
 //! The grammar of claims. Every file, requirement and challenge is parsed here, so two wordings of one guarantee can't
 //! get different verdicts.
 
+use core::fmt;
 use std::sync::LazyLock;
 
 use kvorum::script::nearest;
@@ -74,8 +75,8 @@ pub enum ServiceClaim {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoreClaim(pub &'static str);
 
-/// The text of `requirements.toml`. The judge reads its scripts.
-pub static STORE_REQUIREMENTS_FILE: &str = include_str!("../../requirements.toml");
+/// The path of the requirements of a store. The judge reads their scripts.
+pub const STORE_REQUIREMENTS_FILE: &str = "lessons/requirements.toml";
 
 #[derive(Deserialize)]
 struct WrittenRequirement {
@@ -91,8 +92,8 @@ static REQUIREMENTS: LazyLock<Vec<WrittenRequirement>> = LazyLock::new(|| {
     struct File {
         requirement: Vec<WrittenRequirement>,
     }
-    let file: File =
-        toml::from_str(STORE_REQUIREMENTS_FILE).expect("requirements.toml must be valid");
+    let file: File = toml::from_str(kvorum_data_files::text(STORE_REQUIREMENTS_FILE))
+        .expect("requirements.toml must be valid");
     file.requirement
 });
 
@@ -125,6 +126,12 @@ pub struct SystemClaim {
     /// The emitted data that the claim names, such as `click`. Its writes are then only those events.
     pub event: Option<String>,
     pub scope: ClaimScope,
+}
+
+impl fmt::Display for SystemClaim {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
 }
 
 /// A guarantee and the ways to claim it.

@@ -1,4 +1,4 @@
-//! A design as its author wrote it. Files, the whiteboard and older designs all become a [`DesignDrawing`].
+//! A design as its author wrote it. Files, the whiteboard and imports all become a [`DesignDrawing`].
 
 use core::fmt;
 use std::collections::BTreeMap;

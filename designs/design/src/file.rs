@@ -34,8 +34,8 @@ const ARROW_HEADS: [(&str, bool); 8] = [
 ];
 
 impl DesignDrawing {
-    /// Returns whether a design file lists boxes and arrows, as opposed to the sections of a single store. A file
-    /// with a newer version counts, whatever its entries are called.
+    /// Returns whether a design file lists boxes or arrows. A file with a newer version
+    /// counts, whatever its entries are called.
     #[must_use]
     pub fn is_graph_file(text: &str) -> bool {
         let table = DeTable::parse_recoverable(text).0.into_inner();
@@ -136,7 +136,7 @@ impl DesignDrawing {
                 let known = [&LISTS[..], &SECTIONS, &PRESENTATION, &[VERSION_KEY]];
                 let advice = suggest(name, &known.concat());
                 return Err(format!(
-                    "a file with [boxes] has no such entry, and each box has its own settings; {advice}"
+                    "a design file has no such entry, and each box has its own settings; {advice}"
                 ));
             }
         }

@@ -1,4 +1,6 @@
-//! The example designs, from the `gallery` folder.
+//! The example designs, from `lessons/gallery`.
+
+use std::sync::LazyLock;
 
 /// A graph file with a title, a description and a layout.
 #[derive(Clone, Copy, Debug)]
@@ -7,14 +9,7 @@ pub struct GalleryDesign {
     pub text: &'static str,
 }
 
-macro_rules! gallery {
-    ($($id:literal),*) => {
-        &[$(GalleryDesign { id: $id, text: include_str!(concat!("../gallery/", $id, ".toml")) }),*]
-    };
-}
-
-/// The examples, from the simplest to the most advanced.
-pub const GALLERY: &[GalleryDesign] = gallery![
+const IDS: [&str; 13] = [
     "hash-map",
     "key-value-store",
     "one-server",
@@ -27,5 +22,17 @@ pub const GALLERY: &[GalleryDesign] = gallery![
     "view-counter",
     "orders",
     "search-index",
-    "multi-region"
+    "multi-region",
 ];
+
+/// Returns the examples, from the simplest to the most advanced.
+#[must_use]
+pub fn gallery() -> &'static [GalleryDesign] {
+    static ALL: LazyLock<[GalleryDesign; IDS.len()]> = LazyLock::new(|| {
+        IDS.map(|id| GalleryDesign {
+            id,
+            text: kvorum_data_files::text(&format!("lessons/gallery/{id}.toml")),
+        })
+    });
+    &*ALL
+}

@@ -1,7 +1,7 @@
 //! A design is a graph, and the graph is what runs.
 //!
 //! ```text
-//!   file, whiteboard, older designs --> DesignDrawing --> DesignGraph --+--> load run and bill
+//!   file, whiteboard, import ---------> DesignDrawing --> DesignGraph --+--> load run and bill
 //!                                       (as written)      (with flows)  '--> search for counterexamples
 //! ```
 //!
@@ -18,14 +18,17 @@
 //! `describe` shows the result as numbered steps. The kinds of box are data, in `presets.toml`.
 //! `part` converts a store's list of parts to its settings, and back.
 //! `data` matches each operation with the keys of the tables.
-//! `text` reads people's words, and finds the parts that they affirm or deny. `answer` turns such words into changes to a store.
+//! `text` splits people's text into words. `answer` turns exact text into changes to a store.
 //! `claim` is the grammar of what a design promises.
 //! `import` reads Mermaid and Excalidraw, and `guess` picks a box's kind from its label.
 
 #![allow(
     missing_docs,
-    reason = "every item is internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
+
+#[cfg(test)]
+use kvorum_lessons as _;
 
 mod answer;
 mod cache_shards;
@@ -57,37 +60,33 @@ mod text;
 mod version;
 mod zookeeper;
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::answer::*;
-    pub use crate::claim::*;
-    pub use crate::data::*;
-    pub use crate::describe::{DesignReading, OperationReading};
-    pub use crate::document::{DesignDocument, DrawnNote};
-    pub use crate::drawing::*;
-    pub use crate::drawn_node::DrawnNode;
-    pub use crate::flow::{FlowStep, arrows_of_steps};
-    pub use crate::format::*;
-    pub use crate::gallery::{GALLERY, GalleryDesign};
-    pub use crate::graph::*;
-    pub use crate::guess::guess_kind;
-    pub use crate::homes::{DataRole, HOLDS_SETTING};
-    pub use crate::import::{
-        BoxGuess, DiagramChoice, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, import_diagram,
-        import_drawing, unreadable_format,
-    };
-    pub use crate::level::ReplicaLevel;
-    pub use crate::options::*;
-    pub use crate::part::{
-        CheckSubject, ListedPart, PARTS_SETTING, PartBundle, PartChange, PartLookup, PartName,
-        PartPlace, PartRule, PartSpec, PartTable, UnrunPart, find_equivalent, find_name,
-        find_node_count, find_part, find_parts, is_filler, look_up_part, part_table, phrase_key,
-    };
-    pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
-    pub use crate::product::{BoxProduct, ProductFigures, StoreLimits};
-    pub use crate::recent::RecentResults;
-    pub use crate::setting::{ModelRun, OptionRange, OptionSpec};
-    pub use crate::text::*;
-    pub use crate::version::check_graph_version;
-}
+pub use crate::answer::*;
+pub use crate::claim::*;
+pub use crate::data::*;
+pub use crate::describe::{DesignReading, OperationReading};
+pub use crate::document::{DesignDocument, DrawnNote};
+pub use crate::drawing::*;
+pub use crate::drawn_node::DrawnNode;
+pub use crate::flow::{FlowStep, arrows_of_steps};
+pub use crate::format::*;
+pub use crate::gallery::{GalleryDesign, gallery};
+pub use crate::graph::*;
+pub use crate::guess::guess_kind;
+pub use crate::homes::{DataRole, HOLDS_SETTING};
+pub use crate::import::{
+    BoxGuess, DiagramChoice, DrawingFormat, DrawnGroup, IMPORT_BYTES_MAX, ImportedDesign,
+    import_diagram, import_drawing, unreadable_format,
+};
+pub use crate::level::ReplicaLevel;
+pub use crate::options::*;
+pub use crate::part::{
+    CheckSubject, ListedPart, PARTS_SETTING, PartBundle, PartChange, PartLookup, PartPlace,
+    PartRule, PartSpec, PartTable, UnrunPart, find_equivalent, find_node_count, find_part,
+    find_parts, look_up_part, part_table,
+};
+pub use crate::preset::{BoxPreset, StorePart, find_preset, presets};
+pub use crate::product::{BoxProduct, ClaimFamily, ProductDifference, ProductFigures, StoreLimits};
+pub use crate::recent::RecentResults;
+pub use crate::setting::{ModelRun, OptionRange, OptionSpec};
+pub use crate::text::*;
+pub use crate::version::check_graph_version;

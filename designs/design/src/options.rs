@@ -233,9 +233,11 @@ options! {
         has_one_writer: bool = "writers", "any", Choice(&["any", "one"]), [Script], "Whether any node coordinates the writes of a hot item, or only one.";
         purges_by_age: bool = "purge", "safe", Choice(&["safe", "grace"]), [Script],
             "Whether a tombstone is purged once every replica has it (safe), or as soon as its grace period ends.";
-        grace: f64 = "grace", "60s", Time("0", "10d"), [Script], "The minimum age of a tombstone before it is purged. A hint expires at this age, but with a safe purge it lasts at least three hours.";
+        grace: f64 = "grace", "60s", Time("0", "10d"), [Script], "The minimum age of a tombstone before it is purged. A hint expires at this age, but with a safe purge it lasts at least three hours, and a fallback node keeps it until it is delivered.";
 
         has_wal: bool = "wal", "on", SWITCH, [Load, Search, Script], "Whether a node appends each write to a write-ahead log before it acknowledges it.";
+        fsync_interval: f64 = "fsync", "0", Time("0", "1m"), [Search, Script],
+            "The interval between the fsyncs of a leaderless node's log. With 0, each write waits for one.";
         has_sstables: bool = "sstables", "on", SWITCH, [Load, Script], "Whether a node flushes its memtable to SSTables. Without them, the data must fit in memory.";
         compaction: StoreCompaction = "compaction", "leveled", Choice(StoreCompaction::WORDS), [Load, Script], "How a node merges its SSTables.";
         has_bloom: bool = "bloom", "on", SWITCH, [Load, Script], "Whether each SSTable has a Bloom filter.";
@@ -247,6 +249,10 @@ options! {
         has_partition_map: bool = "partitionmap", "off", SWITCH, [Load, Script], "Whether callers cache a partition map, and go straight to a replica.";
         has_splitting: bool = "splitting", "on", SWITCH, [Script], "Whether a Raft partition splits when it grows too large.";
         is_zone_aware: bool = "zoneaware", "on", SWITCH, [Load, Search, Script], "Whether a key's replicas are placed in different zones.";
+        has_even_zones: bool = "evenzones", "on", SWITCH, [Search, Script],
+            "Whether a leaderless store spreads replicas evenly over the zones. If not, each zone gets one, and the others can be anywhere.";
+        fails_fast: bool = "failfast", "off", SWITCH, [Script],
+            "Whether a strict quorum rejects a request at once if gossip says that too few replicas are up.";
         has_gossip: bool = "gossip", "on", SWITCH, [Load, Script], "Whether the nodes of a leaderless store gossip about which of them are down.";
         has_hints: bool = "hints", "on", SWITCH, [Script], "Whether a leaderless store keeps hints for a replica that is down.";
         read_repair: StoreReadRepair = "readrepair", "on", Choice(StoreReadRepair::WORDS), [Search, Script],

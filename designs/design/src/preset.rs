@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use kvorum::blocking::RealStore;
 use kvorum::script::nearest;
 use toml::{Table, Value};
 
@@ -25,6 +26,8 @@ pub struct BoxPreset {
     pub behavior: BehaviorKind,
     /// What the preset does and doesn't model.
     pub models: String,
+    /// The real store whose rules are among the settings.
+    pub like: Option<RealStore>,
     pub settings: WrittenSettings,
     /// The piece of a store that the box shows, if it is a close-up.
     pub part: Option<StorePart>,
@@ -32,6 +35,35 @@ pub struct BoxPreset {
     pub is_opaque: bool,
     /// Whether a failover waits for the newest replica in reach, instead of letting one that is behind win.
     pub promotes_newest: bool,
+}
+
+/// Converts a row of the engine's table to the settings in which it differs from a plain store.
+///
+/// A design keeps its own sizes and timers, because its runs scale those.
+fn rules_of(store: RealStore) -> WrittenSettings {
+    let convert = |(name, value): &(&str, String)| {
+        let (name, value) = match (*name, value.as_str()) {
+            ("mode", mode) => ("architecture", mode),
+            ("repair", "off") => ("antientropy", "off"),
+            ("wal", "off") => ("durability", "memory"),
+            ("read", "one" | "1") => ("read", "replica"),
+            ("readrepair", "async") | ("conflict", "siblings") => return None,
+            rule @ (("partitions", "1")
+            | (
+                "replication" | "conflict" | "sloppy" | "hints" | "readrepair" | "purge" | "grace"
+                | "evenzones" | "fsync" | "failfast",
+                _,
+            )) => rule,
+            _ => return None,
+        };
+        let spec = BehaviorKind::Store.find_setting(name)?;
+        let is_default = match spec.range {
+            OptionRange::Text => false,
+            range => range.parse(value).ok() == range.parse(spec.default).ok(),
+        };
+        (!is_default).then(|| (name.to_owned(), value.to_owned()))
+    };
+    store.settings().iter().filter_map(convert).collect()
 }
 
 fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
@@ -44,6 +76,14 @@ fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
         ))
     };
     let list = |key: &str| entry.get(key).map_or(Ok(Vec::new()), text_list).ok();
+    let like = match entry.get("like") {
+        Some(name) => Some(name.as_str()?.parse().ok()?),
+        None => None,
+    };
+    let mut settings = like.map(rules_of).unwrap_or_default();
+    if let Some(own) = entry.get("settings") {
+        settings.extend(flatten(own.as_table()?).ok()?);
+    }
     Some(BoxPreset {
         name: name.clone(),
         other_names: list("names")?,
@@ -51,13 +91,8 @@ fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
         weak_keywords: list("weak")?,
         behavior: FromOption::from_option(choice("behavior", BehaviorKind::WORDS)?),
         models: entry.get("models")?.as_str()?.to_owned(),
-        settings: entry
-            .get("settings")
-            .and_then(Value::as_table)
-            .map(flatten)
-            .transpose()
-            .ok()?
-            .unwrap_or_default(),
+        like,
+        settings,
         part: choice("part", StorePart::WORDS).map(FromOption::from_option),
         is_opaque: entry.get("opaque").is_some(),
         promotes_newest: entry.get("promotes_newest").is_some(),
@@ -67,7 +102,8 @@ fn parse_preset((name, entry): (&String, &Value)) -> Option<BoxPreset> {
 #[must_use]
 pub fn presets() -> &'static [BoxPreset] {
     static PRESETS: LazyLock<Option<Vec<BoxPreset>>> = LazyLock::new(|| {
-        let table: Table = toml::from_str(include_str!("../presets.toml")).ok()?;
+        let table: Table =
+            toml::from_str(kvorum_data_files::text("designs/design/presets.toml")).ok()?;
         table.iter().map(parse_preset).collect()
     });
     PRESETS
@@ -80,6 +116,11 @@ impl BoxPreset {
     #[must_use]
     pub fn default_nodes(&self) -> usize {
         self.part.map_or(self.behavior.default_nodes(), |_| 1)
+    }
+
+    /// Returns whether the preset stands for one product, and not for a class of stores.
+    pub(crate) fn is_product(&self) -> bool {
+        self.like.is_some() || self.promotes_newest
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {

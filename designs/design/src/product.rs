@@ -1,15 +1,20 @@
-//! Recognizes the product that a box names, and reads the limits of products from `products.toml`.
+//! Recognizes the product that a box names, and reads the limits of products and their known differences from `products.toml`.
 
 use std::sync::LazyLock;
 
+use kvorum::blocking::RealStore;
+use serde::Deserialize;
 use toml::{Table, Value};
 
 use crate::drawing::{DesignDrawing, DrawnBox, SettingsByName, WrittenSettings};
 use crate::file::{flatten, text_list};
-use crate::graph::GraphBox;
+use crate::graph::{BoxIndex, DesignGraph, GraphBox};
+use crate::guess::guess_kind;
 use crate::options::{BehaviorKind, MachineOptions, ManagedStore};
+use crate::part::PARTS_SETTING;
 use crate::setting::OptionRange::{Bytes, Choice, Integer, Number, Rate, Text, Time};
 use crate::setting::{FromOption, ModelRun, OptionSpec, options};
+use crate::zookeeper::ENSEMBLE_KIND;
 
 options! {
     /// A product's limits, and its prices in US dollars.
@@ -59,6 +64,27 @@ impl ManagedStore {
     }
 }
 
+/// The claims that a [`ProductDifference`] is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ClaimFamily {
+    Availability,
+    Durability,
+    Reads,
+}
+
+/// A rule of a product that the box which runs for it doesn't follow. `products.toml` explains the fields.
+#[derive(Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ProductDifference {
+    names: Vec<String>,
+    unless: Vec<String>,
+    pub claims: ClaimFamily,
+    pub faults: Vec<String>,
+    pub is_stronger: bool,
+    pub rule: String,
+}
+
 /// What a box's name says about its limits and prices.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct BoxProduct {
@@ -70,13 +96,15 @@ pub struct BoxProduct {
 struct ProductTable {
     products: Vec<ProductFigures>,
     generic: Vec<String>,
+    differences: Vec<ProductDifference>,
     /// The limits of each [`ManagedStore`], in order.
     stores: Vec<StoreLimits>,
 }
 
 fn product_table() -> &'static ProductTable {
     static TABLE: LazyLock<Option<ProductTable>> = LazyLock::new(|| {
-        let table: Table = toml::from_str(include_str!("../products.toml")).ok()?;
+        let table: Table =
+            toml::from_str(kvorum_data_files::text("designs/design/products.toml")).ok()?;
         let settings = |entry: &Value| flatten(entry.as_table()?).ok();
         let entries = table.get("product")?.as_array()?.iter();
         let products = entries.map(|it| ProductFigures::parse(&settings(it)?).ok());
@@ -85,6 +113,7 @@ fn product_table() -> &'static ProductTable {
         Some(ProductTable {
             products: products.collect::<Option<_>>()?,
             generic: text_list(table.get("generic")?).ok()?,
+            differences: table.get("difference")?.clone().try_into().ok()?,
             stores: stores.collect::<Option<_>>()?,
         })
     });
@@ -93,8 +122,19 @@ fn product_table() -> &'static ProductTable {
         .expect("every product must have valid figures")
 }
 
+/// Returns whether a word is the name of a product that the engine's table of real stores lacks.
+pub(crate) fn is_other_product(word: &str) -> bool {
+    let mut names = product_table().generic.iter();
+    names.any(|it| it.eq_ignore_ascii_case(word))
+        && word.to_lowercase().parse::<RealStore>().is_err()
+}
+
 fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|it: char| !it.is_ascii_alphanumeric())
+}
+
+fn has_word(text: &str, name: &str) -> bool {
+    words(text).any(|it| it.eq_ignore_ascii_case(name))
 }
 
 /// Returns whether a design describes a box's machines, which a managed product doesn't have.
@@ -145,6 +185,51 @@ impl BoxProduct {
             },
             _ => Self { figures, unmodeled },
         }
+    }
+}
+
+impl DesignGraph {
+    /// Returns the product that a store's kind, parts or label names, unless it is one of the engine's real stores.
+    #[must_use]
+    pub fn other_product(&self, index: BoxIndex) -> Option<&'static str> {
+        let (each, drawn) = (self.boxes.get(index)?, self.drawing.boxes.get(index)?);
+        each.as_store()?;
+        let parts = drawn.settings.text(PARTS_SETTING);
+        let texts = [drawn.kind.as_str(), parts, drawn.settings.text("label")];
+        let named = texts.into_iter().find_map(|text| {
+            let mut names = product_table().generic.iter().map(String::as_str);
+            // A store of "Spark results" isn't Spark.
+            let holds_values = |name| guess_kind(name).is_some_and(|it| it.behavior.holds_values());
+            names.find(|&it| has_word(text, it) && is_other_product(it) && holds_values(it))
+        });
+        match each.preset.name.as_str() {
+            ENSEMBLE_KIND => named.or(Some("ZooKeeper")),
+            _ if texts.iter().any(|it| has_word(it, "S3")) => named.or(Some("S3")),
+            _ => named,
+        }
+    }
+
+    /// Returns the rules of the product that a box names, where its runs follow others.
+    ///
+    /// A label says less than a kind does, so it only keeps the product from being blamed for a failure that it lacks.
+    #[must_use]
+    pub fn product_differences(&self, index: BoxIndex) -> Vec<&'static ProductDifference> {
+        let Some(drawn) = self.drawing.boxes.get(index) else {
+            return Vec::new();
+        };
+        let is_store = self.boxes[index].as_store().is_some();
+        let applies = |difference: &&ProductDifference| {
+            let is_named = difference.names.iter().any(|name| {
+                has_word(&drawn.kind, name)
+                    || has_word(drawn.settings.text(PARTS_SETTING), name)
+                    || is_store
+                        && difference.is_stronger
+                        && has_word(drawn.settings.text("label"), name)
+            });
+            let mut overruling = difference.unless.iter();
+            is_named && !overruling.any(|it| drawn.settings.contains_key(it))
+        };
+        product_table().differences.iter().filter(applies).collect()
     }
 }
 

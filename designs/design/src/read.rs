@@ -1,5 +1,7 @@
 //! Checks a drawing, and gives its boxes, arrows and operations their types.
 
+use kvorum::blocking::RealStore;
+
 use crate::close_up::{DrawnNodes, StoreParts, merge_close_ups};
 use crate::data::{read_data, read_pattern};
 use crate::drawing::{
@@ -35,8 +37,9 @@ static RECENT_GRAPHS: RecentResults<DesignDrawing, DesignGraph> =
 type Precondition = (&'static str, bool, &'static str);
 
 /// The settings that turn a store's mechanisms on and off. Version 1 of the file format has none of them.
-pub(crate) const MECHANISM_SETTINGS: [&str; 14] = [
+pub(crate) const MECHANISM_SETTINGS: [&str; 17] = [
     "wal",
+    "fsync",
     "sstables",
     "compaction",
     "bloom",
@@ -46,6 +49,8 @@ pub(crate) const MECHANISM_SETTINGS: [&str; 14] = [
     "partitionmap",
     "splitting",
     "zoneaware",
+    "evenzones",
+    "failfast",
     "gossip",
     "hints",
     "readrepair",
@@ -93,6 +98,20 @@ impl DesignDrawing {
                 .extend(list_drawn_parts(self, &mut merged.drawing, index, &members));
         }
         Ok(merged)
+    }
+
+    /// Returns the IDs of the drawn boxes, with those together that run as one store or cache.
+    #[must_use]
+    pub fn merged_boxes(&self) -> Vec<Vec<String>> {
+        let Ok(merged) = self.merge_stores() else {
+            return self.boxes.iter().map(|it| vec![it.id.clone()]).collect();
+        };
+        let drawn = |each: &DrawnBox| {
+            let mut members = merged.members(&each.id);
+            members.retain(|it| self.box_index(it).is_some());
+            members
+        };
+        merged.drawing.boxes.iter().map(drawn).collect()
     }
 
     /// Reads the drawing as an interviewer would, or returns the first reason why it has no sensible reading.
@@ -158,6 +177,12 @@ impl DesignDrawing {
             }
             let read = read_arrow(&graph, drawn, index, ends);
             graph.arrows.push(read.map_err(|it| drawn.error(&it))?);
+        }
+        if graph.boxes.is_empty() {
+            return Err(DrawingError::new(
+                "the design has no store; add a client, a store and an arrow between them. In a file, write \
+                 arrows = [\"users -> db\"] and then [boxes], with users = \"client\" and db = \"store\"",
+            ));
         }
         graph.drawing = drawing;
         read_data(&mut graph)?;
@@ -427,7 +452,12 @@ fn read_box(
             store.replication = machines.nodes.min(PRIMARY_REPLICAS_MAX);
         }
         // Every node of an ensemble votes.
-        if preset.name == ENSEMBLE_KIND && !is_open && !written.contains_key("replication") {
+        let is_etcd = preset.like == Some(RealStore::Etcd)
+            && store.architecture == StoreArchitecture::Raft
+            && store.replication > 1
+            && (store.partitions == 1 || !store.is_partitioned);
+        let is_ensemble = preset.name == ENSEMBLE_KIND && !is_open || is_etcd;
+        if is_ensemble && !written.contains_key("replication") {
             store.replication = machines.nodes.min(QUORUM_REPLICAS_MAX);
         }
         // A preset's sloppy quorum gives way to the written settings that rule it out.
@@ -440,6 +470,12 @@ fn read_box(
             settings.remove("sloppy");
         }
         settle_durability(store, &written)?;
+        // So does its periodic fsync.
+        let can_defer_fsync = store.has_wal && store.architecture == StoreArchitecture::Leaderless;
+        if !can_defer_fsync && !written.contains_key("fsync") {
+            store.fsync_interval = 0.0;
+            settings.remove("fsync");
+        }
         if !store.is_partitioned {
             let used = store.replication.div_ceil(spanned);
             if settings.contains_key("nodes") && used < machines.nodes {
@@ -556,6 +592,7 @@ fn mechanism_preconditions(store: &StoreOptions) -> Vec<Precondition> {
         ),
         ("eviction", !store.has_sstables, "a store without SSTables"),
         ("sloppy", store.has_hints, "hints"),
+        ("fsync", store.has_wal, "a write-ahead log"),
         (
             "conflict",
             !uses_paxos || store.has_tombstones,
@@ -638,6 +675,9 @@ fn box_preconditions(read: &GraphBox, regions: usize) -> Vec<Precondition> {
                     "hints",
                     "readrepair",
                     "antientropy",
+                    "fsync",
+                    "evenzones",
+                    "failfast",
                 ]
                 .map(|name| (name, leaderless, "architecture = \"leaderless\"")),
             );

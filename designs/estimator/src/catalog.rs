@@ -234,16 +234,20 @@ impl NetworkDiskPrices {
 }
 
 impl Catalog {
-    /// The text of the built-in catalog, including its sources.
-    pub const BUILT_IN_TOML: &str = include_str!("../catalog.toml");
     /// The number of hours in a billing month.
     pub const HOURS_PER_MONTH: f64 = 730.0;
+
+    /// Returns the text of the built-in catalog, including its sources.
+    #[must_use]
+    pub fn built_in_toml() -> &'static str {
+        kvorum_data_files::text("designs/estimator/catalog.toml")
+    }
 
     /// Returns the catalog that the course uses.
     #[must_use]
     pub fn built_in() -> &'static Self {
         static CATALOG: LazyLock<Catalog> = LazyLock::new(|| {
-            Catalog::parse(Catalog::BUILT_IN_TOML).expect("the built-in catalog is valid")
+            Catalog::parse(Catalog::built_in_toml()).expect("the built-in catalog is valid")
         });
         &CATALOG
     }
@@ -337,7 +341,9 @@ mod tests {
 
     #[test]
     fn an_older_catalog_gets_the_built_in_disk_and_object_prices() {
-        let (older, _) = Catalog::BUILT_IN_TOML.split_once("[network_disk]").unwrap();
+        let (older, _) = Catalog::built_in_toml()
+            .split_once("[network_disk]")
+            .unwrap();
         assert_eq!(Catalog::parse(older).as_ref(), Ok(Catalog::built_in()));
     }
 
@@ -353,8 +359,8 @@ mod tests {
             ("\"store\"", "'Store'"),
             (&format!("\"{date}\""), date),
         ] {
-            assert!(Catalog::BUILT_IN_TOML.contains(from), "{from}");
-            let parsed = Catalog::parse(&Catalog::BUILT_IN_TOML.replace(from, to));
+            assert!(Catalog::built_in_toml().contains(from), "{from}");
+            let parsed = Catalog::parse(&Catalog::built_in_toml().replace(from, to));
             assert_eq!(parsed.as_ref(), Ok(Catalog::built_in()), "{to}");
         }
     }
@@ -372,7 +378,7 @@ mod tests {
             ("name = \"nvme\"", "name = \"ssd\"", "named 'ssd'"),
             ("role = \"app\"", "role = \"store\"", "role = \"app\""),
         ] {
-            let error = Catalog::parse(&Catalog::BUILT_IN_TOML.replace(from, to)).unwrap_err();
+            let error = Catalog::parse(&Catalog::built_in_toml().replace(from, to)).unwrap_err();
             assert!(error.contains(part), "{error}");
         }
     }

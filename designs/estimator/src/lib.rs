@@ -8,9 +8,11 @@
 //! need headroom. Its data and its replicated writes don't move, because the worksheet assumes that the cluster waits
 //! for the zone to return instead of re-replicating it. Hints are reported, but aren't added to the load.
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
 mod catalog;
 mod catalog_field;
-mod compat;
 mod demand;
 mod working_set;
 
@@ -18,17 +20,11 @@ pub use catalog::{
     Catalog, DynamoDbPrices, Hardware, HardwareRole, LoadBalancerPrices, NetworkDiskPrices,
     ObjectStorePrices, RoundTripTimes, TrafficPrices,
 };
-pub use compat::*;
-use demand::{NodeDemand, UTILIZATION_TARGET};
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::demand::{CACHE_MEMORY_FRACTION, NodeDemand, UTILIZATION_TARGET};
-    pub use crate::working_set::{
-        KeyBucket, USUAL_SKEW, fit_miss_rate_to_memory, lru_miss_rate, zipf_buckets,
-    };
-}
+pub use crate::demand::{CACHE_MEMORY_FRACTION, NodeDemand, UTILIZATION_TARGET};
+pub use crate::working_set::{
+    KeyBucket, USUAL_SKEW, fit_miss_rate_to_memory, lru_miss_rate, zipf_buckets,
+};
 
 /// The assumptions about the workload and the hardware.
 #[derive(Clone, Copy, Debug, PartialEq)]

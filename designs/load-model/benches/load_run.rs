@@ -4,14 +4,15 @@
     reason = "a benchmark reads the clock and its own memory use"
 )]
 
+use kvorum_lessons as _;
+
 use std::error::Error;
 use std::hint::black_box;
 use std::time::{Duration, Instant};
 
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::DesignDrawing;
 use kvorum_estimator::Catalog;
-use kvorum_load_model::SystemDesign;
-use kvorum_load_model::internal::{run_graph, to_drawing};
+use kvorum_load_model::run_graph;
 
 const RUNS: usize = 7;
 /// The boxes of one cell, each with its machines at a million requests per second.
@@ -65,12 +66,12 @@ fn median_time(drawing: &DesignDrawing) -> Result<Duration, Box<dyn Error>> {
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("Each time is the median of {RUNS} runs.");
-    let mut design = SystemDesign::parse(include_str!("design.toml"))?;
+    let mut design = DesignDrawing::parse(include_str!("design.toml"))?;
     for rate in ["1M", "10M"] {
-        design.set("workload.rate", rate)?;
+        design.workload.insert("rate".to_owned(), rate.to_owned());
         println!(
             "100 nodes, {rate} requests per second: {:.0?}",
-            median_time(&to_drawing(&design))?
+            median_time(&design)?
         );
     }
     let (small, large) = (

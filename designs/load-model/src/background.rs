@@ -1,6 +1,6 @@
 //! The work on a store that no client waits for: its data services, and the rebuild of a node.
 
-use kvorum_estimator::internal::NodeDemand;
+use kvorum_estimator::NodeDemand;
 use kvorum_estimator::{Inputs, format_quantity};
 
 use crate::event::{EventAction, EventTarget};

@@ -4,10 +4,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxBehavior, BoxIndex, FlowStep, WorkerOptions, arrows_of_steps,
 };
-use kvorum_estimator::internal::CACHE_MEMORY_FRACTION;
+use kvorum_estimator::CACHE_MEMORY_FRACTION;
 
 use crate::fluid::FluidWalk;
 use crate::gate::RateGate;

@@ -1,6 +1,6 @@
 //! What a worker saves by collecting messages. It can merge only those that change the same item.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BoxBehavior, BoxIndex, DesignGraph, GraphTable, KeyClass, ManagedStore,
 };
 

@@ -1,6 +1,6 @@
 //! Finds the resource that runs out first, and describes it.
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex, ManagedStore, format_count};
+use kvorum_design::{BehaviorKind, BoxIndex, ManagedStore, format_count};
 use kvorum_estimator::format_quantity;
 
 use crate::backlog::Backlogs;

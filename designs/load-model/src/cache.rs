@@ -3,7 +3,7 @@
 //! Keys with similar popularity form a bucket, and the cache tracks which fraction of each bucket it holds. Misses fill
 //! it, while writes, the TTL and eviction empty it. The hit ratio follows from those rates.
 
-use kvorum_design::internal::CacheOptions;
+use kvorum_design::CacheOptions;
 
 /// The requests per second for each of a bucket's keys.
 #[derive(Clone, Copy, Debug)]

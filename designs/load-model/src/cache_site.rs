@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex};
+use kvorum_design::{BehaviorKind, BoxIndex};
+use kvorum_estimator::CACHE_MEMORY_FRACTION;
 use kvorum_estimator::HardwareRole;
-use kvorum_estimator::internal::CACHE_MEMORY_FRACTION;
 
 use crate::cache::{BucketTraffic, CacheContents, CacheLookups, FillQuality};
 use crate::pool::TrafficShares;

@@ -1,6 +1,6 @@
 //! The monthly cost of a design, and of the same workload on DynamoDB.
 
-use kvorum_design::internal::{BalancerRole, BoxBehavior, BoxIndex, ManagedStore, ProductFigures};
+use kvorum_design::{BalancerRole, BoxBehavior, BoxIndex, ManagedStore, ProductFigures};
 use kvorum_estimator::Catalog;
 use serde::Serialize;
 

@@ -2,7 +2,7 @@
 
 use core::ops::Range;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AccessKind, BehaviorKind, BoxIndex, DesignGraph, FlowStep, KeyClass, TableAccess,
 };
 

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use kvorum_design::internal::GraphBox;
+use kvorum_design::GraphBox;
 use serde::Serialize;
 
 /// A mistake in a design.

@@ -2,13 +2,13 @@
 
 use core::ops::Range;
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex, DesignGraph, OptionRange, find_preset};
+use kvorum_design::{BehaviorKind, BoxIndex, DesignGraph, OptionRange, find_preset};
 
 use crate::error::DesignError;
 use crate::machine::has_machines;
 use crate::pool::MachinePool;
 
-pub(crate) const EVENTS: &str = "workload.events";
+const EVENTS: &str = "workload.events";
 /// The maximum number of events in one run.
 const EVENTS_MAX: usize = 16;
 /// The maximum number of words that name a part.
@@ -53,15 +53,14 @@ pub(crate) struct LoadEvent {
 }
 
 impl LoadEvent {
-    /// Parses an event. Without a graph, it checks only the syntax, and that any box is named by its kind.
-    pub(crate) fn parse(written: &str, graph: Option<&DesignGraph>) -> Result<Self, DesignError> {
+    pub(crate) fn parse(written: &str, graph: &DesignGraph) -> Result<Self, DesignError> {
         Self::parse_words(written, graph).map_err(|advice| {
             let message = format!("'{written}' is not a valid event; {advice}");
             DesignError::new(EVENTS, message.replace(char::is_control, " "))
         })
     }
 
-    fn parse_words(written: &str, graph: Option<&DesignGraph>) -> Result<Self, String> {
+    fn parse_words(written: &str, graph: &DesignGraph) -> Result<Self, String> {
         let (times, text) = written
             .split_once(':')
             .ok_or("start with a time, as in '20s: fail zone 1'")?;
@@ -181,10 +180,10 @@ impl LoadEvent {
 /// Returns whether an event only changes the traffic.
 #[must_use]
 pub fn is_spike(event: &str, graph: &DesignGraph) -> bool {
-    LoadEvent::parse(event, Some(graph)).is_ok_and(|it| matches!(it.action, EventAction::Spike(_)))
+    LoadEvent::parse(event, graph).is_ok_and(|it| matches!(it.action, EventAction::Spike(_)))
 }
 
-pub(crate) fn check_event_count(count: usize) -> Result<(), DesignError> {
+fn check_event_count(count: usize) -> Result<(), DesignError> {
     match count > EVENTS_MAX {
         true => Err(DesignError::new(
             EVENTS,
@@ -197,7 +196,7 @@ pub(crate) fn check_event_count(count: usize) -> Result<(), DesignError> {
 pub(crate) fn read_events(graph: &DesignGraph) -> Result<Vec<LoadEvent>, DesignError> {
     check_event_count(graph.drawing.events.len())?;
     let read = |written: &String| {
-        let event = LoadEvent::parse(written, Some(graph))?;
+        let event = LoadEvent::parse(written, graph)?;
         match event.find_problem(graph) {
             Some(problem) => Err(DesignError::new(
                 EVENTS,
@@ -209,8 +208,8 @@ pub(crate) fn read_events(graph: &DesignGraph) -> Result<Vec<LoadEvent>, DesignE
     graph.drawing.events.iter().map(read).collect()
 }
 
-fn parse_target(words: &[&str], graph: Option<&DesignGraph>) -> Result<EventTarget, String> {
-    let (name, boxes) = (words.join(" "), graph.map_or(&[][..], |it| &it.boxes));
+fn parse_target(words: &[&str], graph: &DesignGraph) -> Result<EventTarget, String> {
+    let (name, boxes) = (words.join(" "), &graph.boxes);
     let is_named = |id: &str| id.eq_ignore_ascii_case(&name);
     let index =
         |number| Ok::<_, String>(OptionRange::Integer("1", "10,000").parse(number)? as usize - 1);
@@ -282,10 +281,7 @@ fn parse_target(words: &[&str], graph: Option<&DesignGraph>) -> Result<EventTarg
                 .filter(|it| it.kind() != BehaviorKind::Client)
                 .map(|it| it.id.as_str())
                 .collect();
-            let ids = graph.map_or(
-                "balancer, metadata, coordinator, cache, store".to_owned(),
-                |_| ids.join(", "),
-            );
+            let ids = ids.join(", ");
             Err(format!("the parts are {ids}, node N, zone N and region N"))
         }
     }

@@ -1,6 +1,6 @@
 //! Interprets the flows for all requests at once. It divides them exactly at each step, so the load has no sampling noise.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BalancerRole, BoxBehavior, BoxIndex, CachingPolicy, FlowStep, StoreOptions,
 };
 

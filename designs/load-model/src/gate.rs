@@ -1,6 +1,6 @@
 //! A limit on a rate that isn't a machine's: a limiter's, a full queue's, a product's or a partition's.
 
-use kvorum_design::internal::{BoxIndex, ManagedStore, StoreLayout, StoreOptions};
+use kvorum_design::{BoxIndex, ManagedStore, StoreLayout, StoreOptions};
 use kvorum_estimator::{Catalog, Hardware};
 
 use crate::pool::Access;

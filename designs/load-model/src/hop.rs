@@ -1,9 +1,7 @@
 //! Samples one request along one arrow: the network, the target's queues, and a store's replicas.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{
-    ArrowIndex, BalancerRole, BehaviorKind, BoxBehavior, BoxIndex, StoreOptions,
-};
+use kvorum_design::{ArrowIndex, BalancerRole, BehaviorKind, BoxBehavior, BoxIndex, StoreOptions};
 
 use crate::gate::RateGate;
 use crate::machine::broker_copies;

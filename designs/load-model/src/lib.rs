@@ -13,14 +13,21 @@
 //! delivers the messages of queues and streams.
 //!
 //! ```
+//! # use kvorum_lessons as _;
+//! use kvorum_design::DesignDrawing;
 //! use kvorum_estimator::Catalog;
-//! use kvorum_load_model::SystemDesign;
+//! use kvorum_load_model::run_graph;
 //!
-//! let design = SystemDesign::parse("nodes = 3\n[workload]\nrate = '1M'\nduration = '5s'")?;
-//! let result = design.run(Catalog::built_in())?;
+//! let text = "arrows = ['client -> store']
+//!     boxes = { client = {}, store = { nodes = 3 } }
+//!     workload = { rate = '1M', duration = '5s' }";
+//! let result = run_graph(&DesignDrawing::parse(text)?.read()?, Catalog::built_in())?;
 //! assert!(result.bottleneck.utilization > 1.0);
-//! # Ok::<(), kvorum_load_model::DesignError>(())
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+
+#[cfg(test)]
+use kvorum_lessons as _;
 
 mod background;
 mod backlog;
@@ -29,7 +36,6 @@ mod bottleneck;
 mod cache;
 mod cache_site;
 mod chart;
-mod compat;
 mod concurrency;
 mod cost;
 mod demand;
@@ -65,7 +71,6 @@ mod table_review;
 mod topology;
 mod traffic;
 
-pub use compat::{SETTINGS, SystemDesign, SystemSetting, ValueRange};
 pub use cost::{CostItem, MonthlyCost};
 pub use error::DesignError;
 pub use result::{
@@ -74,16 +79,11 @@ pub use result::{
 };
 pub use services::SERVICE_SECTIONS;
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::compat::to_drawing;
-    pub use crate::event::is_spike;
-    pub use crate::machine::choose_hardware;
-    pub use crate::recent_runs::run_or_reuse;
-    pub use crate::result::DroppedCalls;
-    pub use crate::simulation::{monthly_cost_usd, run_graph, validate_graph};
-    pub use crate::sizing::{size_graph, size_primaries};
-    pub use crate::storage::{StoreFigures, store_figures};
-    pub use crate::table_review::{TableProblem, TableProblemKind, TableReview, review_tables};
-}
+pub use crate::event::is_spike;
+pub use crate::machine::choose_hardware;
+pub use crate::recent_runs::run_or_reuse;
+pub use crate::result::DroppedCalls;
+pub use crate::simulation::{monthly_cost_usd, run_graph, validate_graph};
+pub use crate::sizing::{size_graph, size_primaries};
+pub use crate::storage::{StoreFigures, store_figures};
+pub use crate::table_review::{TableProblem, TableProblemKind, TableReview, review_tables};

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::{BehaviorKind, BoxBehavior, GraphBox, ManagedStore, StoreOptions};
-use kvorum_estimator::internal::NodeDemand;
+use kvorum_design::{BehaviorKind, BoxBehavior, GraphBox, ManagedStore, StoreOptions};
+use kvorum_estimator::NodeDemand;
 use kvorum_estimator::{Catalog, Hardware, HardwareRole, Inputs, format_quantity};
 
 use crate::demand::RequestDemand;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BoxBehavior, BoxIndex, DesignGraph, ManagedStore, StoreOptions, format_bytes,
 };
 use kvorum_estimator::Catalog;

@@ -1,6 +1,6 @@
 //! Says which of a design's names, settings and machines don't do what its author might expect.
 
-use kvorum_design::internal::{BoxIndex, FlowStep, ManagedStore, StoreArchitecture, format_count};
+use kvorum_design::{BoxIndex, FlowStep, ManagedStore, StoreArchitecture, format_count};
 
 use crate::machine::has_machines;
 use crate::pauses::deposed_fraction;

@@ -1,6 +1,6 @@
 //! Chooses the length of a step and the number of samples, so that every design runs in about the same time.
 
-use kvorum_design::internal::{ArrowIndex, DesignGraph, FlowStep};
+use kvorum_design::{ArrowIndex, DesignGraph, FlowStep};
 
 use crate::recorder::WINDOWS;
 use crate::sample::{RETRIES_PER_REQUEST_MAX, SAMPLED_CALLS_MAX};

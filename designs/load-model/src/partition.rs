@@ -6,10 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
-    ArrowIndex, BehaviorKind, BoxIndex, DesignGraph, KeyClass, ManagedStore,
-};
-use kvorum_estimator::internal::{KeyBucket, zipf_buckets};
+use kvorum_design::{ArrowIndex, BehaviorKind, BoxIndex, DesignGraph, KeyClass, ManagedStore};
+use kvorum_estimator::{KeyBucket, zipf_buckets};
 
 use crate::batch::{batch_size, merge_partitions};
 use crate::cache_site::ReadMix;

@@ -1,6 +1,6 @@
 //! What it costs if a failure detector mistakes a pause for a crash. Requests that would only have waited then fail.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BalancerRole, BoxBehavior, DesignGraph, GraphBox, StoreArchitecture,
 };
 

@@ -1,7 +1,7 @@
 //! Identical machines with equal load, and the queues in front of their processors, disks and network links.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::BoxIndex;
+use kvorum_design::BoxIndex;
 
 use crate::event::{EventAction, LoadEvent};
 use crate::machine::{MachineWork, ServiceTimes, SizedTask};

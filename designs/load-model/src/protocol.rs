@@ -1,6 +1,6 @@
 //! The message pattern of a read and of a write in each architecture. Tests compare them with the real engine.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, DesignGraph, ManagedStore, ReplicaLevel, StoreArchitecture, StoreOptions,
 };
 

@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use kvorum_design::internal::{DesignGraph, RecentResults};
+use kvorum_design::{DesignGraph, RecentResults};
 use kvorum_estimator::Catalog;
 
 use crate::simulation::run_graph;
@@ -28,7 +28,7 @@ pub fn run_or_reuse(graph: &DesignGraph, catalog: &Catalog) -> Result<LoadResult
 
 #[cfg(test)]
 mod tests {
-    use kvorum_design::internal::DesignDrawing;
+    use kvorum_design::DesignDrawing;
 
     use super::{Catalog, run_graph, run_or_reuse};
 

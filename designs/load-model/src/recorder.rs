@@ -3,7 +3,7 @@
 use core::ops::Range;
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::BoxIndex;
+use kvorum_design::BoxIndex;
 
 use crate::backlog::Backlogs;
 use crate::batch::batch_size;

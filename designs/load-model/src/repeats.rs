@@ -2,7 +2,7 @@
 //!
 //! The samples measure how often that happens, and the fluid walk adds that much load in the next step.
 
-use kvorum_design::internal::{ArrowIndex, BoxBehavior, BoxIndex, DesignGraph, ManagedStore};
+use kvorum_design::{ArrowIndex, BoxBehavior, BoxIndex, DesignGraph, ManagedStore};
 
 use crate::machine::has_machines;
 use crate::managed::slower_fraction;

@@ -2,7 +2,7 @@
 
 use kvorum::base::rng::Rng;
 use kvorum::node::FORWARD_TIMEOUT;
-use kvorum_design::internal::{StoreArchitecture, StoreOptions};
+use kvorum_design::{StoreArchitecture, StoreOptions};
 use kvorum_estimator::RoundTripTimes;
 
 use crate::pool::{Access, Location, MachinePool};

@@ -1,6 +1,6 @@
 //! The result of a load run.
 
-use kvorum_design::internal::{BoxBehavior, GraphBox};
+use kvorum_design::{BoxBehavior, GraphBox};
 use kvorum_estimator::format_quantity;
 use serde::Serialize;
 

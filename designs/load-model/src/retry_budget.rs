@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{ArrowIndex, CallOptions};
+use kvorum_design::{ArrowIndex, CallOptions};
 
 use crate::traffic::RequestBatch;
 

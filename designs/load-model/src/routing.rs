@@ -1,6 +1,6 @@
 //! Where callers send their requests, and how soon they notice a failure.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BalancerOptions, BalancerRole, BehaviorKind, BoxBehavior, BoxIndex, FlowStep,
     ManagedStore, StoreLayout,
 };

@@ -4,7 +4,7 @@
 //! later step. It replays what it has already observed from a journal, and continues from there.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{ArrowIndex, BoxIndex, FlowStep};
+use kvorum_design::{ArrowIndex, BoxIndex, FlowStep};
 
 use crate::gate::RateGate;
 use crate::hop::{HopKind, RequestPlace, SampledHop};

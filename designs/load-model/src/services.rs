@@ -3,9 +3,9 @@
 //! It is spread evenly over the partitions, where it competes with the clients' reads and writes. It isn't sampled, so it
 //! has no latency of its own.
 
-use kvorum_design::internal::{BoxIndex, DesignGraph, StoreLayout, StoreOptions};
-use kvorum_estimator::internal::{NodeDemand, UTILIZATION_TARGET};
+use kvorum_design::{BoxIndex, DesignGraph, StoreLayout, StoreOptions};
 use kvorum_estimator::{Catalog, Hardware, HardwareRole, format_quantity};
+use kvorum_estimator::{NodeDemand, UTILIZATION_TARGET};
 
 use crate::cost::SECONDS_PER_MONTH;
 use crate::demand::stored_items;

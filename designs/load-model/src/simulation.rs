@@ -1,7 +1,7 @@
 //! The main loop: faults, arrivals, backlogs, queues, sampled requests and retries.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{DesignGraph, StoreLayout};
+use kvorum_design::{DesignGraph, StoreLayout};
 use kvorum_estimator::Catalog;
 
 use crate::background::{add_rebuild_work, add_service_work, schedule_rebuilds};

@@ -3,8 +3,8 @@
 //! A box gets enough for its data, and for the peak with one zone down. Events and hot keys don't count, so a run can
 //! still show that they overload it.
 
-use kvorum_design::internal::{BoxIndex, DesignGraph, GraphBox, StoreArchitecture};
-use kvorum_estimator::internal::UTILIZATION_TARGET;
+use kvorum_design::{BoxIndex, DesignGraph, GraphBox, StoreArchitecture};
+use kvorum_estimator::UTILIZATION_TARGET;
 use kvorum_estimator::{Catalog, Inputs};
 
 use crate::error::DesignError;

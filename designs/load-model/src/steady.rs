@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BehaviorKind, BoxIndex, DEPTH_MAX, KeyClass, ManagedStore, StoreOptions,
 };
-use kvorum_estimator::internal::{CACHE_MEMORY_FRACTION, KeyBucket, lru_miss_rate};
+use kvorum_estimator::{CACHE_MEMORY_FRACTION, KeyBucket, lru_miss_rate};
 
 use crate::cache_site::ReadMix;
 use crate::fluid::FluidWalk;

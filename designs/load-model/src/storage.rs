@@ -2,7 +2,7 @@
 //!
 //! The figures for compaction are those for 1,280 memtables of data in `engine/benches/README.md`.
 
-use kvorum_design::internal::{DesignGraph, StoreCompaction, StoreOptions};
+use kvorum_design::{DesignGraph, StoreCompaction, StoreOptions};
 use kvorum_estimator::{Catalog, Inputs, format_quantity};
 
 use crate::system::LoadSystem;

@@ -3,11 +3,9 @@
 use core::ops::Range;
 use std::collections::VecDeque;
 
-use kvorum_design::internal::{
-    BehaviorKind, BoxBehavior, BoxIndex, DesignGraph, GraphBox, StoreLayout,
-};
-use kvorum_estimator::internal::{KeyBucket, UTILIZATION_TARGET};
+use kvorum_design::{BehaviorKind, BoxBehavior, BoxIndex, DesignGraph, GraphBox, StoreLayout};
 use kvorum_estimator::{Catalog, Hardware};
+use kvorum_estimator::{KeyBucket, UTILIZATION_TARGET};
 
 use crate::cache_site::CacheSite;
 use crate::concurrency::OpenRequests;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxIndex, DesignGraph, StoreArchitecture, StoreLayout, StoreOptions,
 };
 

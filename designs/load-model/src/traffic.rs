@@ -1,8 +1,6 @@
 //! Requests that travel together, and their effects on the system.
 
-use kvorum_design::internal::{
-    ArrowIndex, BehaviorKind, BoxBehavior, BoxIndex, DataRole, FlowStep,
-};
+use kvorum_design::{ArrowIndex, BehaviorKind, BoxBehavior, BoxIndex, DataRole, FlowStep};
 
 use crate::backlog::LaneKey;
 use crate::demand::{RequestDemand, demand_index};

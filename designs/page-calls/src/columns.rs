@@ -1,8 +1,8 @@
-//! The columns of the table. They are for Kvorum's other crates, and can change in any release.
+//! The columns of the table.
 
 use core::time::Duration;
 
-pub use crate::{call_table, dispatch_call, expand_calls};
+use crate::call_table;
 
 /// One row of the table, without its handler and its types.
 #[derive(Clone, Copy, Debug)]
@@ -74,13 +74,11 @@ pub enum CallEnvelope {
     Check,
 }
 
-/// Where `kvorum learn` answers a call.
+/// Whether `kvorum learn` answers a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallRoute {
-    /// Under `/api/`. The route and its JSON must stay compatible.
-    Released,
-    /// Under `/api/internal/`, where any release can change it.
-    Internal,
+    /// It answers at `/api/` and the call's name. Only its own pages use that route, so any release can change it.
+    Served,
     /// Only the static site makes the call.
     Static,
 }
@@ -119,14 +117,11 @@ pub fn page_calls() -> impl Iterator<Item = &'static PageCall> {
 }
 
 impl PageCall {
-    /// Returns the path at which `kvorum learn` answers the call. The whiteboard's calls share one, and name an `action`.
+    /// Returns the path at which `kvorum learn` answers the call.
     #[must_use]
     pub fn path(&self) -> Option<String> {
-        let (prefix, name) = (self.prefix.trim_start_matches("internal/"), self.name);
         match self.route {
-            _ if self.group == CallGroup::Board => Some("/api/interview/board".to_owned()),
-            CallRoute::Released => Some(format!("/api/{prefix}{name}")),
-            CallRoute::Internal => Some(format!("/api/internal/{prefix}{name}")),
+            CallRoute::Served => Some(format!("/api/{}{}", self.prefix, self.name)),
             CallRoute::Static => None,
         }
     }

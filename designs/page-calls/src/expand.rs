@@ -30,14 +30,14 @@ macro_rules! expand_calls {
     };
 
     (@rows (list) $group:ident $prefix:literal $([$name:literal $module:ident $time:ident $envelope:ident $route:ident $($rest:tt)*])*) => {
-        &[$($crate::internal::PageCall {
-            group: $crate::internal::CallGroup::$group,
+        &[$($crate::PageCall {
+            group: $crate::CallGroup::$group,
             prefix: $prefix,
             name: $name,
-            module: $crate::internal::CallModule::$module,
-            time: $crate::internal::CallTime::$time,
-            envelope: $crate::internal::CallEnvelope::$envelope,
-            route: $crate::internal::CallRoute::$route,
+            module: $crate::CallModule::$module,
+            time: $crate::CallTime::$time,
+            envelope: $crate::CallEnvelope::$envelope,
+            route: $crate::CallRoute::$route,
         }),*]
     };
 
@@ -60,10 +60,6 @@ macro_rules! expand_calls {
     (@call ($handler:path) ($($context:expr),*) () $sent:expr, $malformed:expr) => {
         $handler($($context),*)
     };
-    (@call ($handler:path) ($($context:expr),*) (raw $request:ty) $sent:expr, $malformed:expr) => {{
-        let _: Option<$request> = None;
-        $handler($($context,)* $sent)
-    }};
     (@call ($handler:path) ($($context:expr),*) ($request:ty) $sent:expr, $malformed:expr) => {
         $handler($($context,)* &<$request as ::serde::Deserialize>::deserialize($sent).map_err($malformed)?)
     };

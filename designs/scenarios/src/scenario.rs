@@ -7,14 +7,13 @@ mod validate;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::DesignDrawing;
-pub use kvorum_design_check::internal::Data;
-use kvorum_design_check::internal::{InterviewFault, parse_fault};
+use kvorum_design::DesignDrawing;
+pub use kvorum_design_check::Data;
+use kvorum_design_check::{InterviewFault, parse_fault};
 use serde::Deserialize;
 
 pub use catalog::{
-    PerScenario, SCENARIO_DATA, SCENARIOS_FOLDER, all, built_in_scenario_files, find,
-    set_user_scenarios,
+    PerScenario, SCENARIOS_FOLDER, all, built_in_scenario_files, find, set_user_scenarios,
 };
 pub use validate::{check_identifier, validate_problem};
 
@@ -317,23 +316,15 @@ impl Scenario {
             None => Ok(()),
         }
     }
-}
 
-/// The internal methods of [`Scenario`].
-pub trait ScenarioMethods: Sized {
     /// Returns the first operation that stores data.
-    fn first_write_operation(&self) -> Option<&ClientOperation>;
-    /// Returns the text of one of the scenario's files, which is empty if the file doesn't exist.
-    fn file(&self, name: &str) -> &'static str;
-}
-
-impl ScenarioMethods for Scenario {
-    fn first_write_operation(&self) -> Option<&ClientOperation> {
+    pub fn first_write_operation(&self) -> Option<&ClientOperation> {
         let mut operations = self.operations.iter();
         operations.find(|it| !matches!(it.kind, OperationKind::Read | OperationKind::Delete))
     }
 
-    fn file(&self, name: &str) -> &'static str {
+    /// Returns the text of one of the scenario's files, which is empty if the file doesn't exist.
+    pub fn file(&self, name: &str) -> &'static str {
         self.files.get(name).copied().unwrap_or_default()
     }
 }

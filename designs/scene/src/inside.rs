@@ -159,7 +159,7 @@ impl SceneInside {
         (key, values): (&str, &[SceneValue]),
         sought: Option<&str>,
     ) -> Self {
-        let switches = &cluster.config().leaders.switches;
+        let switches = &cluster.config().switches;
         let changes = cluster.trace().recording().map(|it| it.store_changes());
         let changes = Vec::from_iter(changes.into_iter().flatten().filter(|it| it.node == node));
         let sights = || changes.iter().filter_map(|it| it.sight.as_ref());

@@ -13,7 +13,7 @@
 
 #![allow(
     missing_docs,
-    reason = "every item is internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
 
 mod claims;
@@ -26,14 +26,10 @@ mod ring;
 mod trees;
 mod writes;
 
-/// Items that only Kvorum's own crates use.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::frame::*;
-    pub use crate::inside::{FileLookup, SceneFile, SceneInside};
-    pub use crate::play::{ScenePlay, ScenePlayer, SceneRun, SceneStep, ScriptStep};
-    pub use crate::recorder::SceneRecorder;
-    pub use crate::requests::CLIENT_ROUND_TRIP_MS;
-    pub use crate::ring::{RING_POSITIONS, SceneRing, ring_position, share_sample_size};
-    pub use crate::trees::SceneTrees;
-}
+pub use crate::frame::*;
+pub use crate::inside::{FileLookup, SceneFile, SceneInside};
+pub use crate::play::{ScenePlay, ScenePlayer, SceneRun, SceneStep, ScriptStep};
+pub use crate::recorder::SceneRecorder;
+pub use crate::requests::CLIENT_ROUND_TRIP_MS;
+pub use crate::ring::{RING_POSITIONS, SceneRing, ring_position, share_sample_size};
+pub use crate::trees::SceneTrees;

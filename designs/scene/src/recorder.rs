@@ -162,7 +162,7 @@ impl SceneRecorder {
         self.writes.has_vectors = !has_leaders && config.conflict == Conflict::Siblings;
         self.writes.is_merged = !has_leaders && matches!(config.conflict, Conflict::Crdt(_));
         self.writes.is_opaque |= self.writes.is_merged || self.key[0] != 0;
-        self.writes.may_vanish |= config.ttl.is_some() || config.leaders.switches.evicts;
+        self.writes.may_vanish |= config.ttl.is_some() || config.switches.evicts;
         self.requests.iter_mut().for_each(|it| it.is_new = false);
         let facts = fact_log(cluster.world()).map_or(&[][..], |it| it.facts());
         for fact in &facts[core::mem::replace(&mut self.applied, facts.len())..] {

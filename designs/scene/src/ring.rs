@@ -78,7 +78,7 @@ fn owners_of(cluster: &Cluster, key: &[u8]) -> Vec<u32> {
 }
 
 fn is_full(cluster: &Cluster, node: kvorum::NodeId) -> bool {
-    let switches = &cluster.config().leaders.switches;
+    let switches = &cluster.config().switches;
     let used = || storage_usage(cluster, node).map_or(0, |it| it.memory_bytes);
     switches.memory_bytes > 0
         && !switches.has_sstables

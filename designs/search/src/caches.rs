@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BoxIndex, CacheOptions, CachingPolicy, FlowStep};
+use kvorum_design::{ArrowIndex, BoxIndex, CacheOptions, CachingPolicy, FlowStep};
 
 use crate::executor::{Millis, millis};
 use crate::interpreter::{

@@ -4,7 +4,7 @@
 
 mod store;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BoxBehavior, BoxIndex, ClaimScope, SystemGuarantee, join_with_and,
 };
 

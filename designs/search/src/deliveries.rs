@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxBehavior, BoxIndex, FlowStep};
+use kvorum_design::{ArrowIndex, BehaviorKind, BoxBehavior, BoxIndex, FlowStep};
 
 use crate::executor::{FOREVER, Millis};
 use crate::interpreter::{BoxMessage, CallFailure, FlowCall};

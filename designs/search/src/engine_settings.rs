@@ -1,28 +1,20 @@
 //! Converts a store's mechanisms to the engine's settings. The search and the scripts both use it, so a mechanism that a
-//! store lacks is off in every run, and one that it has follows the rule of the real systems.
+//! store lacks is off in every run.
 
-use kvorum_design::internal::{StoreArchitecture, StoreCompaction, StoreOptions, StoreReadRepair};
+use kvorum_design::{StoreArchitecture, StoreCompaction, StoreOptions, StoreReadRepair};
 
 /// Returns the settings of a `cluster` line that differ from the engine's defaults. They override a run's own timers.
 ///
 /// It leaves out the storage of a store that is only in memory, because each kind of run has its own way to empty that.
 #[must_use]
-pub fn mechanism_settings(
-    store: &StoreOptions,
-    zones: usize,
-    uses_paxos: bool,
-) -> Vec<(&'static str, &'static str)> {
+pub fn mechanism_settings(store: &StoreOptions, uses_paxos: bool) -> Vec<(&'static str, String)> {
     let (has_disk, is_leaderless) = (
         !store.is_in_memory,
         store.architecture == StoreArchitecture::Leaderless,
     );
-    let uses_hints = is_leaderless && !uses_paxos && store.has_hints;
-    // A ring puts one replica in each zone anyway, and a single further one can't make the spread uneven.
-    let can_be_uneven = store.is_zone_aware && zones > 1 && store.replication >= zones + 2;
+    let fsync = format!("{}ms", crate::executor::millis(store.fsync_interval));
+    let is_strict = is_leaderless && !uses_paxos && !store.sloppy;
     let settings = [
-        ("sloppyreads", "on", uses_hints && store.sloppy),
-        ("hintfrom", "outage", uses_hints && store.replication > 1),
-        ("evenzones", "on", is_leaderless && can_be_uneven),
         ("wal", "off", has_disk && !store.has_wal),
         ("sstables", "off", has_disk && !store.has_sstables),
         (
@@ -30,9 +22,24 @@ pub fn mechanism_settings(
             store.compaction.word(),
             store.has_sstables && store.compaction != StoreCompaction::Leveled,
         ),
+        (
+            "fsync",
+            fsync.as_str(),
+            store.has_wal && store.fsync_interval > 0.0,
+        ),
+        (
+            "failfast",
+            "on",
+            is_strict && store.has_gossip && store.fails_fast,
+        ),
         ("bloom", "off", store.has_sstables && !store.has_bloom),
         ("eviction", "lru", store.evicts && !uses_paxos),
         ("zoneaware", "off", !store.is_zone_aware),
+        (
+            "evenzones",
+            "off",
+            is_leaderless && store.is_zone_aware && !store.has_even_zones,
+        ),
         // With consensus, a delete is an ordinary change that every replica applies in order.
         (
             "tombstones",
@@ -52,6 +59,6 @@ pub fn mechanism_settings(
         settings
             .into_iter()
             .filter(|it| it.2)
-            .map(|it| (it.0, it.1)),
+            .map(|it| (it.0, it.1.to_owned())),
     )
 }

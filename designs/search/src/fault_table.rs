@@ -1,8 +1,8 @@
 //! The fault model: every kind of fault, and the claims that have to survive it. The sweep, the random runs, waivers and
 //! the manual all use this table.
 
-use kvorum_design::internal::ClaimScope::{self, Always, Healthy, Outages};
-use kvorum_design::internal::SystemGuarantee;
+use kvorum_design::ClaimScope::{self, Always, Healthy, Outages};
+use kvorum_design::SystemGuarantee;
 
 /// The name for slow replication and slow links together.
 const LAG: &str = "lag";
@@ -46,7 +46,7 @@ fault_table! {
     Arrow, "arrow", Always, "network partitions", "The link between two boxes fails.";
     Divide, "divide", Always, "network partitions", "A network partition divides a store's nodes, while callers reach both sides.";
     Cut, "cut", Always, "network partitions", "A network partition isolates one zone and its users.";
-    LongOutage, "two-weeks", Always, "crashes", "A store node is unreachable past the hint window, and until its hints have expired. For durability, a script runs this if a setting such as `purge` could matter.";
+    LongOutage, "two-weeks", Always, "crashes", "A store node is unreachable past the hint window, and until its hints have expired, unless fallback nodes keep them. For durability, a script runs this if a setting such as `purge` could matter.";
     Clock, "clock", Always, "clock skew", "The clock of one store node is 30 seconds ahead.";
     Power, "power", Always, "a power failure", "Every machine loses power, and restarts.";
     DiskLoss, "disk-loss", Always, "lost disks", "One server loses its disk.";

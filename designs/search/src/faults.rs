@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::{ArrowIndex, BehaviorKind};
+use kvorum_design::{ArrowIndex, BehaviorKind};
 
 use crate::executor::{Millis, millis};
 use crate::fault_table::FaultClass;

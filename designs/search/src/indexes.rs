@@ -3,7 +3,7 @@
 //! The new box has the ID and the settings of its store, so a story shows both on the drawn box. It follows that store's
 //! change stream, or gets a second call from each writer.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BoxBehavior, BoxIndex, DesignGraph, FlowStep, IndexUpdates, OperationEffect,
     SystemGuarantee, arrows_of_steps,
 };

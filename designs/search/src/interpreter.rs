@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BehaviorKind, BoxBehavior, FlowStep, SystemGuarantee, arrows_of_steps,
 };
 

@@ -1,7 +1,7 @@
 //! Checks a run's history and stored state against a claim.
 
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{ArrowIndex, AvailableTo, BoxIndex, StoreArchitecture};
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{ArrowIndex, AvailableTo, BoxIndex, StoreArchitecture};
 
 use crate::executor::{Millis, millis};
 use crate::interpreter::{KeyValue, KeyWrite, SCALED_LIMIT, WriteEffect};
@@ -301,8 +301,7 @@ impl HistoryJudge<'_> {
 
     fn find_disagreement(&self) -> Option<ClaimViolation> {
         // Adding a member to a set twice is the same as adding it once.
-        let is_set =
-            self.subject.operation().effect == kvorum_design::internal::OperationEffect::Add;
+        let is_set = self.subject.operation().effect == kvorum_design::OperationEffect::Add;
         let members = |value| self.writes.iter().map(move |it| it.0.count_in(value) > 0);
         let first = *self.history.finals.first()?;
         let differs = |value| value != first.1 && (!is_set || members(value).ne(members(first.1)));

@@ -16,7 +16,7 @@
 
 #![allow(
     missing_docs,
-    reason = "every item is internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
 
 mod caches;
@@ -43,19 +43,15 @@ mod stores;
 mod story;
 mod subject;
 
-/// The interface for Kvorum's other crates. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use kvorum_design::internal::join_with_and;
+pub use kvorum_design::join_with_and;
 
-    pub use crate::cause::RunDiagnosis;
-    pub use crate::engine_settings::mechanism_settings;
-    pub use crate::fault_table::{FAULT_TABLE, FaultClass};
-    pub use crate::scale::StoreSize;
-    pub use crate::search::{
-        FaultRules, RefutingPlan, SearchStage, SystemCounterexample, SystemFinding, search_system,
-    };
-    pub use crate::store_scripts::StorePosition;
-    pub use crate::story::names::node_name_prefix;
-    pub use crate::story::{StoryKind, StoryStep};
-}
+pub use crate::cause::RunDiagnosis;
+pub use crate::engine_settings::mechanism_settings;
+pub use crate::fault_table::{FAULT_TABLE, FaultClass};
+pub use crate::scale::StoreSize;
+pub use crate::search::{
+    FaultRules, RefutingPlan, SearchStage, SystemCounterexample, SystemFinding, search_system,
+};
+pub use crate::store_scripts::StorePosition;
+pub use crate::story::names::node_name_prefix;
+pub use crate::story::{StoryKind, StoryStep};

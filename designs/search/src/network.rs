@@ -3,7 +3,7 @@
 use core::cell::Cell;
 use std::rc::Rc;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BalancerRole, BehaviorKind, BoxBehavior, BoxIndex, FlowStep, StoreLayout,
 };
 

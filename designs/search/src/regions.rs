@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kvorum_design::internal::FlowStep;
+use kvorum_design::FlowStep;
 
 use crate::executor::{FOREVER, Millis, millis};
 use crate::interpreter::{FlowCall, WriteEffect};

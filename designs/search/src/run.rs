@@ -4,8 +4,8 @@ use core::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use kvorum_design::internal::SystemGuarantee::{Available, ExactlyOnce, StaysDeleted};
-use kvorum_design::internal::{ArrowIndex, BehaviorKind, BoxIndex};
+use kvorum_design::SystemGuarantee::{Available, ExactlyOnce, StaysDeleted};
+use kvorum_design::{ArrowIndex, BehaviorKind, BoxIndex};
 
 use crate::caches::CachedCopies;
 use crate::deliveries::{ASYNC_LAG, QueuedMessage};
@@ -235,7 +235,10 @@ impl SystemRun {
                     }
                     self.history.borrow_mut().settled_at = self.executor.now.get();
                 }
-                Begin => self.record_general(RunEvent::Began),
+                Begin => {
+                    self.fsync_stores();
+                    self.record_general(RunEvent::Began);
+                }
                 Evict(count) => {
                     // A write-behind cache keeps a value until the store has it.
                     let nearest = layers.iter().take(*count);

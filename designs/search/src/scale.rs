@@ -3,7 +3,7 @@
 //! Whether a store survives the loss of a zone depends on how many of a key's replicas are in it. The small cluster keeps
 //! that number, and it keeps enough nodes in each zone for the fallbacks and elections that the full one allows.
 
-use kvorum_design::internal::{StoreArchitecture, StoreOptions};
+use kvorum_design::{StoreArchitecture, StoreOptions};
 
 /// The fewest nodes that can be divided into a majority and a minority.
 const NODES_MIN: usize = 3;
@@ -25,14 +25,27 @@ impl StoreSize<'_> {
         (self.nodes + self.zones - 1 - zone) / self.zones
     }
 
-    /// Returns the most replicas of one key that share a zone. A store that knows its zones spreads them evenly. In any
-    /// other store, some key has as many in one zone as fit there.
+    /// Returns the most replicas of one key that share a zone. A store that knows its zones spreads them evenly, or
+    /// else gives each zone at least one. In any other store, some key has as many in one zone as fit there.
     #[must_use]
     pub fn replicas_in_fullest_zone(&self) -> usize {
-        match self.options.is_zone_aware {
-            true => self.options.replication.div_ceil(self.zones),
-            false => self.options.replication.min(self.nodes_in_zone(0)),
+        let replicas = self.options.replication;
+        if !self.options.is_zone_aware {
+            replicas.min(self.nodes_in_zone(0))
+        } else if self.can_be_uneven() {
+            (replicas + 1 - self.zones).min(self.nodes_in_zone(0))
+        } else {
+            replicas.div_ceil(self.zones)
         }
+    }
+
+    /// Returns whether the replicas beyond one per zone can crowd into one zone, as they can in Cassandra.
+    pub(crate) fn can_be_uneven(&self) -> bool {
+        let store = self.options;
+        store.architecture == StoreArchitecture::Leaderless
+            && store.is_zone_aware
+            && !store.has_even_zones
+            && store.replication >= self.zones + 2
     }
 
     /// Returns the zone of each node in the small cluster. It has at least `wanted` nodes, unless the store has fewer.
@@ -52,6 +65,9 @@ impl StoreSize<'_> {
         // All nodes vote for a new primary, so each zone needs its share of them.
         let crowded = self.replicas_in_fullest_zone();
         if store.architecture == StoreArchitecture::Primary && crowded < store.replication {
+            count = count.max(crowded * self.zones);
+        }
+        if self.can_be_uneven() {
             count = count.max(crowded * self.zones);
         }
         if count > store.replication.max(wanted) {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use kvorum::blocking::ClusterConfig;
 use kvorum_base::hash::hash64_with;
-use kvorum_design::internal::{ArrowIndex, BoxIndex, DesignGraph, SystemClaim, SystemGuarantee};
+use kvorum_design::{ArrowIndex, BoxIndex, DesignGraph, SystemClaim, SystemGuarantee};
 
 use crate::cause::{RunDiagnosis, explain_violation};
 use crate::fault_table::FaultClass;

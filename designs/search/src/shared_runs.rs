@@ -6,10 +6,8 @@ use std::hash::DefaultHasher;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use kvorum_design::internal::RecentResults;
-use kvorum_design::internal::SystemGuarantee::{
-    Available, ExactlyOnce, Expires, Limited, StaysDeleted,
-};
+use kvorum_design::RecentResults;
+use kvorum_design::SystemGuarantee::{Available, ExactlyOnce, Expires, Limited, StaysDeleted};
 
 use crate::plans::RunPlan;
 use crate::run::{SystemHistory, run_plan};

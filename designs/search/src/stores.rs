@@ -20,7 +20,7 @@ use kvorum::membership::Liveness;
 use kvorum::node::{Condition, Edit, Hints, Level, Quorum, ReadRepair, ReplicationMode};
 use kvorum::sim::{ClockFault, DiskFault};
 use kvorum::{Code, NodeId};
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, FlowStep, OperationEffect, ReplicaLevel, StoreArchitecture, StoreOptions,
     SystemGuarantee,
 };
@@ -80,6 +80,10 @@ pub(crate) struct StoreCluster {
     isolated: Vec<NodeId>,
     /// Whether only its recovery changes the cluster between requests, and nothing else that depends on its clock.
     can_settle: bool,
+    /// The interval between fsyncs, which is 0 if each write waits for one.
+    fsync_interval: Millis,
+    /// When the oldest unsynced write is due for its fsync in the run's time, and the newest in the engine's.
+    pending_fsync: Option<(Millis, Millis)>,
     /// Whether anything depends on the changes that the replicas apply.
     pub(crate) is_followed: bool,
     pub(crate) submitted: Vec<SubmittedWrite>,
@@ -207,7 +211,6 @@ pub(crate) fn cluster_config(
             config.hint_window = Duration::from_millis(SHORT_HINT_WINDOW);
             config.grace = config.hint_window;
         }
-        (config.read, config.write) = (Level::Quorum, Level::Quorum);
     } else {
         let leaders = &mut config.leaders;
         leaders.mode = if store.architecture == StoreArchitecture::Raft {
@@ -230,9 +233,9 @@ pub(crate) fn cluster_config(
         has_hints: store.has_hints && config.hints != Hints::Off,
         ..store.clone()
     };
-    let (zones, uses_paxos) = (config.zones as usize, config.conflict == Conflict::Cas);
-    for (name, value) in mechanism_settings(&running, zones, uses_paxos) {
-        kvorum::script::set_cluster(&mut config, name, value)?;
+    let uses_paxos = config.conflict == Conflict::Cas;
+    for (name, value) in mechanism_settings(&running, uses_paxos) {
+        kvorum::script::set_cluster(&mut config, name, &value)?;
     }
     if is_leaderless && !subject.spans_regions(first.index) {
         config.seed = placement::seed_with_full_size_spread(subject, &servers, &config)?;
@@ -296,6 +299,8 @@ impl StoreCluster {
             open: Vec::new(),
             isolated: Vec::new(),
             can_settle: is_leaderless && !has_ttl && !plan.depends_on_store_time(),
+            fsync_interval: millis(store.fsync_interval),
+            pending_fsync: None,
             is_followed: arrows().any(|it| graph.arrows[it].from == first.index)
                 || servers.len() < subject.servers[first.index].len(),
             submitted: Vec::new(),
@@ -348,8 +353,35 @@ impl StoreCluster {
             self.engine
                 .run_for(Duration::from_millis((time - start).min(step)))?;
         }
+        // A cluster that slept through its periodic fsync would lose an old write in a power failure.
+        if self.pending_fsync.is_some_and(|it| it.0 <= now + time) {
+            self.run_until_fsync()?;
+        }
         mark_time(&mut self.engine, now + time);
         Ok(())
+    }
+
+    /// Runs the engine ahead of the run's clock, unless a request or a TTL would notice that.
+    fn run_until_fsync(&mut self) -> kvorum::Result<()> {
+        let can_skip = self.open.is_empty() && self.engine.config().ttl.is_none();
+        if let Some((_, due)) = self.pending_fsync.take_if(|_| can_skip) {
+            let rest = due.saturating_sub(self.engine_time());
+            self.engine.run_for(Duration::from_millis(rest))?;
+        }
+        Ok(())
+    }
+
+    fn engine_time(&self) -> Millis {
+        Duration::from_nanos(self.engine.now().0).as_millis() as Millis
+    }
+
+    /// Notes that a request may have left writes for the next periodic fsync.
+    fn await_fsync(&mut self, now: Millis) {
+        if self.fsync_interval > 0 {
+            let wait = self.fsync_interval + CATCH_UP;
+            let oldest = self.pending_fsync.map_or(now + wait, |it| it.0);
+            self.pending_fsync = Some((oldest, self.engine_time() + wait));
+        }
     }
 
     /// Returns whether more time would change nothing: the replicas agree, no hint waits, and every node knows which of
@@ -479,6 +511,13 @@ impl SystemRun {
         cluster.script.append(&replaced);
         (cluster.contexts, cluster.published_index) = (empty.contexts, 0);
         Ok(())
+    }
+
+    /// Lets every store's periodic fsync pass, so that what it has counts as old data.
+    pub(crate) fn fsync_stores(&self) {
+        for cluster in self.stores.borrow_mut().iter_mut() {
+            self.check_engine(cluster.run_until_fsync());
+        }
     }
 
     pub(crate) fn restart_store_node(&self, server: BoxServer) {
@@ -641,6 +680,7 @@ impl SystemRun {
                     cluster.open.remove(position);
                 }
                 cluster.stay_awake_until(self.executor.now.get() + CATCH_UP);
+                cluster.await_fsync(self.executor.now.get());
             }
             Err(error) => drop(result.replace(Some(Err(error)))),
         }

@@ -5,7 +5,7 @@ mod narration;
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowIndex, BehaviorKind, BoxIndex, OperationEffect, ReplicaLevel, StoreArchitecture,
     SystemGuarantee, join_with_and,
 };
@@ -399,7 +399,7 @@ impl Storyteller<'_> {
                 general(&format!("The key already has {value}."))
             }
             RunEvent::FailedOver => general("The system has time to fail over."),
-            RunEvent::Outlasted => general("The outage lasts so long that the hints expire."),
+            RunEvent::Outlasted => general("The outage lasts too long for hints to cover it."),
             RunEvent::Elected(server) => {
                 let (name, title) = (self.server(*server), self.leader_title(*server));
                 let caption = format!("{name} becomes the {title}.");

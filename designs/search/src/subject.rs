@@ -1,7 +1,7 @@
 //! What one series of runs tests: a claim, one client's operation, and the reads that should see it.
 
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{
     ArrowIndex, AvailableTo, BehaviorKind, BoxIndex, DataRole, DesignGraph, FlowStep,
     GraphOperation, OperationEffect, ReplicaLevel, StoreArchitecture, StoreLayout, StoreOptions,
     SystemClaim, arrows_of_steps,

@@ -2,8 +2,6 @@
 //! encoding, text and errors. It keeps no state and performs no I/O.
 
 #[doc(hidden)]
-pub use crate::compat::cold;
-#[doc(hidden)]
 pub use crate::internal;
 pub use crate::{
     bucket, codec, error, hash, id, limits, mutant, rng, shrink, slab, stop, text, time,

@@ -5,7 +5,6 @@
 pub mod base;
 pub mod bucket;
 pub mod codec;
-mod compat;
 pub mod error;
 pub mod hash;
 pub mod id;

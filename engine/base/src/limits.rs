@@ -5,11 +5,6 @@
 //! [`Error::Overloaded`]: crate::Error::Overloaded
 //! [`Error::InvalidArgument`]: crate::Error::InvalidArgument
 
-#[allow(deprecated)]
-pub use crate::compat::aliases::limits::{
-    DEEDS_MAX, FILM_FRAMES_MAX, FILM_KEYS_MAX, JOURNAL_DEEDS_MAX,
-};
-
 /// The maximum length of a key, in bytes.
 pub const KEY_BYTES_MAX: usize = 1 << 10;
 /// The maximum length of a value, in bytes.

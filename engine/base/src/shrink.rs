@@ -1,7 +1,5 @@
 //! Shrinks a failing test case to a smaller one that still fails.
 
-pub use crate::compat::aliases::shrink::leave_out;
-
 /// Shrinks `items` to a smaller list for which `fails` still returns `true`.
 ///
 /// The search removes chunks of items, starting with half the list and halving the chunk size each round. It starts

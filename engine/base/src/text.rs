@@ -2,10 +2,6 @@
 
 use std::borrow::Cow;
 
-pub use crate::compat::aliases::text::plain;
-#[doc(hidden)]
-pub use crate::compat::aliases::text::{one_line, script_word};
-
 /// The Unicode byte-order mark. Editors and spreadsheets write it at the start of a file, and it ends up in the middle
 /// when files are concatenated.
 #[doc(hidden)]

@@ -3,8 +3,6 @@
 use core::fmt;
 use core::time::Duration;
 
-pub use crate::compat::aliases::time::clock;
-
 /// A point on the monotonic clock: nanoseconds since the cluster started. Deadlines and timers use it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Mono(pub u64);

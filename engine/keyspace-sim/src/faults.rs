@@ -6,7 +6,6 @@ use kvorum::ring::slot;
 use kvorum_keyspace::shard::shard_of_slot;
 
 use crate::cluster::Sim;
-use crate::internal::{degrade_disk, restore_disk};
 
 /// The longest fsync of a healthy disk, in milliseconds.
 const SYNC_MS: u64 = 3;
@@ -194,7 +193,7 @@ impl FaultInjector {
             NodeFault::Isolate => sim.isolate(node),
             NodeFault::SlowDisk => {
                 sim.machine_mut(node).sync_ms = SLOW_SYNC_MS;
-                degrade_disk(sim, node);
+                sim.degrade_disk(node);
             }
             NodeFault::FullDisk if is_running => {
                 let disk = &sim.machine_mut(node).disk;
@@ -221,7 +220,7 @@ impl FaultInjector {
         sim.cut.clear();
         for node in self.select_nodes(sim, FaultTarget::All) {
             self.restore_disk_capacity(sim, node);
-            restore_disk(sim, node);
+            sim.restore_disk(node);
             self.try_inject_node_fault(sim, NodeFault::Restart, node);
             let machine = sim.machine_mut(node);
             (machine.is_paused, machine.sync_ms) = (false, SYNC_MS);

@@ -7,13 +7,11 @@
 
 mod check;
 mod clients;
-// The tests of `kvorum-keyspace` drive the cluster directly. It isn't part of the released API.
+// The tests of `kvorum-keyspace` drive the cluster directly.
 #[doc(hidden)]
 pub mod cluster;
 mod faults;
 mod generate;
-#[doc(hidden)]
-pub mod internal;
 mod panics;
 mod run;
 mod scenario;

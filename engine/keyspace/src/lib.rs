@@ -20,14 +20,11 @@
 //! | 6 | [`session`] | client connections: pipelines, transactions, subscriptions and redirects |
 //!
 //! This crate opens no socket, reads no clock and starts no thread, and it reaches the disk only through a
-//! [`Store`](kvorum::storage::Store). The live server and the simulation tests therefore run the same code.
+//! [`Store`](kvorum_storage::storage::Store). The live server and the simulation tests therefore run the same code.
 
 pub mod commands;
-mod compat;
 pub mod data;
 pub mod host;
-#[doc(hidden)]
-pub mod internal;
 pub mod limits;
 pub mod resp;
 pub mod session;

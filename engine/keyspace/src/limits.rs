@@ -1,6 +1,6 @@
 //! The limits of the Redis protocol and of the replicated keyspace.
 
-pub use kvorum::base::limits::KEY_BYTES_MAX;
+pub use kvorum_base::limits::KEY_BYTES_MAX;
 
 /// The maximum length of an inline request, in bytes.
 pub const LINE_BYTES_MAX: usize = 64 << 10;

@@ -114,6 +114,8 @@ pub struct TreeComparison {
 pub enum Refusal {
     /// The counted replies were too few.
     TooFewReplies,
+    /// The failure detector said that too few replicas were up, so the request wasn't sent.
+    TooFewUp,
     /// A blocking read repair wasn't acknowledged in time.
     UnfinishedRepair,
     /// No reply had the version that the session had seen.

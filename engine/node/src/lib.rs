@@ -11,7 +11,6 @@
 //! The private modules are the node's layers, which [`node`] describes and re-exports.
 
 pub mod causal;
-mod compat;
 mod context;
 pub mod crdt;
 mod dispatcher;
@@ -52,5 +51,4 @@ pub mod internal {
     };
     pub use crate::ring::even_zones::EvenZones;
     pub use crate::ring::zone_blind::ZoneBlindPlacement;
-    pub use crate::types::{CompactionKind, StoreSwitches, hint_lifetime};
 }

@@ -48,7 +48,7 @@
 //! - It tags each outgoing message with the value that [`Node::epoch`] returns after the node has handled the input
 //!   that produced the message.
 
-pub use crate::context::{AdminCommand, Input, Outbox, Output};
+pub use crate::context::{AdminCommand, Input, Note, Outbox, Output, Rejection, ReplicaNote};
 pub use crate::dispatcher::{Boot, Node, Parts};
 pub use crate::messages::{
     HintMessage, Message, PartitionMessage, PaxosMessage, ReadMessage, ReadPart, ReadReply,
@@ -65,12 +65,12 @@ pub use crate::replica::{
     read_topology, scan_acceptors, scan_cells, scan_partition,
 };
 pub use crate::types::{
-    Acceptor, Answer, Ballot, Condition, Edit, FORWARD_TIMEOUT, Hedge, Hints, HotKeys,
-    LeaderSettings, Learnt, Level, MergeValues, Page, PartitionCommand, PartitionId,
+    Acceptor, Answer, Ballot, CompactionKind, Condition, Edit, FORWARD_TIMEOUT, Hedge, Hints,
+    HotKeys, LeaderSettings, Learnt, Level, MergeValues, Page, PartitionCommand, PartitionId,
     PartitionRange, Policy, Promise, Purge, Quorum, ReadRepair, Reads, RegionId, RegionSettings,
     RegisterState, Removal, ReplicationMode, Request, RequestKind, Settings, StampedBy,
-    StampedWrite, Stats, Table, TableId, Tables, TopologyView, WriteChange, client_key,
-    describe_entry, full_key,
+    StampedWrite, Stats, StoreSwitches, Table, TableId, Tables, TopologyView, WriteChange,
+    client_key, describe_entry, full_key,
 };
 
 #[doc(hidden)]
@@ -80,11 +80,3 @@ pub use crate::protocols::{paxos, topology};
 #[doc(hidden)]
 pub use crate::types::service_call;
 pub use crate::types::{level, table};
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::root::{Deed, FORWARD_PATIENCE, Forest, read_floor};
-#[allow(deprecated)]
-pub use crate::compat::aliases::types::Shape;
-pub use crate::compat::first_release::node::{
-    Change, Command, Forwarded, Group, Held, Kind, Progress, RebuildState, State, Want,
-};

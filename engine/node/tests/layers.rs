@@ -16,12 +16,11 @@ const LAYERS: [&str; 7] = [
     "dispatcher",
 ];
 
-/// The crate's other sources: its re-exports, its released names, and the building blocks that every layer may use.
-const UNLAYERED: [&str; 7] = [
+/// The crate's other sources: its re-exports, and the building blocks that every layer may use.
+const UNLAYERED: [&str; 6] = [
     "lib.rs",
     "node.rs",
     "causal/",
-    "compat/",
     "crdt/",
     "membership/",
     "ring/",

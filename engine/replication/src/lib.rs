@@ -75,7 +75,6 @@
 
 mod api;
 mod codec;
-mod compat;
 mod log;
 mod message;
 pub mod primary;

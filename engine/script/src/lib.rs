@@ -8,10 +8,8 @@
 //! The other modules implement the language, and [`script`] re-exports their public items.
 
 mod command;
-mod compat;
 pub mod draw;
 mod expected;
-mod former_wording;
 mod lease;
 mod limits;
 mod mode;

@@ -3,7 +3,7 @@
 use crate::base::internal::units::is_choice;
 use crate::base::text::normalize_text;
 use crate::blocking::internal::all_setting_specs;
-use crate::blocking::{ClusterConfig, Conflict, check_write_level_for_mode};
+use crate::blocking::{ClusterConfig, Conflict, RealStore, check_write_level_for_mode};
 use crate::node::ReplicationMode;
 use crate::script::{Report, RunOptions, ScriptError, run, set_cluster};
 use crate::syntax::{ScriptLine, SourceLocation, parse_line};
@@ -82,7 +82,9 @@ fn strip_unsupported_write_levels(
     let is_cluster = parsed.verb.bytes == b"cluster";
     if is_cluster {
         *config = ClusterConfig::default();
-        for setting in &parsed.settings {
+        let (store, others): (Vec<_>, Vec<_>) =
+            parsed.settings.iter().partition(|it| it.name == "like");
+        for setting in store.into_iter().chain(others) {
             if set_cluster(config, &setting.name, &setting.value.text()).is_err() {
                 return text.to_owned();
             }
@@ -127,12 +129,20 @@ fn rewrite_cluster_line(
         let mut specs = all_setting_specs();
         match specs.find(|spec| spec.setting.name == setting.name) {
             _ if setting.name == "mode" => {}
+            _ if setting.name == "like" && is_store_of_other_mode(&setting.value.text(), mode) => {
+                record_ignored_setting(written, ignored);
+            }
             Some(spec) if !spec.applies_to(mode) => record_ignored_setting(written, ignored),
             _ => words.push(written),
         }
     }
     let tail = between(parsed.end, chars.len() + 1);
     format!("{} mode={mode}{tail}", words.join(" "))
+}
+
+fn is_store_of_other_mode(name: &str, mode: ReplicationMode) -> bool {
+    let mut stores = RealStore::ALL.into_iter();
+    stores.any(|store| is_choice(name, store.name()) && store.mode() != mode)
 }
 
 /// Returns a `table` line without its conflict policy, which a leader makes unnecessary.

@@ -7,7 +7,9 @@ use bytes::Bytes;
 
 use crate::base::time::ExactMicros;
 use crate::blocking::internal::all_setting_specs;
-use crate::blocking::{ClusterConfig, Context, Journal, JournalEntry, PutOptions, Ticket};
+use crate::blocking::{
+    ClusterConfig, Context, Journal, JournalEntry, PutOptions, RealStore, Ticket,
+};
 use crate::crdt::Change;
 use crate::node::{Condition, Edit, Level, RequestKind};
 use crate::syntax::format_script_word;
@@ -70,7 +72,15 @@ pub fn replay(config: &ClusterConfig, journal: &Journal) -> String {
 
 /// Returns the `cluster` line for `config`, with the node count, the seed and every non-default setting.
 fn format_cluster_line(config: &ClusterConfig) -> String {
-    let (mut config, mut usual) = (config.clone(), ClusterConfig::default());
+    let (mut config, mut usual) = (config.clone(), config.defaults());
+    // A real store's sizes follow its number of nodes, so they can differ from its defaults without being written.
+    let always: &[&str] = match config.like {
+        Some(RealStore::Etcd) => &["like", "nodes", "seed", "replication"],
+        Some(RealStore::Redis) => &["like", "nodes", "seed", "partitions"],
+        Some(RealStore::DynamoDb) => &["like", "nodes", "seed", "zones"],
+        Some(_) => &["like", "nodes", "seed"],
+        None => &["nodes", "seed"],
+    };
     let mut line = "cluster".to_owned();
     let mode = config.leaders.mode;
     for spec in all_setting_specs().filter(|spec| spec.applies_to(mode)) {
@@ -79,7 +89,7 @@ fn format_cluster_line(config: &ClusterConfig) -> String {
             (setting.value)(&mut config).to_string(),
             (setting.value)(&mut usual).to_string(),
         );
-        if value != usual || ["nodes", "seed"].contains(&setting.name) {
+        if value != usual || always.contains(&setting.name) {
             line.push_str(&format!(" {}={value}", setting.name));
         }
     }
@@ -182,6 +192,9 @@ impl ReplayNames {
             .filter(|asked| *asked != Level::Serial || !is_implied)
         {
             add(level, format_level(asked));
+        }
+        if let Some(replicas) = options.wait {
+            add("wait", replicas.to_string());
         }
         let context = options
             .context

@@ -43,12 +43,9 @@ pub(crate) fn conflict_policy(cluster: &Cluster, request: &RequestLine) -> Resul
 pub(crate) fn send_request(
     cluster: &mut Cluster,
     variables: &Variables,
-    mut request: RequestLine,
+    request: RequestLine,
 ) -> Result<SentRequest> {
     let conflict = conflict_policy(cluster, &request)?;
-    if let Some(replicas) = request.wait {
-        request.options.write = Some(cluster.wait_level(replicas)?);
-    }
     // A write to a register normally goes through `change`, which rejects a put or delete that has
     // no condition. In the leader-based modes every key is a register, but the leader already
     // orders all writes. There, a put or delete without `context=` or `if=` is sent as an ordinary

@@ -217,14 +217,8 @@ impl Session {
             (Some("unknown"), result) if expects => result.verdict() == Some(CheckVerdict::Unknown),
             (Some(expected), _) => {
                 let mut forms = [&printed].into_iter().chain(&output.also);
-                forms.any(|form| {
-                    matches_output(expected, form)
-                        || crate::former_wording::matches_former_wording(
-                            &line.verb.text(),
-                            expected,
-                            form,
-                        )
-                }) || self.matches_node_list(expected, &output)
+                forms.any(|form| matches_output(expected, form))
+                    || self.matches_node_list(expected, &output)
             }
             // An `expect` check that couldn't run doesn't pass, and neither does a line whose node wasn't found.
             (None, StepResult::Error(error)) => {
@@ -400,7 +394,9 @@ impl Session {
             Action::PutMany(_) if conflict != Conflict::Cas && request.conditions.is_some() => {
                 Err(Error::invalid("if= requires a table with conflict=cas"))
             }
-            Action::PutMany(pairs) if conflict == Conflict::Cas || request.wait.is_some() => {
+            Action::PutMany(pairs)
+                if conflict == Conflict::Cas || request.options.wait.is_some() =>
+            {
                 self.put_registers(pairs, &request)
             }
             Action::PutMany(pairs) => {

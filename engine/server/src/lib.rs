@@ -28,12 +28,9 @@
 pub mod backup;
 pub mod cluster;
 pub mod commands;
-mod compat;
 mod disk;
 pub mod driver;
 mod front;
-#[doc(hidden)]
-pub mod internal;
 mod keys;
 mod leaderless;
 pub mod limits;
@@ -41,3 +38,5 @@ pub mod process;
 mod raft;
 pub mod resp;
 pub mod supervisor;
+
+pub use raft::disk_warning_field;

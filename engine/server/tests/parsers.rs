@@ -130,7 +130,7 @@ fn message_encodings_match_the_golden_hash_of_the_wire_version() {
     }
     assert_eq!(
         (WIRE_VERSION, labels.len(), hash64(&all)),
-        (2, 79, 7_877_545_820_860_925_975),
+        (3, 80, 10_735_895_194_393_907_142),
         "other forms are another version"
     );
 }

@@ -15,7 +15,6 @@
 
 mod cache;
 mod client;
-mod compat;
 mod data;
 mod events;
 mod routing;
@@ -114,17 +113,7 @@ pub enum ServiceOutput {
     /// Starts a timer with this tag.
     SetTimer(u64, Duration),
     /// Describes a step for the trace.
-    Note(String),
-    /// Takes the place of a note if the driver has asked for typed events.
-    #[doc(hidden)]
     Event(events::GatewayEvent),
-}
-
-fn event_output(event: events::GatewayEvent, is_typed: bool) -> ServiceOutput {
-    match is_typed {
-        true => ServiceOutput::Event(event),
-        false => ServiceOutput::Note(event.to_string()),
-    }
 }
 
 fn reply_output(client: RequestId, result: Result<Answer>) -> ServiceOutput {

@@ -119,7 +119,7 @@ impl FaultKind {
 /// use kvorum::sim::{FaultCounts, FaultKind};
 ///
 /// let counts = FaultCounts::default();
-/// assert_eq!(counts.of(FaultKind::Kill), 0);
+/// assert_eq!(counts.count(FaultKind::Kill), 0);
 /// assert!(counts.iter().all(|(_, count)| count == 0));
 /// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

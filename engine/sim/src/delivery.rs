@@ -21,6 +21,7 @@ impl World {
             SimEvent::Arrive(_) | SimEvent::Service(_) => None,
             SimEvent::Timer { node, .. }
             | SimEvent::Disk { node, .. }
+            | SimEvent::Fsync { node }
             | SimEvent::Refused { node, .. }
             | SimEvent::Request { node, .. } => Some(*node),
             SimEvent::Resume { node } => return self.resume_paused_node(*node),
@@ -36,6 +37,7 @@ impl World {
             SimEvent::Arrive(arrival) => self.on_arrival(arrival),
             SimEvent::Timer { node, timer } => self.fire_timer(node, timer),
             SimEvent::Disk { node, incarnation } => self.complete_disk_batch(node, incarnation),
+            SimEvent::Fsync { node } => self.run_periodic_fsync(node),
             SimEvent::Refused {
                 node,
                 incarnation,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use kvorum_node::internal::{ChangeCause, hint_lifetime, recreate_partitions};
+use kvorum_node::internal::{ChangeCause, recreate_partitions};
 
 use crate::base::hash::{hash64, hash64_with};
 use crate::base::id::{OpId, TimerId};
@@ -47,7 +47,8 @@ impl World {
             None => self.cluster_of(id).epochs.founding.clone(),
         };
         let placement = Arc::clone(&founding.owners);
-        let keys = Keyspace::new(placement, Arc::clone(&settings.tables), settings.mutant);
+        let keys = Keyspace::new(placement, Arc::clone(&settings.tables), settings.mutant)
+            .with_switches(settings.switches);
         let forgets = settings.mutant == Some(Mutant::ReuseDot);
         let host = self.host_mut(id)?;
         let open = |host: &Host| -> Result<(Replica, Recovered, TopologyView)> {
@@ -175,7 +176,7 @@ impl World {
     }
 
     fn create_hint_store(&self, id: NodeId) -> Box<dyn HintStore> {
-        let window = hint_lifetime(&self.cluster_of(id).config.settings);
+        let window = self.cluster_of(id).config.settings.hint_lifetime();
         let parts = self.cluster_of(id).config.parts.as_ref();
         let own = parts.and_then(|parts| parts.hint_store(id, window));
         own.unwrap_or_else(|| Box::new(HintWindow(window)))
@@ -357,7 +358,7 @@ impl World {
                 Output::Store(op, store_op) => self.queue_storage_op(from, op, store_op),
                 Output::Arm(timer, at) => self.set_timer(from, timer, at),
                 Output::Cancel(timer) => self.cancel_timer(from, timer),
-                Output::Event(text) => recorder::report_node_note(self, from, &text),
+                Output::Note(note) => recorder::report_node_note(self, from, &note),
             }
         }
     }
@@ -408,7 +409,7 @@ impl World {
             return;
         };
         if !host.queue_storage_op(op, store_op, changes) {
-            let detail = format!("the disk of {id} has more to do than it can remember");
+            let detail = format!("the disk of {id} has a full queue");
             let refused = SimEvent::Refused {
                 node: id,
                 incarnation: host.incarnation,
@@ -478,7 +479,9 @@ impl World {
         let mut batch = core::mem::take(&mut process.work.batch);
         self.unsettled -= core::mem::take(&mut process.work.changes_under_way);
         let changes = batch.iter().filter(|done| done.disk == Disk::Dirty).count();
-        let syncs = changes > 0 && mutant != Some(Mutant::SkipFsync);
+        let is_due = process.work.is_fsync_due(self.now);
+        let defers = changes > 0 && process.work.defers_fsync && !is_due;
+        let syncs = (changes > 0 || is_due) && !defers && mutant != Some(Mutant::SkipFsync);
         let sequence = process.replica.store().visible_sequence();
         let synced = if syncs {
             host.sync_store(&mut self.counts)
@@ -497,13 +500,16 @@ impl World {
         if synced.is_ok()
             && let Some(error) = host.run_maintenance_if_due(changes, &mut self.counts)
         {
-            self.note(&format!("{id}: upkeep of its disk: {error}"));
+            self.note(&format!("{id}: flush or compaction failed: {error}"));
             refill::on_store_error(self, id, "a compaction", &error);
         }
         if synced.is_err() {
             self.observe_node(id, ChangeCause::FailedSync);
         }
-        if changes > 0
+        if defers {
+            self.schedule_periodic_fsync(id);
+        }
+        if (changes > 0 || is_due)
             && is_drawn
             && let Some(recording) = self.trace.recording_mut()
         {

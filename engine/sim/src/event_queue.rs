@@ -23,6 +23,8 @@ pub(crate) enum SimEvent {
     Timer { node: NodeId, timer: TimerId },
     /// A node's disk completes its current batch of operations.
     Disk { node: NodeId, incarnation: u32 },
+    /// A node's periodic fsync is due.
+    Fsync { node: NodeId },
     /// A node learns that its storage operation was rejected because the disk queue was full.
     Refused {
         node: NodeId,

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use kvorum_node::internal::{
     ChangeCause, CopyChange, Fact, FactBuffer, FactEvent, HeldHint, HintFate, KeyCopy, LoggedWrite,
-    OpCause, RequestedWork, eviction_count, fact_buffer, hint_lifetime, unhinted_writes,
+    OpCause, RequestedWork, eviction_count, fact_buffer, unhinted_writes,
 };
 use kvorum_storage::internal::without_read_statistics;
 
@@ -217,7 +217,7 @@ impl FactLog {
             let (copy, hints) = without_read_statistics(replica.store(), || {
                 (
                     KeyCopy::read(replica.store(), &settings.tables, key),
-                    HeldHint::read_all(replica, key, hint_lifetime(settings)),
+                    HeldHint::read_all((node, replica), key, settings),
                 )
             });
             if let Ok(copy) = copy {

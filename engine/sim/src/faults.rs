@@ -42,6 +42,7 @@ impl World {
             return Err(Error::invalid(format!("{node} is already down")));
         };
         let changes = process.work.pending_write_count();
+        let has_unsynced_writes = process.work.fsync_due.is_some();
         let counted = process.node.stats();
         let timers: Vec<EventSlot> = process
             .timers
@@ -60,6 +61,11 @@ impl World {
             self.event_queue.cancel(slot);
         }
         self.unsettled -= changes;
+        if has_unsynced_writes {
+            self.add_notice(&format!(
+                "{node} crashes before its periodic fsync, and loses the writes since the last one"
+            ));
+        }
         self.cluster_of_mut(node).raft.record_crash(node, has_wal);
         self.trace.push(self.now, EventKind::Kill { node });
         recorder::snapshot_store(self, node, StoreCause::Crash);

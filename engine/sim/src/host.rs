@@ -4,7 +4,7 @@ use core::time::Duration;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use kvorum_node::internal::{StoreSwitches, copy_node_records};
+use kvorum_node::internal::copy_node_records;
 
 use crate::base::id::OpId;
 use crate::base::limits::DISK_QUEUE_MAX;
@@ -15,14 +15,15 @@ use crate::clusters::ClusterId;
 use crate::counts::{FaultCounts, FaultKind};
 use crate::event_queue::SimEvent;
 use crate::machine_disk::MachineDisk;
-use crate::node::{Disk, Node, Replica, Stats, StoreOp, StoreResult};
+use crate::node::{Disk, Node, Replica, Stats, StoreOp, StoreResult, StoreSwitches};
+use crate::periodic_fsync::can_defer_fsync;
 use crate::scrub::StoreHealth;
 use crate::storage::internal::disable_wal;
 use crate::storage::{Durability, Options, Step, Store};
 use crate::storage_options::storage_options;
 use crate::timers::Timers;
 use crate::trace::{ShownRecord, StoreTracker};
-use crate::vfs::Vfs;
+use crate::vfs::{Unsynced, Vfs};
 use crate::world::WorldConfig;
 use crate::{Error, NodeId, Result};
 
@@ -60,6 +61,10 @@ pub(crate) struct DiskWork {
     /// The operations in the current batch, which have been applied but not yet fsynced.
     pub(crate) batch: Vec<AppliedStorageOp>,
     pub(crate) busy: bool,
+    /// Whether the current batch is acknowledged without an fsync, because fsyncs are periodic.
+    pub(crate) defers_fsync: bool,
+    /// The time of the next periodic fsync, if acknowledged writes are waiting for one.
+    pub(crate) fsync_due: Option<Mono>,
     /// The time that the current batch takes on a healthy disk.
     healthy_latency: Duration,
     /// The number of reads and fsyncs in the current batch, and the delay that a slow disk adds to each.
@@ -72,6 +77,10 @@ pub(crate) struct DiskWork {
 }
 
 impl DiskWork {
+    pub(crate) fn is_fsync_due(&self, now: Mono) -> bool {
+        self.fsync_due.is_some_and(|due| due <= now)
+    }
+
     fn latency(&self) -> Duration {
         self.healthy_latency
             .saturating_add(self.delay.saturating_mul(self.calls))
@@ -123,6 +132,8 @@ pub(crate) struct Host {
     /// The time at which the node's pause ends, if it is paused. `waiting` holds the events queued until then.
     pub(crate) paused_until: Option<Mono>,
     pub(crate) waiting: VecDeque<SimEvent>,
+    /// Whether a crash or a failed fsync has ever lost writes that were waiting for a periodic fsync.
+    pub(crate) has_lost_unsynced_writes: bool,
     /// Whether the last round of flush and compaction failed.
     maintenance_failing: bool,
     /// The number of writes since the last round of flush and compaction.
@@ -153,11 +164,12 @@ impl Host {
             disk,
             paused_until: None,
             waiting: VecDeque::new(),
+            has_lost_unsynced_writes: false,
             maintenance_failing: false,
             writes_since_maintenance: 0,
             rng,
             options: storage_options(config, id),
-            switches: config.settings.tables.leaders().switches,
+            switches: config.settings.switches,
         }
     }
 
@@ -201,8 +213,14 @@ impl Host {
     }
 
     /// Simulates a power failure. Data that was not fsynced may be lost or torn. A batch in progress is treated as
-    /// fully written but not yet fsynced.
+    /// fully written but not yet fsynced. Writes that are waiting for a periodic fsync are all lost, because an
+    /// operating system keeps dirty pages in memory for many seconds.
     pub(crate) fn crash(&mut self, counts: &mut FaultCounts) {
+        let unsynced = match self.process.take_if(|it| it.work.fsync_due.is_some()) {
+            Some(_) => Unsynced::Percent(0),
+            None => Unsynced::Random,
+        };
+        self.has_lost_unsynced_writes |= unsynced != Unsynced::Random;
         if let Some(process) = self.process.take_if(|_| !self.switches.has_wal) {
             // A node that can't read its records restarts like one that lost its disk.
             self.disk.node_records = copy_node_records(&process.replica).unwrap_or_default();
@@ -218,7 +236,8 @@ impl Host {
             // Push the batch's bytes to the disk. The fsync itself fails, and there is no node left to report that to.
             let _ = process.replica.store().sync();
         }
-        counts.add(FaultKind::BytesLost, self.disk.crash(&mut self.rng));
+        let bytes_lost = self.disk.crash(unsynced, &mut self.rng);
+        counts.add(FaultKind::BytesLost, bytes_lost);
         self.paused_until = None;
         self.maintenance_failing = false;
     }
@@ -258,7 +277,12 @@ impl Host {
         work.busy = true;
         work.changes_under_way = core::mem::take(&mut work.changes_queued);
         let (mut reads, mut dirty) = (0, Disk::Clean);
+        // A disk that is about to fail must report that to the writes themselves.
+        work.defers_fsync = self.switches.has_wal
+            && !self.switches.fsync_every.is_zero()
+            && !self.disk.rejects_writes();
         for (op, store_op) in work.queue.drain(..) {
+            let can_defer = can_defer_fsync(&store_op);
             let before = tracker.is_some().then(|| {
                 (
                     ShownRecord::from_op(&store_op),
@@ -267,6 +291,7 @@ impl Host {
             });
             let (result, disk) = replica.execute(store_op);
             observe(op, replica);
+            work.defers_fsync &= can_defer || disk == Disk::Clean;
             if let (Some(tracker), Some((record, sequence))) = (&mut tracker, before)
                 && replica.store().visible_sequence() > sequence
             {
@@ -287,7 +312,7 @@ impl Host {
         let mut takes = DISK_READ * reads;
         let mut calls = if self.switches.has_sstables { reads } else { 0 };
         let slow = self.disk.extra_latency();
-        if dirty == Disk::Dirty {
+        if dirty == Disk::Dirty && !work.defers_fsync {
             let (low, high) = (nanos(DISK_SYNC_MIN), nanos(DISK_SYNC_MAX));
             takes += Duration::from_nanos(self.rng.between(low, high));
             calls += 1;
@@ -309,7 +334,9 @@ impl Host {
         if self.disk.has_lying_fsync() {
             counts.increment(FaultKind::DiskLie);
         }
+        let has_unsynced_writes = process.work.fsync_due.take().is_some();
         process.replica.sync().inspect_err(|error| {
+            self.has_lost_unsynced_writes |= has_unsynced_writes;
             if let Some(kind) = self.disk.fault_causing_error(error) {
                 counts.increment(kind);
             }

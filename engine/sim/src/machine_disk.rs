@@ -13,7 +13,9 @@ use crate::storage::WriteBatch;
 #[cfg(target_family = "wasm")]
 use crate::storage::internal::crc32;
 use crate::storage::manifest::{manifest_file_name, manifests};
-use crate::vfs::{Call, CallFault, Calls, FaultAt, FaultDisk, MemoryDisk, Vfs};
+use crate::vfs::{
+    Call, CallFault, Calls, Crash, FaultAt, FaultDisk, MemoryDisk, Names, Unsynced, Vfs,
+};
 use crate::{Error, Result};
 
 /// The file in which a caller-provided disk stores its node's incarnation number. A dot includes the node's
@@ -117,13 +119,14 @@ impl MachineDisk {
     }
 
     /// Simulates a power cycle, and returns the number of bytes lost.
-    pub(crate) fn crash(&self, rng: &mut Rng) -> u64 {
+    pub(crate) fn crash(&self, unsynced: Unsynced, rng: &mut Rng) -> u64 {
         self.rebuild_fault_plan();
         let DiskMedium::Memory(disk) = &self.kind else {
             return 0;
         };
         let before = disk.bytes();
-        disk.crash(rng);
+        let names = Names::Reordered;
+        disk.crash_with(Crash { unsynced, names }, rng);
         before.saturating_sub(disk.bytes())
     }
 

@@ -12,14 +12,13 @@ use crate::facts::watch_key;
 use crate::membership::Liveness;
 use crate::node::contents::{CarriedState, display_bytes};
 use crate::node::{
-    Answer, Message, PartitionId, Policy, RegisterState, Request, RequestKind, read_partitions,
+    Answer, Message, Note, PartitionId, Policy, RegisterState, Request, RequestKind,
+    read_partitions,
 };
 use crate::replication::internal::VoteRefusal;
 use crate::replication::{GroupMessage, RaftMessage};
-use crate::trace::internal::{ClientRequest, ResponseEvent, ScriptNote, ServiceRequest};
-use crate::trace::{
-    Cargo, MessageId, NodeSight, Recording, ShownVersion, StoreCause, StoreSight, decode_node_note,
-};
+use crate::trace::internal::{ClientRequest, NodeNote, ResponseEvent, ScriptNote, ServiceRequest};
+use crate::trace::{Cargo, MessageId, NodeSight, Recording, ShownVersion, StoreCause, StoreSight};
 use crate::world::World;
 use crate::{NodeId, Result};
 
@@ -104,13 +103,13 @@ pub(crate) fn record_response(world: &mut World, is_write: bool, result: &Result
 }
 
 /// Adds a node's note to the trace, and its typed form to the recording.
-pub(crate) fn report_node_note(world: &mut World, node: NodeId, text: &str) {
+pub(crate) fn report_node_note(world: &mut World, node: NodeId, note: &Note) {
     let is_drawn = is_drawn(world, node);
     let paused = world.trace.recording.take_if(|_| !is_drawn);
     if let Some(recording) = world.trace.recording_mut() {
-        recording.attach_to_next_event(&decode_node_note(node, text));
+        recording.attach_to_next_event(&NodeNote::new(node, note));
     }
-    world.note(&format!("{node}: {text}"));
+    world.note(&format!("{node}: {note}"));
     world.trace.recording = paused.or(world.trace.recording.take());
 }
 

@@ -39,5 +39,3 @@ pub(crate) use crate::routing::{
 };
 pub(crate) use crate::services::{submit_to_services, with_router};
 pub use crate::world::{DetectorKind, EndedRequest, MEMTABLE_BYTES_USUAL, World, WorldConfig};
-
-pub use crate::compat::first_release::sim::Ended;

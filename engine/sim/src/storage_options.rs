@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
-use kvorum_node::internal::CompactionKind;
-
 use crate::NodeId;
 use crate::base::limits::MEMTABLE_BYTES_MAX;
+use crate::node::CompactionKind;
 use crate::storage::compact::{CompactionPlan, PickState, Picker, SizeTieredOptions, TableLevels};
 use crate::storage::{Compaction, FilterBits, Options};
 use crate::world::WorldConfig;
@@ -26,7 +25,7 @@ impl Picker for NoCompaction {
 }
 
 pub(crate) fn storage_options(config: &WorldConfig, node: NodeId) -> Options {
-    let switches = &config.settings.tables.leaders().switches;
+    let switches = &config.settings.switches;
     let bytes = match switches.memory_bytes {
         0 => config.memtable_bytes,
         memory => (memory / MEMTABLES_IN_MEMORY).min(config.memtable_bytes as u64) as usize,

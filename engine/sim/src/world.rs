@@ -281,7 +281,7 @@ impl World {
     /// Adds a note to the trace. Control characters are replaced, so that a line break can't make the note look like
     /// another event.
     pub fn note(&mut self, text: &str) {
-        self.trace.push_reworded(self.now, one_line_note(text));
+        self.trace.push(self.now, one_line_note(text));
     }
 
     /// Adds a service's event to the trace as a note, and to the recording as data.

@@ -5,8 +5,6 @@ use bytes::Bytes;
 use crate::Result;
 use crate::entry::{Entry, Sequence};
 
-pub use crate::compat::first_release::cursor::Cursor;
-
 #[cfg(test)]
 pub(crate) mod tests;
 

@@ -7,8 +7,6 @@ use core::cmp::Ordering;
 
 use bytes::Bytes;
 
-pub use crate::compat::first_release::entry::{Found, Kind};
-
 /// A sequence number, which orders all writes to a store. Each operation in a batch gets its own.
 ///
 /// 0 is older than every write. Compaction assigns it to bottommost entries once no snapshot needs their original

@@ -9,7 +9,6 @@
 
 pub mod cache;
 pub mod compact;
-mod compat;
 mod crc32;
 pub mod cursor;
 pub mod describe;

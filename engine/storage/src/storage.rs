@@ -45,10 +45,7 @@ pub use crate::store::{
 };
 pub use crate::wal::{STORED_KEY_BYTES_MAX, WriteBatch};
 
-#[allow(deprecated)]
-pub use crate::compat::first_release::storage::Storage;
-
-/// What Kvorum's other crates need beyond the released API. It can change in any release.
+/// What Kvorum's other crates need beyond the public API. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::crc32::crc32;

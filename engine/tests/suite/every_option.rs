@@ -88,6 +88,7 @@ fn options_with(name: &str, context: &Context) -> PutOptions {
         "table" => options.table = Some("missing".to_owned()),
         "ttl" => options.ttl = Some(Duration::from_secs(1)),
         "token" => options.token = Some(7),
+        "wait" => options.wait = Some(2),
         "to" => options.to = vec![NodeId(2), NodeId(3)],
         "session" => options.session = Some("s".to_owned()),
         "client" => options.client = 3,

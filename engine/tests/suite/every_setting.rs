@@ -20,10 +20,10 @@ const REFILL: &str = "load 20 mix=0 size=512KiB; wipe n2; restart n2; run 5s";
 /// mild.
 fn conditions(name: &str) -> (&'static str, Option<&'static str>) {
     match name {
-        "write" => ("", Some("all")),
         "evenzones" => ("nodes=9 zones=2 replication=4", None),
         "sloppyreads" => ("sloppy=on", None),
         "hintfrom" => ("hintwindow=100ms", None),
+        "failfast" => ("gossip=20ms", None),
         "ttl" | "hintwindow" => ("", Some("100ms")),
         "hintrate" | "backlog" | "splitrate" => ("", Some("2")),
         "repairrate" => ("nodes=2 hints=off", Some("2")),
@@ -60,7 +60,7 @@ fn every_setting_changes_the_run_or_is_rejected() {
         let default = trace_hash(&cluster);
         for spec in SETTING_SPECS
             .iter()
-            .filter(|spec| spec.setting.name != "mode")
+            .filter(|spec| !["mode", "like"].contains(&spec.setting.name))
         {
             let name = spec.setting.name;
             let (others, value) = conditions(name);

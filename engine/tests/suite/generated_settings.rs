@@ -11,7 +11,9 @@ use std::path::Path;
 
 use kvorum::base::mutant::Mutant;
 use kvorum::blocking::internal::{SWITCH_SPECS, all_setting_specs};
-use kvorum::blocking::{ClusterConfig, SETTING_SPECS, SettingSection, SettingSpec, SettingValue};
+use kvorum::blocking::{
+    ClusterConfig, RealStore, SETTING_SPECS, SettingSection, SettingSpec, SettingValue,
+};
 use kvorum::node::{Hedge, Level, ReplicationMode};
 use kvorum::parts::PARTS;
 use kvorum::script::{set_cluster, torture};
@@ -147,6 +149,25 @@ fn the_reference_tables_are_current() {
 }
 
 #[test]
+fn the_tables_of_real_stores_are_current() {
+    let mut page = GeneratedFile::open("book/text/real-stores.md");
+    for store in RealStore::ALL {
+        let mut lines = vec!["\n| Rule | Settings | Source |\n|---|---|---|".to_owned()];
+        let mut values = store.settings().into_iter();
+        for rule in store.rules() {
+            let settings = values.by_ref().take(rule.settings.len());
+            let settings = Vec::from_iter(settings.map(|(name, it)| format!("`{name}={it}`")));
+            assert_eq!(settings.len(), rule.settings.len(), "{}", rule.rule);
+            let settings = settings.join(" ");
+            lines.push(format!("| {} | {settings} | {} |", rule.rule, rule.source));
+        }
+        lines.push(format!("\n**Not modeled.** {}\n", store.not_modeled()));
+        page = page.region("<!--", store.name(), &lines);
+    }
+    page.finish();
+}
+
+#[test]
 fn the_lists_of_live_settings_are_current() {
     // `kvorum serve` prints the list in this order when it rejects a setting.
     let mut live = specs_starting_with(&["replication", "read", "write", "timeout"]);
@@ -201,6 +222,7 @@ fn python_keywords(spec: &SettingSpec, config: &mut ClusterConfig) -> Vec<Python
     let value = (spec.setting.value)(config);
     let quoted = format!("\"{value}\"");
     let literal = format!("Literal{:?}", keywords(&value));
+    let store = format!("Literal{:?} | None", RealStore::ALL.map(RealStore::name));
     let hedge = r#"Literal["off", "p99"] | float"#;
     let (kind, text) = match &value {
         Value::Small(_) | Value::Count(_) | Value::Large(_) => ("int", value.to_string()),
@@ -226,6 +248,10 @@ fn python_keywords(spec: &SettingSpec, config: &mut ClusterConfig) -> Vec<Python
         Value::Share(share) => ("float", format!("{share:?}")),
         Value::Switch(choice) if choice.word() == "on" => ("bool", "True".into()),
         Value::Switch(_) => ("bool", "False".into()),
+        Value::Word(choice) if name == "like" && choice.word() == "none" => {
+            (&*store, "None".into())
+        }
+        Value::Word(_) if name == "like" => (&*store, quoted),
         Value::Word(_) if name == "conflict" => ("_Kind", quoted),
         Value::Word(_) if name == "placement" => ("_Placement", quoted),
         Value::Word(_) => (literal.as_str(), quoted),
@@ -507,7 +533,9 @@ fn java_methods(spec: &SettingSpec) -> Vec<String> {
 
 #[test]
 fn the_java_methods_are_current() {
-    let mut methods: Vec<_> = all_setting_specs().flat_map(java_methods).collect();
+    // A real store is a starting point, so it has a static method instead.
+    let specs = all_setting_specs().filter(|spec| spec.setting.name != "like");
+    let mut methods: Vec<_> = specs.flat_map(java_methods).collect();
     methods.push(String::new());
     GeneratedFile::open("bindings/java/src/main/java/dev/kvorum/ClusterConfig.java")
         .region("    //", "methods", &methods)

@@ -1,4 +1,4 @@
-//! A leaderless store with the real stores' rules: Dynamo's sloppy quorums, Cassandra's hint window, and an even spread.
+//! A leaderless store with the default rules: Dynamo's sloppy quorums, Cassandra's hint window, and an even spread.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,8 +9,7 @@ use kvorum::blocking::{Cluster, ClusterConfig, PlacementKind};
 use kvorum::ring::Member;
 use kvorum::script::{RunOptions, Session};
 
-const DYNAMO: &str =
-    "sloppy=on sloppyreads=on hintfrom=outage evenzones=on repair=off readrepair=off";
+const DYNAMO: &str = "sloppy=on repair=off readrepair=off";
 
 /// A script that runs one line at a time, and fails at the first unexpected result.
 struct Run(Session, String);
@@ -295,13 +294,13 @@ fn a_write_without_replicas_does_not_revive_a_purged_element() {
 #[test]
 fn the_hint_window_starts_with_the_outage() {
     for (settings, early, late) in [
-        ("hintfrom=outage grace=10m", "eggs", "milk"),
-        ("hintfrom=outage grace=10m detector=phi", "eggs", "milk"),
+        ("grace=10m", "eggs", "milk"),
+        ("grace=10m detector=phi", "eggs", "milk"),
         // Without a failure detector, the coordinator uses its oldest hint.
-        ("hintfrom=outage grace=10m detector=off", "eggs", "milk"),
-        ("hintfrom=outage grace=10m sloppy=on", "eggs", "milk"),
-        ("hintfrom=outage grace=30s", "milk", "milk"),
-        ("hintfrom=outage grace=30s purge=grace", "milk", "milk"),
+        ("grace=10m detector=off", "eggs", "milk"),
+        ("grace=10m sloppy=on", "eggs", "milk"),
+        ("grace=30s", "milk", "milk"),
+        ("grace=30s purge=grace", "milk", "milk"),
     ] {
         let mut run = Run::new(&format!(
             "nodes=5 conflict=lww hintwindow=15s readrepair=off repair=off {settings}"
@@ -349,6 +348,81 @@ fn a_sloppy_store_stays_writable_after_the_hint_window() {
     }
 }
 
+/// Writes `eggs` while all three replicas are down, and restarts them long after the window and the grace period.
+fn outlast_fallback_copies(settings: &str, result: &str) {
+    let mut run = Run::new(&format!(
+        "nodes=6 zones=3 conflict=lww hintwindow=10s grace=20s {DYNAMO} {settings}"
+    ));
+    let (replicas, others) = run.split_nodes("cart");
+    let (down, up) = (names(&replicas), others[0]);
+    run.check(&format!(
+        "put cart milk write=3; kill {down}; run 10s; put cart eggs via {up} -> ok; run 2m"
+    ));
+    if result == "eggs" {
+        run.check(&format!("get cart via {up} -> eggs"));
+    }
+    run.check(&format!("restart {down}; run 30s"));
+    for replica in replicas {
+        run.check(&format!(
+            "get cart read=1 to={replica} via {replica} -> {result}"
+        ));
+    }
+}
+
+#[test]
+fn a_fallback_node_keeps_its_copy_until_it_is_delivered() {
+    for settings in ["", "purge=off", "detector=off"] {
+        outlast_fallback_copies(settings, "eggs");
+    }
+}
+
+#[test]
+fn a_fallback_nodes_copy_expires_with_tombstones_that_are_purged_by_age() {
+    outlast_fallback_copies("purge=grace", "milk");
+}
+
+#[test]
+fn a_late_fallback_copy_brings_back_no_deleted_key() {
+    for purge in ["safe", "grace"] {
+        let mut run = Run::new(&format!(
+            "nodes=6 zones=3 hintwindow=10s grace=20s purge={purge} purgeevery=5s {DYNAMO}"
+        ));
+        let (replicas, others) = run.split_nodes("cart");
+        let (down, holders, up) = (replicas[2], names(&others), replicas[0]);
+        run.check(&format!(
+            "kill {down}; run 8s; put cart milk write=3 via {up} as $c -> ok; kill {holders}; restart {down}; run 20s"
+        ));
+        run.check(&format!(
+            "delete cart context=$c write=3 via {up} -> ok; run 2m; restart {holders}; run 1m"
+        ));
+        run.check("get cart read=all -> (nothing)");
+    }
+}
+
+#[test]
+fn a_hint_that_counts_toward_no_quorum_expires_in_a_sloppy_store() {
+    Run::new(&format!(
+        "nodes=3 conflict=lww hintwindow=10s grace=20s {DYNAMO}"
+    ))
+    .check(
+        "put cart milk write=3; kill n3; put cart eggs via n1 -> ok; run 1m; restart n3; run 30s",
+    )
+    .check("get cart read=1 to=n3 via n3 -> milk");
+}
+
+#[test]
+fn the_default_quorums_are_a_majority_of_each_tables_replicas() {
+    Run::new("nodes=5 replication=5").check(
+        "partition n1 n2 | rest; put cart milk via n3 -> ok; get cart via n1 -> error unavailable",
+    );
+    Run::new("nodes=5")
+        .check("table wide replication=5; table narrow replication=1; put cart milk table=narrow -> ok")
+        .check("partition n1 n2 | rest; get cart table=wide via n1 -> error unavailable");
+    for nodes in [1, 2] {
+        Run::new(&format!("nodes={nodes}")).check("put cart milk -> ok; get cart -> milk");
+    }
+}
+
 #[test]
 fn repair_fails_if_it_reaches_no_peer() {
     let unavailable = "-> error unavailable";
@@ -366,14 +440,13 @@ fn repair_fails_if_it_reaches_no_peer() {
 fn every_placement_spreads_replicas_evenly_through_joins_and_leaves() {
     for &(name, kind) in PlacementKind::NAMED {
         for (nodes, zones, copies) in [(12, 3, 5), (7, 3, 6), (9, 2, 4), (13, 3, 7), (12, 3, 3)] {
-            let mut config = ClusterConfig {
+            let config = ClusterConfig {
                 nodes,
                 zones,
                 replication: copies,
                 ..ClusterConfig::default()
             };
             let uneven = config.place(kind, config.members()).unwrap();
-            config.leaders.even_zones = true;
             let first = config.place(kind, config.members()).unwrap();
             let node = NodeId(nodes + 1);
             let joined = first

@@ -13,7 +13,7 @@ pub(crate) mod ring;
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     folder!("02-consistent-hashing/exercises/ring", ring, part)
         .with_directed_rules(ring::directed::rules),
-    folder_with_starters!("02-consistent-hashing/exercises/jump-hash", jump_hash)
+    folder!("02-consistent-hashing/exercises/jump-hash", jump_hash)
         .with_directed_rules(jump_hash::directed::rules),
     folder!("02-consistent-hashing/exercises/plan-moves", plan_moves)
         .with_directed_rules(plan_moves::directed::rules),

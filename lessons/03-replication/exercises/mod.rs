@@ -20,7 +20,7 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
         .with_directed_rules(quorum_write::directed::rules),
     folder!("03-replication/exercises/resolve-read", resolve_read, part)
         .with_directed_rules(resolve_read::directed::rules),
-    folder_with_starters!("03-replication/exercises/kth-latency", kth_latency)
+    folder!("03-replication/exercises/kth-latency", kth_latency)
         .with_directed_rules(kth_latency::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),

@@ -12,12 +12,14 @@ mod session_client;
 mod stale_probability;
 #[path = "time-store/check.rs"]
 mod time_store;
+#[path = "transaction-round/check.rs"]
+mod transaction_round;
 #[path = "transaction-store/check.rs"]
 mod transaction_store;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder_with_starters!(
+    folder!(
         "04-consistency/exercises/stale-probability",
         stale_probability
     )
@@ -26,13 +28,19 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
         .with_directed_rules(session_client::directed::rules),
     folder!("04-consistency/exercises/is-linearizable", is_linearizable)
         .with_directed_rules(is_linearizable::directed::rules),
-    folder_with_starters!("04-consistency/exercises/time-store", time_store, growth)
+    folder!("04-consistency/exercises/time-store", time_store, growth)
         .with_directed_rules(time_store::directed::rules),
-    folder_with_starters!(
+    folder!(
         "04-consistency/exercises/transaction-store",
         transaction_store,
         growth
     )
     .with_directed_rules(transaction_store::directed::rules),
-    folder_with_starters!("04-consistency/exercises/cas-store", cas_store, races),
+    folder!("04-consistency/exercises/cas-store", cas_store, races),
+    folder!(
+        "04-consistency/exercises/transaction-round",
+        transaction_round,
+        levels
+    )
+    .with_directed_rules(transaction_round::rules),
 ];

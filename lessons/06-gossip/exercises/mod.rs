@@ -11,12 +11,12 @@ mod swim_node;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder_with_starters!("06-gossip/exercises/phi-detector", phi_detector, part)
+    folder!("06-gossip/exercises/phi-detector", phi_detector, part)
         .with_directed_rules(phi_detector::directed::rules),
     folder!("06-gossip/exercises/merge-member", merge_member)
         .with_directed_rules(merge_member::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),
-        ..folder_with_starters!("06-gossip/exercises/swim-node", swim_node)
+        ..folder!("06-gossip/exercises/swim-node", swim_node)
     },
 ];

@@ -14,7 +14,7 @@ pub(crate) mod version_vector;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder_with_starters!(
+    folder!(
         "07-conflicts/exercises/version-vector",
         version_vector,
         part
@@ -22,9 +22,8 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
     .with_directed_rules(version_vector::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),
-        ..folder_with_starters!("07-conflicts/exercises/dvv-cell", dvv_cell, part)
+        ..folder!("07-conflicts/exercises/dvv-cell", dvv_cell, part)
     },
     folder!("07-conflicts/exercises/hlc", hlc, part).with_directed_rules(hlc::directed::rules),
-    folder_with_starters!("07-conflicts/exercises/or-set", or_set)
-        .with_directed_rules(or_set::directed::rules),
+    folder!("07-conflicts/exercises/or-set", or_set).with_directed_rules(or_set::directed::rules),
 ];

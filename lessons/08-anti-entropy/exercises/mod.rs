@@ -11,7 +11,7 @@ mod repair_pair;
 
 /// The exercises of this lesson, in course order.
 pub(super) const FOLDERS: &[EmbeddedExercise] = &[
-    folder_with_starters!("08-anti-entropy/exercises/hint-store", hint_store, part)
+    folder!("08-anti-entropy/exercises/hint-store", hint_store, part)
         .with_directed_rules(hint_store::directed::rules),
     EmbeddedExercise {
         directed: Some(&[]),

@@ -21,9 +21,9 @@ pub(super) const FOLDERS: &[EmbeddedExercise] = &[
         .with_directed_rules(choose_config::directed::rules),
     EmbeddedExercise {
         directed: Some(tiny_dynamo::directed::TESTS),
-        ..folder_with_starters!("10-mock-interview/exercises/tiny-dynamo", tiny_dynamo, node)
+        ..folder!("10-mock-interview/exercises/tiny-dynamo", tiny_dynamo, node)
     },
-    folder_with_starters!(
+    folder!(
         "10-mock-interview/exercises/rate-limiter",
         rate_limiter,
         growth

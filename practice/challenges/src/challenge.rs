@@ -1,11 +1,10 @@
 //! What the page and the terminal can do with a challenge of either track.
 
 use kvorum::script::nearest;
-use kvorum_data_files::internal::DataFiles;
-use kvorum_design::internal::{DesignDrawing, PartSpec};
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design::DesignDrawing;
+use kvorum_design_check::CheckEffort;
+use kvorum_quiz::challenges::{StoreBranch, branch_of, current_id};
 use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
-use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, current_id};
 use serde::Serialize;
 
 use crate::progress::ChallengeProgress;
@@ -17,9 +16,6 @@ use crate::system::SystemChallenge;
 use crate::system::offer::ChallengeOffer;
 use crate::verdict::ChallengeVerdict;
 
-/// The files in `data`.
-pub const CHALLENGE_DATA: DataFiles =
-    DataFiles::new(include!(concat!(env!("OUT_DIR"), "/files.rs")));
 /// The maximum length of a design's boxes and arrows as a file, in characters. The progress database stores it whole.
 pub const DESIGN_CHARS_MAX: usize = 3000;
 /// The number of hints in a challenge. The last one gives the answer.
@@ -179,7 +175,7 @@ impl DesignChallenge {
     pub fn next_try_note(&self) -> Option<String> {
         let name = self.store()?.stage.store_name();
         Some(format!(
-            "Your next answer starts from {name}. It replaces this try, unless they work together."
+            "Your next answer starts from {name}. It replaces this try, unless the fix needs both."
         ))
     }
 
@@ -198,12 +194,6 @@ impl DesignChallenge {
         self.store()
             .map(StoreChallenge::given_up)
             .unwrap_or_default()
-    }
-
-    /// Returns some parts to choose from, as a hint.
-    #[must_use]
-    pub fn tray(&self) -> Vec<&'static PartSpec> {
-        self.store().map(StoreChallenge::tray).unwrap_or_default()
     }
 
     /// Returns the goals in the order of a verdict, which starts with the new ones.
@@ -241,15 +231,6 @@ impl DesignChallenge {
             origin: DesignOrigin::Start,
             changes: Vec::new(),
         }
-    }
-
-    /// Returns what the course added to an opening store since the previous challenge. Only released programs show this.
-    #[must_use]
-    pub fn inherited_changes(&self, opening: &OpeningDesign) -> Vec<String> {
-        let store = self
-            .store()
-            .filter(|_| matches!(opening.origin, DesignOrigin::Start));
-        store.map(|it| it.inherited_changes()).unwrap_or_default()
     }
 
     /// Returns the design whose pass the search has withdrawn, if that is the one to continue.

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::ClaimStatus;
-use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
-use kvorum_quiz::internal::challenges::{
+use kvorum_design::DesignDrawing;
+use kvorum_quiz::challenges::{
     ChallengeAttempt, ChallengeState, SOLUTION_SHOWN, StoreBranch, branch_of, branch_path,
     challenge_id, current_id, states_in,
 };
-use kvorum_quiz::internal::provisional::{UnconfirmedAttempt, awaiting_search};
+use kvorum_quiz::design_challenges::{ChallengeOutline, challenge_outlines};
+use kvorum_quiz::provisional::{UnconfirmedAttempt, awaiting_search};
 use kvorum_quiz::{RecordError, StudyStore};
 use serde::Serialize;
 
@@ -117,12 +116,10 @@ impl ChallengeProgress {
         self.states.get(id).is_some_and(|it| it.is_passed)
     }
 
-    /// Returns the position among all attempts of the first design for one of a branch's own challenges.
-    pub(crate) fn first_built(&self, branch: StoreBranch) -> Option<usize> {
-        let built = branch
-            .challenges()
-            .filter_map(|it| self.states.get(&it.id)?.built);
-        built.map(|it| it.0).min()
+    /// Returns whether the learner has built a design for one of a branch's own challenges.
+    pub(crate) fn has_built(&self, branch: StoreBranch) -> bool {
+        let mut states = branch.challenges().filter_map(|it| self.states.get(&it.id));
+        states.any(|it| it.built.is_some())
     }
 
     /// Returns the first challenge that is still to do, or else the first one that is due for review.
@@ -283,10 +280,7 @@ impl DesignChallenge {
         }
         store.append(&attempt)?;
         // The hints run no search, so they need to know about a failure that only the search finds.
-        let unmet = verdict
-            .goals
-            .iter()
-            .find(|it| it.status != ClaimStatus::Held);
+        let unmet = verdict.goals.iter().find(|it| !it.is_met());
         let passes_stories = || self.store().is_some_and(|it| it.passes(&verdict.design));
         match unmet.filter(|_| !verdict.awaits_search && passes_stories()) {
             Some(goal) => save_unmet(store, &attempt, goal),

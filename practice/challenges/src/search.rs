@@ -1,13 +1,13 @@
 //! Finishes the search behind a provisional pass, for both the page and the terminal. Each runs [`search_goal`] in the
 //! background, for one goal at a time, and saves the outcome with [`OpenSearch::finish`].
 
-use kvorum_design_check::internal::{CheckEffort, ClaimStatus};
-use kvorum_quiz::internal::challenges::challenge_id;
-use kvorum_quiz::internal::drills::drill_brief;
-use kvorum_quiz::internal::provisional::{UnconfirmedAttempt, save_counterexample};
+use kvorum_design_check::{CheckEffort, CheckResult, ClaimVerdict};
+use kvorum_quiz::challenges::challenge_id;
+use kvorum_quiz::drills::drill_brief;
+use kvorum_quiz::provisional::{UnconfirmedAttempt, save_counterexample};
 use kvorum_quiz::{Attempt, RecordError, StudyStore};
-use serde::Serialize;
-use serde_json::json;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use crate::challenge::find_outline;
 use crate::drill::{Drill, DrillId};
@@ -54,10 +54,9 @@ fn undecided(id: &str, detail: String) -> GoalResult {
         id: id.to_owned(),
         text: COURSE.goals.get(id).map_or(id, |it| &it.text).to_owned(),
         is_new: false,
-        status: ClaimStatus::Untested,
+        is_claim: false,
+        result: CheckResult::untested(&detail),
         detail,
-        finding: None,
-        run: None,
     }
 }
 
@@ -66,23 +65,46 @@ pub(crate) fn save_unmet(
     attempt: &Attempt,
     goal: &GoalResult,
 ) -> Result<(), RecordError> {
-    // The run has everything that a replay needs.
-    let finding = None;
-    let stored = json!(GoalResult {
-        finding,
-        ..goal.clone()
-    });
-    save_counterexample(store, attempt, &stored.to_string())
+    // The story has everything that a replay needs.
+    let mut stored = goal.clone();
+    (stored.result.example, stored.result.steps) = (None, Vec::new());
+    save_counterexample(store, attempt, &json!(stored).to_string())
 }
 
 pub(crate) fn read_unmet(saved: &UnconfirmedAttempt) -> Option<GoalResult> {
-    serde_json::from_str(saved.counterexample.as_ref()?).ok()
+    let stored: Value = serde_json::from_str(saved.counterexample.as_ref()?).ok()?;
+    GoalResult::deserialize(convert_older_goal(stored)?).ok()
+}
+
+/// Before 0.6.0, a stored goal had its story in `run`, and each of the two had its own words for a verdict.
+fn convert_older_goal(mut goal: Value) -> Option<Value> {
+    let Some(mut story) = goal.as_object_mut()?.remove("run") else {
+        return Some(goal);
+    };
+    let convert_status = |status: &Value| match status.as_str()? {
+        "met" | "held" => Some(json!(ClaimVerdict::Holds)),
+        "missed" | "fell" => Some(json!(ClaimVerdict::Fails)),
+        "unknown" | "untested" => Some(json!(ClaimVerdict::Unknown)),
+        _ => None,
+    };
+    if story.is_object() {
+        story["status"] = convert_status(&story["status"])?;
+        story["id"] = story["story"].take();
+    }
+    goal["status"] = convert_status(&goal["status"])?;
+    goal["claim"] = goal["text"].clone();
+    goal["summary"] = goal["detail"].clone();
+    goal["runs"] = json!(story["runs"].as_u64().unwrap_or(0));
+    // Only a search could refute a provisional pass.
+    goal["is_claim"] = json!(true);
+    goal["story"] = story;
+    Some(goal)
 }
 
 /// Says what the search found about the learner's `store`.
 pub(crate) fn describe_refutation(store: &str, goal: &GoalResult) -> String {
-    let finding = match goal.status {
-        ClaimStatus::Fell => format!("found a run in which {store} breaks"),
+    let finding = match goal.result.status {
+        ClaimVerdict::Fails => format!("found a run in which {store} breaks"),
         _ => format!("couldn't decide whether {store} meets"),
     };
     format!(
@@ -160,7 +182,7 @@ impl OpenSearch {
     #[must_use]
     pub fn find_unmet(&self) -> Option<GoalResult> {
         let mut results = self.goals.iter().map(|it| search_goal(&self.text, it));
-        results.find(|it| it.status != ClaimStatus::Held)
+        results.find(|it| !it.is_met())
     }
 
     /// Withdraws the pass if a goal is `unmet`, and otherwise confirms it.

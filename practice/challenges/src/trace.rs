@@ -4,15 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{BoxIndex, DesignGraph, ReplicaLevel, find_part, part_table};
+use kvorum_design::{BoxIndex, DesignGraph, ReplicaLevel, find_part, part_table};
 use serde::{Deserialize, Serialize};
-
-use crate::challenge::CHALLENGE_DATA;
 
 type StepRules = BTreeMap<TracedRequest, Vec<StepRule>>;
 
 static RULES: LazyLock<StepRules> = LazyLock::new(|| {
-    let text = CHALLENGE_DATA.text("lessons/challenges/traces.toml");
+    let text = kvorum_data_files::text("lessons/challenges/traces.toml");
     let mut all: StepRules = toml::from_str(text).expect("traces.toml must be valid");
     for part in &part_table().parts {
         let own: StepRules = part

@@ -1,11 +1,11 @@
 //! The result of running a design against a challenge.
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph};
-use kvorum_design_check::internal::{ClaimFinding, ClaimStatus, RequirementResult, finding_json};
+use kvorum_design::{DesignDrawing, DesignGraph};
+use kvorum_design_check::{CheckResult, ClaimVerdict};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::monthly_cost_usd;
-use serde::{Deserialize, Serialize, Serializer};
+use kvorum_load_model::monthly_cost_usd;
+use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ChallengeVerdict {
@@ -66,18 +66,8 @@ impl ReportedCosts {
     }
 }
 
-/// The names that a goal's status has in JSON and in the progress log.
-#[derive(Serialize, Deserialize)]
-#[serde(remote = "ClaimStatus")]
-enum StatusNames {
-    #[serde(rename = "met")]
-    Held,
-    #[serde(rename = "missed")]
-    Fell,
-    #[serde(rename = "unknown")]
-    Untested,
-}
-
+/// The judge's result for one goal of a challenge.
+///
 /// The progress log stores a counterexample in this form, so a new field needs a default.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct GoalResult {
@@ -85,22 +75,19 @@ pub struct GoalResult {
     pub text: String,
     /// Whether this challenge introduces the goal.
     pub is_new: bool,
-    #[serde(with = "StatusNames")]
-    pub status: ClaimStatus,
-    /// What the run showed.
+    /// Whether the goal is a claim, which a search can refute. Otherwise, it is a limit on a figure.
+    pub is_claim: bool,
+    /// What the run showed, in the challenge's words.
     pub detail: String,
-    /// The result of the search, if the goal is a claim.
-    #[serde(serialize_with = "serialize_finding", skip_deserializing)]
-    pub finding: Option<ClaimFinding>,
-    /// The run inside the store, in a main challenge.
-    pub run: Option<RequirementResult>,
+    #[serde(flatten)]
+    pub result: CheckResult,
 }
 
-fn serialize_finding<S: Serializer>(
-    finding: &Option<ClaimFinding>,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
-    finding.as_ref().map(finding_json).serialize(serializer)
+impl GoalResult {
+    #[must_use]
+    pub fn is_met(&self) -> bool {
+        self.result.status == ClaimVerdict::Holds
+    }
 }
 
 impl ChallengeVerdict {
@@ -109,7 +96,7 @@ impl ChallengeVerdict {
         debrief: impl FnOnce() -> ChallengeDebrief,
         design: &DesignDrawing,
     ) -> Self {
-        let is_passed = goals.iter().all(|it| it.status == ClaimStatus::Held);
+        let is_passed = goals.iter().all(GoalResult::is_met);
         Self {
             is_passed,
             goals,

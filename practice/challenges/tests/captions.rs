@@ -2,19 +2,21 @@
 //! and the cluster's settings. It uses neither the engine's facts nor the narrator.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use kvorum::NodeId;
 use kvorum::base::rng::Rng;
 use kvorum::base::shrink::shrink_list;
-use kvorum::blocking::{Cluster, ClusterConfig, Conflict};
-use kvorum::node::{Hints, Level, Purge, Quorum, ReadRepair, ReplicationMode, full_key};
+use kvorum::blocking::{Cluster, ClusterConfig, Conflict, owners_needed};
+use kvorum::node::{Hints, Purge, Quorum, ReadRepair, ReplicationMode, full_key};
 use kvorum::script::{RunOptions, Session};
 use kvorum::sim::DetectorKind;
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
-use kvorum_design_check::internal::{EntryState, ExperimentRun, HintState, SceneFrame, SceneValue};
+use kvorum_challenges::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
+use kvorum_design_check::{EntryState, ExperimentRun, HintState, SceneFrame, SceneValue};
 use regex::Regex;
 
 fn play(id: &str, moves: &[String]) -> PuzzleView {
@@ -313,7 +315,7 @@ impl Observed {
         for sentence in caption.split(". ") {
             for it in find!(r"(meets?|and) ([RW]) (?:=|is) (\d)", sentence) {
                 let (needed, count) = (
-                    it[2].parse().unwrap(),
+                    it[2].parse::<usize>().unwrap(),
                     find!(r"\b([ABCXYZ])\b", sentence).count(),
                 );
                 let level = if it[1] == "R" {
@@ -322,7 +324,8 @@ impl Observed {
                     self.config.write
                 };
                 require(
-                    level == Level::Count(needed) && (count >= needed) == (it[0] != "and"),
+                    owners_needed(level, self.config.replication) == needed
+                        && (count >= needed) == (it[0] != "and"),
                     TRUE,
                 )?;
             }

@@ -1,14 +1,16 @@
 //! Runs every system challenge's own designs, and tries to get around the judge.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{
-    ChallengeVerdict, ClaimStatus, DESIGN_CHARS_MAX, DesignChallenge, HintStyle, SystemChallenge,
+use kvorum_challenges::{
+    ChallengeVerdict, ClaimVerdict, DESIGN_CHARS_MAX, DesignChallenge, HintStyle, SystemChallenge,
 };
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::DesignDrawing;
 use kvorum_quiz::design_challenges::challenge_outlines;
 
 use crate::sample::OneIn as _;
@@ -41,7 +43,7 @@ fn all_rounds() -> impl Iterator<Item = (&'static str, u32, SystemChallenge)> {
 /// Returns whether a design ran, and the run showed that it misses a goal.
 fn fails_in_its_run(verdict: &ChallengeVerdict) -> bool {
     let mut goals = verdict.goals.iter();
-    !verdict.is_passed && goals.any(|it| it.status == ClaimStatus::Fell)
+    !verdict.is_passed && goals.any(|it| it.result.status == ClaimVerdict::Fails)
 }
 
 /// Returns what is wrong with a challenge.
@@ -50,7 +52,10 @@ fn find_flaws((id, round, challenge): &(&str, u32, SystemChallenge)) -> Vec<Stri
     let mut expect = |name: &str, design: &DesignDrawing, should_pass: bool| {
         let verdict = challenge.judge(&design.to_toml());
         if should_pass != verdict.is_passed || !should_pass && !fails_in_its_run(&verdict) {
-            let goals = verdict.goals.iter().map(|it| (it.status, &it.detail));
+            let goals = verdict
+                .goals
+                .iter()
+                .map(|it| (it.result.status, &it.detail));
             let (problems, goals) = (&verdict.problems, Vec::from_iter(goals));
             flaws.push(format!(
                 "{id}, round {round}, {name}: {problems:?} {goals:?}"
@@ -171,7 +176,7 @@ fn disks_without_headroom_miss_the_capacity_goal() {
             .replace("nodes = 57", machines);
         let verdict = challenge.judge(&text);
         let goal = &verdict.goals[2];
-        assert_eq!(goal.status, ClaimStatus::Fell, "{machines}");
+        assert_eq!(goal.result.status, ClaimVerdict::Fails, "{machines}");
         assert!(goal.detail.contains(fill), "{}", goal.detail);
     }
 }
@@ -250,13 +255,13 @@ fn leaving_out_a_fixed_setting_does_not_lift_it() {
 fn a_claim_does_not_hold_under_a_fault_that_was_never_tried() {
     let challenge = load("region-loss");
     let verdict = challenge.judge(&challenge.start.to_toml());
-    assert_eq!(verdict.goals[1].status, ClaimStatus::Untested);
+    assert_eq!(verdict.goals[1].result.status, ClaimVerdict::Unknown);
 }
 
 #[test]
 fn an_unknown_result_never_passes() {
     // The claim is about reads, and this challenge has none.
-    let file = include_str!("../data/retry-storm.toml")
+    let file = include_str!("../../../lessons/challenges/data/retry-storm.toml")
         .replace("measure = \"recovery\"", "claim = \"strongly consistent\"")
         .replace("limit = \"15s\"", "text = \"Goal\"")
         .replace("rate = \"{{rate}}\"", "rate = 100")
@@ -264,14 +269,14 @@ fn an_unknown_result_never_passes() {
         .replace("[offer]", "[operations]\nput = \"put\"\n[offer]");
     let challenge = SystemChallenge::parse(&file, 0).unwrap();
     let verdict = challenge.judge(&challenge.solutions[0].drawing.to_toml());
-    let statuses = Vec::from_iter(verdict.goals.iter().map(|it| it.status));
-    assert_eq!(statuses, [ClaimStatus::Untested, ClaimStatus::Held]);
+    let statuses = Vec::from_iter(verdict.goals.iter().map(|it| it.result.status));
+    assert_eq!(statuses, [ClaimVerdict::Unknown, ClaimVerdict::Holds]);
     assert!(!verdict.is_passed);
 }
 
 #[test]
 fn a_new_box_is_sized_for_its_load_but_the_story_keeps_its_sizes() {
-    let file = include_str!("../data/rate-limiter.toml");
+    let file = include_str!("../../../lessons/challenges/data/rate-limiter.toml");
     let [usual, doubled] = ["spike = [3,", "spike = [6,"].map(|spike| {
         let challenge = SystemChallenge::parse(&file.replace("spike = [3,", spike), 0).unwrap();
         let text = challenge.solutions[0]

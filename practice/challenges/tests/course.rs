@@ -1,31 +1,33 @@
 //! Plays the main challenges as learners would.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use kvorum::base::rng::Rng;
 use kvorum::script::StepResult;
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{
-    ChallengeProgress, ChallengeReply, ChallengeStatus, ClaimStatus, CourseStage, DesignChallenge,
-    DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, apply_answer,
-    chosen_branch, course_stages, empty_store, find_outline, fork_json, judge_store, model_design,
+use kvorum_challenges::{
+    ChallengeProgress, ChallengeReply, ChallengeStatus, ClaimVerdict, CourseStage, DesignChallenge,
+    DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, course_stages,
+    empty_store, find_outline, judge_store, model_design,
 };
-use kvorum_design::internal::{DesignDrawing, PartSpec, mentioned_parts, part_table};
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_quiz::internal::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
-use kvorum_quiz::internal::challenges::{ChallengeAttempt, branch_of, course_order, record};
+use kvorum_design::{DesignDrawing, PartSpec, mentioned_parts, part_table};
+use kvorum_design_check::CheckEffort;
+use kvorum_quiz::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
+use kvorum_quiz::challenges::{ChallengeAttempt, branch_of, course_order, record};
 use kvorum_quiz::store::{ParsedExport, export_lines};
 use kvorum_quiz::{MemoryStudyStore, StudyStore as _};
 use serde_json::json;
 
 use crate::sample::OneIn as _;
 
-const HELP_CHOICES: [&str; 2] = ["Give me a hint", "Teach me"];
-const COURSE_FILE: &str = include_str!("../data/store-course.toml");
+const COURSE_FILE: &str = include_str!("../../../lessons/challenges/data/store-course.toml");
 const DAY_MS: i64 = 86_400_000;
 
 fn is_exhaustive() -> bool {
@@ -73,14 +75,25 @@ fn parts(text: &str) -> Vec<&'static str> {
 fn missed(challenge: &DesignChallenge, text: &str, effort: &CheckEffort) -> Vec<String> {
     let verdict = challenge.judge_with(text, effort);
     assert_eq!(verdict.problems, [""; 0], "{text}");
-    let unmet = verdict
-        .goals
-        .into_iter()
-        .filter(|it| it.status != ClaimStatus::Held);
+    let unmet = verdict.goals.into_iter().filter(|it| !it.is_met());
     unmet
-        .inspect(|it| assert_eq!(it.status, ClaimStatus::Fell, "{}: {text}", it.detail))
+        .inspect(|it| {
+            assert_eq!(
+                it.result.status,
+                ClaimVerdict::Fails,
+                "{}: {text}",
+                it.detail
+            )
+        })
         .map(|it| it.id)
         .collect()
+}
+
+/// Applies exact text outside a challenge.
+fn edited(text: &str, words: &str) -> String {
+    let edit = answer_from_memory(text, words, 10);
+    assert!(edit.is_changed, "{words}: {}", edit.message);
+    edit.text
 }
 
 /// Types what the last hint says.
@@ -138,15 +151,12 @@ impl Learner {
         );
     }
 
-    /// Gives an answer while the design in `text` is shown, confirms it if asked, and runs the result.
+    /// Gives an answer while the design in `text` is shown, and runs the result.
     fn attempt(&mut self, id: &str, text: &str, words: &str) -> (ChallengeReply, bool) {
         let (challenge, mut reply) = (self.open(id), ChallengeReply::default());
         text.clone_into(&mut reply.edit.text);
         for words in words.split(" > ") {
             reply = challenge.reply(&reply.edit.text, words, reply.pending.as_ref());
-            if reply.edit.message.ends_with("Is that your answer?") {
-                reply = challenge.reply(&reply.edit.text, "yes", reply.pending.as_ref());
-            }
         }
         let verdict = challenge.judge_without_search(&reply.edit.text);
         self.now_ms += 1;
@@ -210,7 +220,7 @@ fn play(mut attempt: impl FnMut(&CourseStage) -> String, effort: &CheckEffort) -
         assert!(
             results
                 .iter()
-                .any(|it| it.status == ClaimStatus::Fell && it.run.is_some()),
+                .any(|it| it.result.status == ClaimVerdict::Fails && it.result.story.is_some()),
             "{id} has no failure to play"
         );
         let edit = challenge
@@ -376,8 +386,9 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
         .judge_without_search(&opening.text)
         .goals
         .remove(0);
-    assert_eq!(replayed.status, ClaimStatus::Fell);
-    assert!(replayed.run.is_some() && replayed.run == search.unmet.unwrap().run);
+    assert_eq!(replayed.result.status, ClaimVerdict::Fails);
+    let story = replayed.result.story;
+    assert!(story.is_some() && story == search.unmet.unwrap().result.story);
     let model = challenge.model_answer(&opening.text).1.text;
     for text in [
         model,
@@ -387,6 +398,28 @@ fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_with
         learner.pass(&challenge, &text, &fully());
     }
     assert!(learner.open(id).refuted_opening().is_none());
+}
+
+#[test]
+fn a_counterexample_that_an_earlier_release_stored_still_replays() {
+    let learner = Learner::default();
+    let export = ParsedExport::parse(include_str!("refuted-18a8fc54.jsonl"));
+    learner.store.merge(&export).unwrap();
+    let search = OpenSearch::load_all(&learner.store).unwrap().remove(0);
+    let goal = search.unmet.unwrap();
+    assert_eq!((goal.id.as_str(), goal.result.runs), ("fresh", 45));
+    assert_eq!(goal.result.status, ClaimVerdict::Fails);
+    assert!(goal.detail.starts_with("This is a stale read."));
+    assert_eq!(goal.result.summary(), goal.detail);
+    let story = goal.result.story.unwrap();
+    assert_eq!(story.status, ClaimVerdict::Fails);
+    assert!(story.script.contains("partition n1 n3"));
+    assert_eq!(story.steps.last().unwrap().kind, "violation");
+
+    let verdict = learner
+        .open("stale-read")
+        .judge_without_search(&search.text);
+    assert_eq!(verdict.goals[0].result.story, Some(story));
 }
 
 #[test]
@@ -449,10 +482,13 @@ fn a_final_store_passes_the_full_check_and_needs_each_of_its_parts() {
         let text = model_design(branch, "").to_toml();
         assert_eq!(missed(&challenge, &text, &fully()), [""; 0]);
         let is_spare = |part: &&str| {
-            let without = apply_answer(&text, &format!("remove {part}")).text;
+            let without = edited(&text, &format!("remove {part}"));
             let mut goals = challenge.goals().into_iter().rev();
             goals.all(|it| {
-                judge_store(&without, &[&it.id], &BRIEFLY).unwrap()[0].status != ClaimStatus::Fell
+                judge_store(&without, &[&it.id], &BRIEFLY).unwrap()[0]
+                    .result
+                    .status
+                    != ClaimVerdict::Fails
             })
         };
         // A partition map can place the keys by itself.
@@ -467,58 +503,86 @@ fn a_final_store_passes_the_full_check_and_needs_each_of_its_parts() {
 #[test]
 fn size_tiered_compaction_passes_on_either_branch() {
     for branch in StoreBranch::FORK {
-        let text = apply_answer(
+        let text = edited(
             &model_design(branch, "full-memory").to_toml(),
-            "size-tiered",
-        )
-        .text;
-        for text in [
-            apply_answer(&text, "fixed partitions, bloom filters").text,
-            text,
-        ] {
+            "size-tiered compaction",
+        );
+        for text in [edited(&text, "fixed partitions, bloom filters"), text] {
             let goal = judge_store(&text, &["overwrites"], &fully())
                 .unwrap()
                 .remove(0);
-            assert_eq!(goal.status, ClaimStatus::Held, "{:?}", goal.run);
+            assert!(goal.is_met(), "{:?}", goal.result.story);
         }
     }
 }
 
+/// Returns the columns of each line of a file of cases.
+fn cases(file: &'static str) -> impl Iterator<Item = Vec<&'static str>> {
+    let lines = file.lines().filter(|it| it.contains(" | "));
+    lines.map(|it| it.split(" | ").collect())
+}
+
+fn changes_whiteboard(text: &str, words: &str) -> bool {
+    let request = json!({ "text": text, "store": "db", "name": words });
+    kvorum_design_board::call("add-part", &request).unwrap()["edits"] != json!([])
+}
+
 #[test]
-fn answers_in_other_words_make_the_changes_that_they_mean() {
-    let (mut count, mut confirmed) = (0, Vec::new());
+fn only_exact_text_changes_a_store() {
     let (mut flaws, mut opened) = (Vec::new(), BTreeMap::new());
-    for line in include_str!("answers.txt")
-        .lines()
-        .filter(|it| it.contains(" | "))
-    {
-        let [id, words, expected] = Vec::from_iter(line.split(" | "))[..] else {
-            panic!("{line}")
-        };
-        let message = if id == "drill" {
-            answer_from_memory(&empty_store(), words, 8).message
+    let files = [
+        include_str!("answers.txt"),
+        include_str!("wrong-answers.txt"),
+    ];
+    for case in files.into_iter().flat_map(cases) {
+        let (id, words) = (case[0], case[1]);
+        let (text, edit) = if id == "drill" {
+            (empty_store(), answer_from_memory(&empty_store(), words, 8))
         } else {
             let challenge = opened
                 .entry(id)
                 .or_insert_with(|| Learner::default().open(id));
-            let (reply, was_asked) = insist(challenge, words);
-            count += 1;
-            confirmed.extend(was_asked.then_some(words));
-            reply.edit.message
+            (challenge.opening().text, converse(challenge, [words]).edit)
         };
-        // A description of fallback nodes shares words with one of W = 1, which would hide what they do.
-        let is_mixed = id == "accept-writes"
-            && message.contains("Sloppy quorums")
-            && message.contains("W = 1");
-        if !message.starts_with(expected) || is_mixed {
-            flaws.push(format!("{line}\n    {message}"));
+        let is_right = match case.get(2) {
+            Some(start) => edit.text != text && edit.message.starts_with(start),
+            // A bundle changes only the whiteboard's store.
+            None if kvorum_design::find_bundle(words).is_some() => edit.text == text,
+            None => {
+                edit.text == text
+                    && answer_from_memory(&text, words, 8).text == text
+                    && !changes_whiteboard(&text, words)
+            }
+        };
+        if !is_right {
+            flaws.push(format!("{id} | {words} | {}", edit.message));
         }
     }
-    assert!(
-        20 * confirmed.len() <= count,
-        "more than 5% of {count} answers had to be confirmed: {confirmed:#?}"
-    );
     assert!(flaws.is_empty(), "{}", flaws.join("\n"));
+}
+
+#[test]
+fn every_name_title_and_term_is_exact_and_no_word_beside_it_is_ignored() {
+    for part in &part_table().parts {
+        for name in [&part.name, &part.title].into_iter().chain(&part.terms) {
+            let added = answer_from_memory(&empty_store(), name, 10).text;
+            let listed = DesignDrawing::parse(&added)
+                .unwrap()
+                .list_parts("db")
+                .unwrap();
+            assert!(listed.iter().any(|it| it.part == part), "{name}");
+            for frame in [
+                "no {}",
+                "don't add {}",
+                "{}?",
+                "{} every night",
+                "what is {}",
+            ] {
+                let words = frame.replace("{}", name);
+                assert_eq!(kvorum_design::read_exact(&words), None, "{words}");
+            }
+        }
+    }
 }
 
 #[test]
@@ -528,7 +592,7 @@ fn no_wrong_or_negated_answer_passes() {
         let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
         let listed = wrong
             .lines()
-            .filter_map(|it| it.strip_prefix(id)?.strip_prefix(" | "));
+            .filter_map(|it| it.strip_prefix(id)?.split(" | ").nth(1));
         let negated = stage(id).answers.iter().flat_map(|(words, _)| {
             [
                 "Don't {}",
@@ -539,7 +603,7 @@ fn no_wrong_or_negated_answer_passes() {
             .map(|it| it.replace("{}", words))
         });
         for words in sample(listed.map(str::to_owned).chain(negated), at) {
-            let edit = insist(&challenge, &words).0.edit;
+            let edit = converse(&challenge, [&*words]).edit;
             if edit.is_changed
                 && missed(&challenge, &edit.text, &BRIEFLY).is_empty()
                 && missed(&challenge, &edit.text, &fully()).is_empty()
@@ -558,7 +622,8 @@ fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
     let script = judge_store(&text, &["outage"], &fully())
         .unwrap()
         .remove(0)
-        .run
+        .result
+        .story
         .unwrap()
         .script;
     let lines = Vec::from_iter(script.lines().filter_map(|it| it.split(" -> ").next()));
@@ -679,7 +744,7 @@ fn tries_that_belong_together_pass_and_the_reply_says_which_happened() {
         ),
         (
             "stale-read",
-            &["Set W = 1 and R = 2", "a write goes to two replicas"],
+            &["Set W = 1 and R = 2", "W = 2"],
             together,
             true,
         ),
@@ -691,7 +756,7 @@ fn tries_that_belong_together_pass_and_the_reply_says_which_happened() {
         ),
         (
             "fast-reads",
-            &["read from the followers", "use a lease"],
+            &["read from a follower", "use a lease"],
             replaced,
             true,
         ),
@@ -724,7 +789,7 @@ fn words_that_change_nothing_leave_the_failed_try_in_view() {
     let asked = challenge.reply(&failed, "xyzzy", None);
     assert!(!asked.edit.is_changed && asked.edit.text == failed);
     let picked = challenge.reply(&failed, "3", asked.pending.as_ref());
-    assert!(picked.is_picked && picked.edit.text == challenge.solution());
+    assert_eq!(picked.edit.text, challenge.solution());
 }
 
 #[test]
@@ -749,7 +814,7 @@ fn another_right_answer_passes_and_the_course_says_how_it_continues() {
         ),
         (
             "full-disk",
-            "by first letter",
+            "range partitioning",
             "Your answer works. The course continues with Hash mod N.",
         ),
         (
@@ -769,7 +834,7 @@ fn another_right_answer_passes_and_the_course_says_how_it_continues() {
         ),
     ] {
         let challenge = Learner::default().open(id);
-        let verdict = challenge.judge_without_search(&insist(&challenge, words).0.edit.text);
+        let verdict = challenge.judge_without_search(&converse(&challenge, [words]).edit.text);
         let note = verdict.debrief.unwrap().note.unwrap_or_default();
         assert!(
             note.ends_with(said) && note.is_empty() == said.is_empty(),
@@ -781,15 +846,9 @@ fn another_right_answer_passes_and_the_course_says_how_it_continues() {
 #[test]
 fn home_gets_the_courses_store_and_the_learners_own_design_as_far_as_they_have_passed() {
     let mut learner = Learner::default();
-    assert_eq!(
-        fork_json(&learner.progress(), "last-item")[1]["branch"],
-        "leader"
-    );
     learner.answer("stale-read", "quorums, gossip", &BRIEFLY);
     learner.answer("last-item", "raft", &BRIEFLY);
     learner.answer("full-memory", "sstables, size-tiered compaction", &BRIEFLY);
-    assert_eq!(fork_json(&learner.progress(), "accept-writes"), json!([]));
-    assert_eq!(chosen_branch(&learner.progress()), Some(Leader));
     let stores = learner.progress().stores();
     for (store, last) in stores
         .iter()
@@ -843,7 +902,7 @@ fn a_pass_from_a_release_shows_its_design_and_accepts_the_next_right_answer() {
 /// Every name of a part or an idea is an answer that some learner will give.
 #[test]
 fn no_reply_quotes_a_setting_or_names_a_part_from_a_later_lesson() {
-    let table: toml::Table = toml::from_str(include_str!("../../design/graph/parts.toml")).unwrap();
+    let table: toml::Table = toml::from_str(include_str!("../../../lessons/parts.toml")).unwrap();
     let ideas = table["ideas"].as_array().unwrap().iter();
     let mut answers = Vec::from_iter(ideas.filter_map(|it| it.get("names")?[0].as_str()));
     answers.extend(part_table().parts.iter().map(|it| it.name.as_str()));
@@ -893,7 +952,7 @@ fn no_reply_quotes_a_setting_or_names_a_part_from_a_later_lesson() {
 #[test]
 fn an_earlier_requirement_still_counts() {
     let challenge = Learner::default().open("deleted-key");
-    let text = apply_answer(&challenge.solution(), "conflict = lww-wall").text;
+    let text = edited(&challenge.solution(), "remove version vectors");
     assert!(missed(&challenge, &text, &BRIEFLY).contains(&"edits".to_owned()));
     assert_eq!(
         missed(&challenge, &follow_hint(&challenge, &text), &BRIEFLY),
@@ -910,110 +969,187 @@ fn more_replicas_do_not_replace_zones() {
     }
 }
 
+/// One way through a challenge's options and their follow-ups.
+struct Route {
+    picks: Vec<String>,
+    end: ChallengeReply,
+}
+
+/// Returns every route from an open question. A number and the full text must pick the same choice.
+fn routes(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<Route> {
+    let mut all = Vec::new();
+    for (number, choice) in (1..).zip(&asked.choices) {
+        let pick = |words: &str| challenge.reply(&asked.edit.text, words, asked.pending.as_ref());
+        let end = pick(choice);
+        assert_eq!(json!(end), json!(pick(&format!("{number}"))));
+        let mut own = match end.is_ready || end.counts_as_hint {
+            true => vec![Route {
+                picks: Vec::new(),
+                end,
+            }],
+            false => routes(challenge, &end),
+        };
+        own.iter_mut()
+            .for_each(|it| it.picks.insert(0, choice.clone()));
+        all.extend(own);
+    }
+    all
+}
+
+/// Returns the reason that the course gives against a route's last pick, if it does.
+fn written_reason(id: &str, route: &Route) -> Option<String> {
+    static COURSE: LazyLock<toml::Table> = LazyLock::new(|| toml::from_str(COURSE_FILE).unwrap());
+    let (mut question, mut reason) = (&COURSE["questions"][id], None);
+    for pick in &route.picks {
+        let mut choices = question["choices"].as_array().unwrap().iter();
+        let choice = choices.find(|it| it.get("text").unwrap_or(it).as_str() == Some(pick))?;
+        reason = choice.get("reason").and_then(|it| it.as_str());
+        if let Some(next) = choice.get("then").or(question.get("then")) {
+            question = &COURSE["questions"][next.as_str().unwrap()];
+        }
+    }
+    reason.map(str::to_owned)
+}
+
 #[test]
-fn an_unreadable_answer_gets_choices_that_pass_and_more_that_do_not() {
-    let mut first_passes = BTreeMap::<usize, usize>::new();
+fn exactly_the_right_options_pass_and_each_wrong_one_has_its_reason() {
+    const RIGHT_PAIRS: [(&str, [&str; 2]); 3] = [
+        ("stale-read", ["W = 2", "R = 2"]),
+        ("accept-writes", ["W = 1", "R = 1"]),
+        ("accept-writes", ["W = 1", "R = 2"]),
+    ];
+    let mut flaws = Vec::new();
+    for outline in course_order() {
+        let (id, challenge) = (&*outline.id, Learner::default().open(&outline.id));
+        let all = routes(&challenge, &converse(&challenge, [""]));
+        for route @ Route { picks, end } in &all {
+            let reason = written_reason(id, route);
+            let is_right = match &picks[picks.len().saturating_sub(2)..] {
+                [w, r] if r.starts_with("R = ") => RIGHT_PAIRS.contains(&(id, [&**w, &**r])),
+                _ => reason.is_none(),
+            };
+            let passes = end.is_ready && passes(&challenge, &end.edit.text, &thoroughly());
+            let is_explained = reason.is_none_or(|it| end.edit.message.ends_with(&it));
+            // After a wrong pick, the learner gets the options again.
+            if [passes, !end.counts_as_hint, end.choices.is_empty()] != [is_right; 3]
+                || !is_explained
+            {
+                flaws.push(format!("{id}: {picks:?}: {passes}: {}", end.edit.message));
+            }
+        }
+        let model = challenge.solution();
+        assert!(all.iter().any(|it| it.end.edit.text == model), "{id}");
+    }
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
+}
+
+#[test]
+fn an_option_builds_the_same_store_after_any_two_wrong_picks() {
+    for outline in sample(course_order(), 2) {
+        let (id, fresh) = (&outline.id, Learner::default().open(&outline.id));
+        let first = routes(&fresh, &converse(&fresh, [""]));
+        let wrong = Vec::from_iter(first.iter().filter(|it| it.end.counts_as_hint));
+        for (one, other) in wrong.iter().flat_map(|a| wrong.iter().map(move |b| (a, b))) {
+            let (learner, mut text) = (Learner::default(), fresh.opening().text);
+            for end in [&one.end, &other.end].into_iter().filter(|it| it.is_ready) {
+                text.clone_from(&end.edit.text);
+                let attempt = ChallengeAttempt {
+                    id: id.clone(),
+                    lesson: outline.lesson,
+                    summary: text.clone(),
+                    ..ChallengeAttempt::default()
+                };
+                record(&learner.store, &attempt, 0).unwrap();
+            }
+            let challenge = learner.open(id);
+            for (own, usual) in routes(&challenge, &challenge.reply(&text, "", None))
+                .iter()
+                .zip(&first)
+            {
+                let expected = if usual.end.is_ready {
+                    &usual.end.edit.text
+                } else {
+                    &text
+                };
+                assert_eq!(&own.end.edit.text, expected, "{id}: {:?}", own.picks);
+                assert_eq!(own.end.counts_as_hint, usual.end.counts_as_hint);
+            }
+        }
+    }
+}
+
+#[test]
+fn neither_length_nor_position_gives_an_option_away() {
+    let (mut longest, mut positions) = (Vec::new(), [0; 5]);
     for outline in course_order() {
         let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
-        let offer = challenge.reply(&challenge.opening().text, "xyzzy", None);
+        let mut asked = converse(&challenge, [""]);
+        assert_eq!(
+            asked.choices,
+            converse(&challenge, [&*stage(id).say]).choices
+        );
+        if id == "lost-write" {
+            asked = converse(&challenge, ["", "W = 2"]);
+        } else if !asked.edit.rows.is_empty() {
+            continue;
+        }
+        let mut right = routes(&challenge, &asked);
+        right.retain(|it| !it.end.counts_as_hint);
+        let is_right = |choice: &&String| right.iter().any(|it| it.picks[0] == **choice);
+        let choices = &asked.choices;
         assert!(
-            offer.choices.len() >= 3 + HELP_CHOICES.len() && !offer.edit.is_changed,
+            choices.len() == 5 && choices.iter().filter(is_right).count() <= 2,
             "{id}"
         );
-        let passes = passing_choices(&challenge, &offer, &BRIEFLY);
-        assert!(
-            !passes.is_empty() && 2 * passes.len() <= offer.choices.len() - HELP_CHOICES.len(),
-            "{id}: {passes:?}"
-        );
-        *first_passes.entry(passes[0]).or_default() += 1;
+        let most = choices.iter().map(String::len).max();
+        if choices
+            .iter()
+            .filter(is_right)
+            .any(|it| Some(it.len()) == most)
+        {
+            longest.push(id);
+        }
+        for (count, choice) in positions.iter_mut().zip(choices) {
+            *count += usize::from(is_right(&choice));
+        }
     }
+    assert!(longest.len() <= 8, "{longest:?}");
     assert!(
-        first_passes
-            .values()
-            .all(|it| 100 * it <= 36 * course_order().count()),
-        "one position gives the answer away: {first_passes:?}"
+        positions.iter().all(|it| (4..=9).contains(it)),
+        "{positions:?}"
     );
 }
 
-/// Returns the numbers of the choices that pass, either at once or through a further question.
-fn passing_choices(
-    challenge: &DesignChallenge,
-    asked: &ChallengeReply,
-    effort: &CheckEffort,
-) -> Vec<usize> {
-    let passes = |number: &usize| {
-        let choose = |words: &str| challenge.reply(&asked.edit.text, words, asked.pending.as_ref());
-        let (reply, by_text) = (
-            choose(&number.to_string()),
-            choose(&asked.choices[number - 1]),
-        );
-        assert_eq!(json!(reply), json!(by_text));
-        match &reply.pending {
-            None if missed(challenge, &reply.edit.text, effort).is_empty() => {
-                // With the course's own store, the later challenges pass with their model answers.
-                let model = challenge.model_answer(&challenge.opening().text).1.text;
-                assert_eq!(reply.edit.text, model, "{}", asked.choices[number - 1]);
-                true
-            }
-            None => false,
-            same if *same == asked.pending => false,
-            _ => !passing_choices(challenge, &reply, effort).is_empty(),
-        }
-    };
-    (1..=asked.choices.len()).filter(passes).collect()
+/// Stops at the first story that fails, and judges the whole store only if none does.
+fn passes(challenge: &DesignChallenge, text: &str, effort: &CheckEffort) -> bool {
+    let mut goals = challenge.goals().into_iter();
+    goals.all(|it| judge_store(text, &[&it.id], &BRIEFLY).unwrap()[0].is_met())
+        && challenge.judge_with(text, effort).is_passed
 }
 
 #[test]
-fn a_partial_answer_gets_a_question_whose_right_choices_pass() {
-    for (id, words, right) in [
-        (
-            "power-failure",
-            "reply first and write to disk later",
-            &[2][..],
-        ),
-        ("node-joins", "rehash everything at night", &[1]),
-        (
-            "stale-read",
-            "ask two servers and take the newest answer",
-            &[2],
-        ),
-        ("stale-read", "a write goes to two replicas", &[2]),
-        ("accept-writes", "choose availability", &[3]),
-        ("last-item", "take a lock", &[2]),
-        (
-            "fast-reads",
-            "the leader just answers without checking",
-            &[4],
-        ),
-        ("compaction", "delete the oldest files", &[3]),
-        ("dead-node", "hedged reads", &[2]),
-        ("long-outage", "send all the data again", &[2]),
-        (
-            "deleted-key",
-            "write a tombstone and purge it immediately",
-            &[3],
-        ),
-        ("fast-cache", "make it async", &[3]),
-        ("full-cache", "evict most recently used keys", &[2, 4]),
-    ] {
-        let challenge = Learner::default().open(id);
-        let asked = challenge.reply(&challenge.opening().text, words, None);
-        assert!(asked.edit.message.ends_with('?'), "{words}: {asked:?}");
-        assert_eq!(
-            passing_choices(&challenge, &asked, &BRIEFLY),
-            right,
-            "{words}"
-        );
+fn a_parts_name_passes_only_if_it_is_listed_with_its_reason() {
+    let mut flaws = Vec::new();
+    for outline in course_order() {
+        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
+        let answers = stage(id).answers.iter();
+        let answers = Vec::from_iter(answers.map(|it| converse(&challenge, [&*it.0]).edit.text));
+        for part in &part_table().parts {
+            let edit = converse(&challenge, [&*part.name]).edit;
+            let is_listed = answers.contains(&edit.text)
+                || cases(include_str!("passing-parts.txt"))
+                    .any(|it| it.len() == 3 && it[..2] == [id, &part.name]);
+            // The search has to refute an unlisted part that the stories let through.
+            let effort = if is_listed { thoroughly() } else { fully() };
+            if is_listed != (edit.is_changed && passes(&challenge, &edit.text, &effort)) {
+                flaws.push(format!(
+                    "{id} | {} | listed: {is_listed}. {}",
+                    part.name, edit.message
+                ));
+            }
+        }
     }
-}
-
-/// Gives an answer, and confirms it if the challenge asks. Also returns whether it did.
-fn insist(challenge: &DesignChallenge, words: &str) -> (ChallengeReply, bool) {
-    let reply = converse(challenge, [words]);
-    match reply.edit.message.ends_with("Is that your answer?") {
-        true => (converse(challenge, [words, "yes"]), true),
-        false => (reply, false),
-    }
+    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 }
 
 /// Returns the last reply, after each of the answers in turn.
@@ -1028,12 +1164,6 @@ fn converse<'a>(
         let pending: Option<PendingQuestion> =
             serde_json::from_value(json!(reply.pending)).unwrap();
         reply = challenge.reply(&reply.edit.text, words, pending.as_ref());
-        assert!(
-            !reply.edit.message.ends_with('?')
-                || reply.choices.len() > 1 + HELP_CHOICES.len()
-                    && reply.choices.ends_with(&HELP_CHOICES.map(str::to_owned)),
-            "{words}: {reply:?}"
-        );
     }
     reply
 }
@@ -1056,11 +1186,17 @@ fn an_exchange_ends_as_its_script_says() {
         let is_untouched = reply.edit.text == challenge.opening().text;
         let actual = match () {
             () if reply.wants_help.is_some() && is_untouched => "help",
-            () if !is_untouched && is_passed() => ["pass", "picked"][usize::from(reply.is_picked)],
-            () if !reply.choices.is_empty() => "asks",
+            () if reply.counts_as_hint && !is_passed() => "wrong",
+            () if !reply.question.is_empty() => "asks",
+            () if reply.is_ready && is_passed() => "pass",
             () => "fail",
         };
-        let shown = format!("{} {}", reply.edit.message, reply.choices.join("; "));
+        let shown = format!(
+            "{} {} {}",
+            reply.edit.message,
+            reply.question,
+            reply.choices.join("; ")
+        );
         if actual != end || !shown.contains(said) {
             flaws.push(format!("{line}\n    {actual}: {shown}"));
         }
@@ -1115,61 +1251,20 @@ fn no_request_for_help_changes_a_store() {
 }
 
 #[test]
-fn a_question_applies_only_to_its_own_challenge() {
+fn a_question_applies_only_to_its_own_challenge_and_release() {
     let [first, second] = ["power-failure", "double-charge"].map(|it| Learner::default().open(it));
     let asked = converse(&first, ["xyzzy"]);
-    let unknown =
-        serde_json::from_value(json!({ "challenge": "double-charge", "question": "gone" }))
-            .unwrap();
-    for pending in [asked.pending.unwrap(), unknown] {
-        assert!(
-            !second
-                .reply(&second.opening().text, "2", Some(&pending))
-                .edit
-                .is_changed
-        );
+    let stored = [
+        json!({ "version": 1, "challenge": "double-charge", "question": "gone" }),
+        // 18a8fc54 stored these.
+        json!({ "challenge": "double-charge", "question": "double-charge", "nearest": ["gossip"], "answer": "", "earlier": null, "is_prompted": true, "said": ["gosip"], "has_edits": false }),
+        json!({ "challenge": "double-charge", "question": "intent", "answer": "an ID?", "earlier": { "challenge": "double-charge", "question": "double-charge" } }),
+    ];
+    let stored = stored.map(|it| serde_json::from_value(it).unwrap());
+    for pending in stored.into_iter().chain(asked.pending) {
+        let reply = second.reply(&second.opening().text, "4", Some(&pending));
+        assert!(!reply.edit.is_changed && reply.choices.len() == 5);
     }
-}
-
-/// Returns whether the drill adds a part for these words that the challenge adds for `answer`.
-fn drill_adds(challenge: &DesignChallenge, words: &str, answer: &str) -> bool {
-    let text = challenge.opening().text;
-    let drawn = parts(&answer_from_memory(&text, words, challenge.outline.lesson).text);
-    let (before, wanted) = (parts(&text), parts(&insist(challenge, answer).0.edit.text));
-    drawn
-        .iter()
-        .any(|it| wanted.contains(it) && !before.contains(it))
-}
-
-/// The drill has no story, so it can't read the answers that depend on one, such as "merge them".
-#[test]
-fn the_drill_reads_nine_in_ten_sentences_as_their_challenges_do_and_rejects_the_same_mistakes() {
-    let (mut count, mut unread, mut accepted) = (0, Vec::new(), Vec::new());
-    for outline in course_order() {
-        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
-        let own = |file: &'static str| {
-            file.lines()
-                .filter_map(|it| it.strip_prefix(id)?.strip_prefix(" | "))
-        };
-        for (words, _) in
-            own(include_str!("answers.txt")).filter_map(|it| it.split_once(" | Added: "))
-        {
-            if words.split(' ').count() >= 4 {
-                count += 1;
-                unread.extend((!drill_adds(&challenge, words, words)).then_some(words));
-            }
-        }
-        let is_rejected = |it: &&str| {
-            let edit = insist(&challenge, it).0.edit;
-            !edit.is_changed && !edit.message.contains("closest to your idea")
-        };
-        let wrong = own(include_str!("wrong-answers.txt")).filter(is_rejected);
-        accepted.extend(wrong.filter(|it| drill_adds(&challenge, it, &stage(id).answers[0].0)));
-    }
-    assert!(
-        10 * unread.len() <= count && accepted.is_empty(),
-        "{count} {unread:#?} {accepted:#?}"
-    );
 }
 
 #[test]
@@ -1256,7 +1351,7 @@ fn a_store_of_39ab512e_accepts_the_taught_answer_and_so_does_the_next_challenge(
 }
 
 #[test]
-fn a_part_can_be_drawn_or_described_in_the_file_but_other_boxes_are_rejected() {
+fn a_part_can_be_drawn_or_named_in_the_file_but_other_boxes_are_rejected() {
     let challenge = Learner::default().open("power-failure");
     let text = challenge.opening().text;
     let with_box = |arrow: &str, line: &str| {
@@ -1264,7 +1359,7 @@ fn a_part_can_be_drawn_or_described_in_the_file_but_other_boxes_are_rejected() {
             .replace("[boxes]", &format!("[boxes]\n{line}"))
     };
     for design in [
-        text.replace("memory", "write it down in a file"),
+        text.replace("memory", "commit log"),
         text.replace("parts =", "durability = 'synced', parts ="),
         with_box("users -> db -> log", "log = 'wal'"),
     ] {
@@ -1276,36 +1371,50 @@ fn a_part_can_be_drawn_or_described_in_the_file_but_other_boxes_are_rejected() {
             "Remove 'front'",
         ),
         (format!("claims = ['durable']\n{text}"), "Remove any claims"),
+        (
+            text.replace("memory", "write it down in a file"),
+            "such as 'write-ahead log'",
+        ),
     ] {
         assert!(
             challenge.judge(&design).problems[0].contains(advice),
             "{design}"
         );
     }
+    // An earlier release's draft can have a sentence. It still opens, and the next answer replaces it.
+    let draft = text.replace("memory", "write it down in a file");
+    assert_eq!(challenge.store_id(&draft).unwrap(), "db");
+    assert_eq!(
+        challenge.reply(&draft, "WAL", None).edit.text,
+        challenge.solution()
+    );
 }
 
 #[test]
 fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
     let mut flaws = Vec::new();
     for (id, words, reply) in [
-        ("power-failure", "Bitcask", "is an LSM tree"),
+        ("power-failure", "a B-tree", "is an LSM tree"),
         ("double-charge", "compare-and-set", "in its place"),
-        ("full-disk", "give each server a range", "ranges of hashes"),
+        (
+            "full-disk",
+            "Give each server a range of the keys",
+            "ranges of hashes",
+        ),
         ("node-joins", "range partitioning", "ranges of hashes"),
-        ("uneven-ring", "token allocation", "allocated"),
         ("accept-writes", "multi-leader replication", "in place of"),
-        ("last-item", "Multi-Paxos per partition", "uses Raft"),
+        ("last-item", "Multi-Paxos", "uses Raft"),
         ("last-item", "lightweight transactions", "runs Paxos"),
-        ("compaction", "switch to a B+ tree", "is an LSM tree"),
+        ("compaction", "use a B-tree", "is an LSM tree"),
         ("full-memory", "a B-tree", "is an LSM tree"),
         ("node-joins", "hash slots", "Fixed partitions"),
         ("cold-reads", "a hash index", "in its place"),
         (
             "full-cache",
-            "evict the least frequently used",
+            "Drop the keys that are read least often",
             "only by LRU",
         ),
-        ("full-cache", "W-TinyLFU", "only by LRU"),
+        ("full-cache", "LFU", "only by LRU"),
     ] {
         let challenge = Learner::default().open(id);
         let edit = challenge.reply(&challenge.opening().text, words, None).edit;
@@ -1315,19 +1424,6 @@ fn an_alternative_from_a_lesson_passes_and_the_reply_says_what_runs() {
         }
     }
     assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-
-    let challenge = Learner::default().open("power-failure");
-    let verdict = challenge.judge_with(
-        &challenge.opening().text.replace("memory", "magic"),
-        &BRIEFLY,
-    );
-    assert!(verdict.debrief.is_none() && !verdict.goals.is_empty());
-    assert!(
-        verdict
-            .goals
-            .iter()
-            .all(|it| it.detail.contains("leave out 'magic'"))
-    );
 
     let challenge = Learner::default().open("full-cache");
     let file = challenge
@@ -1360,51 +1456,11 @@ fn a_run_shows_the_failure_that_its_story_tells() {
             .edit
             .text;
         let goal = judge_store(&text, &[&stage(id).goals[0]], &BRIEFLY);
-        let run = goal.unwrap().remove(0).run.unwrap();
+        let run = goal.unwrap().remove(0).result.story.unwrap();
         assert!(
             run.steps.iter().any(|it| it.caption.contains(caption)),
             "{run:?}"
         );
         assert!(!run.script.contains("zone=z"), "a node changes zones");
     }
-}
-
-#[test]
-fn a_number_per_zone_is_not_the_number_of_zones() {
-    let challenge = Learner::default().open("zone-outage");
-    let words = "Spread the replicas across the three availability zones, at most two per zone";
-    let edit = converse(&challenge, [words]).edit;
-    assert_eq!(edit.message, "Added: Zones. The store now has 3 zones.");
-    assert!(!apply_answer(&edit.text, "2 per zone").is_changed);
-}
-
-/// A description of another challenge's part may be a chance match, as "the most free space" is for eviction.
-#[test]
-fn a_wrong_part_that_the_learner_did_not_name_never_runs_unasked() {
-    let lines = include_str!("answers.txt").lines();
-    let answers = Vec::from_iter(lines.filter_map(|it| it.split(" | ").nth(1)));
-    let mut flaws = Vec::new();
-    for id in ["power-failure", "full-disk"] {
-        let challenge = Learner::default().open(id);
-        let right = stage(id).answers.iter();
-        let right =
-            Vec::from_iter(right.flat_map(|it| parts(&converse(&challenge, [&*it.0]).edit.text)));
-        for words in &answers {
-            let explicit = kvorum_design::internal::readings(
-                words,
-                id,
-                1,
-                kvorum_challenges::internal::course_words(),
-            );
-            if !explicit[0].is_empty() || !mentioned_parts(words).is_empty() {
-                continue;
-            }
-            let mut added = parts(&converse(&challenge, [*words]).edit.text);
-            added.retain(|it| !parts(&challenge.opening().text).contains(it));
-            if !added.is_empty() && added.iter().all(|it| !right.contains(it)) {
-                flaws.push(format!("{id}: {words}: {added:?}"));
-            }
-        }
-    }
-    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 }

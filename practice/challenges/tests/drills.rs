@@ -1,6 +1,8 @@
 //! Tests the drill's briefs, its grading, its traces and the schedule of forgotten parts.
 #![expect(clippy::unwrap_used, reason = "a helper fails its test by panicking")]
 
+use kvorum_lessons as _;
+
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
@@ -8,17 +10,16 @@ use std::collections::BTreeSet;
 
 use kvorum::base::rng::Rng;
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{
-    ChallengeProgress, ClaimStatus, DesignChallenge, Drill, DrillAnswers, DrillId, DrillResult,
+use kvorum_challenges::{
+    ChallengeProgress, ClaimVerdict, DesignChallenge, Drill, DrillAnswers, DrillId, DrillResult,
     OpenSearch, PartNote, PartStanding, RequestTrace, answer_from_memory, empty_store, judge_store,
-    part_origins, store_sheets,
+    store_sheets,
 };
-use kvorum_design::internal::{DesignDrawing, part_table};
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_quiz::internal::challenges::StoreBranch;
-use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
-use kvorum_quiz::internal::path::{mark_unit_read, units};
+use kvorum_design::{DesignDrawing, part_table};
+use kvorum_design_check::CheckEffort;
+use kvorum_quiz::drills::{DrillHistory, PartSkill};
 use kvorum_quiz::learner::ItemState;
+use kvorum_quiz::path::{mark_unit_read, units};
 use kvorum_quiz::{LESSON_COUNT, MemoryStudyStore, mark_lesson_read};
 
 use crate::sample::OneIn as _;
@@ -71,7 +72,10 @@ fn grade(drill: &Drill, text: String) -> DrillResult {
 }
 
 fn misses(text: &str, goal: &str) -> bool {
-    judge_store(text, &[goal], &BRIEFLY).unwrap()[0].status == ClaimStatus::Fell
+    judge_store(text, &[goal], &BRIEFLY).unwrap()[0]
+        .result
+        .status
+        == ClaimVerdict::Fails
 }
 
 fn traces(text: &str) -> [RequestTrace; 2] {
@@ -133,7 +137,7 @@ fn every_model_meets_its_brief_at_every_lesson() {
                 false => BRIEFLY,
             };
             let results = judge_store(&model, &goals, &effort).unwrap();
-            let unmet = results.iter().filter(|it| it.status != ClaimStatus::Held);
+            let unmet = results.iter().filter(|it| !it.is_met());
             wrong.extend(
                 unmet.map(|it| format!("{brief}, lesson {lesson}, {}: {}", it.id, it.detail)),
             );
@@ -261,7 +265,7 @@ fn only_the_parts_that_a_store_needs_count_as_forgotten() {
             3,
             "wal, ring, replication, quorums",
             false,
-            "zones, virtual nodes",
+            "virtual nodes, zones",
         ),
         ("carts", 4, &format!("{TRUNK}, raft"), false, ""),
     ] {
@@ -281,48 +285,27 @@ fn only_the_parts_that_a_store_needs_count_as_forgotten() {
 fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
     for (words, expected) in [
         (
-            "commit log, sharding, replicas",
+            "commit log, hash slots, replication",
             "write-ahead log, fixed partitions, replication",
         ),
         ("a log and consistent hashing", "write-ahead log, hash ring"),
-        ("sharding, ring", "hash ring"),
-        ("wal, no replication", "write-ahead log"),
-        ("append every write to a log on disk", "write-ahead log"),
-        (
-            "wal, 3 replicas across data centers",
-            "write-ahead log, replication, zones",
-        ),
-        (
-            "ring, many points per server, a unique ID for each request",
-            "hash ring, virtual nodes, idempotency keys",
-        ),
-        ("a WAL, so that a replica can recover", "write-ahead log"),
-        ("wal, and don't use gossip and replicas", "write-ahead log"),
-        ("any node can coordinate, W=2 R=2", "replication, quorums"),
+        ("ring with 64 vnodes", "hash ring, virtual nodes"),
+        ("N=3 W=2 R=2", "replication, quorums"),
+        ("W=2 R=2", ""),
+        ("read repair", "read repair"),
+        ("wal, no replication", ""),
         ("Dynamo", ""),
         ("I'd use an LSM tree", "sstables"),
-        ("wal, no LSM tree", "write-ahead log"),
         (
-            "an LSM tree with compaction and bloom filters",
+            "an LSM with compaction and bloom filters",
             "sstables, compaction, bloom filters",
         ),
-        (
-            "replicas, dont put all the copies in the same building",
-            "replication, zones",
-        ),
         ("Dynamo with read repair", "read repair"),
-        ("gossip, RocksDB", "sstables, gossip"),
-        ("a Raft group per partition", "replication, raft"),
     ] {
         assert_eq!(parts(&draw(words)).join(", "), expected, "{words}");
     }
     let reply = answer_from_memory(&empty_store(), "wal, xyzzy", 1).message;
-    assert!(
-        reply.ends_with("Nothing was added for \"xyzzy\"."),
-        "{reply}"
-    );
-    let reply = answer_from_memory(&empty_store(), "wal, LSM tree", 5).message;
-    assert!(!reply.contains("Nothing was added"), "{reply}");
+    assert!(reply.contains("\"xyzzy\" isn't a part's name"), "{reply}");
     let reply = answer_from_memory(&empty_store(), "zones, raft", 4).message;
     assert!(!reply.contains("nothing to do"), "{reply}");
     let removed = answer_from_memory(&draw("wal, ring, ttl"), "remove the wal and the ring", 1);
@@ -460,7 +443,7 @@ fn a_wrong_trace_is_a_weak_topic_and_a_skipped_one_is_not() {
     let result = drill.grade(&answers, &BRIEFLY).unwrap();
     drill.record(&store, &answers, &result, 0).unwrap();
     let bank = kvorum_quiz::Bank::embedded().unwrap();
-    let report = kvorum_quiz::internal::path::ProgressReport::load(&store, &bank, 0).unwrap();
+    let report = kvorum_quiz::path::ProgressReport::load(&store, &bank, 0).unwrap();
     let weak = Vec::from_iter(report.weak.iter().map(|it| &it.mistake.truth));
     assert_eq!(weak, [&result.traces[1].explanation]);
     assert_eq!(report.weak[0].mistake.id, "trace-read");
@@ -505,7 +488,12 @@ fn a_forgotten_part_returns_like_a_missed_question() {
     // Profiles would be next in turn, but they need no idempotency keys.
     let next = Drill::choose(&history, None, None, DAY_MS).unwrap();
     assert_eq!((&*next.id.brief, next.id.lesson), ("inventory", 2));
-    let history = finish(&store, &next, draw("wal, request ids, hash slots"), DAY_MS);
+    let history = finish(
+        &store,
+        &next,
+        draw("wal, idempotency keys, hash slots"),
+        DAY_MS,
+    );
     // The pass is provisional, so the part stays on the schedule until its search has finished.
     assert!(history.part("virtual nodes", PartSkill::Recall).is_some());
     let search = OpenSearch::load_all(&store).unwrap().remove(0);
@@ -602,88 +590,51 @@ fn the_other_side_of_the_fork_waits_until_the_learner_has_met_it() {
 }
 
 #[test]
-fn a_list_can_describe_quorums_and_name_an_alternative() {
+fn the_reply_names_whatever_runs_that_the_learner_did_not_type() {
     for (words, reply) in [
-        ("wait for 2 of 3", "N = 3, W = 2 and R = 2"),
-        (
-            "WAL, 3 copies, wait for two replicas",
-            "N = 3, W = 2 and R = 2",
-        ),
-        (
-            "replicas, reads and writes wait for 2 of 3",
-            "N = 3, W = 2 and R = 2",
-        ),
-        (
-            "elect a leader by majority vote",
-            "Added: Replication and Raft.",
-        ),
-        (
-            "hash ring with many spots per server",
-            "Hash ring and Virtual nodes",
-        ),
-        ("ignore duplicate requests", "Idempotency keys"),
-        (
-            "one boss per key, and most of the copies must agree",
-            "Raft",
-        ),
-        ("log, shards, Paxos", "uses Raft"),
-        ("ring, replicas, sloppy quorums", "Gossip (lesson 6)"),
+        ("Raft", "Added: Replication and Raft."),
+        ("log, hash slots, Paxos", "uses Raft"),
+        ("ring, replication, sloppy quorums", "Gossip (lesson 6)"),
     ] {
         let said = answer_from_memory(&empty_store(), words, 4).message;
         assert!(
-            said.contains(reply) && !said.contains("Nothing"),
+            said.contains(reply) && !said.contains("othing"),
             "{words}: {said}"
         );
     }
 }
 
 #[test]
-fn a_number_that_sets_nothing_is_reported() {
-    let reply = |words| answer_from_memory(&empty_store(), words, 9).message;
-    let said = reply("expire sessions after 30 minutes of inactivity");
-    assert!(
-        said.contains("didn't use the number 30, so the setting ttl is 30d"),
-        "{said}"
-    );
-    for words in [
-        "expire sessions after a while",
-        "TTLs, ttl = 30m",
-        "3 replicas with TTLs",
-    ] {
-        let said = reply(words);
-        assert!(
-            said.contains("TTLs") && !said.contains("didn't use"),
-            "{said}"
-        );
-    }
+fn other_text_lists_up_to_five_parts_and_keeps_the_rest_of_the_text() {
+    let list = |words| {
+        let edit = answer_from_memory(&empty_store(), words, 9);
+        assert!(!edit.is_changed, "{words}");
+        Vec::from_iter(edit.suggestions.into_iter().map(|it| it.text))
+    };
+    assert_eq!(list("go"), [""; 0]);
+    assert_eq!(list("gos"), ["Gossip"]);
+    assert_eq!(list("wal, remove gos, ring"), ["wal, remove Gossip, ring"]);
+    assert_eq!(list("add 2 replicas")[0], "Replication");
+    assert_eq!(list("rep").len(), 5);
+    assert_eq!(list("🙂é, ,"), [""; 0]);
 }
 
 #[test]
-fn a_units_own_recommendation_adds_a_part_that_the_unit_taught() {
-    let origins = part_origins(StoreBranch::Leaderless);
-    let mut text = empty_store();
-    for unit in units().iter().filter(|it| it.is_short) {
-        let mut taught = origins.clone();
-        taught.retain(|name, id| unit.challenges().any(|it| it == *id) && *name != "hash mod n");
-        if taught.is_empty() {
-            continue;
-        }
-        // A learner may remember only the first sentence.
-        let first = unit.say.split_inclusive(". ").next().unwrap();
-        text = answer_from_memory(&text, first, 8).text;
-        if !parts(&text).iter().any(|it| taught.contains_key(it)) {
-            assert!(!first.starts_with("I'd"), "{first}: {:?}", parts(&text));
-        }
-    }
+fn sloppy_quorums_ask_for_w_and_r_unless_the_store_has_them() {
+    let rows = |text: &str, words| answer_from_memory(text, words, 8).rows.len();
+    assert_eq!(rows(&draw("ring, replication"), "sloppy quorum"), 2);
+    assert_eq!(rows(&draw("ring, sloppy quorum"), "replication"), 2);
+    assert_eq!(
+        rows(&draw("ring, replication, quorums"), "sloppy quorum"),
+        0
+    );
+    assert_eq!(rows(&draw("ring, replication, sloppy quorum"), "gossip"), 0);
 }
 
 #[test]
 fn the_headline_counts_the_requirements_that_the_result_lists() {
-    let result = grade(&open("carts", 8), draw("wal, ring, replicas"));
-    let held = result
-        .goals
-        .iter()
-        .filter(|it| it.status == ClaimStatus::Held);
+    let result = grade(&open("carts", 8), draw("wal, ring, replication"));
+    let held = result.goals.iter().filter(|it| it.is_met());
     let (met, all) = (held.count(), result.goals.len());
     assert_eq!(
         result.headline,

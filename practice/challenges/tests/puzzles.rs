@@ -1,13 +1,15 @@
 //! Plays the "Show me" puzzles.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 #[path = "../../../tests/runner/sample.rs"]
 mod sample;
 
 use kvorum::base::rng::Rng;
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
-use kvorum_quiz::internal::path::{
+use kvorum_challenges::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
+use kvorum_quiz::path::{
     PathProgress, UnitStatus, find_puzzle, find_question, mark_unit_read, units,
 };
 use kvorum_quiz::{Attempt, AttemptKind, Bank, MemoryStudyStore, StudyStore as _};

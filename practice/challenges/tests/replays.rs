@@ -1,15 +1,17 @@
 //! What a main challenge's replays show, and which parts its store keeps.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{
-    ChallengeProgress, ClaimStatus, DesignChallenge, course_stages, judge_store, model_design,
+use kvorum_challenges::{
+    ChallengeProgress, ClaimVerdict, DesignChallenge, course_stages, judge_store, model_design,
 };
-use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::{CheckEffort, RequirementResult};
+use kvorum_design::DesignDrawing;
+use kvorum_design_check::{CheckEffort, StoreStory};
 use kvorum_quiz::MemoryStudyStore;
-use kvorum_quiz::internal::challenges::StoreBranch::{Cache, Leader, Leaderless};
-use kvorum_quiz::internal::challenges::branch_of;
+use kvorum_quiz::challenges::StoreBranch::{Cache, Leader, Leaderless};
+use kvorum_quiz::challenges::branch_of;
 use serde_json::json;
 
 fn open(id: &str) -> DesignChallenge {
@@ -31,15 +33,15 @@ fn parts(text: &str, are_idle: bool) -> Vec<&'static str> {
 }
 
 /// Returns the replay of a challenge's own goal, after checking that its story has changed no verdict.
-fn replay(id: &str, answers: &[&str]) -> RequirementResult {
+fn replay(id: &str, answers: &[&str]) -> StoreStory {
     let challenge = open(id);
     let text = answer(&challenge, &challenge.opening().text, answers);
     let goal = challenge.judge_without_search(&text).goals.remove(0);
     let plain = judge_store(&text, &[&goal.id], &CheckEffort::WithoutRandomRuns).unwrap();
-    let run = goal.run.unwrap();
+    let run = goal.result.story.unwrap();
     assert_eq!(
         (run.status, &goal.detail),
-        (plain[0].status, &plain[0].detail)
+        (plain[0].result.status, &plain[0].detail)
     );
     run
 }
@@ -118,7 +120,7 @@ fn a_fallback_node_saves_a_write_and_a_story_that_passes_by_luck_is_left_out() {
         "{passing:?}"
     );
     let lucky = replay("lost-write", &["sloppy quorums"]);
-    assert!(lucky.status == ClaimStatus::Fell && lucky.failing_line.is_some());
+    assert!(lucky.status == ClaimVerdict::Fails && lucky.failing_line.is_some());
 }
 
 #[test]
@@ -131,8 +133,8 @@ fn no_read_is_faster_than_the_clients_round_trip() {
 #[test]
 fn a_stored_counterexample_needs_no_badges() {
     let step = json!({ "first_line": 1, "last_line": 1, "kind": "step", "caption": "", "node": null, "client": null });
-    let run = json!({ "status": "fell", "summary": "", "runs": 1, "script": "", "failing_line": null, "key": "cart", "steps": [step] });
-    serde_json::from_value::<RequirementResult>(run).unwrap();
+    let run = json!({ "status": "fails", "summary": "", "script": "", "failing_line": null, "key": "cart", "steps": [step] });
+    serde_json::from_value::<StoreStory>(run).unwrap();
 }
 
 #[test]
@@ -219,22 +221,22 @@ fn a_run_that_ends_with_a_failed_write_is_an_outage_with_the_cause_of_one() {
     let challenge = open("hinted-handoff");
     let text = answer(&challenge, &challenge.opening().text, &["set W = 3"]);
     let goals = challenge.judge_without_search(&text).goals;
-    let times_out = |it: &RequirementResult| it.summary.ends_with("The request times out.");
+    let times_out = |it: &StoreStory| it.summary.ends_with("The request times out.");
     let failed = Vec::from_iter(
         goals
             .iter()
-            .filter(|it| it.run.as_ref().is_some_and(times_out)),
+            .filter(|it| it.result.story.as_ref().is_some_and(times_out)),
     );
     assert!(failed.len() > 1 && failed[0].id == "minute");
     for goal in &failed {
-        let summary = &goal.finding.as_ref().unwrap().summary;
+        let summary = goal.result.summary();
         assert!(
             summary.contains("This is an outage."),
             "{}: {summary}",
             goal.id
         );
     }
-    let run = failed[0].run.as_ref().unwrap();
+    let run = failed[0].result.story.as_ref().unwrap();
     let caption = &run.steps.last().unwrap().caption;
     assert!(
         caption.contains("One replica that is down then stops the request"),

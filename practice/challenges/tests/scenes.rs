@@ -2,6 +2,8 @@
 //! statistics. It uses none of the engine's facts. `tests/browser/scene-runs.test.js` checks that the frames are readable.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use kvorum::NodeId;
@@ -11,14 +13,14 @@ use kvorum::blocking::internal::storage_usage;
 use kvorum::blocking::{Cluster, sample_keys};
 use kvorum::script::{RunOptions, Session};
 use kvorum_allocator as _;
-use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus, course_stages};
-use kvorum_design_check::internal::{
-    RequirementResult, SceneFrame, SceneLens, ScenePlay, SceneRun, SceneStep, ScriptStep, ValueAge,
+use kvorum_challenges::{ChallengeProgress, ClaimVerdict, course_stages};
+use kvorum_design_check::{
+    SceneFrame, SceneLens, ScenePlay, SceneRun, SceneStep, ScriptStep, StoreStory, ValueAge,
 };
 use kvorum_quiz::MemoryStudyStore;
-use kvorum_quiz::internal::challenges::StoreBranch::{Cache, Leader, Leaderless};
+use kvorum_quiz::challenges::StoreBranch::{Cache, Leader, Leaderless};
 
-fn scene_of(result: &RequirementResult) -> SceneRun {
+fn scene_of(result: &StoreStory) -> SceneRun {
     let mut run = serde_json::to_value(result).unwrap();
     run["has_letters"] = true.into();
     serde_json::from_value(run).unwrap()
@@ -164,7 +166,7 @@ fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_ch
         let challenge = progress.challenge(id, 0).unwrap();
         let opening = challenge.judge_without_search(&challenge.opening().text);
         let failure = &opening.goals[0];
-        let failing = scene_of(failure.run.as_ref().unwrap());
+        let failing = scene_of(failure.result.story.as_ref().unwrap());
         let before = play(&failing);
         faults.extend(
             check_run(&failing, &before)
@@ -180,7 +182,7 @@ fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_ch
             let Some(result) = goals
                 .into_iter()
                 .find(|it| it.id == failure.id)
-                .and_then(|it| it.run)
+                .and_then(|it| it.result.story)
             else {
                 continue;
             };
@@ -192,15 +194,15 @@ fn every_answer_and_mistake_draws_what_the_nodes_have_and_an_answer_says_what_ch
                     .map(|it| format!("{id}, {words}: {it}")),
             );
             if at == 0
-                && (&after.key, &result.story)
-                    != (&before.key, &failure.run.as_ref().unwrap().story)
+                && (&after.key, &result.id)
+                    != (&before.key, &failure.result.story.as_ref().unwrap().id)
             {
                 faults.push(format!(
                     "{id}, {words}: the fix doesn't replay the failure's moves"
                 ));
             }
             let has_news = !claims(&after).is_subset(&claims(&before));
-            if at == 0 && !(result.status == ClaimStatus::Held && has_news) {
+            if at == 0 && !(result.status == ClaimVerdict::Holds && has_news) {
                 faults.push(format!(
                     "{id}, {words}: nothing says what changed in {:?}",
                     claims(&after)

@@ -1,47 +1,33 @@
 //! The ten lessons and the staff-level chapter: their text, labs, cheat sheets and bug hunts.
 //!
-//! All of the files are embedded, so an installed command or wheel doesn't need a checkout.
+//! The files themselves are in `lessons/`, and this crate reads them through [`kvorum_data_files`].
 //!
 //! The programs that the lessons use are separate crates. This crate re-exports the exercise runner as [`exercise`],
 //! the mock interview as [`interview`] and the capacity estimator as [`estimate`].
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
+pub mod board;
 mod catalogue;
-mod compat;
 mod directive;
 pub mod hunt;
 mod moved;
 mod paragraph;
 mod place;
 mod reset;
-mod sources;
 mod syllabus;
 #[cfg(feature = "live")]
-mod units;
+pub mod units;
 #[cfg(feature = "live")]
-mod work;
+pub mod work;
 mod worked;
 
-/// Items that Kvorum's other crates need. They can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::directive::{split_arguments, split_directive};
-    pub use crate::moved::{MovedSection, current_anchor, moved_sections, moved_steps};
-    pub use crate::reset::reset_changes;
-    pub use crate::syllabus::{course_bank, section_text, syllabus};
-    pub use crate::worked::{WORKED_PATH, expand_worked, split_probe, worked_interview};
-
-    /// The units of the path, which the lessons' directives define.
-    #[cfg(feature = "live")]
-    pub mod units {
-        pub use crate::units::*;
-    }
-
-    /// The learner's work on this computer.
-    #[cfg(feature = "live")]
-    pub mod work {
-        pub use crate::work::*;
-    }
-}
+pub use crate::directive::{split_arguments, split_directive};
+pub use crate::moved::{MovedSection, current_anchor, moved_sections, moved_steps};
+pub use crate::reset::reset_changes;
+pub use crate::syllabus::{course_bank, section_text, syllabus};
+pub use crate::worked::{WORKED_PATH, expand_worked, follow_up_cards, worked_interview};
 
 pub use kvorum_estimator as estimate;
 pub use kvorum_exercise_runner as exercise;
@@ -57,7 +43,3 @@ pub use catalogue::{
 };
 pub use paragraph::{expand_measured_directives, paragraph};
 pub use place::anchor_exists;
-pub use sources::source;
-
-pub use crate::compat::aliases::paragraph::with_figures;
-pub use crate::compat::aliases::place::has_place;

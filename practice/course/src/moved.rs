@@ -25,7 +25,7 @@ struct LessonMoves {
 }
 
 static LESSONS: LazyLock<BTreeMap<String, LessonMoves>> = LazyLock::new(|| {
-    toml::from_str(include_str!("../moved.toml")).expect("a test reads moved.toml")
+    toml::from_str(kvorum_data_files::text("lessons/moved.toml")).expect("a test reads moved.toml")
 });
 
 static MOVED: LazyLock<Vec<MovedSection>> = LazyLock::new(|| {

@@ -15,9 +15,9 @@ const CODE_INDENT: &str = "    ";
 /// The result is plain text that fills about twelve lines of 80 columns. Each paragraph is one line, with a blank
 /// line between paragraphs. Code keeps its indent, and labs, diagrams and polls are left out. Returns `None` if the
 /// lesson or the heading doesn't exist.
-///
 /// ```
-/// let text = kvorum_lessons::paragraph("02-consistent-hashing#the-hash-ring").expect("lesson 2 is written");
+/// # use kvorum_lessons as _;
+/// let text = kvorum_course::paragraph("02-consistent-hashing#the-hash-ring").expect("lesson 2 is written");
 /// assert!(text.starts_with("Consistent hashing removes N from the formula."));
 /// ```
 #[must_use]

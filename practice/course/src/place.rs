@@ -46,15 +46,18 @@ pub(crate) fn heading_to_slug(title: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use kvorum_quiz::{Bank, Prompt, anchor_heading};
+    use kvorum_quiz::cards::cards;
+    use kvorum_quiz::{Bank, anchor_heading};
 
     use super::anchor_exists;
 
     #[test]
     fn the_quiz_spells_every_heading_as_its_lesson_does() {
-        let (bank, prompts) = (Bank::embedded().unwrap(), Prompt::embedded().unwrap());
+        let bank = Bank::embedded().unwrap();
         let anchors = bank.questions().iter().map(|question| &question.anchor);
-        let anchors = anchors.chain(prompts.iter().map(|prompt| &prompt.anchor));
+        let anchors = anchors.chain(cards().iter().map(|card| &card.anchor));
+        let points = cards().iter().flat_map(|card| &card.points);
+        let anchors = anchors.chain(points.map(|point| &point.anchor));
         let course: String = crate::chapters().filter_map(|it| it.text()).collect();
         let headings = anchors.filter_map(|anchor| anchor_heading(anchor));
         let (found, misspelled): (Vec<_>, Vec<_>) =

@@ -1,9 +1,9 @@
 //! Decides which of the learner's work a reset removes.
 
+use kvorum_quiz::challenges::current_id;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::challenges::current_id;
-use kvorum_quiz::internal::path::find_unit;
-use kvorum_quiz::internal::work::{VERSIONS_PREFIX, WorkItems, WorkKey, validate_item};
+use kvorum_quiz::path::{find_puzzle, find_unit};
+use kvorum_quiz::work::{PUZZLE_PLACE_PREFIX, VERSIONS_PREFIX, WorkItems, WorkKey, validate_item};
 use serde_json::Value;
 
 use crate::{exercise, hunt};
@@ -27,7 +27,13 @@ pub fn reset_changes(items: &WorkItems, lesson: Option<u8>) -> WorkItems {
                 covers(outline.map(|it| it.lesson))
             }
             Some(WorkKey::Drill(own)) => covers(Some(own)),
-            Some(WorkKey::Place(unit)) => covers(find_unit(unit).map(|it| it.lesson)),
+            Some(WorkKey::Place(name)) => {
+                let unit = match name.strip_prefix(PUZZLE_PLACE_PREFIX) {
+                    Some(puzzle) => find_puzzle(puzzle).map(|it| it.0),
+                    None => find_unit(name),
+                };
+                covers(unit.map(|it| it.lesson))
+            }
             Some(WorkKey::Code(name)) => task_lesson(name).is_some_and(|it| covers(Some(it))),
             Some(WorkKey::Journal(_) | WorkKey::InterviewDraft(..)) => covers(None),
             Some(WorkKey::Settings) => {

@@ -1,7 +1,7 @@
 //! Derives the syllabus that the study plan follows from the headings of the lessons.
 
-use kvorum_quiz::internal::syllabus::{DeepDive, LessonPart, Syllabus, section_id};
 use kvorum_quiz::plan::ReadingLength;
+use kvorum_quiz::syllabus::{DeepDive, LessonPart, Syllabus, section_id};
 use kvorum_quiz::{Bank, BankError};
 
 use crate::catalogue::{Lesson, chapters};

@@ -6,20 +6,23 @@
 //! | `{{#short-answer BRANCH}}` | The 60-second answer of that branch |
 //! | `{{#narration}}` | The chapters of the five-minute page |
 //!
-//! A beat's step has two directives of its own. `{{#your-turn}}` precedes an answer that the learner gives first, and
-//! `{{#probe TITLE | ANSWER}}` is a further exchange, which the path keeps folded.
+//! A beat's step has two directives of its own, which name cards. `{{#your-turn NAME}}` precedes an answer that the
+//! learner gives first, and `{{#probe NAME}}` is a further exchange, which is a step of its unit if `required` follows.
 
 use std::sync::LazyLock;
 
-use kvorum_interviewer::internal::{Beat, BeatRun, WorkedInterview};
+use kvorum_interviewer::{Beat, BeatRun, WorkedInterview};
+use kvorum_quiz::cards::{Card, cards};
 
+use crate::board::BOARD_DIAGRAM;
 use crate::directive::split_directive;
 
 /// The path of the worked interview in `lessons/`.
 pub const WORKED_PATH: &str = "10-mock-interview/interview/kv/worked.toml";
-pub(crate) const WORKED_TEXT: &str = include_str!("../10-mock-interview/interview/kv/worked.toml");
-const BOARD: &str = "10-mock-interview/board";
-const PROBE_SEPARATOR: char = '|';
+/// The lesson that shows the worked interview, and its page.
+pub(crate) const WORKED_LESSON: u8 = 10;
+#[cfg(feature = "live")]
+pub(crate) const WORKED_PAGE: &str = "10-mock-interview";
 
 /// Returns the built-in worked interview.
 ///
@@ -27,8 +30,10 @@ const PROBE_SEPARATOR: char = '|';
 /// Panics if its file is invalid, which the tests rule out.
 #[must_use]
 pub fn worked_interview() -> &'static WorkedInterview {
-    static WORKED: LazyLock<WorkedInterview> =
-        LazyLock::new(|| WorkedInterview::parse(WORKED_TEXT).expect("a test reads worked.toml"));
+    static WORKED: LazyLock<WorkedInterview> = LazyLock::new(|| {
+        WorkedInterview::parse(kvorum_data_files::text(&format!("lessons/{WORKED_PATH}")))
+            .expect("a test reads worked.toml")
+    });
     &WORKED
 }
 
@@ -49,15 +54,21 @@ pub fn expand_worked(text: &str, worked: &WorkedInterview) -> Result<String, Str
     text.split_inclusive('\n').map(expand).collect()
 }
 
-/// Returns the title and the answer of a `{{#probe}}` directive.
-#[must_use]
-pub fn split_probe(arguments: &str) -> (&str, &str) {
-    let (title, strong) = arguments.split_once(PROBE_SEPARATOR).unwrap_or_default();
-    (title.trim(), strong.trim())
+/// Returns the cards that a lesson lists as its follow-up questions. Lesson 10 already shows the others as its interview.
+pub fn follow_up_cards(lesson: u8) -> impl Iterator<Item = &'static Card> {
+    let is_in_interview = |card: &Card| {
+        let mut probes = worked_interview().beats.iter().flat_map(|it| &it.probes);
+        let mut beats = worked_interview().beats.iter();
+        card.unit.is_some()
+            || beats.any(|it| it.id == card.name)
+            || probes.any(|it| it.id == card.name)
+    };
+    let own = cards().iter().filter(move |it| it.lesson == lesson);
+    own.filter(move |it| lesson != WORKED_LESSON || !is_in_interview(it))
 }
 
 fn render_board(stages: &str) -> String {
-    format!("{{{{#diagram {BOARD} stage={stages}}}}}")
+    format!("{{{{#diagram {BOARD_DIAGRAM} stage={stages}}}}}")
 }
 
 fn optional_mark(is_optional: bool) -> Option<String> {
@@ -76,7 +87,9 @@ fn render_beat(beat: &Beat) -> Result<String, String> {
         "**Interviewer, minute {}:** {}",
         beat.minute, beat.ask
     ));
-    blocks.extend(beat.is_starred.then(|| "{{#your-turn}}".to_owned()));
+    if beat.card.is_some() {
+        blocks.push(format!("{{{{#your-turn {}}}}}", beat.id));
+    }
     blocks.push(format!("> {}", beat.strong));
     blocks.extend(
         beat.why
@@ -85,20 +98,8 @@ fn render_beat(beat: &Beat) -> Result<String, String> {
     );
     blocks.push(picture);
     for probe in &beat.probes {
-        let title = match (&probe.ask, &probe.topic) {
-            (Some(ask), None) => format!("Interviewer: {ask}"),
-            (None, Some(topic)) => format!("More on {topic}"),
-            _ => {
-                return Err(format!(
-                    "give each probe of '{}' an ask or a topic",
-                    beat.id
-                ));
-            }
-        };
-        blocks.push(format!(
-            "{{{{#probe {title} {PROBE_SEPARATOR} {}}}}}",
-            probe.strong
-        ));
+        let flag = if probe.is_required { " required" } else { "" };
+        blocks.push(format!("{{{{#probe {}{flag}}}}}", probe.id));
     }
     blocks.extend(beat.run.iter().map(render_run));
     Ok(blocks.join("\n\n") + "\n")

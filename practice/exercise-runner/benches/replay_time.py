@@ -1,6 +1,6 @@
 """Measures the processor time of each replay, and fails if one is over its target. It needs Linux or macOS, and a JDK.
 
-    python3 lessons/exercise-runner/benches/replay_time.py [KVORUM]
+    python3 practice/exercise-runner/benches/replay_time.py [KVORUM]
 
 KVORUM is the command to measure. The default is the variable of that name, or else `kvorum` on the PATH.
 """
@@ -20,6 +20,7 @@ import tomllib
 TARGET_SECONDS = {"python": 2.0, "java": 4.0}
 ROUNDS = 3
 STORIES = Path(__file__).parent.parent / "stories.toml"
+LESSONS = Path(__file__).resolve().parents[3] / "lessons"
 
 
 def run(kvorum: str, folder: Path, *arguments: str) -> tuple[str, float]:
@@ -35,19 +36,24 @@ def run(kvorum: str, folder: Path, *arguments: str) -> tuple[str, float]:
 
 def write_solution(kvorum: str, folder: Path, exercise: str, language: str) -> None:
     run(kvorum, folder, "start", exercise, "--lang", language)
-    source = next(STORIES.parent.parent.glob(f"*/exercises/{exercise}"))
+    source = next(LESSONS.glob(f"*/exercises/{exercise}"))
     name = tomllib.loads((source / "exercise.toml").read_text())[language]
-    # The starter's lines are comments in this file, so it runs as the solution.
-    next(folder.rglob(name)).write_text(next((source / language).glob("solution.*")).read_text())
+    solution, _ = run(kvorum, folder, "solution", exercise, "--lang", language, "--show-me")
+    next(folder.rglob(name)).write_text(solution)
     # A replay repeats the checks only for code that hasn't passed them.
     run(kvorum, folder, "check", exercise, "--lang", language)
 
 
-def main() -> None:
+def find_kvorum(usage: str | None) -> str:
+    """Returns the command to measure, or exits with `usage`."""
     if len(sys.argv) > 2:
-        sys.exit(__doc__)
+        sys.exit(usage)
     kvorum = sys.argv[1] if len(sys.argv) == 2 else os.environ.get("KVORUM", "kvorum")
-    kvorum = str(Path(kvorum).resolve()) if os.sep in kvorum else kvorum
+    return str(Path(kvorum).resolve()) if os.sep in kvorum else kvorum
+
+
+def main() -> None:
+    kvorum = find_kvorum(__doc__)
     exercises = [story["id"] for story in tomllib.loads(STORIES.read_text())["story"] if "part" in story]
     replays = {name: [name] for name in exercises} | {"store": ["store"]}
     is_over = False

@@ -69,13 +69,13 @@ impl WholeFile {
         })
     }
 
-    /// Atomically writes `text` to `path`, replacing any existing file.
+    /// Atomically writes `contents` to `path`, replacing any existing file.
     ///
     /// # Errors
     /// Returns any I/O error.
-    pub fn write(path: &Path, text: &str) -> io::Result<()> {
+    pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
         let mut writer = Self::begin(path, Existing::Replaced)?;
-        writer.file().write_all(text.as_bytes())?;
+        writer.file().write_all(contents.as_ref())?;
         writer.finish()
     }
 

@@ -37,7 +37,8 @@ pub struct Card {
     pub strong: String,
     /// The time and memory complexity of the solution.
     pub cost: String,
-    /// An interviewer's likely follow-up question, with its answer.
+    /// An interviewer's likely follow-up question in quotes, and then its answer. A round has cards instead.
+    #[serde(default)]
     pub follow_up: String,
     /// Common mistakes that the checks must catch.
     #[serde(rename = "mutant")]
@@ -52,21 +53,27 @@ pub(super) struct CardExtras {
     pub threads: bool,
     /// The exercise's sort key in the coding round track, if it belongs to that track.
     pub coding_round: Option<u32>,
-    /// Whether an exercise of the coding round also covers its lesson's material.
-    pub in_lesson: bool,
+    /// Whether it is a common interview question that its lesson doesn't teach. The coding round's track implies this.
+    pub beyond_lesson: bool,
     /// The follow-up questions after the first, each with its answer.
     pub more_follow_ups: Vec<String>,
     /// The hints of each level after the first.
     pub later_hints: Vec<[String; 3]>,
+    /// The minutes that a round allows for each level.
+    pub level_minutes: Vec<u32>,
+    /// The names of the cards with which a round ends.
+    pub follow_up_cards: Vec<String>,
 }
 
 impl CardExtras {
-    pub(super) const NAMES: [&str; 5] = [
+    pub(super) const NAMES: [&str; 7] = [
         "threads",
         "coding_round",
-        "in_lesson",
+        "beyond_lesson",
         "more_follow_ups",
         "later_hints",
+        "level_minutes",
+        "follow_up_cards",
     ];
 }
 
@@ -80,6 +87,8 @@ pub struct Mutant {
     pub mistake: String,
     /// The test layer that must be the first to catch this mistake.
     pub caught_by: Layer,
+    /// The level that must be the first to catch this mistake, in an exercise with levels.
+    pub level: Option<usize>,
     /// The edit to the Python solution.
     pub python: Change,
     /// The edit to the Java solution.
@@ -106,11 +115,10 @@ impl Card {
 
     /// Returns the notes shown after the learner passes, as pairs of title and text.
     #[must_use]
-    pub fn completion_notes(&self) -> [(&'static str, &str); 3] {
+    pub fn completion_notes(&self) -> [(&'static str, &str); 2] {
         [
             ("A strong answer goes further.", &self.strong),
             ("Time and memory:", &self.cost),
-            ("Follow-up question:", &self.follow_up),
         ]
     }
 

@@ -10,17 +10,17 @@ use super::card::{Card, CardExtras};
 use super::check::{DirectedRule, PortabilityTest};
 use super::cluster::{ClusterTest, Front, Part};
 use super::error::ExerciseError;
-use super::form::Checks;
+use super::form::{Adapters, Checks};
 use super::growth::GrowthTest;
 use super::java_file::JavaFile;
 use super::language::Language;
 use super::levels::ExerciseLevels;
-use super::races::RaceChecks;
+use super::races::{RaceChecks, with_schedulers};
 use super::starter::split_solution_and_starter;
 use super::whole::{DirectedTest, NodeFaultProfile};
 use super::workspace::Settings;
 
-/// An exercise's checks and embedded files.
+/// An exercise's checks, and the path of its folder in `lessons/`.
 struct EmbeddedExercise {
     path: &'static str,
     checks: Checks,
@@ -33,8 +33,6 @@ struct EmbeddedExercise {
     portability: Option<fn() -> PortabilityTest>,
     races: Option<RaceChecks>,
     later_levels: &'static [Checks],
-    texts: [&'static str; TEXTS.len()],
-    starter_files: [Option<&'static str>; STARTER_FILES.len()],
 }
 
 impl EmbeddedExercise {
@@ -73,8 +71,14 @@ const STARTER_FILES: [&str; 2] = ["python/starter.py", "java/starter.java"];
 ///   module defines `FAULT_PROFILE`.
 ///
 /// Otherwise, pass `growth` for growth tests, `races` for thread-safety tests, or `levels` for an
-/// exercise with several levels.
+/// exercise with several levels. With `levels, races`, the thread-safety tests belong to the last level.
 macro_rules! folder {
+    ($path:literal, $module:ident, levels, races) => {
+        EmbeddedExercise {
+            races: Some($module::RACES),
+            ..folder!($path, $module, levels)
+        }
+    };
     ($path:literal, $module:ident, races) => {
         EmbeddedExercise {
             races: Some($module::RACES),
@@ -124,49 +128,29 @@ macro_rules! folder {
             later_levels: &[],
             rules: None,
             portability: None,
-            texts: [
-                include_str!(concat!("../../", $path, "/exercise.toml")),
-                include_str!(concat!("../../", $path, "/task.md")),
-                include_str!(concat!("../../", $path, "/python/solution.py")),
-                include_str!(concat!("../../", $path, "/java/solution.java")),
-            ],
-            starter_files: [None, None],
         }
     };
 }
 
-/// Like `folder!`, for an exercise whose starters are files of their own.
-macro_rules! folder_with_starters {
-    ($path:literal, $($rest:tt)+) => {
-        EmbeddedExercise {
-            starter_files: [
-                Some(include_str!(concat!("../../", $path, "/python/starter.py"))),
-                Some(include_str!(concat!("../../", $path, "/java/starter.java"))),
-            ],
-            ..folder!($path, $($rest)+)
-        }
-    };
-}
-
-#[path = "../../01-single-node/exercises/mod.rs"]
+#[path = "../../../lessons/01-single-node/exercises/mod.rs"]
 mod lesson_01;
-#[path = "../../02-consistent-hashing/exercises/mod.rs"]
+#[path = "../../../lessons/02-consistent-hashing/exercises/mod.rs"]
 pub(crate) mod lesson_02;
-#[path = "../../03-replication/exercises/mod.rs"]
+#[path = "../../../lessons/03-replication/exercises/mod.rs"]
 pub(crate) mod lesson_03;
-#[path = "../../04-consistency/exercises/mod.rs"]
+#[path = "../../../lessons/04-consistency/exercises/mod.rs"]
 mod lesson_04;
-#[path = "../../05-lsm-tree/exercises/mod.rs"]
+#[path = "../../../lessons/05-lsm-tree/exercises/mod.rs"]
 pub(crate) mod lesson_05;
-#[path = "../../06-gossip/exercises/mod.rs"]
+#[path = "../../../lessons/06-gossip/exercises/mod.rs"]
 mod lesson_06;
-#[path = "../../07-conflicts/exercises/mod.rs"]
+#[path = "../../../lessons/07-conflicts/exercises/mod.rs"]
 pub(crate) mod lesson_07;
-#[path = "../../08-anti-entropy/exercises/mod.rs"]
+#[path = "../../../lessons/08-anti-entropy/exercises/mod.rs"]
 pub(crate) mod lesson_08;
-#[path = "../../09-expiry/exercises/mod.rs"]
+#[path = "../../../lessons/09-expiry/exercises/mod.rs"]
 mod lesson_09;
-#[path = "../../10-mock-interview/exercises/mod.rs"]
+#[path = "../../../lessons/10-mock-interview/exercises/mod.rs"]
 mod lesson_10;
 
 /// The exercises of each lesson, in course order.
@@ -209,8 +193,10 @@ pub struct Exercise {
     pub(super) rules: Option<fn() -> Vec<DirectedRule>>,
     /// Returns the calls whose results must be equal in every process.
     pub(super) portability: Option<fn() -> PortabilityTest>,
-    /// The thread-safety tests.
+    /// The thread-safety tests, which belong to the last level.
     pub(super) races: Option<RaceChecks>,
+    /// The adapter that the checks load, which includes the thread schedulers if there are such tests.
+    pub(super) adapters: Option<Adapters>,
     /// The checks for level 2 and above. The checks for level 1 are in `checks`.
     pub(super) later_levels: &'static [Checks],
     pub(super) extras: CardExtras,
@@ -243,6 +229,10 @@ impl Exercise {
             growth: folder.growth,
             directed: folder.directed,
             races: folder.races,
+            adapters: match folder.races {
+                Some(_) => Some(with_schedulers(folder.checks.adapters)),
+                None => folder.checks.adapters,
+            },
             later_levels: folder.later_levels,
             rules: folder.rules,
             portability: folder.portability,
@@ -272,9 +262,9 @@ impl Exercise {
         self.extras.coding_round.is_some()
     }
 
-    /// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
+    /// Returns whether the exercise covers its lesson's material, and isn't only a common interview question.
     pub(crate) fn is_in_lesson(&self) -> bool {
-        !self.is_coding_round() || self.extras.in_lesson
+        !self.is_coding_round() && !self.extras.beyond_lesson
     }
 
     /// Returns the starter with placeholders for its task and its example.
@@ -282,15 +272,29 @@ impl Exercise {
         text_for_language(&self.starters, language)
     }
 
-    /// Returns the notes shown after the learner passes, as pairs of title and text. They end with the follow-up
-    /// questions.
+    /// Returns the follow-up questions, each with its answer. A round has [cards](Self::follow_up_cards) instead.
     #[must_use]
-    pub fn notes(&self) -> Vec<(&'static str, &str)> {
-        let first = self.card.completion_notes();
-        let [.., (title, _)] = first;
-        let more = self.extras.more_follow_ups.iter();
-        let more = more.map(|text| (title, text.as_str()));
-        first.into_iter().chain(more).collect()
+    pub fn follow_ups(&self) -> Vec<(&str, &str)> {
+        let texts = self.follow_up_texts();
+        let split = texts.filter_map(|text| text.strip_prefix('"')?.split_once("\" "));
+        split.collect()
+    }
+
+    pub(super) fn follow_up_texts(&self) -> impl Iterator<Item = &String> {
+        let texts = std::iter::once(&self.card.follow_up).chain(&self.extras.more_follow_ups);
+        texts.filter(|text| !text.is_empty())
+    }
+
+    /// Returns the names of the cards with which a round ends. Any other exercise has none.
+    #[must_use]
+    pub fn follow_up_cards(&self) -> &[String] {
+        &self.extras.follow_up_cards
+    }
+
+    /// Returns whether this is a whole interview round: levels against a clock, and then spoken follow-ups.
+    #[must_use]
+    pub fn is_round(&self) -> bool {
+        !self.extras.follow_up_cards.is_empty()
     }
 
     /// Returns the exercise's cluster test (`front` or `part`), if it has one.
@@ -318,6 +322,14 @@ impl Exercise {
     /// Returns the checks of every level, in order.
     pub(super) fn checks_for_all_levels(&self) -> impl Iterator<Item = &Checks> {
         std::iter::once(&self.checks).chain(self.later_levels)
+    }
+
+    /// Returns the first level that allows all the calls of `rule`, and that level's checks.
+    pub(super) fn level_of_rule(&self, rule: &DirectedRule) -> (usize, &Checks) {
+        let mut levels = (1..).zip(self.checks_for_all_levels());
+        let allows = |checks: &Checks| rule.cases.iter().all(|steps| (checks.fits)(steps));
+        let found = levels.find(|(_, checks)| allows(checks));
+        found.unwrap_or((1, &self.checks))
     }
 
     /// Reads the package and the enums of the learner's Java `source`.
@@ -418,8 +430,10 @@ fn text_for_language<'a>(texts: &'a [Cow<'static, str>; 2], language: Language) 
 pub fn exercises() -> &'static [Exercise] {
     static ALL: LazyLock<Vec<Exercise>> = LazyLock::new(|| {
         let read = |folder: &EmbeddedExercise| {
-            let starters = folder.starter_files.map(|text| text.map(Cow::Borrowed));
-            Exercise::from_folder(folder, folder.texts.map(Cow::Borrowed), starters)
+            let path = |name| format!("lessons/{}/{name}", folder.path);
+            let texts = TEXTS.map(|name| kvorum_data_files::text(&path(name)).into());
+            let starter = |name| kvorum_data_files::find_text(&path(name)).map(Cow::Borrowed);
+            Exercise::from_folder(folder, texts, STARTER_FILES.map(starter))
         };
         let read: Result<Vec<Exercise>, ExerciseError> =
             FOLDERS.iter().copied().flatten().map(read).collect();
@@ -513,7 +527,8 @@ mod tests {
 
     #[test]
     fn the_files_on_disk_give_the_embedded_starters_and_solutions() {
-        let on_disk = exercises_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..")).unwrap();
+        let on_disk =
+            exercises_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons")).unwrap();
         for (on_disk, embedded) in on_disk.iter().zip(exercises()) {
             assert_eq!(on_disk.starters, embedded.starters, "{}", embedded.path);
             assert_eq!(on_disk.solutions, embedded.solutions, "{}", embedded.path);
@@ -533,7 +548,8 @@ mod tests {
 
     #[test]
     fn an_exercise_can_declare_that_it_needs_threads() {
-        let card = FOLDERS[0][0].texts[0];
+        let card =
+            kvorum_data_files::text(&format!("lessons/{}/exercise.toml", FOLDERS[0][0].path));
         let with = |line: &str| {
             parse_exercise_toml(&format!("{line}\n{card}")).map(|(_, more)| more.threads)
         };

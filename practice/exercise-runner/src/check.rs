@@ -26,11 +26,11 @@ use super::budget::TimeBudget;
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
 use super::failure::Failure;
-use super::form::{Adapters, Done, Example, Layer, Property, Step, Wrong};
+use super::form::{Adapters, Checks, Done, Example, Layer, Property, Step, Wrong};
 use super::growth::check_growth;
 use super::harness::{Harness, Raised, Reply};
 use super::language::Language;
-use super::races::{check_deadlock_without_race, check_races};
+use super::races::{check_deadlock_without_race, check_races, report_missing_threads};
 use super::value::Value;
 
 /// The total time budget for random test cases in an interactive check. A slow solution gets fewer cases.
@@ -68,6 +68,8 @@ pub struct Tested {
     pub layer: Layer,
     /// The number of test cases that were run.
     pub cases: u32,
+    /// The level that the test belongs to, which is 1 if the exercise has no levels.
+    pub level: usize,
 }
 
 /// The audience of a check, which determines its time budget and whether failures are shrunk.
@@ -131,6 +133,8 @@ pub(super) struct CheckRunner<'a> {
     reader: CheckAudience,
     pub(super) on_progress: &'a mut dyn FnMut(&str),
     tests: Vec<Tested>,
+    /// The level whose tests are running.
+    level: usize,
 }
 
 /// A failed test case.
@@ -190,6 +194,7 @@ impl<'a> CheckRunner<'a> {
             reader,
             on_progress,
             tests: Vec::new(),
+            level: 1,
         }
     }
 
@@ -215,10 +220,7 @@ impl<'a> CheckRunner<'a> {
         first: Layer,
         seed: u64,
     ) -> Result<Option<Failure>, ExerciseError> {
-        let mut failure = check_deadlock_without_race(self)?;
-        if failure.is_none() {
-            failure = self.run_layers(first, seed)?;
-        }
+        let mut failure = self.run_layers(first, seed)?;
         if failure.is_none() {
             failure = check_races(self, seed)?;
         }
@@ -268,7 +270,17 @@ impl<'a> CheckRunner<'a> {
 
     fn run_layers(&mut self, first: Layer, seed: u64) -> Result<Option<Failure>, ExerciseError> {
         let is_directed = self.skips_random_cases();
-        for checks in self.exercise.checks_for_all_levels() {
+        for (level, checks) in (1..).zip(self.exercise.checks_for_all_levels()) {
+            self.level = level;
+            if level > self.exercise.later_levels.len() && self.exercise.races.is_some() {
+                let failure = match self.is_embedded {
+                    true => Some(report_missing_threads(self)),
+                    false => check_deadlock_without_race(self)?,
+                };
+                if failure.is_some() {
+                    return Ok(failure);
+                }
+            }
             let examples = (checks.examples)();
             for example in examples.iter().filter(|_| first == Layer::Examples) {
                 if let Some(failure) = self.run_example(example)? {
@@ -282,9 +294,9 @@ impl<'a> CheckRunner<'a> {
                     return Ok(Some(failure));
                 }
             }
-        }
-        if let Some(failure) = self.run_directed_rules(first, seed)? {
-            return Ok(Some(failure));
+            if let Some(failure) = self.run_directed_rules(first, seed)? {
+                return Ok(Some(failure));
+            }
         }
         if let Some(profile) = &self.exercise.ordeal {
             return self.run_fault_profile(profile, seed);
@@ -379,7 +391,13 @@ impl<'a> CheckRunner<'a> {
             name: name.to_owned(),
             layer,
             cases,
+            level: self.level,
         });
+    }
+
+    fn level_checks(&self) -> &Checks {
+        let checks = self.exercise.checks_for_all_levels().nth(self.level - 1);
+        checks.unwrap_or(&self.exercise.checks)
     }
 
     /// Runs the steps and validates each result in order. Returns the first failure, if any.
@@ -400,7 +418,7 @@ impl<'a> CheckRunner<'a> {
         let mut steps = miss.steps.clone();
         let mut smallest = miss;
         let mut fails = |steps: &[Step]| -> Result<bool, ExerciseError> {
-            if end.is_exhausted() || !(self.exercise.checks.fits)(steps) {
+            if end.is_exhausted() || !(self.level_checks().fits)(steps) {
                 return Ok(false);
             }
             let Some(found) = self.run_case(steps, judge)? else {
@@ -502,4 +520,9 @@ fn find_simpler_failing_case(
         }
     }
     Ok(None)
+}
+
+/// Returns the first lines that the learner's code has printed since the last call of this function.
+pub fn take_printed_lines(harness: &Mutex<Harness>) -> Vec<String> {
+    lock_harness(harness).take_printed_lines()
 }

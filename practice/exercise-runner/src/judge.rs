@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use super::catalogue::Exercise;
-use super::check::{CheckAudience, CheckRunner, lock_harness};
+use super::check::{CheckAudience, CheckRunner, Checked, lock_harness};
 use super::error::ExerciseError;
 use super::failure::Failure;
 use super::form::Layer;
@@ -43,26 +43,26 @@ pub fn judge(
         JudgeScope::All => CheckAudience::Nobody,
         JudgeScope::Shrunk => CheckAudience::Author,
     };
-    find_first_failure(exercise, harness, code, Layer::Examples, reader, seed)
+    Ok(check_code(exercise, harness, code, Layer::Examples, reader, seed)?.failure)
 }
 
 /// Checks `code`, skipping the layers before `first`.
-pub(crate) fn find_first_failure(
+pub(crate) fn check_code(
     exercise: &Exercise,
     harness: &Arc<Mutex<Harness>>,
     code: &str,
     first: Layer,
     reader: CheckAudience,
     seed: u64,
-) -> Result<Option<Failure>, ExerciseError> {
+) -> Result<Checked, ExerciseError> {
     let quiet = &mut |_: &str| ();
     let runner = CheckRunner::from_text(exercise, harness, code, reader, quiet);
     let name = Path::new(exercise.card.file(runner.language));
     if lock_harness(harness).is_embedded() {
-        return Ok(runner.check_from_layer(first, name, seed)?.failure);
+        return runner.check_from_layer(first, name, seed);
     }
     let folder = tempfile::tempdir().map_err(ExerciseError::map_io_error(std::env::temp_dir()))?;
     let file = folder.path().join(name);
     std::fs::write(&file, code).map_err(ExerciseError::map_io_error(&file))?;
-    Ok(runner.check_from_layer(first, &file, seed)?.failure)
+    runner.check_from_layer(first, &file, seed)
 }

@@ -1,47 +1,11 @@
-//! Items that Kvorum's other crates share. They aren't part of the public API.
+//! Finds and completes the learner's files in a folder of exercises.
 
 use std::path::PathBuf;
-use std::sync::Mutex;
 
-use kvorum_quiz::internal::path::units;
-
-use crate::check::lock_harness;
-pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
-pub use crate::playground::{own_test_advice, run_own_test};
-pub use crate::staged_file::replace_with_backup;
-pub use crate::story::{
-    FailedPartCheck, LineObserver, Replay, ReplayChecks, ReplayStep, ReplayStepKind, ShownCall,
-    StepCalls, Story, StoryPart, WHOLE_STORE,
-};
-pub use crate::workspace::rename_to_backup;
-use crate::{Exercise, ExerciseError, Harness, Language, Workshop};
+use crate::{Exercise, ExerciseError, Language, Workshop};
 
 /// The newest format of an exercise, hunt or project folder that this release opens.
 const FOLDER_FORMAT: i64 = 1;
-
-/// Returns the exercises of the track "Write your store", whose solutions run in the engine, in the path's order.
-#[must_use]
-pub fn store_track() -> Vec<&'static Exercise> {
-    let numbers = units().iter().flat_map(|unit| &unit.exercises);
-    let on_path = numbers.filter_map(|number| crate::find(number));
-    on_path.filter(|one| is_pluggable(one)).collect()
-}
-
-fn is_pluggable(exercise: &Exercise) -> bool {
-    PluggableExercise::for_exercise(exercise).is_some()
-}
-
-/// Returns whether the exercise covers its lesson's material, which most of the coding round doesn't.
-#[must_use]
-pub fn is_in_lesson(exercise: &Exercise) -> bool {
-    exercise.is_in_lesson()
-}
-
-/// Returns whether the exercise belongs to the [`store_track`] or to the coding round.
-#[must_use]
-pub fn is_on_a_track(exercise: &Exercise) -> bool {
-    exercise.is_coding_round() || is_pluggable(exercise)
-}
 
 /// Creates the missing tasks and tests of the levels that the learner has reached.
 ///
@@ -83,11 +47,6 @@ pub fn whole_store_program(
 ) -> Result<Option<PathBuf>, ExerciseError> {
     workshop.write_cluster_programs(language)?;
     Ok(workshop.whole_store_program(language))
-}
-
-/// Returns the first lines that the learner's code has printed since the last call of this function.
-pub fn take_printed_lines(harness: &Mutex<Harness>) -> Vec<String> {
-    lock_harness(harness).take_printed_lines()
 }
 
 /// Returns the language in which the learner has changed an exercise's starter, if any. If they have changed both, it is

@@ -10,6 +10,7 @@
 //! hasn't passed. `kvorum exercise reset` returns to the first level.
 
 mod clock;
+pub(crate) mod reuse;
 
 use std::ops::Range;
 
@@ -59,18 +60,10 @@ impl<'a> ExerciseLevels<'a> {
     /// Returns the number of levels whose tests all passed in `checked`.
     #[must_use]
     pub fn passed_in(self, checked: &Checked) -> usize {
-        let Some(failure) = &checked.failure else {
-            return self.count();
-        };
-        let has_test = |checks: &Checks| {
-            let examples = (checks.examples)().into_iter().map(|one| one.name);
-            let properties = checks.properties.iter().map(|one| one.name);
-            examples.chain(properties).any(|name| name == failure.test)
-        };
-        self.exercise
-            .checks_for_all_levels()
-            .position(has_test)
-            .unwrap_or(0)
+        match checked.failure {
+            Some(_) => checked.tests.last().map_or(0, |test| test.level - 1),
+            None => self.count(),
+        }
     }
 
     /// Records that the first `passed` levels pass. Returns whether that reveals a level, in which case the check's
@@ -106,7 +99,7 @@ impl<'a> ExerciseLevels<'a> {
     }
 
     /// Hides all levels but the first, and stops the clock.
-    pub(super) fn reset_to_first_level(self, settings: &mut Settings) {
+    pub fn reset_to_first_level(self, settings: &mut Settings) {
         let prefix = self.settings_key("");
         settings.work.retain(|key, _| !key.starts_with(&prefix));
     }
@@ -115,6 +108,12 @@ impl<'a> ExerciseLevels<'a> {
     #[must_use]
     pub fn clock(self) -> LevelClock<'a> {
         LevelClock { levels: self }
+    }
+
+    /// Returns whether the learner has passed every level, or has run out of time.
+    #[must_use]
+    pub fn has_ended(self, settings: &Settings, now_ms: i64) -> bool {
+        self.passed(settings) == self.count() || self.clock().has_run_out(settings, now_ms)
     }
 
     /// Returns the Markdown that precedes the first level.
@@ -156,21 +155,43 @@ impl<'a> ExerciseLevels<'a> {
         let mut exercise = self.exercise.clone();
         exercise.checks = self.level_checks(level);
         exercise.later_levels = &[];
+        // Only the last level allows the calls of every rule.
+        exercise.rules = exercise.rules.filter(|_| level == self.count());
         exercise.task = self.task_markdown_through_level(level).to_owned().into();
         exercise.card.hints = self.hints(level).clone();
         exercise
     }
 
-    /// Returns what the linter finds wrong with the number of headings and hints.
-    pub(super) fn lint_heading_and_hint_counts(self) -> Option<String> {
-        let headings = self.exercise.task.matches(HEADING).count();
-        let hints = 1 + self.exercise.extras.later_hints.len();
-        let count = self.count();
-        (headings != count || hints != count).then(|| {
-            format!(
+    /// Returns what the linter finds wrong with the levels as a whole.
+    pub(super) fn lint(self) -> Vec<String> {
+        let (exercise, count) = (self.exercise, self.count());
+        let mut findings = Vec::new();
+        let headings = exercise.task.matches(HEADING).count();
+        let hints = 1 + exercise.extras.later_hints.len();
+        if headings != count || hints != count {
+            findings.push(format!(
                 "it has {count} levels, but {headings} level headings and {hints} sets of hints"
-            )
-        })
+            ));
+        }
+        let minutes = &exercise.extras.level_minutes;
+        let adds_up =
+            minutes.len() == count && minutes.iter().sum::<u32>() == exercise.card.minutes;
+        if exercise.is_round() && !adds_up {
+            findings.push("`level_minutes` must divide `minutes` among its levels".to_owned());
+        }
+        let mutants = &exercise.card.mutants;
+        let bare = (1..=count).filter(|level| mutants.iter().all(|it| it.level != Some(*level)));
+        findings.extend(bare.map(|level| format!("no mutant has `level = {level}`")));
+        // A learner's saved test refers to its rule by name.
+        let mut names = Vec::from_iter(exercise.rules.iter().flat_map(|it| it()).map(|it| it.name));
+        for checks in exercise.checks_for_all_levels() {
+            names.extend((checks.examples)().iter().map(|it| it.name));
+            names.extend(checks.properties.iter().map(|it| it.name));
+        }
+        names.sort_unstable();
+        let repeated = names.windows(2).filter(|pair| pair[0] == pair[1]);
+        findings.extend(repeated.map(|pair| format!("two tests are named '{}'", pair[0])));
+        findings
     }
 
     /// Returns `task.md` up to the end of `level`.
@@ -242,6 +263,32 @@ mod tests {
         assert_eq!(take_hint(3), levels().hints(4)[..1]);
         levels().advance(4, &mut settings, 0);
         assert_eq!(Vec::from_iter(settings.hints.into_values()), [2]);
+    }
+
+    #[test]
+    fn a_round_ends_with_the_time_of_each_level() {
+        let levels = ExerciseLevels::for_exercise(find("4.7").unwrap()).unwrap();
+        let (clock, mut settings) = (levels.clock(), Settings::default());
+        assert_eq!(clock.summary(&settings), [""; 0]);
+        clock.start(&mut settings, 0);
+        levels.advance(1, &mut settings, 6 * MINUTE_MS + 5_000);
+        levels.advance(3, &mut settings, 30 * MINUTE_MS);
+        assert!(!levels.has_ended(&settings, 45 * MINUTE_MS - 1));
+        assert!(levels.has_ended(&settings, 45 * MINUTE_MS));
+        assert_eq!(
+            clock.summary(&settings),
+            [
+                "Level 1 took 6:05, of about 8 minutes.",
+                "Level 2 took 23:55, of about 12 minutes.",
+                "Level 3 passed together with level 2.",
+                "That is on pace. Level 4 is a stretch."
+            ]
+        );
+        levels.reset_to_first_level(&mut settings);
+        clock.start(&mut settings, 0);
+        levels.advance(3, &mut settings, 46 * MINUTE_MS);
+        let pace = clock.summary(&settings).pop().unwrap();
+        assert_eq!(pace, "To be on pace, pass 3 levels in 45 minutes.");
     }
 
     #[test]

@@ -23,6 +23,9 @@
 // Without the `live` feature, the code that supports writing result files is unused.
 #![cfg_attr(not(feature = "live"), allow(dead_code, unused_imports))]
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
 #[cfg(feature = "live")]
 mod atomic_file;
 mod budget;
@@ -31,7 +34,6 @@ mod catalogue;
 mod check;
 mod cluster;
 mod code;
-mod compat;
 mod draft;
 mod durable;
 mod edge_cases;
@@ -41,11 +43,10 @@ mod form;
 mod growth;
 mod harness;
 mod host;
-#[doc(hidden)]
-pub mod internal;
 mod java_file;
 mod judge;
 mod language;
+mod learner_files;
 mod levels;
 pub mod lint;
 mod model;
@@ -59,10 +60,23 @@ mod staged_file;
 mod starter;
 mod story;
 mod suite;
+mod tracks;
 mod value;
 pub mod whole;
 mod workspace;
 
+pub use crate::check::take_printed_lines;
+pub use crate::cluster::{PLUGGABLE_EXERCISES, PluggableExercise, combine_parts};
+pub use crate::harness::HarnessSetup;
+pub use crate::learner_files::*;
+pub use crate::playground::{own_test_advice, run_own_test};
+pub use crate::staged_file::replace_with_backup;
+pub use crate::story::{
+    FailedPartCheck, LineObserver, Replay, ReplayChecks, ReplayStep, ReplayStepKind, ShownCall,
+    StepCalls, Story, StoryPart, WHOLE_STORE,
+};
+pub use crate::tracks::{is_in_lesson, is_on_a_track, store_track};
+pub use crate::workspace::rename_to_backup;
 #[cfg(feature = "live")]
 pub use atomic_file::{Existing, WholeFile};
 pub use card::{Card, Mutant};
@@ -86,5 +100,3 @@ pub use sheet::Sheet;
 pub use value::Value;
 pub use whole::raft::{RaftNodeState, RaftSafetyCheck};
 pub use workspace::{Settings, WORKSHOP, Work, Workshop};
-
-pub use crate::compat::aliases::catalogue::tests_out;

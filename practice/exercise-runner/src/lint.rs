@@ -23,7 +23,7 @@ use super::error::ExerciseError;
 use super::failure::{Failure, Happened};
 use super::form::Layer;
 use super::harness::Harness;
-use super::judge::find_first_failure;
+use super::judge::check_code;
 use super::language::Language;
 
 mod examples;
@@ -83,21 +83,15 @@ pub fn lint(
     lint_chosen_jobs(exercises, languages, |_| true, watch)
 }
 
-/// Items for Kvorum's own tests. They can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    use super::{Exercise, ExerciseError, Language, LintedCheck, Report};
-
-    /// Does the same as [`super::lint`], but doesn't run the mutants, which take most of its time.
-    pub fn lint_without_mutants(
-        exercises: &[&Exercise],
-        languages: &[Language],
-    ) -> Result<Report, ExerciseError> {
-        let is_chosen = |check: &LintedCheck<'_>| {
-            !matches!(check, LintedCheck::Mutant(..) | LintedCheck::Cluster(_))
-        };
-        super::lint_chosen_jobs(exercises, languages, is_chosen, &mut |_| ())
-    }
+/// Does the same as [`super::lint`], but doesn't run the mutants, which take most of its time.
+pub fn lint_without_mutants(
+    exercises: &[&Exercise],
+    languages: &[Language],
+) -> Result<Report, ExerciseError> {
+    let is_chosen = |check: &LintedCheck<'_>| {
+        !matches!(check, LintedCheck::Mutant(..) | LintedCheck::Cluster(_))
+    };
+    lint_chosen_jobs(exercises, languages, is_chosen, &mut |_| ())
 }
 
 fn lint_chosen_jobs(
@@ -325,7 +319,25 @@ impl ExerciseLinter<'_> {
             Some(_) => CheckAudience::Directed,
             None => CheckAudience::Nobody,
         };
-        let caught = self.find_failure(Layer::Examples, reader, &code)?;
+        let checked = check_code(
+            self.exercise,
+            self.harness,
+            &code,
+            Layer::Examples,
+            reader,
+            SEED,
+        )?;
+        let level = checked.tests.last().map_or(1, |test| test.level);
+        let caught = checked.failure;
+        if let Some(meant) = mutant
+            .level
+            .filter(|meant| caught.is_some() && *meant != level)
+        {
+            report.findings.push(format!(
+                "{name} in {title} should be caught by level {meant}, but was caught by level {level}"
+            ));
+            return Ok(report);
+        }
         let is_meant = |failure: &Failure| {
             failure.layer == mutant.caught_by && !matches!(failure.happened, Happened::NotLoaded(_))
         };
@@ -380,7 +392,7 @@ impl ExerciseLinter<'_> {
         reader: CheckAudience,
         code: &str,
     ) -> Result<Option<Failure>, ExerciseError> {
-        find_first_failure(self.exercise, self.harness, code, first, reader, SEED)
+        Ok(check_code(self.exercise, self.harness, code, first, reader, SEED)?.failure)
     }
 }
 

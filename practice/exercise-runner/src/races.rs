@@ -10,14 +10,17 @@
 //! In Python the scheduler is a trace function, and in Java it inserts calls into the compiled classes. For each pair
 //! of calls, it pauses the first at every point and runs the second in the gap. A test with `pauses_both` also tries
 //! every point of the second call. Random schedules for three threads follow. Threads that all wait for 2 seconds are
-//! reported as a deadlock.
+//! reported as a deadlock. Java's scheduler also reports two threads that are about to call one collection that isn't
+//! thread-safe, if either call changes it.
 
 mod history;
+mod orders;
 
 use kvorum::base::rng::Rng;
 
 pub(crate) use self::history::TimedCall;
 use self::history::{RaceHistory, RaceProblem};
+pub(crate) use self::orders::find_legal_order;
 use super::call;
 use super::check::{CheckRunner, FailedCase, FailingCase, FailureCause, lock_harness};
 use super::error::ExerciseError;
@@ -26,7 +29,7 @@ use super::form::{Adapters, Layer, Step};
 use super::value::Value;
 
 /// The schedulers. They add a `race` step, and leave all other steps to the learner's object.
-pub(super) const SCHEDULERS: Adapters = Adapters {
+const SCHEDULERS: Adapters = Adapters {
     python: include_str!("races/scheduler.py"),
     java: include_str!("races/Adapter.java"),
 };
@@ -35,25 +38,27 @@ pub(super) const SCHEDULERS: Adapters = Adapters {
 const WHOLE_TURN_POINTS: usize = 1_000;
 /// The maximum number of schedules to try for one program.
 const SCHEDULES_MAX: u32 = 1_500;
-/// The number of random programs.
-const RANDOM_CASES: u32 = 60;
 /// The number of turns in a random schedule.
 const RANDOM_TURNS: usize = 12;
 /// A random turn passes fewer pause points than this.
 const RANDOM_TURN_POINTS: usize = 16;
 
 const LOCKS_TEST: &str = "A call releases its locks, and never waits for itself";
+const THREADS_TEST: &str = "Real threads can call the code";
 const RANDOM_TEST: &str = "Random calls from three threads are linearizable";
 
 /// The thread-safety tests of an exercise.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RaceChecks {
-    /// Returns calls that take every path through the methods, to find a deadlock that occurs even without a race.
+    /// Returns calls that take every path through the methods, to find a deadlock that occurs even without a race. They
+    /// start with `new` if the constructor has arguments.
     pub every_path: fn() -> Vec<Step>,
     /// Returns the tests that don't depend on the seed.
     pub tests: fn() -> Vec<RaceTest>,
     /// Generates a program with three threads.
     pub random: fn(&mut Rng) -> RaceProgram,
+    /// The number of those programs.
+    pub random_cases: u32,
     /// Checks a complete history, and explains why it isn't linearizable.
     pub judge: fn(&[TimedCall]) -> Result<(), String>,
 }
@@ -68,7 +73,8 @@ pub(crate) struct RaceTest {
     pub pauses_both: bool,
 }
 
-/// The calls to make on one new object.
+/// The calls to make on one new object. If the first is `new`, it gives the constructor's arguments. The call `restart`
+/// replaces the object with one that has the same arguments.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RaceProgram {
     /// The calls to make before the threads start.
@@ -99,6 +105,30 @@ struct RaceRunner<'a, 't> {
     latest: Option<Step>,
 }
 
+/// Returns the schedulers, with the functions of the exercise's `own` adapter added. That adapter's object must offer the
+/// learner's: as `learner_object` in Python, and as a `Supplier` in Java.
+pub(super) fn with_schedulers(own: Option<Adapters>) -> Adapters {
+    let Some(own) = own else { return SCHEDULERS };
+    // The harness compiles one class, so the members of one go before the closing brace of the other.
+    let imports = own.java.lines().filter(|line| line.starts_with("import "));
+    let imports = String::from_iter(imports.map(|line| format!("{line}\n")));
+    let (_, members) = own.java.split_once("class Adapter {").unwrap_or_default();
+    let (class, _) = SCHEDULERS.java.rsplit_once('}').unwrap_or_default();
+    // An exercise lives as long as the process.
+    Adapters {
+        python: format!("{}\n\n{}", SCHEDULERS.python, own.python).leak(),
+        java: format!("{imports}{class}{members}").leak(),
+    }
+}
+
+/// Ends a check in the browser, whose Python has no threads, at the level that needs them.
+pub(super) fn report_missing_threads(runner: &mut CheckRunner<'_>) -> Failure {
+    runner.record_test(THREADS_TEST, Layer::Engine, 0);
+    let why =
+        "This level can't be checked here, because it uses real threads. It needs `kvorum learn`.";
+    runner.build_violation_failure(THREADS_TEST, why)
+}
+
 /// Looks for a deadlock that occurs even without a race. This check runs before the examples, which would report the
 /// deadlock only as a timeout.
 pub(super) fn check_deadlock_without_race(
@@ -106,10 +136,11 @@ pub(super) fn check_deadlock_without_race(
 ) -> Result<Option<Failure>, ExerciseError> {
     run_race_test(runner, LOCKS_TEST, Layer::Properties, |race_runner| {
         let calls = (race_runner.checks.every_path)();
-        for last in 0..calls.len() {
+        let first = usize::from(calls[0].method == "new");
+        for last in first..calls.len() {
             let program = RaceProgram {
                 before: calls[..last].to_vec(),
-                threads: vec![vec![calls[last].clone()], vec![calls[0].clone()]],
+                threads: vec![vec![calls[last].clone()], vec![calls[first].clone()]],
                 after: Vec::new(),
             };
             let history = race_runner.run_schedule(&program, &[])?;
@@ -144,7 +175,7 @@ pub(super) fn check_races(
     }
     run_race_test(runner, RANDOM_TEST, Layer::Engine, |race_runner| {
         let mut rng = Rng::from_seed(seed);
-        (0..RANDOM_CASES).try_for_each(|_| {
+        (0..race_runner.checks.random_cases).try_for_each(|_| {
             let program = (race_runner.checks.random)(&mut rng);
             let threads = program.threads.len();
             let turn = |_| (rng.index(threads), rng.index(RANDOM_TURN_POINTS));
@@ -338,7 +369,12 @@ impl RaceRunner<'_, '_> {
             Value::List(schedule.iter().map(turn).collect()),
         );
         self.latest = Some(race.clone());
-        let replies = lock_harness(self.runner.harness).calls(&[call!("new"), race]);
+        let new = program.before.first().filter(|step| step.method == "new");
+        let (made, new) = (
+            usize::from(new.is_some()),
+            new.cloned().unwrap_or_else(|| call!("new")),
+        );
+        let replies = lock_harness(self.runner.harness).calls(&[new.clone(), race]);
         let Some(reply) = replies.map_err(RaceStop::Harness)?.pop() else {
             return Err(RaceStop::Harness(ExerciseError::Stopped));
         };
@@ -348,7 +384,7 @@ impl RaceRunner<'_, '_> {
             Err(raised) => {
                 let threads = program.threads.concat();
                 let miss = FailedCase {
-                    steps: [vec![call!("new")], program.before.clone(), threads].concat(),
+                    steps: [vec![new], program.before[made..].to_vec(), threads].concat(),
                     what: FailureCause::Raised(raised),
                     printed: reply.printed,
                     more: reply.more,

@@ -136,6 +136,7 @@ impl Exercise {
             }),
             forecast: None,
             exam: placement_exercise(card.lesson()).is_some_and(|one| one.card.id == card.id),
+            missed: Vec::new(),
         }
     }
 }

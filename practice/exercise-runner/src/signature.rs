@@ -19,7 +19,11 @@ fn record_names(value: &Value) -> Vec<&'static str> {
 impl Exercise {
     /// Returns the text after the parameters of `method`, which starts with its result's type.
     fn text_after_parameters(&self, method: &str) -> Option<&str> {
-        let starter = self.starter_template(Language::Python);
+        // A starter lacks the methods of the later levels.
+        let starter = match self.later_levels {
+            [] => self.starter_template(Language::Python),
+            _ => self.solution(Language::Python),
+        };
         let (body, head) = match &self.card.class {
             Some(class) => {
                 let (_, rest) = starter.split_once(&format!("class {class}:"))?;

@@ -25,10 +25,10 @@ pub(crate) fn create_sibling_temp_file(place: &Path) -> io::Result<NamedTempFile
 pub(crate) struct StagedFile(TempPath);
 
 impl StagedFile {
-    pub(crate) fn beside(path: &Path, text: &str) -> Result<Self, ExerciseError> {
+    pub(crate) fn beside(path: &Path, text: impl AsRef<[u8]>) -> Result<Self, ExerciseError> {
         let write = || {
             let mut file = create_sibling_temp_file(path)?;
-            file.as_file_mut().write_all(text.as_bytes())?;
+            file.as_file_mut().write_all(text.as_ref())?;
             Ok(Self(file.into_temp_path()))
         };
         write().map_err(ExerciseError::map_io_error(path))
@@ -46,7 +46,7 @@ impl StagedFile {
 ///
 /// # Errors
 /// Returns [`ExerciseError::File`] if the new text can't be written, in which case the file is unchanged.
-pub fn replace_with_backup(path: &Path, text: &str) -> Result<PathBuf, ExerciseError> {
+pub fn replace_with_backup(path: &Path, text: impl AsRef<[u8]>) -> Result<PathBuf, ExerciseError> {
     let staged = StagedFile::beside(path, text)?;
     let kept = rename_to_backup(path)?;
     staged.move_to(path).map_err(|it| name_backup(it, &kept))?;

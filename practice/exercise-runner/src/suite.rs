@@ -1,22 +1,37 @@
 //! Generates the learner's test files: one with the examples in the task, and one for the latest failure.
 //!
-//! The tests use `project/kvorum_testing.py` and `project/Solution.java`, which call the learner's code through the
-//! same harness as the checks. That is why a test accepts every solution that the checks accept.
+//! An example's test calls the learner's code directly. If it needs fakes or a rule of the checks, or a Java method that the
+//! learner hasn't declared, it uses `project/kvorum_testing.py` or `project/Solution.java`, which go through the checks' harness.
 
 mod code;
 mod failed;
+mod java_calls;
+mod java_members;
 
 use self::code::TestCode;
 use super::catalogue::Exercise;
 use super::form::{Adapters, Example};
 use super::language::Language;
-use super::races::SCHEDULERS;
 
 impl Exercise {
-    /// Returns the contents of the learner's `pytest` or JUnit test file.
+    /// Returns the contents of the learner's `pytest` or JUnit test file, once their code has all the methods.
     #[must_use]
     pub fn tests(&self, language: Language) -> String {
-        let mut code = TestCode::new(self, language);
+        self.render_tests(language, self.solution(language))
+    }
+
+    /// Returns a test file that compiles with `source`. That is either [`Self::tests`], or the one for an empty source.
+    /// With only two versions, a file that the learner hasn't changed is easy to recognize.
+    pub(super) fn tests_for_source(&self, language: Language, source: &str) -> String {
+        let tests = self.render_tests(language, source);
+        match tests == self.tests(language) {
+            true => tests,
+            false => self.render_tests(language, ""),
+        }
+    }
+
+    fn render_tests(&self, language: Language, source: &str) -> String {
+        let mut code = TestCode::new(self, language, &[source]);
         for example in (self.checks.examples)() {
             let body = code.format_example_statements(&example);
             code.add_test(example.name, &body);
@@ -45,12 +60,12 @@ impl Exercise {
             || code::collect_record_type_names(&example.steps)
                 .iter()
                 .any(is_fake);
-        needs_fakes.then(|| TestCode::new(self, language).format_starter_example(example))
+        needs_fakes.then(|| TestCode::new(self, language, &[""]).format_starter_example(example))
     }
 
-    /// Returns the adapter that the checks load: the exercise's own, or the thread schedulers.
+    /// Returns the adapter that the checks load: the exercise's own, the thread schedulers, or both.
     pub(super) fn test_adapters(&self) -> Option<Adapters> {
-        self.checks.adapters.or(self.races.map(|_| SCHEDULERS))
+        self.adapters
     }
 
     /// Returns the name of the Python package or the Java class that holds the learner's copy of the adapter.

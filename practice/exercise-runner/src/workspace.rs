@@ -37,8 +37,8 @@ use serde::{Deserialize, Serialize};
 use super::catalogue::Exercise;
 use super::error::ExerciseError;
 use super::host::{launcher_jar_path, relaunch_command};
-use super::internal::check_folder_format;
 use super::language::Language;
+use super::learner_files::check_folder_format;
 use super::staged_file::{StagedFile, name_backup};
 
 /// The name of the learner's exercise folder.
@@ -347,7 +347,7 @@ impl Workshop {
         language: Language,
     ) -> Result<PathBuf, ExerciseError> {
         let file = self.file(exercise, language);
-        let starter = StagedFile::beside(&file, &exercise.starter(language))?;
+        let starter = StagedFile::beside(&file, exercise.starter(language))?;
         if let (Language::Java, Ok(source)) = (language, std::fs::read_to_string(&file)) {
             self.back_up_outdated_test(exercise, &source)?;
         }

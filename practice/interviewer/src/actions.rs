@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design_check::CheckEffort;
 
 use super::board_question::{PREPARING, build_predictions};
 use super::facts::{self, SheetFact};
@@ -20,8 +20,6 @@ use super::session::{Session, Step};
 use super::submission::read_submission;
 use super::transcript::Event;
 use super::transcript::line_role::LineRole;
-use super::transcript::record::JournalRecord;
-use super::transcript::rules::CURRENT_VERSION;
 use super::trial::SearchProgress;
 use super::{deep_dive, estimates, practice, probe, review};
 
@@ -128,9 +126,6 @@ impl Session {
         }
         while !self.has_ended() {
             let event = match self.step(now_ms) {
-                Step::Begin(_) if self.transcript.phase().is_none() && !self.uses_checklists() => {
-                    JournalRecord::Version(CURRENT_VERSION).encode()
-                }
                 Step::Begin(_) if !self.is_reviewing() => Event::Reviewing,
                 Step::Begin(phase) if self.transcript.phase().is_none() => {
                     self.record_event(now_ms, Event::Phase { phase });
@@ -138,11 +133,7 @@ impl Session {
                     continue;
                 }
                 Step::Begin(phase) => Event::Phase { phase },
-                Step::Ask(_)
-                    if self.starts_with_design()
-                        && self.rules().draws_for_drills
-                        && self.transcript.design().is_none() =>
-                {
+                Step::Ask(_) if self.starts_with_design() && self.transcript.design().is_none() => {
                     self.tell(now_ms, DRILL_DESIGN);
                     Event::Designed {
                         text: reference_design(self.scenario, 0),
@@ -173,7 +164,7 @@ impl Session {
                     self.state_paths(now_ms);
                     continue;
                 }
-                Step::Mark(_) | Step::OwnLimit if !self.is_reviewing() => {
+                Step::Mark(_) if !self.is_reviewing() => {
                     self.review_drill_design(now_ms);
                     Event::Reviewing
                 }
@@ -204,10 +195,6 @@ impl Session {
         {
             self.tell(now_ms, OUT_OF_TIME);
         }
-        // Earlier rules count a question about the board that wasn't asked as a wrong answer, unless none was left.
-        if self.rules().asks_about_board && !self.rules().reports_facts {
-            self.record_event(now_ms, JournalRecord::NoBoardQuestion.encode());
-        }
     }
 
     /// Calls [`Session::advance`]. Any time spent simulating its questions doesn't count against the
@@ -219,10 +206,8 @@ impl Session {
         let has_simulated = added.any(|it| {
             deep_dive::opens_topic(&it.event)
                 || matches!(
-                    it.event.record(),
-                    JournalRecord::BoardQuestion(_)
-                        | JournalRecord::NoBoardQuestion
-                        | JournalRecord::Plain(Event::Posed { .. })
+                    it.event,
+                    Event::BoardQuestion { .. } | Event::NoBoardQuestion | Event::Posed { .. }
                 )
         });
         if has_simulated && !self.has_ended() {
@@ -280,12 +265,6 @@ impl Session {
         if self.is_at_whiteboard(now_ms) && !text.trim().is_empty() {
             self.clarify(now_ms, text)?;
             self.acknowledge_statement(now_ms, text.trim());
-            return Ok(());
-        }
-        // A program for an earlier release skips the question that used to precede the design and the run.
-        if matches!(self.step(now_ms), Step::Design | Step::Run)
-            && !self.phase_has_event(|it| matches!(it, Event::Said { .. } | Event::Inquired { .. }))
-        {
             return Ok(());
         }
         let text = self.validate_message(text, false)?;
@@ -356,7 +335,7 @@ impl Session {
     pub fn offered_topics(&self) -> Vec<&'static SheetFact> {
         let mut events = self.transcript.events().rev();
         let last = events.find(|event| !matches!(event, Event::Paused | Event::Resumed));
-        let Some(JournalRecord::Plain(Event::Offered { topics })) = last.map(Event::record) else {
+        let Some(Event::Offered { topics }) = last else {
             return Vec::new();
         };
         let sheet = facts::sheet(self.scenario);
@@ -418,13 +397,11 @@ impl Session {
     /// Fails if the interview has ended.
     pub fn skip(&mut self, now_ms: i64) -> Result<(), InterviewRefusal> {
         self.require_in_progress()?;
-        let event = match self.step(now_ms) {
-            Step::Mark(dimension) => return self.assess(now_ms, dimension, None),
-            Step::OwnLimit => Event::OwnLimit { named: false },
-            _ => Event::Passed,
-        };
+        if let Step::Mark(dimension) = self.step(now_ms) {
+            return self.assess(now_ms, dimension, None);
+        }
         self.give_board_result(now_ms);
-        self.record_event(now_ms, event);
+        self.record_event(now_ms, Event::Passed);
         Ok(())
     }
 
@@ -504,13 +481,13 @@ impl Session {
     fn can_accept_predictions(&self) -> bool {
         !self
             .transcript
-            .plain_events()
+            .events()
             .any(|event| matches!(event, Event::Predicted { .. } | Event::Tried { .. }))
     }
 
     /// Returns the questions that were prepared for the latest design.
     fn prediction_questions(&self) -> Option<&[PosedPrediction]> {
-        let mut events = self.transcript.plain_events().rev();
+        let mut events = self.transcript.events().rev();
         match events.find(|event| matches!(event, Event::Posed { .. } | Event::Designed { .. }))? {
             Event::Posed { predictions } => Some(predictions),
             _ => None,
@@ -634,34 +611,6 @@ impl Session {
         Ok(())
     }
 
-    /// Records a self-assessed score without the checklist.
-    ///
-    /// # Errors
-    /// Fails if the dimension's phase isn't over, or if the score is out of range or contradicts a checked score.
-    pub fn assess_directly(
-        &mut self,
-        now_ms: i64,
-        dimension: &str,
-        score: u8,
-    ) -> Result<(), InterviewRefusal> {
-        let (least, most) =
-            score::allowed_self_score_range(self, self.self_assessable_dimension(dimension)?);
-        if !(least..=most).contains(&score) {
-            return Err(InterviewRefusal::invalid(format!(
-                "the score must be from {least} to {most}"
-            )));
-        }
-        self.record_event(
-            now_ms,
-            Event::Assessed {
-                dimension: dimension.to_owned(),
-                covered: None,
-                score: Some(score),
-            },
-        );
-        Ok(())
-    }
-
     fn self_assessable_dimension(&self, id: &str) -> Result<&'static Dimension, InterviewRefusal> {
         let dimension = self.assessable_dimension(id)?;
         match self.can_reveal_answer(Phase::for_dimension(id)) {
@@ -679,31 +628,12 @@ impl Session {
         let dimension = self.dimensions().find(|one| one.id == id);
         let dimension = dimension
             .ok_or_else(|| InterviewRefusal::not_found(format!("unknown dimension '{id}'")))?;
-        if self.is_legacy() {
-            return Err(InterviewRefusal::wrong_step(
-                "this interview was scored by an earlier version and can't be changed",
-            ));
-        }
         match self.is_past(Phase::for_dimension(id)) {
             true => Ok(dimension),
             false => Err(InterviewRefusal::wrong_step(format!(
                 "'{id}' can be assessed only after its phase"
             ))),
         }
-    }
-
-    /// Records whether the candidate volunteered a real limitation of the design.
-    ///
-    /// # Errors
-    /// Fails if the wrap-up phase isn't over.
-    pub fn record_limitation_named(
-        &mut self,
-        now_ms: i64,
-        named: bool,
-    ) -> Result<(), InterviewRefusal> {
-        self.assessable_dimension("trade-offs")?;
-        self.record_event(now_ms, Event::OwnLimit { named });
-        Ok(())
     }
 
     /// Ends the interview now. The scores so far are kept.
@@ -741,8 +671,11 @@ impl Session {
         let last = events.find(|event| {
             !matches!(
                 event,
-                Event::Told { .. } | Event::ModelSaid { asks: false, .. }
-            ) && !matches!(event.record(), JournalRecord::Role(_))
+                Event::Told { .. }
+                    | Event::ModelSaid { asks: false, .. }
+                    | Event::Role { .. }
+                    | Event::PracticeChosen
+            )
         });
         let is_free = match self.step(now_ms) {
             Step::Ask(say) => {
@@ -792,7 +725,7 @@ impl Session {
     /// Records a language model's score, after verifying that its quote is in the candidate's own words.
     ///
     /// # Errors
-    /// Fails if the dimension has a checked score or its phase isn't over, if the score is out of range, or if the
+    /// Fails if the dimension's phase isn't over, if the score is out of range, or if the
     /// candidate didn't say what is quoted.
     pub fn record_model_score(
         &mut self,
@@ -800,12 +733,6 @@ impl Session {
         scored: ModelScore<'_>,
     ) -> Result<(), InterviewRefusal> {
         let dimension = self.assessable_dimension(scored.dimension)?;
-        if !score::takes_model_score(self, dimension) {
-            return Err(InterviewRefusal::wrong_step(format!(
-                "the score for '{}' is checked, so a model can't change it",
-                dimension.id
-            )));
-        }
         if !MARKS.contains(&scored.score) {
             return Err(InterviewRefusal::invalid("the score must be from 1 to 4"));
         }

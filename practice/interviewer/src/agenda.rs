@@ -80,8 +80,13 @@ impl PromptWording {
         });
         let branch = worked_branch(scenario);
         let beats = WORKED.beats.iter().filter(|it| self.beats.contains(&it.id));
-        let text = match (beats.min_by_key(|it| it.branch != branch), &*self.strong) {
-            (Some(beat), _) => &beat.strong,
+        let closest = beats.clone().min_by_key(|it| it.branch != branch);
+        let worked = closest.map(|closest| {
+            let own = beats.filter(|it| it.branch == closest.branch);
+            Vec::from_iter(own.map(|it| it.strong.as_str())).join(" ")
+        });
+        let text = match (&worked, &*self.strong) {
+            (Some(worked), _) => worked,
             (None, "") => return None,
             (None, PHASE_ANSWER) => &model_answer::for_phase(scenario, phase).answer,
             (None, DECIDING) => &scenario.deciding,

@@ -3,7 +3,6 @@
 //! A journal starts with a summary of what those interviews asked, so that it never depends on another journal.
 
 use kvorum::base::hash::hash64;
-use kvorum_design_scenarios::internal::methods::*;
 
 use crate::board_question::asked_questions;
 use crate::phase::{Length, Level};
@@ -12,8 +11,6 @@ use crate::requirements::scenario_twists;
 use crate::scenario::edition::Edition;
 use crate::scenario::{self, Scenario};
 use crate::session::Session;
-use crate::transcript::record::JournalRecord;
-use crate::transcript::rules::CURRENT_VERSION;
 use crate::transcript::{Entry, Event};
 
 /// A summary lists each earlier interview, oldest first, as the fingerprints of its questions.
@@ -49,7 +46,7 @@ pub(crate) fn scenario_for_journal(
     entries: &[Entry],
 ) -> &'static Scenario {
     let reordered = entries.iter().find_map(|it| {
-        let JournalRecord::EarlierAttempts { twist_order, .. } = it.event.record() else {
+        let Event::EarlierAttempts { twist_order, .. } = it.event else {
             return None;
         };
         scenario::find(&named.id)?
@@ -115,13 +112,13 @@ impl AttemptRequest {
             level: self.level,
             length: self.length,
         };
-        let summary = (!earlier.is_empty()).then_some(JournalRecord::EarlierAttempts {
-            fingerprints: &summary,
+        let summary = (!earlier.is_empty()).then_some(Event::EarlierAttempts {
+            fingerprints: summary,
             twist_order: scenario.edition().twist_order,
         });
-        let events = [began, JournalRecord::Version(CURRENT_VERSION).encode()]
+        let events = [began]
             .into_iter()
-            .chain(summary.map(JournalRecord::encode))
+            .chain(summary)
             .chain(record_last_attempt(earlier, self.length));
         events.map(|event| Entry { at_ms, event }).collect()
     }
@@ -142,7 +139,7 @@ impl Session {
         let at_board = asked_questions(&self.transcript);
         let mut asked = Vec::from_iter(at_board.iter().map(|it| it.question.id.as_str()));
         asked.extend((self.twist_count() > 0).then(|| first_twist_kind(self.scenario)));
-        for event in self.transcript.plain_events() {
+        for event in self.transcript.events() {
             match event {
                 Event::Asked { say } => asked.push(say),
                 Event::Posed { predictions } => {
@@ -157,8 +154,8 @@ impl Session {
     }
 
     fn earlier_questions(&self) -> &str {
-        let summary = self.transcript.records().find_map(|it| match it {
-            JournalRecord::EarlierAttempts { fingerprints, .. } => Some(fingerprints),
+        let summary = self.transcript.events().find_map(|it| match it {
+            Event::EarlierAttempts { fingerprints, .. } => Some(fingerprints.as_str()),
             _ => None,
         });
         summary.unwrap_or_default()

@@ -7,7 +7,6 @@
 //! | Call | Request | Notes |
 //! |---|---|---|
 //! | `look` | optionally `lobby_only` | Replies with the scenarios and the past interviews. Without `lobby_only`, it also opens the interview in progress. |
-//! | `list` | empty | Replies with the past interviews, newest first. |
 //! | `begin` | `scenario`, `level`, and `minutes` or a `phase` | The scenario and the level are optional. With `practice`, each answer gets the points of a `strong` one. |
 //! | `open` | `id`, and optionally `away_ms` | The clock leaves out the last `away_ms`, during which the page was closed. The step of a finished interview holds its report. |
 //! | `say` | `text` | Answers the question or asks a clarifying one. A step with a `board` takes the letter of an option. Empty text skips the question. It also works while a design or a run is due. |
@@ -17,19 +16,13 @@
 //! | `estimate` | `values`, as typed, by field id | |
 //! | `next` | empty | Skips the rest of the phase, or a self-assessment. |
 //! | `pause`, `resume`, `end` | empty | |
-//! | `check` | a design's `text` | Replies with its `problems` or its `drawing`. |
-//! | `board` | see [`crate::design::board`] | Replies with the whiteboard's state. With `provisional`, a check runs only the short sweep, and looks for no fix. |
 //! | `design` | `text`, or empty to keep the design | |
 //! | `run` | `predictions`, as option indexes by id | With `prepare`, it only records the predictions. |
 //! | `run` | `check`, an index into the step's `checks` | Runs that check ahead of the run, so that the page can show progress. The reply is empty. |
 //! | `run` | `provisional` or `full` | Replies with the `run` that the short sweep or the full search gives, and stores nothing. |
 //! | `run` | `meanwhile` | Asks a question to fill the wait. The run is due again after its answer. |
 //! | `assess` | `dimension`, and the ids that were `covered` or `skip` | |
-//! | `mark` | `dimension`, `mark` | Gives a self-assessed score without the checklist. |
 //! | `mark` | `id`, `reader`, and `scores` with a `dimension` and a `score` each | Adds a reader's scores to a finished interview. |
-//! | `limit` | whether the candidate `named` a limitation | |
-//! | `model-line` | `model`, `text`, `asks` | Records a language model's reply or follow-up question. |
-//! | `model-score` | `model`, `dimension`, `score`, `quote`, `reason` | Records a language model's score. |
 //! | `model-setup` | `url`, `model`, and optionally `key`, `timeout_seconds`, `tokens_max` and `context_tokens` | Replies with the valid settings and their `disclosure`. |
 //! | `model-setup` | `providers` | Replies with the presets for common `providers`. |
 //! | `model-setup` | the settings, `test`, and the last request's `tries` and `outcome` | Replies with a request to `send`, or with whether the connection is `ok` and a `message`. |
@@ -38,49 +31,33 @@
 //! | `prompt` | `id` | Replies with the `text` of a prompt for a chat assistant. |
 //! | `prompt` | `id`, and the assistant's `reply` | Adds it to the report. The interview comes back with a `message` about what was used. |
 //!
-//! With `hold`, the interviewer doesn't respond to `say`, `ask` or `model-line`, so that a model can speak next.
+//! With `hold`, the interviewer doesn't respond to `say` or `ask`, so that a model can speak next.
 
 mod handlers;
-mod requests;
+pub(crate) mod requests;
 pub(crate) mod search;
 mod view;
 
-use kvorum_challenges::internal::course_words;
-use kvorum_design_board::internal::handle_page_call;
-use kvorum_page_calls::internal::{CallEnvelope, CallGroup, dispatch_call};
-use serde::de::DeserializeOwned;
+use kvorum_page_calls::{CallEnvelope, CallGroup, dispatch_call};
 use serde_json::Value;
 
 use super::actions::InterviewRefusal;
 use super::keep::InterviewProgress;
 use super::model::page::{ModelReadReply, ModelSetupReply};
+use super::stored::StoredJournal;
 use super::transcript::Entry;
 use handlers::InterviewCall;
-
-pub use crate::compat::call_list::CALLS;
-
-/// The call that carries all of the whiteboard's requests.
-const BOARD_CALL: &str = "board";
-
-/// The entries of one interview, as the caller has stored them.
-#[derive(Clone, Debug)]
-pub struct StoredJournal {
-    /// The interview's id, such as `kv-1`.
-    pub id: String,
-    /// The entries, oldest first.
-    pub entries: Vec<Entry>,
-}
 
 /// What the caller has to store before it passes on the reply.
 #[derive(Clone, Debug)]
 pub struct JournalChange {
     /// The interview's id. If no stored journal has it, the interview is new.
     pub id: String,
-    /// The entries to append.
+    /// The entries to append with [`crate::stored::lines_to_append`]. There are none if the call only converted the journal.
     pub entries: Vec<Entry>,
     /// The scores to add to the progress database.
     pub progress: InterviewProgress,
-    /// The report as Markdown, if the interview has ended.
+    /// The report as Markdown, if the entries ended the interview or changed its report.
     pub report: Option<String>,
 }
 
@@ -97,7 +74,7 @@ pub struct InterviewReply {
 #[must_use]
 pub fn needs_journals(name: &str) -> bool {
     let row = CallGroup::Interview.find(name);
-    name != BOARD_CALL && row.is_none_or(|it| it.envelope == CallEnvelope::Journals)
+    row.is_none_or(|it| it.envelope == CallEnvelope::Journals)
 }
 
 /// Handles one call. `clock` returns the time in milliseconds since the Unix epoch.
@@ -110,10 +87,6 @@ pub fn call(
     journals: Vec<StoredJournal>,
     clock: &dyn Fn() -> i64,
 ) -> Result<InterviewReply, InterviewRefusal> {
-    if name == BOARD_CALL {
-        let body = handle_page_call(sent, course_words).map_err(InterviewRefusal::malformed)?;
-        return Ok(InterviewReply { body, change: None });
-    }
     let mut call = InterviewCall::new(journals, clock);
     let body = dispatch_call!(Interview, name, sent, (&mut call), |it| {
         InterviewRefusal::malformed(it.to_string())
@@ -122,31 +95,4 @@ pub fn call(
         body: body.ok_or_else(|| InterviewRefusal::not_found(format!("unknown call {name}")))?,
         change: call.change,
     })
-}
-
-fn field_type_error(name: &str, what: &str) -> InterviewRefusal {
-    InterviewRefusal::malformed(format!("the request's \"{name}\" must be {what}"))
-}
-
-/// Returns a string without its quotes, and any other value as JSON.
-pub(crate) fn to_text(value: &Value) -> String {
-    value
-        .as_str()
-        .map_or_else(|| value.to_string(), str::to_owned)
-}
-
-pub(crate) fn optional_field<T: DeserializeOwned>(
-    sent: &Value,
-    name: &str,
-    what: &str,
-) -> Result<Option<T>, InterviewRefusal> {
-    serde::Deserialize::deserialize(&sent[name]).map_err(|_| field_type_error(name, what))
-}
-
-pub(crate) fn required_field<T: DeserializeOwned>(
-    sent: &Value,
-    name: &str,
-    what: &str,
-) -> Result<T, InterviewRefusal> {
-    optional_field(sent, name, what)?.ok_or_else(|| field_type_error(name, what))
 }

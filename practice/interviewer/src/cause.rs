@@ -1,8 +1,8 @@
 //! Asks the judge for the choice in a design that is behind a mistake.
 
-use kvorum_design::internal::{DesignGraph, SystemGuarantee};
-pub(crate) use kvorum_design_check::internal::NamedCause;
-use kvorum_design_check::internal::{CheckEffort, CheckResult, DesignHarm, name_cause_of_run};
+use kvorum_design::{DesignGraph, SystemGuarantee};
+pub(crate) use kvorum_design_check::NamedCause;
+use kvorum_design_check::{CheckEffort, CheckResult, DesignHarm, name_cause_of_run};
 
 /// A design that misses a latency target because of a fault has requests that fail or wait for a timeout.
 pub(crate) fn harm_of(guarantee: SystemGuarantee) -> DesignHarm {

@@ -1,5 +1,5 @@
 //! The conditions under which the interviewer asks a question. The follow-ups, the deep dives, the agenda and the
-//! questions about a product all use these. `lessons/interviewer/README.md` has the table.
+//! questions about a product all use these. `practice/interviewer/README.md` has the table.
 
 mod components;
 mod finding;
@@ -7,8 +7,7 @@ mod finding;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use kvorum_design_check::internal::SYSTEM_FAULT_PREFIX;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_check::SYSTEM_FAULT_PREFIX;
 use serde::Deserialize;
 
 use crate::design::{Design, DesignStore, parse_claim};
@@ -148,7 +147,7 @@ impl<'a> QuestionContext<'a> {
             .any(Claimed::is_refuted);
         let has_untested = runs
             .last()
-            .is_some_and(|run| run.claims.iter().any(|it| !it.held));
+            .is_some_and(|run| run.claims.iter().any(|it| !it.holds()));
         Self {
             session: Some(session),
             design: session.design(),
@@ -182,7 +181,7 @@ impl<'a> QuestionContext<'a> {
 
     /// Returns `None` if the store replicates in a way that Kvorum doesn't run, because its settings are then only defaults.
     fn store(&self) -> Option<&DesignStore> {
-        let store = self.design.as_ref()?.store()?;
+        let store = self.design.as_ref()?.store();
         let is_known = self.components().is_none_or(|it| !it.is_partly_unknown);
         is_known.then_some(store)
     }

@@ -7,7 +7,6 @@ use crate::hint;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::transcript::record::JournalRecord;
 
 const MOVING_ON: &str = "That's okay. Let's leave that one.";
 const LISTENING: &str = "Okay, keep going.";
@@ -194,7 +193,7 @@ impl Session {
         let events = self.transcript.events().rev();
         let says = events
             .take_while(|event| event.question().is_none())
-            .filter(|event| !matches!(event.record(), JournalRecord::Role(_)))
+            .filter(|event| !matches!(event, Event::Role { .. } | Event::PracticeChosen))
             .map(reply_text);
         let says =
             says.map(|say| say.filter(|say| !facts::is_small_talk_reply(self.scenario, say)));

@@ -10,14 +10,10 @@ pub use estimates::{
 
 use core::time::Duration;
 
-use kvorum::base::time::Pretty;
 use kvorum::sim::trace::TraceKeep;
-use kvorum_design_check::internal::{Client, DesignFixture};
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_estimator::format_quantity;
+use kvorum_design_check::{Client, DesignFixture};
 
 use super::design::Design;
-use super::trial::ComparedRow;
 
 /// A design's node count, storage size and operation latencies.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,7 +42,7 @@ impl Cost {
         };
         let operations = &design.scenario.operations;
         let took = operations.iter().filter_map(|operation| {
-            let store = design.store()?.scripted();
+            let store = design.store().scripted();
             let mut fixture =
                 DesignFixture::without_fault(store, &operation.name, TraceKeep::Nothing).ok()?;
             // A read of an empty cluster would find no value, and would also have to get the leader its first lease.
@@ -59,34 +55,11 @@ impl Cost {
             Some((operation.name.clone(), took))
         });
         Self {
-            nodes: design.store().map_or(0, |it| it.nodes as u32),
+            nodes: design.store().nodes as u32,
             needed: sheet.as_ref().map_or(0, |sheet| sheet.nodes as u32),
             decisive: sheet.as_ref().map_or("", |sheet| sheet.decisive),
             bytes: step("data on disks"),
             took: took.collect(),
         }
-    }
-
-    /// Returns table rows that compare this cost with that of an earlier design.
-    pub(super) fn comparison_rows(&self, before: &Self) -> Vec<ComparedRow> {
-        let row = |what: &str, before: String, after: String| ComparedRow {
-            what: what.to_owned(),
-            before,
-            after,
-        };
-        let nodes = |cost: &Self| format!("{} ({} needed)", cost.nodes, cost.needed);
-        let bytes = |cost: &Self| format_quantity(cost.bytes, "B");
-        let mut rows = vec![
-            row("nodes", nodes(before), nodes(self)),
-            row("data on disk", bytes(before), bytes(self)),
-        ];
-        for ((name, after), (_, before)) in self.took.iter().zip(&before.took) {
-            rows.push(row(
-                &format!("{name} latency"),
-                Pretty(*before).to_string(),
-                Pretty(*after).to_string(),
-            ));
-        }
-        rows
     }
 }

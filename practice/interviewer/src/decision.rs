@@ -4,7 +4,6 @@
 //! with the reason why it does or doesn't meet what the question states.
 
 use kvorum::base::hash::hash64;
-use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
 
 use crate::board_question::{BoardOption, BoardQuestion, PREPARING, asked_questions};
@@ -114,8 +113,7 @@ impl Session {
             .iter()
             .filter(|it| it.phase == phase);
         let decision = all.min_by_key(|it| self.recency(&it.question_id()))?;
-        let is_due = self.rules().asks_for_decisions
-            && self.has_answered_in_phase()
+        let is_due = self.has_answered_in_phase()
             && !self.has_asked(PREPARING)
             && asked_questions(&self.transcript)
                 .iter()

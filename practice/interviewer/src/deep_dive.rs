@@ -3,21 +3,18 @@
 
 use std::sync::LazyLock;
 
-use kvorum_design::internal::part_table;
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::part_table;
+use kvorum_design_check::CheckEffort;
 use serde::Deserialize;
 
 use crate::agenda::PromptWording;
 use crate::board_question::PREPARING;
-use crate::compat::wording::current_wording;
 use crate::condition::{ConditionalQuestion, Conditions, QuestionContext};
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::show_me::{SuitedPuzzle, puzzle_question};
 use crate::transcript::Event;
-use crate::transcript::record::JournalRecord;
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 use crate::{follow_up, probe};
 
 const TOPICS_PER_INTERVIEW: usize = 2;
@@ -71,7 +68,6 @@ pub(crate) static DEEP_DIVES: LazyLock<DeepDiveFile> = LazyLock::new(|| {
 });
 
 pub(crate) fn find(question: &str) -> Option<&'static ConditionalQuestion> {
-    let question = current_wording(question);
     DEEP_DIVES
         .part
         .iter()
@@ -128,7 +124,7 @@ impl Session {
 
     /// A program that records each step's question itself would record [`PREPARING`] forever.
     fn can_run_design(&self) -> bool {
-        self.rules().asks_about_board && self.design().is_some() && !self.has_asked(PREPARING)
+        self.design().is_some() && !self.has_asked(PREPARING)
     }
 
     /// Returns the first question about a topic, or about the usual first one.
@@ -152,7 +148,7 @@ impl Session {
             };
             DEEP_DIVES.topics.iter().find(is_about).filter(|_| {
                 let result = check.check(&design, CheckEffort::WithoutRandomRuns, &mut || {});
-                result.status == ClaimStatus::Fell
+                result.status == ClaimVerdict::Fails
             })
         })
     }
@@ -178,8 +174,8 @@ impl Session {
         if topic.cost.iter().any(|it| asked.contains(&&*it.say)) {
             return None;
         }
-        let mut records = self.transcript.records().skip(start);
-        if asked.len() == 1 && !records.any(|it| matches!(it, JournalRecord::NoBoardQuestion)) {
+        let mut events = self.transcript.events().skip(start);
+        if asked.len() == 1 && !events.any(|it| *it == Event::NoBoardQuestion) {
             if let Some(puzzle) = self.choose_puzzle(&topic.puzzles) {
                 return Some(puzzle_question(puzzle));
             } else if !topic.predictions.is_empty() && self.can_run_design() {
@@ -233,8 +229,8 @@ pub(crate) fn opens_topic(event: &Event) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use kvorum_challenges::internal::Puzzle;
-    use kvorum_design::internal::{find_part, find_preset};
+    use kvorum_challenges::Puzzle;
+    use kvorum_design::{find_part, find_preset};
 
     use super::DEEP_DIVES;
     use crate::board_question::has_prediction;

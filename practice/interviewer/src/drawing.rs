@@ -8,9 +8,8 @@ use kvorum::NodeId;
 use kvorum::base::time::Pretty;
 use kvorum::draw::{SpacetimeOptions, escape, ring_svg, spacetime_svg, spacetime_text};
 use kvorum::sim::trace::{Trace, TraceKeep};
-use kvorum_design::internal::{StoreOptions, StoreReadRepair};
-use kvorum_design_check::internal::{Client, DesignFixture, join_with_and};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{StoreOptions, StoreReadRepair};
+use kvorum_design_check::{Client, DesignFixture, join_with_and};
 
 use super::design::{Design, DesignArchitecture, DesignStore};
 use super::scenario::{ClientOperation, OperationKind};
@@ -36,9 +35,7 @@ pub struct DrawingPoint {
 /// Returns the interviewer's checklist, in the order in which one would walk through the drawing.
 #[must_use]
 pub fn checklist(design: &Design) -> Vec<DrawingPoint> {
-    let Some(store) = design.store() else {
-        return Vec::new();
-    };
+    let store = design.store();
     let (options, copies) = (&store.options, store.options.replication);
     let point = |asked, answer: String| DrawingPoint { asked, answer };
     let mut points = vec![
@@ -208,7 +205,7 @@ fn first_read_operation(design: &Design) -> Option<&ClientOperation> {
 #[must_use]
 pub fn text(design: &Design) -> String {
     let draw = |trace: &Trace, options: &SpacetimeOptions| spacetime_text(trace, options, COLUMNS);
-    let store = design.store().expect(MUST_RUN);
+    let store = design.store();
     let (fixture, walks) = simulate_write_and_read(design, store, draw).expect(MUST_RUN);
     let mut text = render_zones_text(design, store, &fixture);
     for walk in &walks {
@@ -331,7 +328,7 @@ fn render_zones_svg(design: &Design, store: &DesignStore, fixture: &DesignFixtur
 /// Panics if the design can't be simulated, which doesn't happen for a design that parsed successfully.
 #[must_use]
 pub fn svg(design: &Design) -> String {
-    let store = design.store().expect(MUST_RUN);
+    let store = design.store();
     let (fixture, walks) = simulate_write_and_read(design, store, spacetime_svg).expect(MUST_RUN);
     let key = design.scenario.data.key.as_bytes();
     let (options, copies) = (&store.options, store.options.replication);

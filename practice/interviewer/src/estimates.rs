@@ -4,15 +4,13 @@ mod range;
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::format_count;
+use kvorum_design::format_count;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use range::parse_estimate;
 
 use super::cost::{EstimateQuestion, assumed_load, check_estimate, estimate_questions};
 use super::scenario::Scenario;
-
-pub use crate::compat::aliases::estimates::given;
 
 /// The question that asks for the capacity estimates.
 pub const PROMPT: &str = "Let's write down your numbers. Within a factor of two is close enough.";

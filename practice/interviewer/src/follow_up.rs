@@ -3,7 +3,6 @@
 
 use std::sync::LazyLock;
 
-use kvorum_design_scenarios::internal::methods::*;
 use serde::Deserialize;
 
 use crate::condition::{Conditions, QuestionContext, is_same_question};

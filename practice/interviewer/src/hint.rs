@@ -1,7 +1,5 @@
 //! The hints for the estimates, the drawing and the open question.
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use serde::Serialize;
 
 use crate::design::Design;
@@ -123,7 +121,7 @@ fn drawing_hints(session: &Session) -> Vec<String> {
         ];
     }
     let reference = Design::read(&requirements::reference_design(session.scenario, 0));
-    let outline = reference.as_ref().ok().and_then(Design::store).map(|store| {
+    let outline = reference.as_ref().ok().map(Design::store).map(|store| {
         format!(
             "One design that works has {} replicas in {} zones. {} The other settings and the number of nodes are up to you.",
             store.options.replication,

@@ -1,9 +1,6 @@
 //! In a scenario that designs a store, the candidate builds it from parts. A product's name is no answer.
 
-use kvorum_design::internal::{
-    BehaviorKind, DesignDrawing, PARTS_SETTING, Stance, mentioned_parts,
-};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{BehaviorKind, PARTS_SETTING, mentioned_parts};
 use kvorum_estimator::Catalog;
 
 use crate::agenda::AGENDA;
@@ -20,8 +17,7 @@ pub(crate) fn strong_answer(question: &str) -> Option<&'static str> {
 }
 
 fn count_named_parts(text: &str) -> usize {
-    let mentions = mentioned_parts(text).into_iter();
-    mentions.filter(|it| it.stance == Stance::Affirmed).count()
+    mentioned_parts(text).len()
 }
 
 /// A store whose parts the candidate didn't choose.
@@ -33,7 +29,7 @@ enum ClosedStore {
 impl Session {
     /// Returns whether the candidate has to build the store from parts.
     pub(crate) fn builds_store(&self) -> bool {
-        self.rules().builds_store_from_parts && self.scenario.designs_store()
+        self.scenario.designs_store()
     }
 
     /// Returns the file in which the candidate writes a first design.
@@ -91,15 +87,11 @@ parts = []
     }
 
     fn closed_store(&self) -> Option<ClosedStore> {
-        // The older format can't list parts.
-        let can_list_parts = DesignDrawing::is_graph_file(self.transcript.design()?);
-        let design = self
-            .design()
-            .filter(|_| can_list_parts && !self.has_given_design())?;
+        let design = self.design().filter(|_| !self.has_given_design())?;
         let graph = design.to_graph(Catalog::built_in()).ok()?;
         let store = &graph.boxes[graph.main_store()?];
         let drawn = design
-            .written_drawing()?
+            .written_drawing()
             .boxes
             .iter()
             .find(|it| it.id == store.id)?;

@@ -6,12 +6,12 @@ use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
 use kvorum::live::text::read_text_leniently;
+use serde_json::Value;
 
 use super::attempt::AttemptRequest;
-use super::phase::{Length, Level};
-use super::scenario::Scenario;
 use super::session::Session;
-use super::transcript::{Entry, Event};
+use super::stored::{StoredJournal, lines_to_append};
+use super::transcript::Entry;
 
 /// The name of the folder that holds all interviews, next to the progress database.
 pub const FOLDER: &str = "interviews";
@@ -31,52 +31,22 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Starts an interview in a new numbered folder under `root`, such as `cart-1` or `cart-2`.
+    /// Starts an interview in a new numbered folder under `root`, such as `cart-1` or `cart-2`. It differs from the
+    /// earlier ones there.
     ///
     /// # Errors
     /// Returns an I/O error if the folder or the journal can't be created.
-    pub fn begin(
-        root: &Path,
-        scenario: &Scenario,
-        level: Level,
-        length: Length,
-        at_ms: i64,
-    ) -> io::Result<(Self, Session)> {
-        let event = Event::Began {
-            scenario: scenario.name(),
-            level,
-            length,
-        };
-        Self::begin_with(root, scenario, vec![Entry { at_ms, event }])
-    }
-
-    /// Like [`Journal::begin`], but the interview differs from the earlier ones under `root`.
-    ///
-    /// # Errors
-    /// Returns an I/O error if the folder or the journal can't be created.
-    #[doc(hidden)]
     pub fn begin_attempt(
         root: &Path,
         request: &AttemptRequest,
         at_ms: i64,
     ) -> io::Result<(Self, Session)> {
         let past = Vec::from_iter(Self::all(root).into_iter().map(|it| it.1));
-        Self::begin_with(
-            root,
-            request.scenario,
-            request.opening_entries(&past, at_ms),
-        )
-    }
-
-    fn begin_with(
-        root: &Path,
-        scenario: &Scenario,
-        entries: Vec<Entry>,
-    ) -> io::Result<(Self, Session)> {
+        let entries = request.opening_entries(&past, at_ms);
         fs::create_dir_all(root)?;
         let mut number = 1;
         let journal = loop {
-            let folder = root.join(format!("{}-{number}", scenario.id));
+            let folder = root.join(format!("{}-{number}", request.scenario.id));
             match fs::create_dir(&folder) {
                 Ok(()) => break Self { folder },
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
@@ -102,17 +72,23 @@ impl Journal {
 
     /// Returns everything under `root` with its entries, which are empty if the journal can't be read.
     #[must_use]
-    pub fn stored(root: &Path) -> Vec<(Self, Vec<Entry>)> {
+    pub fn stored(root: &Path) -> Vec<(Self, StoredJournal)> {
         let folders = fs::read_dir(root).into_iter().flatten().flatten();
-        let read = |folder: PathBuf| {
-            let text = read_text_leniently(&folder.join(ENTRIES), BYTES_MAX).unwrap_or_default();
-            // Skip invalid lines, because a crash may have left a torn write, even in the middle of a character.
-            let entries = text
-                .lines()
-                .filter_map(|line| serde_json::from_str(line).ok());
-            (Self { folder }, entries.collect())
+        let read = |journal: Self| {
+            let stored =
+                StoredJournal::read(journal.id(), &journal.read_lines().unwrap_or_default());
+            (journal, stored)
         };
-        folders.map(|folder| read(folder.path())).collect()
+        Vec::from_iter(folders.map(|it| read(Self { folder: it.path() })))
+    }
+
+    /// Skips invalid lines, because a crash may have left a torn write, even in the middle of a character.
+    fn read_lines(&self) -> io::Result<Vec<Value>> {
+        let text = read_text_leniently(&self.path(ENTRIES), BYTES_MAX).map_err(io::Error::other)?;
+        Ok(Vec::from_iter(
+            text.lines()
+                .filter_map(|line| serde_json::from_str(line).ok()),
+        ))
     }
 
     /// Loads every readable interview under `root`, oldest first.
@@ -120,7 +96,7 @@ impl Journal {
     pub fn all(root: &Path) -> Vec<(Self, Session)> {
         let stored = Self::stored(root).into_iter();
         let mut all: Vec<(Self, Session)> = stored
-            .filter_map(|(journal, entries)| Some((journal, Session::from_entries(entries)?)))
+            .filter_map(|(journal, stored)| Some((journal, stored.into_session()?)))
             .collect();
         all.sort_by_key(|(_, session)| session.begun_ms());
         all
@@ -144,12 +120,10 @@ impl Journal {
             .into_owned()
     }
 
-    /// Appends an entry to the journal and fsyncs it, so that it survives a crash or a power failure.
-    ///
-    /// # Errors
-    /// Returns an I/O error if the write or the fsync fails.
-    pub fn append_entry(&self, entry: &Entry) -> io::Result<()> {
-        self.append(std::slice::from_ref(entry))
+    /// Stores the journal's conversion, if an earlier release wrote it. If that fails, as on a full disk, the interview
+    /// still opens, and is converted again the next time.
+    pub fn store_conversion(&self) {
+        drop(self.append(&[]));
     }
 
     /// Appends entries to the journal with one write and one fsync.
@@ -157,7 +131,12 @@ impl Journal {
     /// # Errors
     /// Returns an I/O error if the write or the fsync fails, or if the journal would grow too large to be read.
     pub fn append(&self, entries: &[Entry]) -> io::Result<()> {
-        if entries.is_empty() {
+        let stored = match self.path(ENTRIES).try_exists()? {
+            true => self.read_lines()?,
+            false => Vec::new(),
+        };
+        let added = lines_to_append(&stored, entries);
+        if added.is_empty() {
             return Ok(());
         }
         let mut options = OpenOptions::new();
@@ -174,8 +153,8 @@ impl Journal {
         }
         // End a torn line, so that it doesn't swallow the first new entry.
         let mut lines = String::from(if last == [b'\n'] { "" } else { "\n" });
-        for entry in entries {
-            lines += &format!("{}\n", serde_json::json!(entry));
+        for line in added {
+            lines += &format!("{line}\n");
         }
         if bytes + lines.len() as u64 > BYTES_MAX as u64 {
             return Err(io::Error::other(format!(
@@ -203,4 +182,15 @@ impl Journal {
     pub fn path(&self, name: &str) -> PathBuf {
         self.folder.join(name)
     }
+}
+
+/// Checks that this release may replace the design file in an interview's folder.
+///
+/// # Errors
+/// Returns a message if the file has a newer version.
+pub fn check_design_file_version(journal: &Journal) -> Result<(), String> {
+    let path = journal.path(DESIGN);
+    let text = read_text_leniently(&path, kvorum_design::IMPORT_BYTES_MAX).unwrap_or_default();
+    kvorum_design::check_graph_version(&text)
+        .map_err(|newer| format!("{}: {newer}", path.display()))
 }

@@ -1,20 +1,16 @@
 //! Converts an interview's scores and things to practice to the form that the progress database stores.
 
-use kvorum_quiz::internal::challenges::assignment;
-use kvorum_quiz::internal::path::{find_unit, review_assignment};
+use kvorum_quiz::challenges::assignment;
 use kvorum_quiz::interview::Mark;
+use kvorum_quiz::path::{find_unit, review_assignment};
 use kvorum_quiz::store::{RecordError, StudyStore};
 use kvorum_quiz::{Attempt, mock_completed};
 
 use super::phase::Level;
 use super::reader::readings;
 use super::report::fixes::{NextFix, next_fixes};
-use super::score;
 use super::session::Session;
 use super::transcript::Event;
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::keep::mark;
 
 /// What an interview adds to the progress database.
 #[derive(Clone, Debug, Default)]
@@ -99,20 +95,10 @@ fn assign_practice(fixes: &[NextFix], known: &[NextFix], at_ms: i64) -> Vec<Atte
 
 /// Returns the database entry for each score. Its text names the score's source.
 fn score_records(session: &Session) -> Vec<Mark> {
-    let scores = match session.rules().reports_facts {
-        true => Vec::from_iter(
-            readings(session)
-                .into_iter()
-                .rev()
-                .flat_map(|it| it.scores)
-                .map(|it| it.details),
-        ),
-        false => score::score_card(session).scores,
-    };
-    let scores = scores
-        .into_iter()
-        .filter(|one| one.source != Some(score::ScoreSource::Keywords));
-    scores
+    let readings = readings(session).into_iter().rev();
+    readings
+        .flat_map(|it| it.scores)
+        .map(|it| it.details)
         .filter_map(|one| {
             let text = format!(
                 "({}) {}",
@@ -124,7 +110,7 @@ fn score_records(session: &Session) -> Vec<Mark> {
         .collect()
 }
 
-pub(crate) fn score_record(session: &Session, dimension: &str, mark: u8, quote: String) -> Mark {
+fn score_record(session: &Session, dimension: &str, mark: u8, quote: String) -> Mark {
     Mark {
         begun_ms: session.begun_ms(),
         scenario: session.scenario.id.clone(),

@@ -15,7 +15,7 @@
 //! - [`drawing`] draws a design as it would appear on a whiteboard.
 //!
 //! The scenarios, the designs and their tests are in `kvorum-design-scenarios`, and the whiteboard is in
-//! `kvorum-design-board`. This crate re-exports their released items. The remaining modules run the interview itself:
+//! `kvorum-design-board`. This crate re-exports the items that an interview needs. The remaining modules run the interview itself:
 //!
 //! - [`phase`] defines the seven timed phases. [`rubric`] defines the eight scored dimensions and the verdicts.
 //! - [`talk`] holds the interviewer's questions and the study material. [`probe`] picks the next question.
@@ -35,9 +35,13 @@
 //! - `practice` gives a strong answer for each spoken one, and records which of its points the candidate made.
 //! - [`model`] lets an optional language model clarify, follow up and score.
 //! - `assisted` runs the designs of an interview that an assistant holds.
-//! - [`calls`] is the JSON interface for the interview page. `journal` stores an interview on disk.
+//! - [`calls`] is the JSON interface for the interview page. [`stored`] reads a journal of any version, and `journal` keeps
+//!   one on disk.
 //!
-//! `lessons/interviewer/README.md` explains how to add a scenario.
+//! `practice/interviewer/README.md` explains how to add a scenario.
+
+#[cfg(test)]
+use kvorum_lessons as _;
 
 pub mod actions;
 mod agenda;
@@ -46,7 +50,6 @@ mod attempt;
 mod board_question;
 pub mod calls;
 mod cause;
-mod compat;
 mod condition;
 mod conversation;
 pub mod cost;
@@ -61,8 +64,6 @@ pub mod fault;
 pub mod follow_up;
 mod hint;
 mod inside;
-#[doc(hidden)]
-pub mod internal;
 #[cfg(feature = "files")]
 pub mod journal;
 pub mod keep;
@@ -85,6 +86,7 @@ pub mod score;
 pub mod session;
 mod show_me;
 mod stepwise_run;
+pub mod stored;
 mod submission;
 pub mod talk;
 pub mod transcript;
@@ -92,4 +94,36 @@ pub mod trial;
 mod twist;
 mod worked;
 
-pub use crate::compat::{predict, run, verdict};
+pub use crate::assisted::questions::{GuideQuestion, fitting_questions};
+pub use crate::assisted::summary::{describe_assisted_design, summarize_latest_run};
+pub use crate::assisted::{
+    NO_FIX, announce_assisted_twist, give_assisted_hint, hand_to_assistant, is_held_by_assistant,
+    run_assisted_design, submit_assisted_design,
+};
+pub use crate::attempt::AttemptRequest;
+pub use crate::board_question::board_question_run;
+pub use crate::calls::search::is_search_call;
+#[cfg(feature = "files")]
+pub use crate::journal::check_design_file_version;
+pub use crate::model::connection::{
+    ModelProvider, connection_test_request, explain_connection_test, model_providers,
+};
+pub use crate::model::context::{CONTEXT_TOKENS_MAX, CONTEXT_TOKENS_MIN, ContextWindow};
+pub use crate::model::exchange::ModelExchange;
+pub use crate::model::pasted::{PASTED_BYTES_MAX, import_reply};
+pub use crate::practice::{
+    StrongAnswer, is_practice, strong_answers, tick_points, turn_on_practice,
+};
+pub use crate::reader::{InterviewReader, ReaderScore, record_reader_scores};
+pub use crate::report::fixes::{FixUnit, NextFix, next_fixes};
+pub use crate::report::outline::{
+    ReportItem, ReportOutline, ReportSection, ScoreSheet, SheetScore, describe_outcome,
+    report_json, report_outline, report_sections,
+};
+pub use crate::run_review::describe_limits;
+pub use crate::scenario::validate::{set_user_scenarios, validated_editions};
+pub use crate::show_me::{open_puzzle, play_open_puzzle};
+pub use crate::stepwise_run::run_design_without_random_runs;
+pub use crate::submission::read_submission;
+pub use crate::worked::{Beat, BeatProbe, BeatRun, NarratedChapter, WorkedInterview};
+pub use kvorum_design_scenarios::design::scenario_workload;

@@ -1,24 +1,21 @@
 //! Runs the candidate's design for an interview, and reads the recorded runs back from the transcript.
 
 use kvorum::base::time::Pretty;
-use kvorum_design::internal::format_count;
-use kvorum_design_check::internal::{CheckEffort, CounterexampleStep, counterexample_steps};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::format_count;
+use kvorum_design_check::CheckEffort;
 use kvorum_estimator::{Catalog, format_quantity};
 use serde::{Deserialize, Serialize};
 
 use super::board_question::monthly_cost_usd;
 use super::cost::Cost;
-use super::design::{Claim, Design, SettingEdit, includes_claim, parse_claim};
+use super::design::{Design, SettingEdit, includes_claim, parse_claim, parse_required_claim};
 use super::requirements::{LOAD_FAULT_PREFIX, Requirements};
 use super::run_review::review_run;
 use super::scenario::Scenario;
 use super::session::Session;
 use super::stepwise_run::early_findings;
 use super::transcript::{Change, Claimed, Event};
-use super::trial::{self, ClaimFinding, ClaimStatus, FaultFootprint, SearchProgress};
-
-pub use crate::compat::aliases::measure::required;
+use super::trial::{self, CheckResult, FaultFootprint, SearchProgress};
 
 const NOT_CLAIMED: &str = "not claimed";
 
@@ -159,19 +156,12 @@ impl<'t> RecordedRun<'t> {
             .is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
     }
 
-    /// Returns the steps of a counterexample that ran the whole design. Such an outcome has no script to replay.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn steps(&self, claim: &Claimed) -> Option<Vec<CounterexampleStep>> {
-        counterexample_steps(&self.search(claim)?.fault, &claim.script)
-    }
-
     /// Returns whether the design made the claim or a stronger one, and it held.
     #[must_use]
     pub fn held(&self, scenario: &Scenario, claim: &str) -> bool {
         outcomes_for(scenario, self.claims, claim)
             .iter()
-            .any(|it| it.held)
+            .any(|it| it.holds())
     }
 }
 
@@ -189,7 +179,7 @@ pub(crate) fn pending_predictions(session: &Session) -> Vec<CheckedPrediction<'_
 fn read_runs(session: &Session) -> (Vec<RecordedRun<'_>>, Vec<CheckedPrediction<'_>>) {
     let mut runs = Vec::new();
     let (mut design, mut details, mut predictions) = (None, None, Vec::new());
-    for event in session.transcript.plain_events() {
+    for event in session.transcript.events() {
         match event {
             Event::Designed { text } => design = Some(text.as_str()),
             Event::Posed { predictions: posed } => {
@@ -221,12 +211,8 @@ fn read_runs(session: &Session) -> (Vec<RecordedRun<'_>>, Vec<CheckedPrediction<
         }
     }
     // An earlier run's fix would often give away the latest one's.
-    let hidden = match session.rules().shows_fixes_on_request {
-        true => runs.len(),
-        false => 1,
-    };
     if !runs.is_empty() && session.should_hide_fixes() {
-        for run in runs.iter_mut().rev().take(hidden) {
+        for run in &mut runs {
             run.hides_cures = true;
         }
     }
@@ -239,13 +225,16 @@ pub fn required_claims(scenario: &Scenario) -> Vec<String> {
     let claims = scenario
         .must
         .iter()
-        .filter_map(|claim| Claim::read(scenario, claim).ok());
-    claims.map(|claim| claim.to_string()).collect()
+        .filter_map(|claim| parse_required_claim(scenario, claim).ok());
+    claims.map(|claim| claim.text).collect()
 }
 
 /// Returns whether the claim `made` is `required`, or a stronger form of it.
 fn claim_implies(scenario: &Scenario, made: &str, required: &str) -> bool {
-    match (parse_claim(scenario, made), Claim::read(scenario, required)) {
+    match (
+        parse_claim(scenario, made),
+        parse_required_claim(scenario, required),
+    ) {
         (Ok(made), Ok(required)) => includes_claim(scenario, &made, &required),
         _ => made == required,
     }
@@ -268,7 +257,7 @@ fn outcomes_for<'t>(
 }
 
 /// Returns whether `claim` counts as one of the scenario's required claims.
-fn is_required_claim(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -> bool {
+pub(crate) fn is_required_claim(scenario: &Scenario, claims: &[Claimed], claim: &Claimed) -> bool {
     required_claims(scenario)
         .iter()
         .any(|it| outcomes_for(scenario, claims, it).contains(&claim))
@@ -286,30 +275,29 @@ pub fn design_claim_sentences(run: &RecordedRun<'_>) -> Vec<String> {
 /// Returns the outcomes of a run that stand for requirements, and not only for the candidate's own claims.
 #[must_use]
 pub fn requirement_outcomes<'t>(session: &Session, run: &RecordedRun<'t>) -> Vec<&'t Claimed> {
+    let is_this_run = |event: &Event| matches!(event, Event::Tried { claims, .. } if core::ptr::eq(claims.as_slice(), run.claims));
+    let events = session.transcript.events();
+    let earlier = events.take_while(|it| !is_this_run(it)).count();
+    let twists = session.twist_entries().filter(|&it| it < earlier).count();
+    outcomes_required_after(session.scenario, run, twists)
+}
+
+/// Does the same for a run after this many twists. A twist can turn one of the candidate's own claims into a requirement.
+pub(crate) fn outcomes_required_after<'t>(
+    scenario: &'static Scenario,
+    run: &RecordedRun<'t>,
+    twists: usize,
+) -> Vec<&'t Claimed> {
     let mut optional = design_claim_sentences(run);
-    if session.rules().checks_requirements {
-        // A twist can turn one of the candidate's own claims into a requirement.
-        let is_this_run = |event: &Event| matches!(event, Event::Tried { claims, .. } if core::ptr::eq(claims.as_slice(), run.claims));
-        let earlier = session
-            .transcript
-            .events()
-            .take_while(|it| !is_this_run(it))
-            .count();
-        let twists = session
-            .twist_entries()
-            .filter(|&it| session.rules().has_service_twist && it < earlier)
-            .count();
-        let requirements = [0, twists].map(|count| Requirements::new(session.scenario, count));
-        optional.retain(|claim| {
-            requirements
-                .iter()
-                .flat_map(Requirements::checks)
-                .all(|it| it.name() != claim)
-        });
-    }
+    let requirements = [0, twists].map(|count| Requirements::new(scenario, count));
+    optional.retain(|claim| {
+        requirements
+            .iter()
+            .flat_map(Requirements::checks)
+            .all(|it| it.name() != claim)
+    });
     let is_required = |it: &&Claimed| {
-        session.rules().checks_requirements && !optional.contains(&it.claim)
-            || is_required_claim(session.scenario, run.claims, it)
+        !optional.contains(&it.claim) || is_required_claim(scenario, run.claims, it)
     };
     run.claims.iter().filter(is_required).collect()
 }
@@ -332,19 +320,15 @@ pub(crate) fn test_latest_design(
     let results = trial::test_claims_and_requirements(
         &design,
         &session.requirements(),
-        session.rules().checks_requirements,
+        true,
         &early_findings(&design, session.twist_count()),
         effort,
         progress,
     );
-    let review = session
-        .rules()
-        .reviews_runs
-        .then(|| review_run(session, &design, &results, effort).encode());
-    let findings = Vec::from_iter(results.into_iter().map(ClaimFinding::from));
-    let claims: Vec<Claimed> = findings.iter().map(to_claim_record).collect();
+    let review = review_run(session, &design, &results, effort);
+    let claims: Vec<Claimed> = results.iter().map(to_claim_record).collect();
     let details = RunDetails {
-        searches: findings.into_iter().map(to_search_record).collect(),
+        searches: results.into_iter().map(to_search_record).collect(),
         costs: cost_rows(session, &design),
     };
     let changes = runs(session).last().map_or_else(Vec::new, |before| {
@@ -355,25 +339,29 @@ pub(crate) fn test_latest_design(
             session.has_untested_twist(),
         )
     });
-    let events = [Event::Measured { details }].into_iter().chain(review);
-    Some(events.chain([Event::Tried { claims, changes }]).collect())
+    Some(vec![
+        Event::Measured { details },
+        Event::RunReviewed { review },
+        Event::Tried { claims, changes },
+    ])
 }
 
-fn to_claim_record(finding: &ClaimFinding) -> Claimed {
+fn to_claim_record(finding: &CheckResult) -> Claimed {
     Claimed {
         claim: finding.claim.clone(),
-        held: finding.status == ClaimStatus::Held,
+        status: finding.status,
         why: finding.explanation(),
         script: finding
             .example
             .as_ref()
             .map(|example| example.script.clone())
             .unwrap_or_default(),
-        instead: finding.cure.as_ref().map(|cure| cure.text.clone()),
+        steps: finding.steps.clone(),
+        instead: finding.fix.as_ref().map(|fix| fix.text.clone()),
     }
 }
 
-fn to_search_record(finding: ClaimFinding) -> ClaimSearchRecord {
+fn to_search_record(finding: CheckResult) -> ClaimSearchRecord {
     let example = finding.example.as_ref();
     ClaimSearchRecord {
         runs: finding.runs,
@@ -385,7 +373,7 @@ fn to_search_record(finding: ClaimFinding) -> ClaimSearchRecord {
             .unwrap_or_default(),
         step: example.and_then(|example| example.step),
         hit: example.map(|example| example.hit.clone()),
-        cure: finding.cure.map(|cure| cure.changes).unwrap_or_default(),
+        cure: finding.fix.map(|fix| fix.changes).unwrap_or_default(),
         claim: finding.claim,
     }
 }

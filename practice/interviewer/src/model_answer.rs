@@ -2,15 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use serde::Deserialize;
 
 use crate::phase::Phase;
 use crate::scenario::{PerScenario, Scenario};
 use crate::worked::WorkedInterview;
-
-pub use crate::compat::aliases::model_answer::of;
 
 /// What a strong candidate says in one phase.
 #[derive(Clone, Debug, PartialEq, Eq)]

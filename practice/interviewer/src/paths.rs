@@ -1,7 +1,6 @@
 //! Reads the request paths of a drawing back to the candidate, so that a misread drawing is never judged.
 
-use kvorum_design::internal::CheckSubject;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::CheckSubject;
 use kvorum_estimator::Catalog;
 
 use crate::design::Design;
@@ -63,9 +62,7 @@ impl PathReading {
         }
         // The paths of a protocol that doesn't run would state Kvorum's default numbers of replicas.
         let mut unrun = graph.boxes.iter().flat_map(|it| &it.unrun);
-        if session.rules().confirms_unrun_parts
-            && unrun
-                .any(|it| it.changes_the_store() && it.affects.contains(&CheckSubject::Replication))
+        if unrun.any(|it| it.changes_the_store() && it.affects.contains(&CheckSubject::Replication))
         {
             paths.clear();
         }
@@ -75,19 +72,17 @@ impl PathReading {
         let unrun_notes = graph.unrun_notes();
         let notes = unrun_notes.iter().map(|it| format!("{it}\n"));
         // A store gets last write wins without listing it, and a run can then blame that.
-        let uses_timestamps = design.store().is_some_and(|it| {
-            !it.architecture().has_leaders()
-                && it.options.replication > 1
-                && it.setting("conflict").starts_with("lww")
-        });
-        let is_stated =
-            session.rules().confirms_unrun_parts && session.builds_store() && !paths.is_empty();
+        let store = design.store();
+        let uses_timestamps = !store.architecture().has_leaders()
+            && store.options.replication > 1
+            && store.setting("conflict").starts_with("lww");
+        let is_stated = session.builds_store() && !paths.is_empty();
         let conflicts = (uses_timestamps && is_stated).then(|| LAST_WRITE_WINS.to_owned());
         Some(Self {
             routes,
             lines: notes.chain(lines).chain(conflicts).collect(),
             unrun_notes,
-            lacks_part: session.rules().confirms_unrun_parts && graph.runs_another_store(),
+            lacks_part: graph.runs_another_store(),
         })
     }
 
@@ -143,10 +138,7 @@ impl Session {
     pub(crate) fn unconfirmed_paths(&self) -> Option<PathReading> {
         let read_at = self.last_line_with_role(LineRole::ReadsPaths).unwrap_or(0);
         let mut since = self.transcript.events().skip(read_at);
-        if !self.rules().confirms_paths
-            || !since.any(|it| matches!(it, Event::Designed { .. }))
-            || self.has_given_design()
-        {
+        if !since.any(|it| matches!(it, Event::Designed { .. })) || self.has_given_design() {
             return None;
         }
         let heard = self

@@ -198,7 +198,7 @@ mod tests {
 
     #[test]
     fn phase_durations_match_the_lesson() {
-        let lesson = include_str!("../../10-mock-interview/lesson.md");
+        let lesson = include_str!("../../../lessons/10-mock-interview/lesson.md");
         for phase in Phase::ALL {
             let (short, long) = (
                 Length::Minutes45.minutes(phase),

@@ -7,8 +7,6 @@ use crate::actions::InterviewRefusal;
 use crate::phase::Phase;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::transcript::line_role::LineRole;
-use crate::transcript::record::{JournalRecord, StoredJson};
 use crate::{agenda, estimates, model_answer, probe};
 
 /// The most points into which an answer is split.
@@ -40,8 +38,8 @@ impl StrongAnswer {
 }
 
 /// The candidate's comparison of one answer. It has the points' texts, so that a later release reports the same.
-#[derive(Serialize, Deserialize)]
-pub(crate) struct AnswerTicks {
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AnswerTicks {
     pub(crate) entry: usize,
     pub(crate) question: String,
     pub(crate) ticked: Vec<usize>,
@@ -63,24 +61,21 @@ pub(crate) fn describe_judging(session: &Session) -> &'static str {
 /// Turns on practice mode for a new interview.
 pub fn turn_on_practice(session: &mut Session, now_ms: i64) {
     if !is_practice(session) {
-        session.record_event(now_ms, JournalRecord::Role(LineRole::Practice).encode());
+        session.record_event(now_ms, Event::PracticeChosen);
     }
 }
 
 /// Returns whether the interview is in practice mode, as every drill is.
 #[must_use]
 pub fn is_practice(session: &Session) -> bool {
-    session.is_drill()
-        || session
-            .transcript
-            .has(&JournalRecord::Role(LineRole::Practice).encode())
+    session.is_drill() || session.transcript.has(&Event::PracticeChosen)
 }
 
 /// Returns the latest comparison of each answer, in the order of the answers.
 pub(crate) fn recorded_ticks(session: &Session) -> Vec<AnswerTicks> {
-    let records = session.transcript.records().rev();
-    let mut all = Vec::from_iter(records.filter_map(|it| match it {
-        JournalRecord::Ticks(stored) => stored.parse(),
+    let events = session.transcript.events().rev();
+    let mut all = Vec::from_iter(events.filter_map(|it| match it {
+        Event::Ticked { ticks } => Some(ticks.clone()),
         _ => None,
     }));
     all.sort_by_key(|it| it.entry);
@@ -91,7 +86,7 @@ pub(crate) fn recorded_ticks(session: &Session) -> Vec<AnswerTicks> {
 /// Returns the strong answers that the candidate may see now. A run judges a choice or a puzzle, so those have none.
 #[must_use]
 pub fn strong_answers(session: &Session) -> Vec<StrongAnswer> {
-    if !(is_practice(session) || session.has_ended() && session.rules().compares_answers) {
+    if !(is_practice(session) || session.has_ended()) {
         return Vec::new();
     }
     let ticks = recorded_ticks(session);
@@ -117,7 +112,7 @@ pub fn strong_answers(session: &Session) -> Vec<StrongAnswer> {
 
 /// Returns the strong answers that the candidate saw during the interview.
 pub(crate) fn shown_answers(session: &Session) -> Vec<StrongAnswer> {
-    match is_practice(session) && session.rules().compares_answers {
+    match is_practice(session) {
         true => strong_answers(session),
         false => Vec::new(),
     }
@@ -126,7 +121,8 @@ pub(crate) fn shown_answers(session: &Session) -> Vec<StrongAnswer> {
 /// A phase's model answer comes with its key points. The sentences of a shorter answer are its points.
 fn find_points(session: &Session, question: &str) -> Option<(Option<&'static str>, Vec<String>)> {
     // The run itself has just named the cause, and skipped estimates can still be entered.
-    if probe::sample_failure_explanation(question).is_some() || question == estimates::PROMPT {
+    let current = session.transcript.current_wording(question);
+    if probe::sample_failure_explanation(current).is_some() || question == estimates::PROMPT {
         return None;
     }
     let prompt = agenda::find_answer(session.scenario, question);
@@ -157,7 +153,7 @@ pub fn tick_points(
     ticked: &[usize],
 ) -> Result<(), InterviewRefusal> {
     let mut shown = strong_answers(session).into_iter();
-    let answer = shown.find(|it| it.entry == entry && session.rules().compares_answers);
+    let answer = shown.find(|it| it.entry == entry);
     let answer = answer
         .ok_or_else(|| InterviewRefusal::not_found("there is no strong answer to compare with"))?;
     if ticked.iter().any(|&it| it >= answer.points.len()) {
@@ -173,8 +169,7 @@ pub fn tick_points(
         missed: missed.into_iter().map(|it| it.1).collect(),
     };
     if answer.ticked.as_ref() != Some(&ticks.ticked) {
-        let record = JournalRecord::Ticks(StoredJson::new(&ticks));
-        session.record_event(now_ms, record.encode());
+        session.record_event(now_ms, Event::Ticked { ticks });
     }
     Ok(())
 }

@@ -1,8 +1,9 @@
 //! The interviewer's main questions and follow-ups, and the strong answer to any of its questions.
 
+use std::sync::LazyLock;
+
 use super::board_question::{EXPLAIN_CHOICE, EXPLAIN_DECISION, asked_questions};
-use super::compat::wording::{current_wording, retired_strong_answer};
-use super::condition::QuestionContext;
+use super::condition::{QuestionContext, is_same_question};
 use super::follow_up::{self, FollowUpQuestion};
 use super::phase::{Level, Phase};
 use super::session::Session;
@@ -10,16 +11,11 @@ use super::talk::{Ask, Talk, shared};
 use super::transcript::{Event, Transcript};
 use super::{agenda, deep_dive, estimates, inside, measure, show_me};
 
-#[allow(deprecated)]
-pub use crate::compat::aliases::probe::{Replies, main_line, replies};
-
 /// The maximum number of consecutive follow-ups before the interviewer returns to the main questions.
 const FOLLOW_UPS_MAX: usize = 2;
 
 /// The question after a run in which a claim failed. The fixes are shown once the question is answered or skipped.
 pub const EXPLAIN: &str = "One of your claims just failed. Can you explain why in one sentence, and tell me what would fix it?";
-/// The wording of [`EXPLAIN`] in journals from earlier versions.
-const EXPLAIN_EARLIER: &str = "One of your claims just fell. Can you explain why in one sentence, and tell me what would fix it?";
 /// The same question, after a run in which only requirements that the candidate didn't claim failed.
 const EXPLAIN_REQUIREMENT: &str = "Your design just failed a requirement. Can you explain why in one sentence, and tell me what would fix it?";
 const EXPLAIN_REQUIREMENTS: &str = "Your design just failed several requirements, so take the first one. Can you explain why in one sentence, and tell me what would fix it?";
@@ -75,6 +71,7 @@ pub(crate) fn may_follow_up(session: &Session, phase: Phase) -> bool {
     let asked = session.transcript.current_phase_entries().iter().rev();
     let mut asked = asked
         .filter_map(|entry| entry.event.question())
+        .map(|say| session.transcript.current_wording(say))
         .filter(|say| sample_failure_explanation(say).is_none() && !is_at_board(say));
     let since_main = asked.position(|say| {
         find(session.talk, say).is_some_and(|it| it.phase.is_none_or(|it| it == phase))
@@ -97,7 +94,7 @@ pub fn next<'a>(
 
 pub(crate) fn was_asked(transcript: &Transcript, say: &str) -> bool {
     let mut asked = transcript.events().filter_map(Event::question);
-    asked.any(|it| current_wording(it) == say)
+    asked.any(|it| transcript.current_wording(it) == say)
 }
 
 /// Returns the main questions of a phase. Shared questions come before the scenario's own, except in the requirements
@@ -114,7 +111,6 @@ pub fn main_questions(talk: &Talk, phase: Phase) -> impl Iterator<Item = &Ask> {
 /// Finds the main question whose text is `say`.
 #[must_use]
 pub fn find<'a>(talk: &'a Talk, say: &str) -> Option<&'a Ask> {
-    let say = current_wording(say);
     talk.asks
         .iter()
         .chain(&shared().asks)
@@ -129,21 +125,31 @@ pub fn strong_answer(session: &Session, say: &str) -> Option<&'static str> {
         estimates::PROMPT => &main_questions(session.talk, Phase::Estimation).next()?.say,
         _ => say,
     };
-    let main = find(session.talk, say).map(|ask| ask.strong.as_str());
+    let current = session.transcript.current_wording(say);
+    let main = find(session.talk, current).map(|ask| ask.strong.as_str());
     let follow_up = || {
         follow_up::embedded_follow_ups(session.scenario).find(|one| one.matches_question_text(say))
     };
-    let prompt = || agenda::find_answer(session.scenario, say).map(|it| it.text.as_str());
-    // A main question had its own answer before the agenda gave it the scenario's.
-    (prompt().filter(|_| session.rules().compares_answers))
+    let prompt = agenda::find_answer(session.scenario, say).map(|it| it.text.as_str());
+    prompt
         .or(main)
-        .or_else(prompt)
         .or_else(|| follow_up().map(|one| one.strong.as_str()))
         .or_else(|| session.strong_answer_to_twist(say))
-        .or_else(|| deep_dive::find(say).map(|it| it.strong.as_str()))
+        .or_else(|| deep_dive::find(current).map(|it| it.strong.as_str()))
         .or_else(|| inside::strong_answer(say))
-        .or_else(|| sample_failure_explanation(say))
-        .or_else(|| retired_strong_answer(say))
+        .or_else(|| sample_failure_explanation(current))
+        .or_else(|| retired_strong_answer(current))
+}
+
+/// Returns the strong answer to a question that the interviewer no longer asks.
+fn retired_strong_answer(asked: &str) -> Option<&'static str> {
+    static RETIRED: LazyLock<Talk> =
+        LazyLock::new(|| crate::data::parse_shared_file("retired-questions.toml"));
+    let found = RETIRED
+        .asks
+        .iter()
+        .find(|it| is_same_question(&it.say, asked));
+    found.map(|it| it.strong.as_str())
 }
 
 /// Returns the question that asks the candidate to explain what failed in the latest run.
@@ -163,7 +169,7 @@ pub(crate) fn failure_explanation_question(session: &Session) -> &'static str {
 /// Returns a strong answer if `say` asks the candidate to explain a failure.
 pub(crate) fn sample_failure_explanation(say: &str) -> Option<&'static str> {
     match say {
-        EXPLAIN | EXPLAIN_EARLIER => Some(EXPLAIN_STRONG),
+        EXPLAIN => Some(EXPLAIN_STRONG),
         EXPLAIN_REQUIREMENT | EXPLAIN_REQUIREMENTS => Some(EXPLAIN_REQUIREMENT_STRONG),
         _ => None,
     }

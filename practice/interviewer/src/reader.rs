@@ -12,7 +12,6 @@ use crate::rubric::{Dimension, MARKS, rubric};
 use crate::score::{DimensionScore, ScoreSource, self_assessed_score};
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::transcript::record::{JournalRecord, StoredJson};
 
 /// The name of an assistant whose model isn't known.
 const ASSISTANT_NAME: &str = "your assistant, model-labeled";
@@ -45,11 +44,11 @@ pub struct ReaderScore {
 }
 
 /// What a reader gave at one time.
-#[derive(Serialize, Deserialize)]
-pub(crate) struct StoredReading {
-    reader: InterviewReader,
-    scores: Vec<ReaderScore>,
-    practice: Vec<String>,
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct StoredReading {
+    pub(crate) reader: InterviewReader,
+    pub(crate) scores: Vec<ReaderScore>,
+    pub(crate) practice: Vec<String>,
 }
 
 /// One reader's latest scores and advice.
@@ -191,38 +190,36 @@ pub(crate) fn readings(session: &Session) -> Vec<Reading> {
     use InterviewReader::{Assistant, Candidate};
 
     let mut all = Vec::new();
-    if !session.rules().reports_facts {
-        return all;
-    }
-    for (entry, record) in session.transcript.records().enumerate() {
-        match record {
-            JournalRecord::Reading(stored) if let Some(given) = stored.parse() => {
+    for (entry, event) in session.transcript.events().enumerate() {
+        match event {
+            Event::Reported { .. } => all.clear(),
+            Event::ReaderScored { reading: given } => {
                 let reading = reading_of(&mut all, given.reader, given.reader.name(), entry);
                 given.scores.iter().for_each(|it| reading.set_given(it));
-                reading.advice = given.practice;
+                reading.advice.clone_from(&given.practice);
             }
-            JournalRecord::Advice { model, text } => {
+            Event::Advised { model, text } => {
                 reading_of(&mut all, Assistant, model, entry).advice =
                     text.lines().map(str::to_owned).collect();
             }
-            JournalRecord::Plain(Event::ModelScored {
+            Event::ModelScored {
                 model,
                 dimension,
                 score,
                 quote,
                 reason,
-            }) => reading_of(&mut all, Assistant, model, entry).set_given(&ReaderScore {
+            } => reading_of(&mut all, Assistant, model, entry).set_given(&ReaderScore {
                 dimension: dimension.clone(),
                 score: f64::from(*score),
                 quote: quote.clone(),
                 comment: reason.clone(),
             }),
             // A checklist that offered nothing to tick isn't the candidate's judgment.
-            JournalRecord::Plain(Event::Assessed {
+            Event::Assessed {
                 dimension,
                 covered,
                 score: Some(_),
-            }) if covered.is_none() || review::has_evidence_for_checklist(session, dimension) => {
+            } if covered.is_none() || review::has_evidence_for_checklist(session, dimension) => {
                 let dimension = rubric().dimension(dimension);
                 if let Some(score) = dimension.and_then(|it| self_assessed_score(session, it)) {
                     reading_of(&mut all, Candidate, Candidate.name(), entry).set(score.into());
@@ -267,8 +264,7 @@ fn validate_scores(session: &Session, scores: &[ReaderScore]) -> Result<(), Inte
 /// dimensions. The caller verifies any quotes.
 ///
 /// # Errors
-/// Fails and changes nothing if the interview hasn't ended, or if a dimension or a score is invalid. An interview that
-/// began under earlier rules takes only an assistant's scores.
+/// Fails and changes nothing if the interview hasn't ended, or if a dimension or a score is invalid.
 pub fn record_reader_scores(
     session: &mut Session,
     now_ms: i64,
@@ -282,34 +278,12 @@ pub fn record_reader_scores(
         ));
     }
     validate_scores(session, scores)?;
-    let advice = practice.join("\n");
-    let text = check_length(&advice, TEXT_BYTES_MAX)?;
-    if session.rules().reports_facts {
-        let stored = StoredJson::new(&StoredReading {
-            reader,
-            scores: scores.to_vec(),
-            practice: practice.to_vec(),
-        });
-        session.record_event(now_ms, JournalRecord::Reading(stored).encode());
-        return Ok(());
-    }
-    if reader != InterviewReader::Assistant || session.is_legacy() {
-        return Err(InterviewRefusal::wrong_step(
-            "an earlier version scored this interview, and its report has no place for these scores",
-        ));
-    }
-    // The release that wrote this journal must still be able to read it.
-    for given in scores {
-        let event = Event::ModelScored {
-            model: ASSISTANT_NAME.to_owned(),
-            dimension: given.dimension.clone(),
-            score: given.score as u8,
-            quote: given.quote.clone(),
-            reason: given.comment.clone(),
-        };
-        session.record_event(now_ms, event);
-    }
-    let model = ASSISTANT_NAME;
-    session.record_event(now_ms, JournalRecord::Advice { model, text }.encode());
+    check_length(&practice.join("\n"), TEXT_BYTES_MAX)?;
+    let reading = StoredReading {
+        reader,
+        scores: scores.to_vec(),
+        practice: practice.to_vec(),
+    };
+    session.record_event(now_ms, Event::ReaderScored { reading });
     Ok(())
 }

@@ -2,12 +2,13 @@
 //! of each reader. `outline` lays it out once for the terminal, the page and the Markdown file.
 
 pub(crate) mod changes;
-mod escape;
+pub(crate) mod escape;
 pub(crate) mod facts;
 pub(crate) mod fixes;
 mod markdown;
 pub(crate) mod outline;
 pub(crate) mod runs;
+pub(crate) mod stored;
 
 pub use super::hint::{GivenHint, hints_received};
 pub use markdown::markdown;
@@ -22,8 +23,6 @@ use super::score::{self, DimensionScore, ScoreCard};
 use super::session::Session;
 use super::talk::{Practise, shared};
 use super::transcript::Event;
-
-pub use crate::compat::aliases::report::of;
 
 /// The maximum number of dimensions to recommend study material for.
 const STUDY_MAX: usize = 3;
@@ -125,7 +124,7 @@ pub fn build(session: &Session) -> InterviewReport {
     });
     let to_improve = weakest.iter().filter(|one| one.score != Some(*MARKS.end()));
     InterviewReport {
-        legacy: session.is_legacy(),
+        legacy: card.rests_on_keywords(),
         ended_early: session.transcript.has(&Event::EndedEarly),
         deciding: &session.scenario.deciding,
         missed: missed.collect(),
@@ -156,9 +155,7 @@ fn find_overruns(session: &Session) -> Vec<PhaseOverrun> {
 }
 
 /// Returns the study material for the first few of the given dimensions.
-pub(crate) fn study_material<'a>(
-    dimensions: impl Iterator<Item = &'a str>,
-) -> Vec<&'static Practise> {
+fn study_material<'a>(dimensions: impl Iterator<Item = &'a str>) -> Vec<&'static Practise> {
     let find = |id: &str| shared().practise.iter().find(|place| place.dimension == id);
     dimensions.filter_map(find).take(STUDY_MAX).collect()
 }

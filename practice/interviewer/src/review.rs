@@ -7,11 +7,9 @@ use super::model_answer::{self, AnswerPoint};
 use super::phase::Phase;
 use super::probe;
 use super::rubric::Dimension;
-use super::score::{self, DimensionScore, ScoreSource};
+use super::score::{self, DimensionScore};
 use super::session::Session;
 use super::transcript::{Answer, Event};
-
-pub use crate::compat::aliases::review::of;
 
 /// Everything that the candidate sees in order to assess one rubric dimension.
 #[derive(Clone, Debug, Serialize)]
@@ -85,8 +83,7 @@ pub fn has_evidence_for_checklist(session: &Session, dimension: &str) -> bool {
         Event::Designed { .. } => dimension == "high-level" && current == Some(Phase::HighLevel),
         _ => false,
     };
-    !session.uses_checklists()
-        || session.transcript.events().any(is_evidence)
+    session.transcript.events().any(is_evidence)
         || session.transcript.answers().iter().any(is_answer)
 }
 
@@ -129,31 +126,12 @@ pub fn review_dimension(session: &Session, id: &str) -> Option<PhaseReview> {
         _ => None,
     });
     let score = score::score_dimension(session, dimension);
-    let (counts, note) = match score.source {
-        _ if !has_evidence_for_checklist(session, id) => (
-            false,
-            "You gave no answer in this phase, so there's nothing to tick.",
-        ),
-        _ if session.rules().reports_facts => (
-            true,
-            "Tick only what you said. Your ticks give your own score, which the report keeps apart from anyone else's.",
-        ),
-        Some(ScoreSource::Checked) => (
-            false,
-            "This score is checked. Your ticks only record what to work on.",
-        ),
-        Some(ScoreSource::Model) => (
-            false,
-            "A language model gave this score. Your ticks only record what to work on.",
-        ),
-        _ if session.uses_checklists() => (
-            true,
-            "Tick only what you said. Your ticks decide what to practice next, and never count toward a verdict.",
-        ),
-        _ => (
-            true,
-            "Tick only what you said. Your ticks decide this score, and skipping leaves it unscored.",
-        ),
+    let counts = has_evidence_for_checklist(session, id);
+    let note = match counts {
+        true => {
+            "Tick only what you said. Your ticks give your own score, which the report keeps apart from anyone else's."
+        }
+        false => "You gave no answer in this phase, so there's nothing to tick.",
     };
     let points = key_points(session, dimension).into_iter();
     Some(PhaseReview {

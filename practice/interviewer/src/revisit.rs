@@ -12,15 +12,13 @@ const REQUEST_OPENINGS: [&str; 6] = ["can we", "can i", "could we", "could i", "
 /// A longer message only refers to an earlier phase as part of an answer.
 const REQUEST_WORDS_MAX: usize = 12;
 
-/// The interface for the page and the terminal. It is hidden but released, so it must stay compatible.
+/// The interface for the page and the terminal.
 #[doc(hidden)]
 impl Session {
     /// Returns the phases that the candidate can go back to now.
     #[must_use]
     pub fn earlier_phases(&self) -> Vec<Phase> {
-        let is_possible = self.rules().allows_revisits
-            && !self.is_reviewing()
-            && self.revisited_phase().is_none();
+        let is_possible = !self.is_reviewing() && self.revisited_phase().is_none();
         Vec::from_iter(
             Phase::ALL
                 .into_iter()

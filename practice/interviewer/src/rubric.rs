@@ -53,7 +53,7 @@ pub struct Rule {
 #[must_use]
 pub fn rubric() -> &'static Rubric {
     static RUBRIC: LazyLock<Rubric> = LazyLock::new(|| {
-        let text = crate::data::INTERVIEW_DATA.text("lessons/10-mock-interview/rubric.toml");
+        let text = kvorum_data_files::text("lessons/10-mock-interview/rubric.toml");
         toml::from_str(text).unwrap_or_else(|wrong| panic!("rubric.toml: {wrong}"))
     });
     &RUBRIC
@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn the_lesson_lists_every_rubric_level() {
-        let lesson = include_str!("../../10-mock-interview/lesson.md");
+        let lesson = include_str!("../../../lessons/10-mock-interview/lesson.md");
         for dimension in &rubric().dimensions {
             let row = format!("| {} | {} |", dimension.name, dimension.levels.join(" | "));
             assert!(lesson.contains(&row), "{row}");

@@ -8,7 +8,7 @@ mod why;
 
 use std::collections::BTreeMap;
 
-use kvorum_design_check::internal::ResultAccount;
+use kvorum_design_check::ResultAccount;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use diagnosis::review_run;
@@ -17,27 +17,24 @@ pub(crate) use help::FixHelp;
 use crate::cause::NamedCause;
 use crate::measure;
 use crate::session::Session;
-use crate::transcript::record::{JournalRecord, StoredJson};
 use crate::transcript::{Claimed, Event};
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct RunReview {
+/// What became of the requirements in one run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct RunReview {
     /// The checks that count toward the scores.
     pub(crate) checks: Vec<ReviewedCheck>,
     /// The cause of each wrong prediction, by its ID.
     pub(crate) predictions: BTreeMap<String, NamedCause>,
-    /// Whether the store that the candidate had to build is only a product's name.
-    #[serde(default)]
-    pub(crate) is_product: bool,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct ReviewedCheck {
     pub(crate) name: String,
     /// The ID of the requirement, which can have several checks.
     pub(crate) requirement: String,
-    pub(crate) status: ClaimStatus,
+    pub(crate) status: ClaimVerdict,
     pub(crate) cause: Option<NamedCause>,
     /// The judge's record. The journal of an earlier release has only its words.
     #[serde(default)]
@@ -54,30 +51,22 @@ pub(crate) struct ReviewedRun {
 }
 
 impl RunReview {
-    pub(crate) fn encode(&self) -> Event {
-        JournalRecord::RunReview(StoredJson::new(self)).encode()
-    }
-
     pub(crate) fn unmet(&self) -> impl Iterator<Item = &ReviewedCheck> {
         self.checks
             .iter()
-            .filter(|it| it.status != ClaimStatus::Held)
-    }
-
-    pub(crate) fn is_sound(&self) -> bool {
-        self.unmet().next().is_none()
+            .filter(|it| it.status != ClaimVerdict::Holds)
     }
 }
 
-/// Returns the reviews, oldest first. If a program recorded a run itself, each of its checks counts as a requirement.
+/// Returns the reviews, oldest first. If a run has none, each of its checks counts as a requirement.
 pub(crate) fn reviewed_runs(session: &Session) -> Vec<ReviewedRun> {
     let (mut reviewed, mut runs) = (
         Vec::<ReviewedRun>::new(),
         measure::runs(session).into_iter(),
     );
-    for (entry, record) in session.transcript.records().enumerate() {
-        let review = match record {
-            JournalRecord::Plain(Event::Tried { .. }) if let Some(run) = runs.next() => {
+    for (entry, event) in session.transcript.events().enumerate() {
+        let review = match event {
+            Event::Tried { .. } if let Some(run) = runs.next() => {
                 let stored = reviewed.pop_if(|it| it.entry + 1 == entry && run.details.is_some());
                 stored.map(|it| it.review).or_else(|| {
                     let checks = measure::requirement_outcomes(session, &run)
@@ -85,11 +74,7 @@ pub(crate) fn reviewed_runs(session: &Session) -> Vec<ReviewedRun> {
                         .map(|it| ReviewedCheck {
                             name: it.claim.clone(),
                             requirement: it.claim.clone(),
-                            status: match (it.held, it.is_refuted()) {
-                                (true, _) => ClaimStatus::Held,
-                                (_, true) => ClaimStatus::Fell,
-                                _ => ClaimStatus::Untested,
-                            },
+                            status: it.status,
                             cause: None,
                             account: ResultAccount::default(),
                         });
@@ -99,7 +84,7 @@ pub(crate) fn reviewed_runs(session: &Session) -> Vec<ReviewedRun> {
                     })
                 })
             }
-            JournalRecord::RunReview(review) => review.parse(),
+            Event::RunReviewed { review } => Some(review.clone()),
             _ => None,
         };
         reviewed.extend(review.map(|review| ReviewedRun {
@@ -117,12 +102,12 @@ pub fn describe_limits(session: &Session, claims: &[Claimed]) -> BTreeMap<String
     let is_this_run = |it: &Event| matches!(it, Event::Tried { claims: own, .. } if core::ptr::eq(own.as_slice(), claims));
     let entry = session.transcript.events().position(is_this_run);
     // A run's review comes right before its results.
-    let record = entry.and_then(|it| session.transcript.records().nth(it.checked_sub(1)?));
-    let review: Option<RunReview> = match record {
-        Some(JournalRecord::RunReview(review)) => review.parse(),
+    let event = entry.and_then(|it| session.transcript.events().nth(it.checked_sub(1)?));
+    let review = match event {
+        Some(Event::RunReviewed { review }) => Some(review.clone()),
         _ => None,
     };
     let checks = review.into_iter().flat_map(|it| it.checks);
-    let passed = checks.filter(|it| it.status == ClaimStatus::Held);
+    let passed = checks.filter(|it| it.status == ClaimVerdict::Holds);
     BTreeMap::from_iter(passed.filter_map(|it| Some((it.name, it.account.limits()?))))
 }

@@ -2,8 +2,8 @@
 
 pub(crate) mod validate;
 
-pub use kvorum_design_scenarios::internal::scenario::{
+pub use kvorum_design_scenarios::scenario::{
     Answer, ClientOperation, Data, ExpectedFall, OperationKind, Probes, Sample, Scenario, Trap,
     Twist, all, find,
 };
-pub(crate) use kvorum_design_scenarios::internal::scenario::{PerScenario, edition};
+pub(crate) use kvorum_design_scenarios::scenario::{PerScenario, edition};

@@ -1,9 +1,9 @@
 //! An interview's rubric scores and verdict. They come only from someone who read the answers, and `crate::reader` keeps
-//! each reader's apart. An interview that began under earlier rules keeps its checked scores.
+//! each reader's apart. A stored report keeps the scores that it has.
 
 use std::collections::BTreeSet;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::model_answer::AnswerPoint;
 use super::reader;
@@ -12,23 +12,15 @@ use super::rubric::{Dimension, MARKS};
 use super::session::Session;
 use super::transcript::Event;
 use crate::board_question::{AskedQuestion, asked_questions};
-use crate::compat::checked_scores;
-
-pub(crate) use checked_scores::model_feedback::{ModelComment, model_comments};
-pub(crate) use checked_scores::outline::build_outline as build_earlier_outline;
-pub(crate) use checked_scores::verdict_depends_on_stated_limitation;
-
-pub use crate::compat::aliases::score::{card, of};
 
 const NO_READER: &str =
     "Kvorum doesn't grade answers. Scores and a verdict come from an assistant, a friend or you.";
 
 /// Where a score came from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ScoreSource {
-    /// The simulator's results, the candidate's predictions, or their numbers. Only interviews that began under rules
-    /// up to version 7 have such scores.
+    /// The simulator's results, the candidate's predictions, or their numbers. Only a stored report has such scores.
     Checked,
     /// The key points that the candidate ticked, or a score that they or a friend chose. The label says which.
     #[serde(rename = "self")]
@@ -40,7 +32,7 @@ pub enum ScoreSource {
 }
 
 /// A finding that a score rests on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreEvidence {
     /// The finding, as a sentence.
     pub text: String,
@@ -115,23 +107,6 @@ impl DimensionScore {
             ..Self::unscored(dimension)
         }
     }
-
-    /// Returns whether reports show this as a checklist, without its number.
-    #[must_use]
-    pub fn is_checklist(&self, session: &Session) -> bool {
-        self.source == Some(ScoreSource::SelfAssessed)
-            && session.uses_checklists()
-            && !session.rules().reports_facts
-    }
-
-    /// Returns the lowest and highest score that the candidate may give themselves.
-    #[must_use]
-    pub fn self_score_range(&self) -> (u8, u8) {
-        match (self.source, self.score) {
-            (Some(ScoreSource::Checked), Some(score)) => (score, score),
-            _ => (*MARKS.start(), *MARKS.end()),
-        }
-    }
 }
 
 /// One reader's scores for an interview, and the verdict that follows from them.
@@ -148,6 +123,13 @@ pub struct ScoreCard {
 }
 
 impl ScoreCard {
+    /// Returns whether keyword matching suggested all of the scores.
+    #[must_use]
+    pub fn rests_on_keywords(&self) -> bool {
+        let mut sources = self.scores.iter().filter_map(|it| it.source).peekable();
+        sources.peek().is_some() && sources.all(|it| it == ScoreSource::Keywords)
+    }
+
     /// Returns the id and score of each dimension that has a score.
     #[must_use]
     pub fn scores_by_dimension(&self) -> Vec<(&'static str, u8)> {
@@ -156,11 +138,11 @@ impl ScoreCard {
     }
 }
 
-/// Returns the scores of one reader: an assistant if there is one, then a friend, and then the candidate.
+/// Returns the stored report's scores, or else those of one reader: an assistant if there is one, then a friend, and then the candidate.
 #[must_use]
 pub fn score_card(session: &Session) -> ScoreCard {
-    if !session.rules().reports_facts {
-        return checked_scores::score_card(session);
+    if let Some(stored) = session.stored_report() {
+        return stored.score_card();
     }
     let readings = reader::readings(session);
     let first = readings.first();
@@ -176,35 +158,18 @@ pub fn score_card(session: &Session) -> ScoreCard {
     }
 }
 
-/// Returns the lowest and highest score that the candidate may give themselves. Silence gets the lowest.
-pub(crate) fn allowed_self_score_range(
-    session: &Session,
-    dimension: &'static Dimension,
-) -> (u8, u8) {
-    let (least, most) = score_dimension(session, dimension).self_score_range();
-    match review::has_evidence_for_checklist(session, &dimension.id) {
-        true => (least, most),
-        false => (least, least),
-    }
-}
-
-/// Returns the score for one dimension from the first reader who gave one, in the order of [`score_card`].
+/// Returns the score for one dimension from the first reader who gave one, or else from the stored report.
 #[must_use]
 pub fn score_dimension(session: &Session, dimension: &'static Dimension) -> DimensionScore {
-    if !session.rules().reports_facts {
-        return checked_scores::score_dimension(session, dimension);
-    }
     let readings = reader::readings(session);
     let found = readings.iter().find_map(|it| it.find(dimension));
-    with_facts(session, dimension, found)
+    let stored = session.stored_report().filter(|_| found.is_none());
+    let mut stored = stored.into_iter().flat_map(|it| it.score_card().scores);
+    let stored = stored.find(|it| it.dimension == dimension.id);
+    stored.unwrap_or_else(|| with_facts(session, dimension, found))
 }
 
-/// Returns whether a language model's score counts in a dimension.
-pub(crate) fn takes_model_score(session: &Session, dimension: &'static Dimension) -> bool {
-    session.rules().reports_facts || checked_scores::takes_model_score(session, dimension)
-}
-
-/// Fills the released field `evidence` with what Kvorum checked, unless it lists the candidate's ticks.
+/// Fills `evidence` with what Kvorum checked, unless it lists the candidate's ticks.
 fn with_facts(
     session: &Session,
     dimension: &'static Dimension,
@@ -252,18 +217,6 @@ pub(crate) fn self_assessed_score(
                 evidence,
                 ..DimensionScore::new(of, *score, ScoreSource::SelfAssessed, summary)
             })
-        }
-        event
-            if let Some((dimension, mark)) = event.keyword_score()
-                && dimension == of.id =>
-        {
-            let summary = "Keyword matching suggested a score, which you accepted or changed.";
-            Some(DimensionScore::new(
-                of,
-                mark,
-                ScoreSource::Keywords,
-                summary,
-            ))
         }
         _ => None,
     })

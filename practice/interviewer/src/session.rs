@@ -2,15 +2,12 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use super::design::Design;
 use super::phase::{Length, Level, Phase};
 use super::rubric::{Dimension, rubric};
 use super::scenario::{self, Scenario};
 use super::talk::{self, Talk};
 use super::transcript::line_role::LineRole;
-use super::transcript::record::JournalRecord;
 use super::transcript::{Claimed, Entry, Event, Transcript};
 use super::{attempt, estimates, measure, probe, score};
 
@@ -49,18 +46,15 @@ pub enum Step {
     Mend,
     /// The candidate compares their answers with the model answer for this dimension.
     Mark(&'static str),
-    /// The candidate says whether they volunteered a real limitation of the design.
-    OwnLimit,
     /// The interview is over.
     Over,
 }
 
 impl Session {
-    /// Restores a session from its journal entries. Returns `None` if there is no `Began` event, the scenario is
-    /// unknown, or the journal has a newer version than this release supports.
+    /// Restores a session from its journal entries. Returns `None` if there is no `Began` event, or if the scenario
+    /// is unknown.
     #[must_use]
     pub fn from_entries(entries: Vec<Entry>) -> Option<Self> {
-        crate::internal::check_journal_version("", &entries).ok()?;
         let began = entries.iter().find_map(|entry| match &entry.event {
             Event::Began {
                 scenario,
@@ -175,10 +169,6 @@ impl Session {
                     }
                 }
                 _ if is_in_finished_revisit => {}
-                event
-                    if let JournalRecord::Role(_)
-                    | JournalRecord::RunReview(_)
-                    | JournalRecord::Advice { .. } = event.record() => {}
                 _ if let Some(say) = entry.event.question() => return Some((say, None)),
                 Event::Paused
                 | Event::Resumed
@@ -188,7 +178,15 @@ impl Session {
                 | Event::Designed { .. }
                 | Event::Assessed { .. }
                 | Event::ModelSaid { .. }
-                | Event::ModelScored { .. } => {}
+                | Event::ModelScored { .. }
+                | Event::Role { .. }
+                | Event::PracticeChosen
+                | Event::HandedToAssistant
+                | Event::Puzzle { .. }
+                | Event::RunReviewed { .. }
+                | Event::Ticked { .. }
+                | Event::ReaderScored { .. }
+                | Event::Advised { .. } => {}
                 _ => return None,
             }
         }
@@ -220,42 +218,13 @@ impl Session {
         matches!(self.length, Length::Drill(Phase::DeepDive | Phase::WrapUp))
     }
 
-    /// Returns whether version 0.1.0 finished this interview, so that all of its scores rest on keyword matching.
-    #[must_use]
-    pub fn is_legacy(&self) -> bool {
-        let mut events = self.transcript.events();
-        let is_new = events.any(|event| {
-            matches!(
-                event,
-                Event::Reviewing | Event::EndedEarly | Event::Assessed { .. }
-            )
-        });
-        let mut events = self.transcript.events();
-        self.has_ended() && !is_new && events.any(|event| event.keyword_score().is_some())
-    }
-
-    /// Returns whether self-assessment is only a checklist: it comes after the last phase, needs an answer, and never
-    /// counts toward anyone else's verdict. Interviews that began under earlier rules keep those rules.
-    #[must_use]
-    pub fn uses_checklists(&self) -> bool {
-        self.rules().uses_checklists
-    }
-
-    /// Returns the word for a claim's outcome in the report. An interview under earlier rules keeps its wording.
-    pub(crate) fn claim_outcome_label(&self, claim: &Claimed) -> &'static str {
-        match claim.is_refuted() && self.uses_checklists() {
-            true => "failed",
-            false => claim.outcome(),
-        }
-    }
-
     /// Returns whether the model answer for `phase` can be shown without giving away a later phase.
     pub(crate) fn can_reveal_answer(&self, phase: Phase) -> bool {
         let is_over = || {
             let last = self.length.phases().pop();
             self.has_ended() || last.is_some_and(|last| self.is_past(last))
         };
-        self.is_past(phase) && (!self.uses_checklists() || is_over())
+        self.is_past(phase) && is_over()
     }
 
     /// Returns whether `phase` took place and its questions are over.
@@ -270,7 +239,7 @@ impl Session {
     pub fn revealed_key_requirement(&self) -> Option<&'static str> {
         let is_given = !self.length.phases().contains(&Phase::Requirements);
         // It includes the main insight, so it waits for the end. A drill only has to say which variant it is about.
-        if self.rules().hides_key_requirement && !self.has_ended() {
+        if !self.has_ended() {
             return self.scenario.variant_requirement().filter(|_| is_given);
         }
         (is_given || self.is_past(Phase::Requirements)).then_some(self.scenario.deciding.as_str())
@@ -418,7 +387,7 @@ impl Session {
                 probe::failure_explanation_question(self).to_owned(),
             )),
             Some(Event::Tried { claims, .. }) => {
-                let is_flawed = claims.iter().any(|claim| !claim.held)
+                let is_flawed = claims.iter().any(|claim| !claim.holds())
                     || !measure::unclaimed(self.scenario, claims).is_empty();
                 (is_flawed && can_run).then_some(Step::Mend)
             }
@@ -428,42 +397,24 @@ impl Session {
 
     /// Returns the step after the questions of `phase`: the next phase, or any self-assessment that is due.
     fn step_after_phase(&self, phase: Phase) -> Step {
+        if let Some(next) = self.length.phases().into_iter().find(|next| *next > phase) {
+            return Step::Begin(next);
+        }
         let is_open = |one: &&Dimension| {
             let mut events = self.transcript.events();
-            let is_done = events.any(|event| {
-                matches!(event, Event::Assessed { dimension, .. } if *dimension == one.id)
-                    || event
-                        .keyword_score()
-                        .is_some_and(|(dimension, _)| dimension == one.id)
-            });
-            Phase::for_dimension(&one.id) <= phase && !is_done
+            !events.any(
+                |event| matches!(event, Event::Assessed { dimension, .. } if *dimension == one.id),
+            )
         };
-        let next = self.length.phases().into_iter().find(|next| *next > phase);
-        let is_due = next.is_none() || !self.uses_checklists();
-        if let Some(dimension) = self.dimensions().find(is_open).filter(|_| is_due) {
-            return Step::Mark(&dimension.id);
-        }
-        match next {
-            Some(next) => Step::Begin(next),
-            None if self.volunteered_limitation().is_none()
-                && score::verdict_depends_on_stated_limitation(self) =>
-            {
-                Step::OwnLimit
-            }
-            None => Step::Over,
-        }
+        let open = self.dimensions().find(is_open);
+        open.map_or(Step::Over, |it| Step::Mark(&it.id))
     }
 
     /// Returns the dimensions on which this interview is scored, in rubric order.
     pub fn dimensions(&self) -> impl Iterator<Item = &'static Dimension> + use<> {
         let phases = self.length.phases();
-        // Drills in version 0.1.0 scored some neighboring dimensions as well.
-        let marked = self.transcript.events().filter_map(Event::keyword_score);
-        let marked: Vec<String> = marked.map(|(dimension, _)| dimension.to_owned()).collect();
         let all = rubric().dimensions.iter();
-        all.filter(move |one| {
-            phases.contains(&Phase::for_dimension(&one.id)) || marked.contains(&one.id)
-        })
+        all.filter(move |one| phases.contains(&Phase::for_dimension(&one.id)))
     }
 
     /// Returns the score of each dimension that has one. [`score::score_card`] also says where each score came from.
@@ -479,7 +430,6 @@ impl Session {
         let points = &super::model_answer::for_phase(self.scenario, Phase::WrapUp).points;
         let point = points.iter().find(|point| point.own_limit);
         self.transcript.find_last(|event| match event {
-            Event::OwnLimit { named } => Some(*named),
             Event::Assessed {
                 dimension,
                 covered: Some(covered),

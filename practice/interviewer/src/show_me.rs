@@ -3,8 +3,7 @@
 //! A puzzle has its own fixed store, because the candidate's might have no solution. `deep-dives.toml` says which puzzles
 //! suit which architecture. Every move is played and judged here, and the journal has the moves so far.
 
-use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_challenges::{Puzzle, PuzzleRequest, PuzzleStatus, PuzzleView};
 use serde::{Deserialize, Serialize};
 
 use crate::actions::InterviewRefusal;
@@ -12,7 +11,6 @@ use crate::condition::{Conditions, QuestionContext};
 use crate::deep_dive::DEEP_DIVES;
 use crate::phase::Level;
 use crate::session::Session;
-use crate::transcript::record::{JournalRecord, StoredJson};
 use crate::transcript::{Event, Transcript};
 
 const OPENING: &str = "Let's put your design aside, and use a small store of mine.";
@@ -29,7 +27,7 @@ pub(crate) struct SuitedPuzzle {
 
 /// The state of a puzzle, as the journal stores it when the puzzle is posed and after each change.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct PuzzleAttempt {
+pub struct PuzzleAttempt {
     pub(crate) id: String,
     pub(crate) title: String,
     pub(crate) moves: Vec<String>,
@@ -77,10 +75,9 @@ impl PuzzleAttempt {
 /// Returns the interview's puzzles, oldest first, each with its latest state.
 pub(crate) fn shown_puzzles(transcript: &Transcript) -> Vec<ShownPuzzle> {
     let mut shown = Vec::<ShownPuzzle>::new();
-    for (index, record) in transcript.records().enumerate() {
-        if let JournalRecord::Puzzle(stored) = record
-            && let Some(attempt) = stored.parse()
-        {
+    for (index, event) in transcript.events().enumerate() {
+        if let Event::Puzzle { attempt } = event {
+            let attempt = attempt.clone();
             match shown.last_mut().filter(|it| it.attempt.id == attempt.id) {
                 Some(last) => last.attempt = attempt,
                 None => shown.push(ShownPuzzle {
@@ -117,7 +114,7 @@ impl Session {
     /// Returns the first of these puzzles that suits the board, and that an attempt posed longest ago.
     pub(crate) fn choose_puzzle(&self, ids: &[String]) -> Option<&'static Puzzle> {
         let context = QuestionContext::new(self);
-        if !self.rules().poses_puzzles || !self.scenario.designs_store() {
+        if !self.scenario.designs_store() {
             return None;
         }
         context.components()?;
@@ -150,8 +147,8 @@ impl Session {
     }
 
     fn record_attempt(&mut self, now_ms: i64, attempt: &PuzzleAttempt) {
-        let record = JournalRecord::Puzzle(StoredJson::new(attempt));
-        self.record_event(now_ms, record.encode());
+        let attempt = attempt.clone();
+        self.record_event(now_ms, Event::Puzzle { attempt });
     }
 
     /// Returns the puzzle that is the open question.
@@ -256,4 +253,22 @@ impl Session {
         }
         true
     }
+}
+
+/// Returns the "Show me" puzzle that is the open question, with the moves so far.
+#[must_use]
+pub fn open_puzzle(session: &Session) -> Option<PuzzleRequest> {
+    session.open_puzzle().map(|it| it.to_request())
+}
+
+/// Plays and records the moves of the open puzzle. A win answers the question.
+///
+/// # Errors
+/// Fails if that puzzle isn't open, or the request doesn't fit it.
+pub fn play_open_puzzle(
+    session: &mut Session,
+    now_ms: i64,
+    request: &PuzzleRequest,
+) -> Result<PuzzleView, InterviewRefusal> {
+    session.play_puzzle(now_ms, request)
 }

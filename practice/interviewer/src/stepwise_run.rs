@@ -5,8 +5,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use kvorum_design_check::internal::{CheckResult, is_canceled};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_check::{CheckEffort, CheckResult, is_canceled};
 
 use crate::design::Design;
 use crate::session::Session;
@@ -26,11 +25,11 @@ impl Session {
     #[doc(hidden)]
     pub fn run_check_early(&self, index: usize) {
         let (requirements, twists) = (self.requirements(), self.twist_count());
-        let design = self.design().filter(|_| self.rules().checks_requirements);
+        let design = self.design();
         let Some((design, check)) = design.zip(requirements.checks().get(index)) else {
             return;
         };
-        let finding = check.explain(&design, &mut |_| {});
+        let finding = check.run(&design, &mut |_| {});
         // A search that was cut short has no verdict.
         if !is_canceled() {
             let mut all = EARLY_FINDINGS
@@ -59,6 +58,17 @@ pub(crate) fn early_findings(design: &Design, twists: usize) -> Vec<CheckResult>
     own.map(|it| it.finding.clone()).collect()
 }
 
+/// Does the same as [`Session::run_design`](Session::run_design), without the random runs, fixes and causes.
+///
+/// # Errors
+/// Fails if no run is due.
+pub fn run_design_without_random_runs(
+    session: &mut Session,
+    now_ms: i64,
+) -> Result<(), crate::actions::InterviewRefusal> {
+    session.run_design_with(&CheckEffort::WithoutRandomRuns, &|| now_ms, &mut |_| {})
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -67,8 +77,7 @@ mod tests {
     use crate::phase::{Length, Level, Phase};
     use crate::requirements::reference_design;
     use crate::transcript::{Entry, Event};
-    use kvorum_design_check::internal::run_cancelable;
-    use kvorum_design_scenarios::internal::methods::*;
+    use kvorum_design_check::run_cancelable;
 
     #[test]
     fn only_a_finished_check_of_the_same_design_and_requirements_is_reused() {
@@ -87,7 +96,7 @@ mod tests {
         }
         assert_eq!(
             early_findings(&design, 0),
-            [requirements.checks()[last].explain(&design, &mut |_| {})]
+            [requirements.checks()[last].run(&design, &mut |_| {})]
         );
         let other = Design::read(&reference_design(session.scenario, 1)).unwrap();
         assert!(early_findings(&design, 1).is_empty() && early_findings(&other, 0).is_empty());

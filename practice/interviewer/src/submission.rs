@@ -1,6 +1,5 @@
 //! Checks a design that the candidate is about to submit. A journal's designs skip this, because they must always open.
 
-use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::Catalog;
 
 use crate::design::{Design, Problem};
@@ -17,10 +16,7 @@ pub fn read_submission(text: &str) -> Result<Design, Vec<Problem>> {
 
 /// Rejects hardware that the catalog lacks, which would otherwise leave every check of the load untested.
 pub(crate) fn check_hardware(design: Design, text: &str) -> Result<Design, Vec<Problem>> {
-    let boxes = design
-        .written_drawing()
-        .into_iter()
-        .flat_map(|it| &it.boxes);
+    let boxes = design.written_drawing().boxes.iter();
     let problems = Vec::from_iter(boxes.filter_map(|drawn| {
         let name: &str = drawn.settings.get(HARDWARE_SETTING)?;
         let is_default = name.eq_ignore_ascii_case("default");

@@ -1,9 +1,7 @@
 //! The interviewer's main questions, and the study material for each rubric dimension, from `talk.toml`.
 //!
-//! `lessons/interviewer/README.md` describes the format. The opening prompt, the deep dive questions for each level and
+//! `practice/interviewer/README.md` describes the format. The opening prompt, the deep dive questions for each level and
 //! the twists come from the scenario's own definition.
-
-#![allow(deprecated, reason = "the released structs keep their keyword fields")]
 
 use std::sync::LazyLock;
 
@@ -12,32 +10,13 @@ use serde::Deserialize;
 use super::phase::{Level, Phase};
 use super::scenario::{self, Answer, Scenario};
 
-pub use crate::compat::aliases::talk::of;
-pub use crate::compat::keywords::{Evidence, Reply, Shown, Slip, Trigger};
-
 /// The shared questions from `talk.toml`, or the questions of one scenario.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Talk {
-    /// Always empty.
-    #[deprecated(note = "use `facts::respond`")]
-    #[serde(skip)]
-    pub replies: Vec<Reply>,
-    /// Always empty.
-    #[deprecated(note = "use `facts::respond`")]
-    #[serde(skip)]
-    pub same: Vec<Vec<String>>,
     /// The interviewer's questions.
     #[serde(rename = "ask")]
     pub asks: Vec<Ask>,
-    /// Always empty.
-    #[deprecated(note = "use `model_answer::for_phase`")]
-    #[serde(skip)]
-    pub evidence: Vec<Evidence>,
-    /// Always empty.
-    #[deprecated(note = "answers are no longer matched against phrases")]
-    #[serde(skip)]
-    pub slips: Vec<Slip>,
     /// The recommended study material for each rubric dimension.
     pub practise: Vec<Practise>,
 }
@@ -55,14 +34,6 @@ pub struct Ask {
     /// The lowest seniority level at which this question is asked.
     #[serde(default)]
     pub from: Level,
-    /// Always empty.
-    #[deprecated(note = "use `follow_up::matching`")]
-    #[serde(skip)]
-    pub when: Trigger,
-    /// Always empty.
-    #[deprecated(note = "use `follow_up::matching`")]
-    #[serde(skip)]
-    pub then: Vec<Ask>,
 }
 
 /// The recommended study material for one rubric dimension.
@@ -106,8 +77,6 @@ fn build_questions(scenario: &Scenario) -> Talk {
         say: say.to_owned(),
         strong: strong.to_owned(),
         from,
-        when: Trigger::default(),
-        then: Vec::new(),
     };
     let any = Level::default();
     let opening = (scenario.prompt.as_str(), scenario.deciding.as_str());

@@ -1,21 +1,24 @@
 //! The ordered log of an interview's events. All other state is derived from it, so an interrupted interview can resume
 //! where it stopped.
 
-pub(crate) mod line_role;
-pub(crate) mod record;
-pub(crate) mod rules;
+pub mod line_role;
 
 use std::collections::BTreeMap;
 
+use kvorum_design_check::{ClaimVerdict, CounterexampleStep};
 use serde::{Deserialize, Serialize};
 
+use super::board_question::{BoardAnswer, BoardQuestion};
 use super::estimates::CheckedEstimate;
 use super::measure::{PosedPrediction, RunDetails};
 use super::phase::{Length, Level, Phase};
+use super::practice::AnswerTicks;
+use super::reader::StoredReading;
+use super::report::changes::AttemptTally;
+use super::report::stored::StoredReport;
+use super::run_review::RunReview;
+use super::show_me::PuzzleAttempt;
 use line_role::LineRole;
-
-#[allow(deprecated)]
-pub use crate::compat::sentence::{Sentence, sentences};
 
 /// A timestamped event in an interview.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -79,20 +82,6 @@ pub enum Event {
         claims: Vec<Claimed>,
         /// The differences from the previous run.
         changes: Vec<Change>,
-    },
-    /// The candidate confirmed or changed a score that keyword matching had suggested. Only version 0.1.0 wrote such
-    /// scores. Before the first phase, the dimension `rules` instead records the version of the interview's rules.
-    /// Other names that aren't in the rubric say what the interviewer's next line does.
-    Marked {
-        /// The id of the rubric dimension.
-        dimension: String,
-        /// The score, from 1 to 4.
-        mark: u8,
-    },
-    /// The candidate said whether they had volunteered a real limitation of the design.
-    OwnLimit {
-        /// True if the candidate named a limitation without being asked.
-        named: bool,
     },
     /// The interview ended.
     Ended,
@@ -161,37 +150,120 @@ pub enum Event {
     },
     /// The candidate ended the interview before its last phase was over. [`Event::Ended`] follows.
     EndedEarly,
+    /// What the interviewer's next line does.
+    Role {
+        /// The line's role.
+        role: LineRole,
+    },
+    /// The next question has another wording in today's data files, where its text is what identifies it.
+    Reworded {
+        /// The question as the candidate heard it.
+        asked: String,
+        /// The question as the interviewer would now ask it.
+        current: String,
+    },
+    /// The candidate put the whole interview in practice mode.
+    PracticeChosen,
+    /// The candidate's own assistant holds the whole interview.
+    HandedToAssistant,
+    /// A summary of the candidate's earlier interviews about this scenario.
+    EarlierAttempts {
+        /// The fingerprints of the questions that they asked.
+        fingerprints: String,
+        /// The order of this attempt's twists.
+        twist_order: usize,
+    },
+    /// The candidate's previous attempt at the same problem.
+    LastAttempt {
+        /// Its figures.
+        tally: AttemptTally,
+    },
+    /// The interviewer's next line asks about the candidate's design.
+    BoardQuestion {
+        /// The question, with its answer.
+        question: Box<BoardQuestion>,
+    },
+    /// The design offers no further question in this phase.
+    NoBoardQuestion,
+    /// The candidate answered or skipped the latest [`Event::BoardQuestion`].
+    BoardAnswered {
+        /// Their choice.
+        answer: BoardAnswer,
+    },
+    /// A puzzle was posed, or the candidate played it.
+    Puzzle {
+        /// Its state.
+        attempt: PuzzleAttempt,
+    },
+    /// The review of the run whose [`Event::Tried`] follows, or of a drill's design.
+    RunReviewed {
+        /// Each check's requirement and cause.
+        review: RunReview,
+    },
+    /// The candidate saw the fixes of the preceding run without asking for them.
+    FixesShown,
+    /// The candidate compared one of their answers with a strong one.
+    Ticked {
+        /// The points that they made and missed.
+        ticks: AnswerTicks,
+    },
+    /// A reader scored the answers.
+    ReaderScored {
+        /// The scores and the advice.
+        reading: StoredReading,
+    },
+    /// A language model suggested what to practice.
+    Advised {
+        /// The name of the model.
+        model: String,
+        /// One suggestion per line.
+        text: String,
+    },
+    /// The report of the interview so far, which takes the place of all earlier scores.
+    Reported {
+        /// Its scores and advice.
+        report: Box<StoredReport>,
+    },
 }
 
 /// The outcome of testing one claim, as stored in the transcript.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Claimed {
     /// The text of the claim.
     pub claim: String,
-    /// Whether the claim passed under every fault.
-    pub held: bool,
+    /// The judge's verdict.
+    pub status: ClaimVerdict,
     /// An explanation of the outcome.
     pub why: String,
     /// The script that reproduces the outcome.
     pub script: String,
+    /// The steps of a counterexample, on the design's own boxes. The script then replays only the store's part.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<CounterexampleStep>,
     /// A suggested design change that would make a failed claim pass.
     pub instead: Option<String>,
 }
 
 impl Claimed {
-    /// Returns whether a counterexample was found. For a claim that no run could test, both this and `held` are false.
+    /// Returns whether the claim passed under every fault.
     #[must_use]
-    pub fn is_refuted(&self) -> bool {
-        !self.held && !self.script.is_empty()
+    pub fn holds(&self) -> bool {
+        self.status == ClaimVerdict::Holds
     }
 
-    /// Returns `held`, `fell` or `untested`.
+    /// Returns whether a counterexample was found.
+    #[must_use]
+    pub fn is_refuted(&self) -> bool {
+        self.status == ClaimVerdict::Fails
+    }
+
+    /// Returns the verdict in the words of a run's changes: `held`, `fell` or `untested`.
     #[must_use]
     pub fn outcome(&self) -> &'static str {
-        match (self.held, self.is_refuted()) {
-            (true, _) => "held",
-            (false, true) => "fell",
-            (false, false) => "untested",
+        match self.status {
+            ClaimVerdict::Holds => "held",
+            ClaimVerdict::Fails => "fell",
+            ClaimVerdict::Unknown => "untested",
         }
     }
 }
@@ -239,18 +311,9 @@ impl Event {
         }
     }
 
-    /// Returns the rubric dimension and its score, if this is a score from keyword matching.
-    pub(crate) fn keyword_score(&self) -> Option<(&str, u8)> {
-        match self {
-            Self::Marked { dimension, mark } if self.is_plain() => Some((dimension, *mark)),
-            _ => None,
-        }
-    }
-
     /// Returns whether the event shows that the current phase's questions are over.
     pub(crate) fn ends_questions(&self) -> bool {
-        matches!(self, Self::Reviewing | Self::OwnLimit { .. } | Self::Ended)
-            || self.keyword_score().is_some()
+        matches!(self, Self::Reviewing | Self::Ended)
     }
 }
 
@@ -267,6 +330,16 @@ impl Transcript {
     ) -> Option<T> {
         self.events().rev().find_map(read)
     }
+
+    /// Returns one of this interview's questions as the data files word it.
+    pub(crate) fn current_wording<'t>(&'t self, question: &'t str) -> &'t str {
+        let reworded = self.find_last(|event| match event {
+            Event::Reworded { asked, current } if asked == question => Some(current.as_str()),
+            _ => None,
+        });
+        reworded.unwrap_or(question)
+    }
+
     /// Returns the events, oldest first.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &Event> {
         self.entries.iter().map(|entry| &entry.event)

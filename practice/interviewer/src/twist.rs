@@ -2,11 +2,9 @@
 //!
 //! A twist is recorded as a question with a role. It starts a new round, in which the design runs at least once more.
 
-use kvorum_design_scenarios::internal::methods::*;
 use kvorum_estimator::format_quantity;
 
-use crate::design::{Design, scenario_workload};
-use crate::measure;
+use crate::design::scenario_workload;
 use crate::phase::Level;
 use crate::practice::shown_answers;
 use crate::requirements::{self, LoadCase, RequirementCheck, RequirementTest, Requirements};
@@ -34,9 +32,6 @@ impl Session {
     /// Returns the requirements to show while the candidate draws.
     #[must_use]
     pub fn stated_requirements(&self) -> Vec<String> {
-        if !self.rules().checks_requirements {
-            return measure::required_claims(self.scenario);
-        }
         let requirements = self.requirements();
         requirements
             .checks()
@@ -97,12 +92,6 @@ impl Session {
         self.twist_entries().last().unwrap_or(0)
     }
 
-    /// Returns the last design that was submitted for the original requirements.
-    pub(crate) fn design_before_twists(&self) -> Option<Design> {
-        let end = self.twist_entries().next().unwrap_or(usize::MAX);
-        self.design_before(end)
-    }
-
     /// Returns whether a requirement has changed since the latest run.
     #[must_use]
     pub fn has_untested_twist(&self) -> bool {
@@ -114,11 +103,9 @@ impl Session {
     pub(crate) fn next_twist(&self) -> Option<String> {
         let planned = match self.level {
             _ if self.transcript.claim_outcomes_by_run().is_empty() => 0,
-            Level::Senior if self.rules().checks_requirements => 1,
-            // The third twist needs a data service. An interview that began without it keeps its two.
-            Level::Staff if self.rules().has_service_twist => 3,
-            Level::Staff if self.rules().checks_requirements => 2,
-            _ => 0,
+            Level::Junior => 0,
+            Level::Senior => 1,
+            Level::Staff => 3,
         };
         let mut twists = requirements::scenario_twists(self.scenario).take(planned);
         let (words, _) = twists.nth(self.twist_count())?;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_quiz::cards::WrittenPoint;
 use serde::Deserialize;
 
 use crate::model_answer::worked_branch;
@@ -35,9 +35,14 @@ pub struct Beat {
     pub phase: Phase,
     /// When it starts, in an interview of 45 minutes.
     pub minute: u8,
-    /// Whether the learner answers before they hear the strong answer.
+    /// The UUID of its card, if the learner answers before they hear the strong answer.
+    pub card: Option<String>,
+    /// Its card's points.
     #[serde(default)]
-    pub is_starred: bool,
+    pub points: Vec<WrittenPoint>,
+    /// Whether its card is part of the learner's whole answer.
+    #[serde(default)]
+    pub is_core: bool,
     /// Whether the path skips it.
     #[serde(default)]
     pub is_optional: bool,
@@ -70,10 +75,20 @@ pub struct Beat {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BeatProbe {
-    /// The interviewer's question. Without one, the candidate goes on unprompted.
-    pub ask: Option<String>,
-    /// What the candidate goes on to, if there is no question.
-    pub topic: Option<String>,
+    /// Its card's name.
+    pub id: String,
+    /// Its card's UUID.
+    pub card: String,
+    /// Its card's points.
+    pub points: Vec<WrittenPoint>,
+    /// Whether its card is a step of its unit, and not only offered.
+    #[serde(default)]
+    pub is_required: bool,
+    /// Whether a strong candidate gives the answer without being asked.
+    #[serde(default)]
+    pub is_volunteered: bool,
+    /// The interviewer's question.
+    pub ask: String,
     /// The answer, as plain text on one line.
     pub strong: String,
 }
@@ -161,7 +176,7 @@ impl WorkedInterview {
         let mut paragraphs = Vec::new();
         for beat in self.branch(branch)?.iter().filter(|it| it.phase == phase) {
             paragraphs.push(format!("(Interviewer: {}) {}", beat.ask, beat.strong));
-            let unprompted = beat.probes.iter().filter(|it| it.ask.is_none());
+            let unprompted = beat.probes.iter().filter(|it| it.is_volunteered);
             paragraphs.extend(unprompted.map(|it| it.strong.clone()));
         }
         Ok(paragraphs.join("\n\n"))

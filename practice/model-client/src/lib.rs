@@ -1,7 +1,10 @@
 //! The HTTP client for an optional language model, which `kvorum interview` and `kvorum learn` share.
 //! [`kvorum_interviewer::model`] decides what is sent and what a response means.
 
-mod compat;
+#[cfg(test)]
+use kvorum_lessons as _;
+
+mod proxy;
 
 use std::io::{ErrorKind, Read as _};
 use std::ops::ControlFlow;
@@ -11,16 +14,14 @@ use std::time::{Duration, SystemTime};
 use std::{env, thread};
 
 use kvorum::live::read_text;
-use kvorum_interviewer::internal::ContextWindow;
+use kvorum_interviewer::ContextWindow;
 use kvorum_interviewer::model::chat::{
     ApiKey, ChatAttempt, ChatOutcome, ChatProgress, ChatRequest, ChatResponse, KEY_BYTES_MAX,
     ModelEndpoint, ModelFailure, REPLY_TOKENS_DEFAULT,
 };
+use ureq::Agent;
 use ureq::http::HeaderMap;
 use ureq::tls::{PemItem, RootCerts, TlsConfig, parse_pem};
-use ureq::{Agent, Proxy};
-
-pub use crate::compat::aliases::root::variable;
 
 /// The environment variable with the endpoint's base URL.
 pub const URL_VARIABLE: &str = "KVORUM_MODEL_URL";
@@ -101,6 +102,8 @@ pub struct ModelClient {
     key: Option<ApiKey>,
     timeout_seconds: u64,
     agent: Agent,
+    /// The environment variable with the proxy that requests go through.
+    proxy_variable: Option<&'static str>,
     tokens_max: u32,
     window: ContextWindow,
     /// The parameters of the last request that the server answered.
@@ -111,7 +114,7 @@ impl ModelClient {
     /// Creates a client. Nothing is sent yet.
     ///
     /// # Errors
-    /// Fails if the environment names a file of CA certificates that can't be used.
+    /// Fails if the environment names a proxy or a file of CA certificates that can't be used.
     pub fn new(
         endpoint: ModelEndpoint,
         key: Option<ApiKey>,
@@ -125,6 +128,11 @@ impl ModelClient {
         let tls = TlsConfig::builder()
             .root_certs(trusted_root_certificates()?)
             .unversioned_rustls_crypto_provider(Arc::new(provider));
+        // A proxy can read everything but TLS, including the key.
+        let (proxy_variable, proxy) = match endpoint.is_hosted() {
+            true => proxy::proxy_for(endpoint.url(), nonblank_env_var)?.unzip(),
+            false => (None, None),
+        };
         let config = Agent::config_builder()
             .tls_config(tls.build())
             .timeout_global(Some(Duration::from_secs(timeout_seconds)))
@@ -132,14 +140,14 @@ impl ModelClient {
             .max_redirects(0)
             // The server may close a connection while the candidate types.
             .max_idle_connections(0)
-            // A proxy can read everything but TLS, including the key.
-            .proxy(endpoint.is_hosted().then(Proxy::try_from_env).flatten())
+            .proxy(proxy)
             .user_agent(concat!("kvorum/", env!("CARGO_PKG_VERSION")));
         Ok(Self {
             endpoint,
             key,
             timeout_seconds,
             agent: config.build().new_agent(),
+            proxy_variable,
             tokens_max: REPLY_TOKENS_DEFAULT,
             window: ContextWindow::default(),
             accepted: Arc::default(),
@@ -246,8 +254,10 @@ impl ModelClient {
             Err(error) => error.to_string(),
         };
         let url = self.endpoint.url();
+        let proxy = self.proxy_variable;
+        let proxy = proxy.map_or(String::new(), |name| format!("the proxy in {name}, and "));
         ChatOutcome::Unreachable {
-            detail: format!("Check the server at {url} ({detail})."),
+            detail: format!("Check {proxy}the server at {url} ({detail})."),
         }
     }
 

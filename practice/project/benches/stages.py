@@ -1,6 +1,6 @@
 """Times `kvorum project check` on each stage of the Python reference, and fails if one takes over 30 seconds.
 
-Usage: python3 lessons/project/benches/stages.py target/release/kvorum
+Usage: python3 practice/project/benches/stages.py target/release/kvorum
 """
 
 import os

@@ -3,11 +3,12 @@
 //! A node is a [`process`] that speaks a [`protocol`] of JSON lines. [`check`] runs a cluster of them in a deterministic
 //! simulation, through the scenarios of one of the [`stages`]. A failure has a [`trace`], from which one node can [`replay`].
 
+#[cfg(test)]
+use kvorum_lessons as _;
+
 pub mod check;
 pub mod cost;
 pub mod error;
-#[doc(hidden)]
-pub mod internal;
 mod limits;
 pub mod process;
 pub mod protocol;
@@ -19,3 +20,5 @@ pub mod stages;
 mod timeline;
 pub mod trace;
 pub mod workspace;
+
+pub use check::{node_to_replay, skip_determinism_check, summary_lines};

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 use kvorum_exercise_runner::Work;
-use kvorum_exercise_runner::internal::check_folder_format;
+use kvorum_exercise_runner::check_folder_format;
 use serde::Deserialize;
 
 use crate::check::Failure;

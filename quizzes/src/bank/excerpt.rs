@@ -36,9 +36,9 @@ impl BankExcerpt {
             Ok(all)
         };
         Ok(Self {
-            questions: read(&embedded::QUESTIONS, "question")?,
-            misconceptions: read(&[embedded::MISCONCEPTIONS], "misconception")?,
-            polls: read(&[embedded::POLLS], "poll")?,
+            questions: read(embedded::questions(), "question")?,
+            misconceptions: read(&[embedded::misconceptions()], "misconception")?,
+            polls: read(&[embedded::polls()], "poll")?,
         })
     }
 

@@ -6,7 +6,8 @@ use std::path::Path;
 use kvorum::live::read_text;
 use kvorum::live::text::TextError;
 
-use super::{Bank, BankError, BankFile, Prompt, prompt};
+use super::{Bank, BankError, BankFile};
+use crate::cards::Card;
 
 /// The maximum size of one bank file, in bytes.
 const FILE_BYTES_MAX: usize = 1 << 24;
@@ -43,12 +44,12 @@ pub(super) fn read_bank(folder: &Path) -> Result<Bank, BankError> {
     )
 }
 
-/// Loads the speaking prompts from `prompts.toml` in `folder`. Returns an empty list if the file doesn't exist.
-pub(super) fn read_prompts(folder: &Path) -> Result<Vec<Prompt>, BankError> {
+/// Loads the cards from `prompts.toml` in `folder`. Returns an empty list if the file doesn't exist.
+pub(super) fn read_prompts(folder: &Path) -> Result<Vec<Card>, BankError> {
     let path = folder.join("prompts.toml");
     match matches!(path.try_exists(), Ok(false)) {
         true => Ok(Vec::new()),
-        false => prompt::parse_prompts(&as_bank_file(&read_name_and_contents(&path)?)),
+        false => Card::load(&as_bank_file(&read_name_and_contents(&path)?)),
     }
 }
 

@@ -30,8 +30,6 @@ pub use error::BankError;
 pub use excerpt::BankExcerpt;
 pub use misconception::Misconception;
 pub use poll::{Poll, PollSide, Vote};
-#[cfg(feature = "study")]
-pub use prompt::Prompt;
 pub use question::{
     AnswerOption, Body, KeyPoint, ParamValue, PrintReading, Question, Scale, WrongAnswer,
 };
@@ -42,8 +40,6 @@ use misconception::Misconceptions;
 use table::QuestionTable;
 
 use crate::lesson::STAFF_CHAPTER;
-
-pub use crate::compat::first_release::bank::{Choice, Point, Reads, Side, Wrong};
 
 /// A TOML file of questions, misconceptions or polls.
 #[derive(Clone, Copy, Debug)]
@@ -63,7 +59,7 @@ pub struct Bank {
     misconceptions: Misconceptions,
     polls: BTreeMap<u8, Poll>,
     #[cfg(feature = "study")]
-    pub(crate) syllabus: Arc<crate::internal::syllabus::Syllabus>,
+    pub(crate) syllabus: Arc<crate::syllabus::Syllabus>,
 }
 
 impl Bank {
@@ -74,9 +70,9 @@ impl Bank {
     /// Returns [`BankError`] if the built-in files are invalid, which the tests rule out.
     pub fn embedded() -> Result<Self, BankError> {
         Self::load(
-            &embedded::QUESTIONS,
-            &embedded::MISCONCEPTIONS,
-            &embedded::POLLS,
+            embedded::questions(),
+            &embedded::misconceptions(),
+            &embedded::polls(),
         )
     }
 
@@ -88,9 +84,9 @@ impl Bank {
         BankFile<'static>,
     ) {
         (
-            &embedded::QUESTIONS,
-            embedded::MISCONCEPTIONS,
-            embedded::POLLS,
+            embedded::questions(),
+            embedded::misconceptions(),
+            embedded::polls(),
         )
     }
 

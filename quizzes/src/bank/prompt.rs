@@ -1,60 +1,38 @@
-//! Speaking prompts: interview questions to answer aloud, each with the key points of a strong answer.
+//! Reads a bank's `prompts.toml`, which has the cards that aren't in the worked interview.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use serde::{Deserialize, Serialize};
-use uuid::Uuid;
-
 use super::entry::{BankEntry, parse_entries};
-use super::revision::hash_text;
-use super::{BankError, BankFile, embedded};
+use super::{BankError, BankFile};
+use crate::cards::{Card, WrittenCard};
 
-/// The allowed number of key points. Fewer don't make a full answer, and more don't fit in one minute.
+/// The allowed number of points. Fewer don't make a full answer, and more don't fit in one minute.
 const POINTS: std::ops::RangeInclusive<usize> = 3..=5;
 
-/// A question to answer aloud.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Prompt {
-    /// The prompt's permanent id, which saved answers refer to.
-    pub id: Uuid,
-    /// A hash that changes whenever the question or its key points are edited.
-    #[serde(skip_deserializing)]
-    pub revision: String,
-    /// The lesson number, starting at 1.
-    pub lesson: u8,
-    /// The question, as an interviewer would ask it.
-    pub ask: String,
-    /// The three to five key points of a strong answer.
-    pub points: Vec<String>,
-    /// An example of a weak answer.
-    pub weak: String,
-    /// A link to the lesson section that covers this topic.
-    pub anchor: String,
-}
-
-impl Prompt {
-    /// Loads the built-in prompts, in lesson order.
-    ///
-    /// # Errors
-    /// Returns [`BankError`] if the built-in file is invalid, which the tests rule out.
-    pub fn embedded() -> Result<Vec<Self>, BankError> {
-        parse_prompts(&embedded::PROMPTS)
-    }
-
-    /// Returns the built-in file of prompts, for a page that loads it at run time.
-    #[must_use]
-    pub fn embedded_file() -> BankFile<'static> {
-        embedded::PROMPTS
-    }
-
+impl Card {
     /// Parses a file of prompts.
     ///
     /// # Errors
     /// Returns a [`BankError`] for the first error in the file.
     pub fn load(file: &BankFile<'_>) -> Result<Vec<Self>, BankError> {
-        parse_prompts(file)
+        let mut ids = BTreeSet::new();
+        let mut cards = Vec::new();
+        for BankEntry { place, fields, .. } in parse_entries::<WrittenCard>(file, "prompt")? {
+            let card = Self::from(fields);
+            place.check_id_and_lesson(card.id, card.lesson, &mut ids)?;
+            let texts = [("ask", &card.ask), ("anchor", &card.anchor)].into_iter();
+            let weak = card.weak.iter().map(|text| ("weak", text));
+            let points = card.points.iter().map(|point| ("points", &point.text));
+            place.require_nonblank(texts.chain(weak).chain(points))?;
+            card.check_points()
+                .map_err(|it| place.error("points", it))?;
+            if card.unit.is_some() {
+                return Err(place.error("unit", "remove it, because a unit names its own card"));
+            }
+            cards.push(card);
+        }
+        Ok(cards)
     }
 
     /// Loads the prompts from `prompts.toml` in a bank's folder. Returns an empty list if the file doesn't exist.
@@ -65,28 +43,17 @@ impl Prompt {
     pub fn from_folder(path: &Path) -> Result<Vec<Self>, BankError> {
         super::folder::read_prompts(path)
     }
-}
 
-/// Reads `prompts.toml`.
-pub(super) fn parse_prompts(file: &BankFile<'_>) -> Result<Vec<Prompt>, BankError> {
-    let mut ids = BTreeSet::new();
-    let mut prompts = Vec::new();
-    for BankEntry { place, fields, .. } in parse_entries::<Prompt>(file, "prompt")? {
-        place.check_id_and_lesson(fields.id, fields.lesson, &mut ids)?;
-        let texts = [
-            ("ask", &fields.ask),
-            ("weak", &fields.weak),
-            ("anchor", &fields.anchor),
-        ];
-        let points = fields.points.iter().map(|point| ("points", point));
-        place.require_nonblank(texts.into_iter().chain(points))?;
-        if !POINTS.contains(&fields.points.len()) {
-            return Err(place.error("points", "expected 3 to 5 points"));
+    /// Checks the number of its points, and that each has its own ID.
+    ///
+    /// # Errors
+    /// Returns a message that says which rule it breaks.
+    pub fn check_points(&self) -> Result<(), &'static str> {
+        let ids = BTreeSet::from_iter(self.points.iter().map(|it| &it.id));
+        match self.points.len() {
+            count if !POINTS.contains(&count) => Err("expected 3 to 5 points"),
+            count if ids.len() < count => Err("two points have the same id; rename one"),
+            _ => Ok(()),
         }
-        prompts.push(Prompt {
-            revision: hash_text(&format!("{}\n{}", fields.ask, fields.points.join("\n"))),
-            ..fields
-        });
     }
-    Ok(prompts)
 }

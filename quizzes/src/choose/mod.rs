@@ -7,6 +7,7 @@
 //! - A missed question returns only after three other questions.
 //! - A longer session includes a prediction, although those take more time.
 //! - Lessons are introduced in course order.
+//! - A learner who is on the path practices the units that they have done, unless they name a lesson.
 //! - A new question about a part that the learner hasn't read waits until no other new question is left.
 //! - If the learner names a topic, its questions come first, and then those of the unit that teaches it.
 //! - A review rotates the questions of each unit that is done, and starts with those that aren't learned or have faded.
@@ -28,19 +29,16 @@ pub use placement::{PlacementStep, next_placement};
 pub use value::{question_value, recall_gain};
 
 use crate::bank::{Bank, Body, Question};
+use crate::concepts::importance;
 use crate::error::QuizError;
-use crate::internal::concepts::importance;
-use crate::internal::path::{DueQuestion, PathProgress, ReviewCause, TopicMatch};
-use crate::internal::syllabus::{LessonPart, Syllabus, TaughtSections};
 use crate::learner::memory::DAY_MS;
 use crate::learner::{ANSWERS_TO_OPEN, Learner};
+use crate::path::{DueQuestion, PathProgress, TopicMatch};
 use crate::plan::is_upcoming;
 use crate::plan_options::lesson_filter;
 use crate::store::StudyStore;
-
-pub use crate::compat::aliases::choose::{gain, horizon, placing, worth};
-pub use crate::compat::first_release::choose::Purpose;
-pub use crate::compat::placement::{Depth, is_known, placement_question};
+use crate::syllabus::{LessonPart, Syllabus, TaughtSections};
+use crate::typed::local_day_number;
 
 /// The maximum number of consecutive questions from one lesson, as long as other lessons have questions left.
 const IN_A_ROW_MAX: usize = 2;
@@ -108,6 +106,10 @@ pub struct Chooser<'a> {
     called_for: BTreeMap<Uuid, String>,
     /// The unseen questions about parts of lessons that the learner hasn't read.
     untaught: BTreeSet<Uuid>,
+    /// Whether the candidates are limited to the units that are done.
+    is_on_path: bool,
+    /// On the path, the candidates that were answered correctly earlier today. They wait for another day.
+    resting: BTreeSet<Uuid>,
     /// How closely each candidate matches the topic that the learner named.
     topic_matches: Vec<TopicMatch>,
     /// The learner's progress on the path. Without it, every question is reviewed on its own schedule.
@@ -120,8 +122,8 @@ struct Score {
     topic_match: TopicMatch,
     /// False if the question's lesson has already had `IN_A_ROW_MAX` consecutive questions.
     has_room: bool,
-    /// Whether it reviews a unit that isn't ready, or that an interview assigned.
-    is_urgent: bool,
+    /// How urgently its unit needs a review.
+    urgency: u8,
     worth: f64,
 }
 
@@ -139,7 +141,7 @@ impl<'a> Chooser<'a> {
         now_ms: i64,
     ) -> Result<Self, QuizError> {
         let is_covered = lesson_filter(record, lesson)?;
-        let candidates: Vec<&Question> = bank
+        let mut candidates: Vec<&Question> = bank
             .questions()
             .iter()
             .filter(|question| is_covered(question.lesson))
@@ -150,6 +152,26 @@ impl<'a> Chooser<'a> {
         let learner = record.learner()?;
         let attempts = record.counted_attempts()?;
         let taught = TaughtSections::from_attempts(&attempts, &learner, bank);
+        let path = PathProgress::from_attempts(&attempts, bank, now_ms);
+        let is_on_path =
+            purpose == QuestionPool::Practice && lesson.is_none() && path.is_under_way();
+        let mut resting = BTreeSet::new();
+        if is_on_path {
+            candidates.retain(|it| {
+                let is_dive = matches!(
+                    Syllabus::for_bank(bank).part_for(&it.anchor),
+                    LessonPart::DeepDive(_)
+                );
+                path.has_unlocked(it) || is_dive && taught.covers(&it.anchor)
+            });
+            let today = local_day_number(now_ms);
+            let is_known = |question: &&&Question| {
+                let state = learner.state(question);
+                state
+                    .is_some_and(|it| it.last_right && local_day_number(it.memory.last_ms) == today)
+            };
+            resting.extend(candidates.iter().filter(is_known).map(|it| it.id));
+        }
         let is_untaught = |question: &&&Question| {
             let part = Syllabus::for_bank(bank).part_for(&question.anchor);
             // Practice is also a way to start a lesson, so it may ask about the essentials at any time.
@@ -160,7 +182,9 @@ impl<'a> Chooser<'a> {
         let untaught = candidates.iter().filter(is_untaught);
         Ok(Self {
             untaught: untaught.map(|question| question.id).collect(),
-            path: Some(PathProgress::from_attempts(&attempts, bank, now_ms)),
+            is_on_path,
+            resting,
+            path: Some(path),
             ..Self::for_learner(candidates, learner, purpose, interview_ms, seed)
         })
     }
@@ -190,6 +214,8 @@ impl<'a> Chooser<'a> {
             brought_back: BTreeSet::new(),
             called_for: BTreeMap::new(),
             untaught: BTreeSet::new(),
+            is_on_path: false,
+            resting: BTreeSet::new(),
             path: None,
         }
     }
@@ -228,6 +254,7 @@ impl<'a> Chooser<'a> {
     pub fn resuming(mut self, asked: &[(&'a Question, Option<bool>)]) -> Self {
         for &(question, right) in asked {
             self.chosen.insert(question.id);
+            self.resting.remove(&question.id);
             match right {
                 Some(right) => self.asked.push((question, right)),
                 // A missed question that was then skipped must not come straight back.
@@ -285,7 +312,13 @@ impl<'a> Chooser<'a> {
     /// Returns the total number of candidate questions.
     #[must_use]
     pub fn candidate_count(&self) -> usize {
-        self.candidates.len()
+        self.candidates.len() - self.resting.len()
+    }
+
+    /// Returns whether the session asks only about the units that the learner has done.
+    #[must_use]
+    pub fn is_on_path(&self) -> bool {
+        self.is_on_path
     }
 
     /// Returns the number of questions that are due for review and haven't been chosen in this session.
@@ -353,6 +386,8 @@ impl<'a> Chooser<'a> {
         let crowded = self.overrepresented_lesson();
         let again: BTreeSet<Uuid> = match self.purpose {
             QuestionPool::Exam => BTreeSet::new(),
+            // With so few questions, repeating the misses would never let the session run out.
+            _ if self.is_on_path => BTreeSet::new(),
             _ => self
                 .missed_questions_to_repeat()
                 .iter()
@@ -375,6 +410,7 @@ impl<'a> Chooser<'a> {
             let question = self.candidates[at];
             let is_over = self.chosen.contains(&question.id) && !again.contains(&question.id);
             if is_over
+                || self.resting.contains(&question.id)
                 || (has_taught_left
                     && self.untaught.contains(&question.id)
                     && !again.contains(&question.id))
@@ -390,12 +426,7 @@ impl<'a> Chooser<'a> {
             let score = Score {
                 topic_match: self.topic_matches[at],
                 has_room: crowded != Some(question.lesson),
-                is_urgent: due.get(&question.id).is_some_and(|it| {
-                    matches!(
-                        it.cause,
-                        ReviewCause::NotReady(_) | ReviewCause::Assigned(_)
-                    )
-                }),
+                urgency: due.get(&question.id).map_or(0, |it| it.cause.urgency()),
                 worth: luck * self.question_value(at, importance, now_ms),
             };
             if best.is_none_or(|(most, _)| score > most) {

@@ -1,8 +1,8 @@
 //! The placement test, which asks the follow-ups of the short path.
 
 use crate::bank::{Bank, Question};
-use crate::internal::path::units;
 use crate::learner::Learner;
+use crate::path::units;
 
 /// The next question of a placement test, with the test's length.
 #[derive(Clone, Copy, Debug)]

@@ -7,7 +7,8 @@ pub(crate) mod versions;
 
 use serde::Serialize;
 
-use crate::store::{AttemptFilter, AttemptKind, RecordError, StudyStore};
+use crate::store::transfer::RecordLine;
+use crate::store::{AttemptFilter, AttemptKind, ParsedExport, RecordError, StudyStore};
 use versions::{Change, ITEM_PREFIX, VersionLog};
 
 /// The maximum length of a design's name, in characters.
@@ -16,8 +17,6 @@ pub const DESIGN_NAME_CHARS_MAX: usize = 80;
 pub const DESIGN_BYTES_MAX: usize = 256 << 10;
 /// The number of designs at which saving another one is rejected. An import can exceed it, because it loses nothing.
 pub const DESIGNS_MAX: usize = 200;
-/// The name of the design that the learner carries from one challenge to the next.
-pub const CARRIED_DESIGN_NAME: &str = "My key-value store";
 
 /// The current version of a saved design.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -73,7 +72,7 @@ pub enum DesignError {
 /// # Errors
 /// Returns [`DesignError::Store`] if the store can't be read.
 pub fn list(store: &dyn StudyStore) -> Result<Vec<SavedDesign>, DesignError> {
-    let mut designs = load(store)?.designs();
+    let mut designs = current(store)?;
     designs.reverse();
     designs.sort_by_key(|design| std::cmp::Reverse(design.saved_ms));
     Ok(designs)
@@ -158,6 +157,19 @@ pub fn delete(store: &dyn StudyStore, name: &str, now_ms: i64) -> Result<(), Des
 pub fn changed_count(before: &[SavedDesign], after: &[SavedDesign]) -> usize {
     let is_old = |new: &SavedDesign| named(before, &new.name).is_some_and(|it| it.text == new.text);
     after.iter().filter(|new| !is_old(new)).count()
+}
+
+pub(crate) fn current(store: &dyn StudyStore) -> Result<Vec<SavedDesign>, RecordError> {
+    Ok(load(store)?.designs())
+}
+
+/// Returns the designs that were current on the device that made `export`.
+pub(crate) fn in_export(export: &ParsedExport) -> Vec<SavedDesign> {
+    let entries = export.lines.iter().filter_map(|(_, line)| match line {
+        RecordLine::Attempt(entry) => Some(entry),
+        _ => None,
+    });
+    VersionLog::new(entries).designs()
 }
 
 fn load(store: &dyn StudyStore) -> Result<VersionLog, RecordError> {

@@ -7,7 +7,6 @@ mod choice;
 mod free_text;
 mod number;
 mod ordering;
-pub mod phrase;
 mod predict;
 mod short;
 mod verdict;

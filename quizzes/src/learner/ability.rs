@@ -10,10 +10,6 @@
 
 pub use crate::challenge::Challenge;
 
-pub use crate::compat::aliases::learner::{after, after_exercise};
-#[allow(deprecated)]
-pub use crate::compat::first_release::learner::spread;
-
 /// An ability rating. A learner rated 0 has a 50% probability of knowing a question of difficulty 3.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rating {

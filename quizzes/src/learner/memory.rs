@@ -7,8 +7,6 @@
 
 use super::fsrs::{self, MemoryState};
 
-pub use crate::compat::first_release::learner::Outcomes;
-
 /// The number of milliseconds in a day.
 pub const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

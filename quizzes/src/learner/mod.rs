@@ -17,8 +17,6 @@ use uuid::Uuid;
 
 use crate::bank::Question;
 
-pub use crate::compat::aliases::learner::usual_ms;
-
 /// The number of distinct questions that the learner must answer before a lesson counts as started.
 pub const ANSWERS_TO_OPEN: u32 = 3;
 

@@ -26,9 +26,6 @@ pub use report::{BankFigure, Finding, LintReport};
 #[cfg(any(test, feature = "spelling"))]
 pub use spelling::find_misspellings;
 
-pub use crate::compat::aliases::lint::{figures, lint_watched};
-pub use crate::compat::first_release::lint::Figure;
-
 /// Checks a bank against every rule. `places` returns whether an anchor of the form `NN-name` or `NN-name#heading`
 /// exists.
 #[must_use]

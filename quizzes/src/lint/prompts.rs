@@ -1,9 +1,12 @@
 //! Lint rules for speaking prompts.
 
+use std::collections::BTreeSet;
+
 use super::duplicates::{ALIKE_MIN, similarity_percent, word_set};
 use super::report::{BankFigure, LintReport, truncate_stem};
 use super::{missing_anchor_message, reading, written};
-use crate::bank::{Bank, Prompt};
+use crate::bank::Bank;
+use crate::cards::Card;
 use crate::lesson::LESSON_COUNT;
 
 /// The minimum numbers of prompts in the whole course and in each lesson.
@@ -15,7 +18,7 @@ const POINTS_WORDS_MAX: usize = 110;
 /// Checks a bank's speaking prompts and adds the findings to `report`. `places` has the same meaning as in
 /// [`super::lint`].
 pub fn lint_prompts(
-    prompts: &[Prompt],
+    prompts: &[Card],
     bank: &Bank,
     places: &dyn Fn(&str) -> bool,
     report: &mut LintReport,
@@ -44,8 +47,8 @@ pub fn lint_prompts(
 }
 
 fn prompt_problems(
-    prompt: &Prompt,
-    earlier: &[Prompt],
+    prompt: &Card,
+    earlier: &[Card],
     bank: &Bank,
     places: &dyn Fn(&str) -> bool,
 ) -> Vec<String> {
@@ -57,14 +60,17 @@ fn prompt_problems(
     let words: usize = prompt
         .points
         .iter()
-        .map(|point| point.split_whitespace().count())
+        .map(|point| point.text.split_whitespace().count())
         .sum();
     if words > POINTS_WORDS_MAX {
         found.push(format!(
             "points: {words} words in total, expected at most {POINTS_WORDS_MAX} to fit in one minute"
         ));
     }
-    found.extend(missing_anchor_message(&prompt.anchor, places));
+    let anchors = prompt.points.iter().map(|point| &point.anchor);
+    for anchor in BTreeSet::from_iter(anchors.chain([&prompt.anchor])) {
+        found.extend(missing_anchor_message(anchor, places));
+    }
     let is_own = |folder: &str| folder.parse() == Ok(prompt.lesson);
     if !prompt.anchor.split('-').next().is_some_and(is_own) {
         found.push(format!(

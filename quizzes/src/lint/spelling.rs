@@ -18,7 +18,8 @@ struct SpellingAllowlist {
 
 /// The words from `spelling.toml`, which are accepted even if the dictionaries flag them.
 static ALLOWED: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let allowed = toml::from_str::<SpellingAllowlist>(include_str!("../../spelling.toml"));
+    let allowed =
+        toml::from_str::<SpellingAllowlist>(kvorum_data_files::text("quizzes/spelling.toml"));
     allowed
         .unwrap_or_else(|error| panic!("quizzes/spelling.toml: {error}"))
         .allow

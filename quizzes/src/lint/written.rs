@@ -1,6 +1,7 @@
 //! Collects the prose from the bank's entries, labeled by field, for the readability and spelling rules.
 
-use crate::bank::{Bank, Misconception, Poll, Prompt, Question, TextUse, is_picture_row, is_step};
+use crate::bank::{Bank, Misconception, Poll, Question, TextUse, is_picture_row, is_step};
+use crate::cards::Card;
 use crate::drawn::DrawnQuestion;
 
 /// The dummy value that replaces the `{{answer}}` placeholder while linting.
@@ -82,9 +83,10 @@ fn misconception_texts(misconception: &Misconception) -> AuthoredTexts {
     authored_texts(misconception.id.clone(), &misconception.name, texts)
 }
 
-pub(super) fn prompt_texts(prompt: &Prompt) -> AuthoredTexts {
-    let mut texts = vec![("ask", &prompt.ask), ("weak", &prompt.weak)];
-    texts.extend(prompt.points.iter().map(|point| ("points", point)));
+pub(super) fn prompt_texts(prompt: &Card) -> AuthoredTexts {
+    let mut texts = vec![("ask", &prompt.ask)];
+    texts.extend(prompt.weak.iter().map(|weak| ("weak", weak)));
+    texts.extend(prompt.points.iter().map(|point| ("points", &point.text)));
     authored_texts(prompt.id.to_string(), &prompt.ask, texts)
 }
 

@@ -9,8 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::marks::{AskedIn, read_mark};
 use super::unit::{Unit, short_id, units};
+use crate::cards::uses_cards;
+use crate::challenges::states_in;
 use crate::finished::finishes_lesson;
-use crate::internal::challenges::states_in;
 use crate::plan::ShortReading;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 
@@ -29,11 +30,24 @@ pub(crate) struct DoneUnits {
 pub(super) fn units_by_question() -> BTreeMap<&'static str, Vec<&'static Unit>> {
     let mut index: BTreeMap<&str, Vec<&Unit>> = BTreeMap::new();
     for unit in units() {
-        for id in &unit.questions {
+        for id in unit.counted_questions() {
             index.entry(id).or_default().push(unit);
         }
     }
     index
+}
+
+/// Returns those of a question's `units` that an answer counts for. If the question moved when the cards came, that is
+/// its old unit for an answer that `is_earlier` than the move, and its new unit otherwise.
+pub(super) fn units_for_answer<'u>(
+    question: &'u str,
+    units: &'u [&'static Unit],
+    is_earlier: bool,
+) -> impl Iterator<Item = &'static Unit> + 'u {
+    let is_old = move |unit: &Unit| unit.credited.iter().any(|it| it == question);
+    let has_moved = units.iter().any(|it| is_old(it)) && !units.iter().all(|it| is_old(it));
+    let units = units.iter().copied();
+    units.filter(move |it| !has_moved || is_old(it) == is_earlier)
 }
 
 fn covers_whole_lesson(attempt: &Attempt) -> bool {
@@ -58,7 +72,9 @@ impl DoneUnits {
         let index = units_by_question();
         // The unit whose follow-up the placement test has just shown.
         let mut placing = None;
+        let mut has_cards = false;
         for attempt in attempts {
+            has_cards |= uses_cards(attempt);
             match read_mark(attempt) {
                 Some((unit, AskedIn::Placement)) => placing = Some(unit.number),
                 Some((unit, AskedIn::Unit)) => {
@@ -67,7 +83,9 @@ impl DoneUnits {
                 Some((unit, AskedIn::Nowhere)) => done.tick_off(unit, attempt.at_ms),
                 None if attempt.kind == AttemptKind::Quiz => {
                     let placed = placing.take();
-                    for unit in index.get(short_id(&attempt.item)).into_iter().flatten() {
+                    let id = short_id(&attempt.item);
+                    let units = index.get(id).map_or(&[][..], Vec::as_slice);
+                    for unit in units_for_answer(id, units, !has_cards) {
                         done.add_answer(unit, attempt, placed == Some(unit.number));
                     }
                 }
@@ -119,7 +137,11 @@ impl DoneUnits {
     }
 
     pub(crate) fn contains(&self, unit: &Unit) -> bool {
-        self.done_ms.contains_key(&unit.number)
+        self.contains_number(unit.number)
+    }
+
+    pub(crate) fn contains_number(&self, number: u8) -> bool {
+        self.done_ms.contains_key(&number)
     }
 
     /// Returns the lessons whose units are all done.

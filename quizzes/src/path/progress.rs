@@ -4,35 +4,34 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::done::{DoneUnits, units_by_question};
+use super::done::{DoneUnits, units_by_question, units_for_answer};
 use super::marks::assigned_unit;
 use super::puzzles::{PuzzleResult, puzzle_of};
 use super::readiness::UnitAnswers;
 use super::unit::{Unit, find_question, short_id, units};
 use crate::bank::{Bank, Question};
-use crate::internal::challenges::states_in;
+use crate::cards::{CardAnswers, uses_cards};
+use crate::challenges::states_in;
 use crate::learner::memory::is_in_future;
 use crate::plan_options::is_plan_option;
 use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
 use crate::typed::local_day_number;
 
-/// The most questions at the end of a unit, including the follow-up. With more, guessing would often get two right.
-pub const UNIT_QUESTIONS_MAX: usize = 3;
-
 /// What the path shows for a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum UnitState {
-    /// It is neither done nor learned.
+    /// It isn't done, so it stays on the path, whatever the learner answered in practice.
     New,
     /// It is done, but not learned.
     Done,
-    /// Its last two questions were answered correctly without a hint. It needn't be done.
+    /// It is done. Its latest question was right without a hint, and so was the one before, or its card was once said
+    /// in full.
     Learned,
 }
 
-/// A unit's `status` in the released JSON. Unlike [`UnitState`], it fades with time.
+/// A unit's `status` in `kvorum progress --json`. Unlike [`UnitState`], it fades with time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum UnitStatus {
@@ -48,10 +47,11 @@ pub enum UnitStatus {
 /// The learner's progress on the path at one moment.
 #[derive(Clone, Debug)]
 pub struct PathProgress {
-    pub(super) now_ms: i64,
+    pub(crate) now_ms: i64,
     is_new: bool,
     passed_challenges: BTreeSet<String>,
     pub(crate) done: DoneUnits,
+    pub(crate) cards: CardAnswers,
     /// One entry for each unit.
     answers: Vec<UnitAnswers>,
     /// The finished puzzles, by their IDs.
@@ -72,6 +72,12 @@ fn askable_questions(
     };
     let ids = unit.questions.iter().map(String::as_str);
     ids.filter(is_askable).collect()
+}
+
+fn keep_earlier_credit(answers: &mut [UnitAnswers]) {
+    for unit in answers {
+        unit.has_earlier_credit = unit.is_learned();
+    }
 }
 
 impl PathProgress {
@@ -95,7 +101,12 @@ impl PathProgress {
         let is_ahead = |it: &&Attempt| is_in_future(it.at_ms, now_ms);
         let mut puzzles = BTreeMap::<_, PuzzleResult>::new();
         let on_time = attempts.iter().filter(|it| !is_ahead(it));
+        let mut has_cards = false;
         for it in attempts.iter().filter(is_ahead).chain(on_time) {
+            if !has_cards && uses_cards(it) {
+                has_cards = true;
+                keep_earlier_credit(&mut answers);
+            }
             if let Some((unit, puzzle)) = puzzle_of(it) {
                 let (id, day) = (puzzle.id.as_str(), local_day_number(it.at_ms));
                 if puzzles.get(id).is_none_or(|before| before.day != day) {
@@ -110,10 +121,21 @@ impl PathProgress {
             } else if it.kind == AttemptKind::Quiz
                 && let Some((id, units)) = index.get_key_value(short_id(&it.item))
             {
-                for unit in units {
+                // Each moved question was also reworded, which dates the answers of a learner who has no cards.
+                let is_earlier = !has_cards
+                    && units.len() > 1
+                    && find_question(bank, id).is_none_or(|now| now.revision != it.revision);
+                for unit in units_for_answer(id, units, is_earlier) {
                     answers[unit.index()].add(id, it.right, it.hints, it.at_ms);
                 }
             }
+        }
+        if !has_cards {
+            keep_earlier_credit(&mut answers);
+        }
+        let cards = CardAnswers::from_attempts(attempts, now_ms);
+        for (unit, answers) in units().iter().zip(&mut answers) {
+            answers.card = cards.latest(unit.own_card()).cloned();
         }
         let states = states_in(attempts, now_ms).into_iter();
         let passed = states.filter_map(|(id, state)| state.is_passed.then_some(id));
@@ -124,6 +146,7 @@ impl PathProgress {
                 .all(|it| is_document(it) || is_plan_option(it)),
             passed_challenges: passed.collect(),
             done: DoneUnits::from_attempts(attempts),
+            cards,
             answers,
             puzzles,
         }
@@ -149,22 +172,40 @@ impl PathProgress {
         self.is_new
     }
 
+    /// Returns whether the learner has done some of the units, but not all.
+    pub(crate) fn is_under_way(&self) -> bool {
+        let done = units().iter().filter(|unit| self.is_done(unit));
+        (1..units().len()).contains(&done.count())
+    }
+
+    /// Returns whether `question` is one that a finished unit may ask.
+    pub(crate) fn has_unlocked(&self, question: &Question) -> bool {
+        let uuid = question.id.to_string();
+        let mut done = units().iter().filter(|unit| self.is_done(unit));
+        done.any(|unit| self.answers(unit).can_ask(short_id(&uuid)))
+    }
+
     /// Returns what the path shows for `unit`.
     #[must_use]
     pub fn state(&self, unit: &Unit) -> UnitState {
-        if self.answers(unit).is_learned() {
-            UnitState::Learned
-        } else if self.is_done(unit) {
-            UnitState::Done
-        } else {
-            UnitState::New
+        match self.is_done(unit) {
+            true if self.is_learned(unit) => UnitState::Learned,
+            true => UnitState::Done,
+            false => UnitState::New,
         }
     }
 
-    /// Returns the `status` of `unit` in the released JSON.
+    /// Returns whether `unit` counts as learned. It must be done too, unless it was learned before the first card.
+    #[must_use]
+    pub fn is_learned(&self, unit: &Unit) -> bool {
+        let answers = self.answers(unit);
+        answers.is_learned() && (self.is_done(unit) || answers.has_earlier_credit)
+    }
+
+    /// Returns the `status` of `unit` in `kvorum progress --json`.
     #[must_use]
     pub fn status(&self, unit: &Unit) -> UnitStatus {
-        if self.answers(unit).is_ready(self.now_ms) {
+        if self.is_learned(unit) && self.answers(unit).is_ready(self.now_ms) {
             UnitStatus::Ready
         } else if self.is_done(unit) {
             UnitStatus::NeedsReview
@@ -194,29 +235,13 @@ impl PathProgress {
     /// Returns the number of units whose status is [`UnitStatus::Ready`].
     #[must_use]
     pub fn ready_count(&self) -> usize {
-        let all = self.answers.iter();
-        all.filter(|it| it.is_ready(self.now_ms)).count()
+        let all = units().iter().map(|unit| self.status(unit));
+        all.filter(|it| *it == UnitStatus::Ready).count()
     }
 
     /// Returns the number of learned units.
     #[must_use]
     pub fn learned_count(&self) -> usize {
-        self.answers.iter().filter(|it| it.is_learned()).count()
-    }
-
-    /// Returns the question to ask at the end of `unit`, or `None` if the unit is over. `asked` has the IDs of the
-    /// questions that this sitting has asked, and this progress must include their answers.
-    #[must_use]
-    pub fn next_question(&self, unit: &Unit, asked: &[String]) -> Option<&'static str> {
-        let asked = Vec::from_iter(asked.iter().map(|id| short_id(id)));
-        let Some(start) = asked.iter().position(|id| *id == unit.follow_up) else {
-            return Some(&units()[unit.index()].follow_up);
-        };
-        let answers = self.answers(unit);
-        if answers.is_learned() || asked.len() - start >= UNIT_QUESTIONS_MAX {
-            return None;
-        }
-        let mut rotation = answers.rotation(local_day_number(self.now_ms));
-        rotation.find(|id| !asked.contains(id))
+        units().iter().filter(|it| self.is_learned(it)).count()
     }
 }

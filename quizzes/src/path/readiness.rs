@@ -1,9 +1,10 @@
 //! Decides from the answers about one unit whether the learner has learned it, and what its review asks next.
 
+use crate::cards::CardAnswer;
 use crate::learner::ItemState;
 use crate::typed::local_day_number;
 
-/// A learned unit is *ready* while the predicted recall of its latest question is at least this. Below it, a review
+/// A learned unit is *ready* while the predicted recall of its latest question or of its card is at least this. Below it, a review
 /// takes the unit first. It is uncalibrated.
 const READY_RECALL_MIN: f64 = 0.8;
 
@@ -25,8 +26,12 @@ pub(super) struct UnitAnswers {
     askable: Vec<&'static str>,
     /// One entry for each answered question, oldest first.
     latest: Vec<LatestAnswer>,
+    /// The latest answer that counts, to its card.
+    pub(super) card: Option<CardAnswer>,
     /// Whether an interview's report has named the unit since its last right answer without a hint.
     pub(super) is_assigned: bool,
+    /// Whether it counts as learned without being done. Releases before the cards allowed that, so those answers keep it.
+    pub(super) has_earlier_credit: bool,
 }
 
 impl UnitAnswers {
@@ -34,8 +39,14 @@ impl UnitAnswers {
         Self {
             askable,
             latest: Vec::new(),
+            card: None,
             is_assigned: false,
+            has_earlier_credit: false,
         }
+    }
+
+    pub(super) fn can_ask(&self, question: &str) -> bool {
+        self.askable.contains(&question)
     }
 
     /// Adds an answer, unless the same question was already answered that day, when its key was shown.
@@ -59,14 +70,22 @@ impl UnitAnswers {
         self.latest.iter().find(|it| it.question == question)
     }
 
-    /// Returns whether the last two answers were right without a hint. It doesn't depend on the time.
+    /// Returns whether the latest answer was right without a hint, and either the one before it was too, or the card
+    /// was once said in full. Neither time nor a missed point changes it.
     pub(super) fn is_learned(&self) -> bool {
-        matches!(&self.latest[..], [.., before, last] if before.is_unaided && last.is_unaided)
+        let mut unaided = self.latest.iter().rev().map(|it| it.is_unaided);
+        let was_said = self.card.as_ref().is_some_and(|it| it.was_ever_complete);
+        unaided.next() == Some(true) && (was_said || unaided.next() == Some(true))
     }
 
     pub(super) fn is_ready(&self, now_ms: i64) -> bool {
-        let is_recalled = |it: &LatestAnswer| it.state.memory.recall(now_ms) >= READY_RECALL_MIN;
-        self.is_learned() && self.latest.last().is_some_and(is_recalled)
+        let said = self
+            .card
+            .iter()
+            .filter(|it| it.is_complete)
+            .map(|it| it.state);
+        let mut states = said.chain(self.latest.last().map(|it| it.state));
+        self.is_learned() && states.any(|it| it.memory.recall(now_ms) >= READY_RECALL_MIN)
     }
 
     /// Returns the questions that can still count on `day`, in the order to ask them: those that were missed, then the

@@ -16,7 +16,9 @@ use crate::learner::Learner;
 pub(crate) enum ReviewCause {
     /// The question's own recall has fallen.
     Recall,
-    /// It is the next question of a unit that isn't ready.
+    /// It is the next question of a unit that isn't learned.
+    NotLearned(&'static Unit),
+    /// It is the next question of a learned unit that is no longer ready.
     NotReady(&'static Unit),
     /// It is the next question of a ready unit with an earlier miss, or whose latest question is due.
     Fading(&'static Unit),
@@ -34,11 +36,20 @@ pub(crate) struct DueQuestion<'b> {
 }
 
 impl ReviewCause {
+    /// Returns the question's rank in a review, which starts with the highest.
+    pub(crate) fn urgency(self) -> u8 {
+        match self {
+            Self::NotLearned(_) | Self::Assigned(_) => 2,
+            Self::NotReady(_) => 1,
+            Self::Recall | Self::Fading(_) => 0,
+        }
+    }
+
     /// Says why a unit's question is asked now.
     pub(crate) fn explain(self) -> Option<String> {
         match self {
             Self::Recall => None,
-            Self::NotReady(unit) | Self::Fading(unit) => {
+            Self::NotLearned(unit) | Self::NotReady(unit) | Self::Fading(unit) => {
                 Some(format!("\"{}\" is due for review", unit.title))
             }
             Self::Assigned(unit) => Some(format!(
@@ -88,7 +99,7 @@ impl PathProgress {
         for unit in units() {
             let (answers, is_done) = (self.answers(unit), self.is_done(unit));
             if is_done {
-                unscheduled.extend(unit.questions.iter().filter_map(|id| parse_short_id(id)));
+                unscheduled.extend(unit.counted_questions().filter_map(|id| parse_short_id(id)));
             } else if self.done.was_missed_in_placement(unit) {
                 // The learner hasn't met this unit, so the miss left nothing to review.
                 unscheduled.extend(parse_short_id(&unit.follow_up));
@@ -103,7 +114,8 @@ impl PathProgress {
                 cause: match answers.is_ready(now_ms) {
                     _ if answers.is_assigned => ReviewCause::Assigned(unit),
                     true => ReviewCause::Fading(unit),
-                    false => ReviewCause::NotReady(unit),
+                    false if answers.is_learned() => ReviewCause::NotReady(unit),
+                    false => ReviewCause::NotLearned(unit),
                 },
                 then: planned.get(1).and_then(find),
             }));
@@ -116,8 +128,28 @@ impl PathProgress {
 
     /// Returns the questions of `bank` that a review would ask, if every answer were right.
     pub(crate) fn due_questions<'b>(&self, bank: &'b Bank, learner: &Learner) -> Vec<&'b Question> {
+        self.due_questions_for(bank, learner, |_| true)
+    }
+
+    /// Returns the due questions that the plan makes time for. There, a learned unit returns as its card.
+    pub(crate) fn planned_questions<'b>(
+        &self,
+        bank: &'b Bank,
+        learner: &Learner,
+    ) -> Vec<&'b Question> {
+        let is_learned = |it| matches!(it, ReviewCause::NotReady(_) | ReviewCause::Fading(_));
+        self.due_questions_for(bank, learner, |cause| !is_learned(cause))
+    }
+
+    fn due_questions_for<'b>(
+        &self,
+        bank: &'b Bank,
+        learner: &Learner,
+        is_wanted: impl Fn(ReviewCause) -> bool,
+    ) -> Vec<&'b Question> {
         let candidates = Vec::from_iter(bank.questions().iter().filter(|it| !it.is_exam));
-        let due = self.due_among(&candidates, learner, self.now_ms);
+        let mut due = self.due_among(&candidates, learner, self.now_ms);
+        due.retain(|it| is_wanted(it.cause));
         let questions = due.iter().flat_map(|it| [Some(it.question), it.then]);
         // A question can count for two units, and is asked once.
         let (questions, mut seen) = (questions.flatten(), BTreeSet::new());

@@ -5,12 +5,12 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use crate::bank::{Bank, Question};
-use crate::data_files::QUIZ_DATA;
+use crate::cards::{Card, find_card};
 
 /// The path names a question by this many hexadecimal digits from the start of its UUID.
 const SHORT_ID_DIGITS: usize = 8;
 
-/// A consecutive slice of a lesson, which ends with an interviewer's follow-up.
+/// A consecutive slice of a lesson, which ends with one question and its card.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Unit {
     /// Its position on the path, starting at 1.
@@ -37,21 +37,38 @@ pub struct Unit {
     /// The ID of an earlier unit that explains those of its challenges that none of its own steps explains.
     #[serde(default)]
     pub builds_on: Option<String>,
-    /// The sentence to say in an interview.
-    pub say: String,
     /// The ID of the question that ends it.
     pub follow_up: String,
+    /// The name of the card that counts toward learning it.
+    pub card: String,
     /// What the path plays before the follow-up, in order.
     pub steps: Vec<UnitStep>,
     /// The anchors of the steps that the path leaves to the book.
     pub optional: Vec<String>,
+    /// The worked interview's optional cards.
+    #[serde(default)]
+    pub probes: Vec<UnitProbe>,
     /// The anchors of the lesson's deep dives, if this is its last unit.
     pub deep_dives: Vec<String>,
     /// The IDs of all questions that count for it, in the order to ask them.
     pub questions: Vec<String>,
+    /// The IDs of the questions that a release asked in it. They still count for it, but it no longer asks them.
+    #[serde(default)]
+    pub credited: Vec<String>,
     /// Its "Show me" puzzles. Review offers those that are no step.
     #[serde(default)]
     pub puzzles: Vec<UnitPuzzle>,
+}
+
+/// A further question of the interviewer, which the learner may choose to answer.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct UnitProbe {
+    /// Its anchor in the chapter.
+    pub id: String,
+    /// Its card's name.
+    pub card: String,
+    /// The anchor of the step or the closing card's section that it follows.
+    pub after: String,
 }
 
 /// A puzzle about a unit's idea.
@@ -81,6 +98,16 @@ pub enum UnitStep {
         /// The heading's anchor.
         id: String,
     },
+    /// A card, which is played instead of the part of the lesson that has its whole answer.
+    Card {
+        /// That part's anchor.
+        id: String,
+        /// The card's name.
+        card: String,
+        /// Whether it adds a constraint to the finished design, whose board is shown in full.
+        #[serde(default)]
+        is_opening: bool,
+    },
     /// A question between two sections.
     Question {
         /// The question's ID.
@@ -93,8 +120,6 @@ pub enum UnitStep {
     },
     /// The lesson's summary.
     Summary,
-    /// The drawing from memory.
-    Drill,
 }
 
 impl Unit {
@@ -112,6 +137,48 @@ impl Unit {
         })
     }
 
+    /// Returns the card that counts toward learning it.
+    ///
+    /// # Panics
+    /// Panics if the generated files disagree, which the tests rule out.
+    #[must_use]
+    pub fn own_card(&self) -> &'static Card {
+        find_card(&self.card).expect("cards.toml must have every unit's card")
+    }
+
+    /// Returns the card to play after its follow-up, which is its own, unless that is one of its steps.
+    #[must_use]
+    pub fn closing_card(&self) -> Option<&'static Card> {
+        let is_step = self.card_steps().any(|it| it.name == self.card);
+        (!is_step).then(|| self.own_card())
+    }
+
+    /// Returns the cards that it plays, in order.
+    #[must_use]
+    pub fn required_cards(&self) -> Vec<&'static Card> {
+        self.card_steps().chain(self.closing_card()).collect()
+    }
+
+    fn card_steps(&self) -> impl Iterator<Item = &'static Card> {
+        self.steps.iter().filter_map(|step| match step {
+            UnitStep::Card { card, .. } => find_card(card),
+            _ => None,
+        })
+    }
+
+    /// Returns the anchors of the parts of the lesson that it plays, as text or as cards.
+    pub fn sections(&self) -> impl Iterator<Item = &String> {
+        self.steps.iter().filter_map(|step| match step {
+            UnitStep::Section { id } | UnitStep::Card { id, .. } => Some(id),
+            _ => None,
+        })
+    }
+
+    /// Returns the IDs of the questions whose stored answers count for it.
+    pub fn counted_questions(&self) -> impl Iterator<Item = &String> {
+        self.questions.iter().chain(&self.credited)
+    }
+
     /// Returns its follow-up. Only a custom bank lacks it.
     #[must_use]
     pub fn find_follow_up<'b>(&self, bank: &'b Bank) -> Option<&'b Question> {
@@ -120,11 +187,8 @@ impl Unit {
 
     /// Returns whether an anchor such as `03-replication#raft` names one of the sections that the unit plays.
     pub(crate) fn plays(&self, anchor: &str) -> bool {
-        let is_section = |heading: &str| {
-            let mut steps = self.steps.iter();
-            steps.any(|step| matches!(step, UnitStep::Section { id } if id == heading))
-        };
-        self.heading_in(anchor).is_some_and(is_section)
+        let heading = self.heading_in(anchor);
+        self.sections().any(|it| Some(it.as_str()) == heading)
     }
 
     /// Returns whether `anchor` names one of its optional steps.
@@ -180,7 +244,7 @@ struct PathFile {
 }
 
 static UNITS: LazyLock<Vec<Unit>> = LazyLock::new(|| {
-    let text = QUIZ_DATA.text("quizzes/path.toml");
+    let text = kvorum_data_files::text("quizzes/path.toml");
     let file: PathFile = toml::from_str(text).expect("path.toml must be valid");
     let numbered = (1..).zip(file.units);
     Vec::from_iter(numbered.map(|(number, unit)| Unit { number, ..unit }))

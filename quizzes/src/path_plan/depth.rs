@@ -4,12 +4,12 @@
 use super::PlanSettings;
 use super::history::StudyHistory;
 use super::schedule::SESSION_MINUTES_MIN;
-use super::task::{INTERVIEW_DRILLS, Task};
+use super::task::{INTERVIEW_DRILLS, Task, exercise_id};
 use crate::design_challenges::challenge_outlines;
-use crate::internal::syllabus::Syllabus;
 use crate::lesson::{LESSON_COUNT, STAFF_CHAPTER};
 use crate::plan::Offer;
 use crate::plan_options::PlanLevel;
+use crate::syllabus::Syllabus;
 
 /// Returns the work after the path that was left this morning, in order.
 pub(super) fn tasks_after_path(
@@ -25,29 +25,33 @@ pub(super) fn tasks_after_path(
         .filter(|dive| level.includes(dive));
     let (staff_dives, dives): (Vec<_>, Vec<_>) = dives.partition(|dive| dive.is_staff);
     // Bug hunts aren't on the path, so the plan only continues one that the learner has begun.
-    let offers = offers.iter().filter(|offer| {
+    let wanted = offers.iter().filter(|offer| {
         level.includes_lesson(offer.lesson) && (offer.is_begun || !offer.is_hunt())
     });
-    let (stages, exercises): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_project_stage());
+    let (stages, exercises): (Vec<_>, Vec<_>) = wanted.partition(|it| it.is_project_stage());
+    let (track, exercises): (Vec<_>, Vec<_>) =
+        exercises.into_iter().partition(|it| it.is_coding_round);
     let exercise_task = |offer: &Offer| {
+        let id = exercise_id(&offer.item);
+        if offer.is_timed_round && history.earlier_sitting_day(&id).is_none() {
+            return Task::sitting(offer);
+        }
         let left = offer
             .minutes
             .saturating_sub(history.earlier_exercise_minutes(&offer.item));
         Task::exercise(offer, left.max(SESSION_MINUTES_MIN))
     };
-    let mut exercises = Vec::from_iter(exercises.into_iter().map(exercise_task));
 
     let drills = 0..INTERVIEW_DRILLS.len();
     let mut tasks = Vec::from_iter(drills.map(|number| Task::interview_drill(number, level)));
     // A passed exercise keeps its time, or another one would take its place, and the day would never end.
     let passed = history.exercises_passed_today().into_iter();
+    let passed = passed.filter(|(item, _)| offers.iter().all(|it| it.item != *item));
     tasks.extend(passed.map(|(item, it)| Task::passed_exercise(item, it.max(SESSION_MINUTES_MIN))));
     if settings.has_project {
         tasks.extend(stages.into_iter().map(exercise_task));
     }
-    if settings.has_coding_round {
-        tasks.append(&mut exercises);
-    }
+    tasks.extend(track.into_iter().map(exercise_task));
     if level == PlanLevel::Staff {
         tasks.extend([Task::staff_chapter(), Task::lesson_practice(STAFF_CHAPTER)]);
         tasks.extend(staff_dives.into_iter().map(Task::deep_dive));
@@ -62,7 +66,7 @@ pub(super) fn tasks_after_path(
         let dives = dives.iter().copied().filter(|dive| dive.lesson == lesson);
         tasks.extend(dives.map(Task::deep_dive));
     }
-    tasks.append(&mut exercises);
+    tasks.extend(exercises.into_iter().map(exercise_task));
 
     // An interview's report can also recommend a challenge that the learner has passed before.
     let assigned = history.assigned_challenges().into_iter();

@@ -3,25 +3,28 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use uuid::Uuid;
-
 use super::task::{self, Activity, Task, TaskStatus};
 use crate::bank::Bank;
-use crate::internal::challenges::{open_assignments, states_in};
-use crate::internal::drills::is_drill;
-use crate::internal::path::{PathProgress, Unit, units};
-use crate::internal::syllabus::{LessonPart, Syllabus, parts_read_in};
+use crate::cards::{Card, ends_run_through};
+use crate::challenges::{open_assignments, states_in};
+use crate::drills::is_drill;
+use crate::learner::Learner;
 use crate::learner::memory::is_in_future;
-use crate::learner::{ItemState, Learner};
 use crate::mock::{CompletedMock, completed_mocks};
+use crate::path::{PathProgress, Unit, units};
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
-use crate::plan_options::PlanLevel;
+use crate::plan_options::{PlanLevel, is_coding_round_choice};
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
+use crate::syllabus::{LessonPart, Syllabus, parts_read_in};
+use crate::typed::local_day_number;
 
 /// The item of the documents that put a task off until tomorrow. Each holds the task's id.
 pub(super) const PUT_OFF_ITEM: &str = "plan/put-off";
 const MINUTE_MS: u64 = 60_000;
+/// A round that isn't passed has had its sitting after this much recorded work, in milliseconds. Its last level is a
+/// stretch, and only the time between checks is recorded.
+const SITTING_WORK_MS_MIN: u64 = 20 * MINUTE_MS;
 
 /// What the learner has done, before today and today. Days are numbered from today, so earlier ones are negative.
 pub(super) struct StudyHistory {
@@ -32,10 +35,16 @@ pub(super) struct StudyHistory {
     finished_today: BTreeSet<String>,
     /// The day and the time at which each finished unit was done.
     pub units_done: Vec<(&'static Unit, i64, i64)>,
-    /// The days that had a drawing from memory.
-    pub drawing_days: BTreeSet<i64>,
+    /// The time of the latest drawing from memory before today.
+    pub last_drawing_ms: Option<i64>,
     /// The day and the time of each full mock interview.
     pub mocks: Vec<(i64, i64)>,
+    /// The day on which each exercise was passed, or had enough work for a sitting, by its task's id.
+    sitting_days: BTreeMap<String, i64>,
+    /// The day on which the learner last set the date, the daily time or the coding round.
+    pub plan_start_day: i64,
+    /// The days by which the plan's date is ahead of the calendar, after a trip west.
+    pub days_ahead: i64,
     /// The number of questions that were due this morning.
     pub due: u32,
     /// The length of the review's queue now.
@@ -43,8 +52,9 @@ pub(super) struct StudyHistory {
     /// The number of review questions that were answered today, and whether any of this morning's are still due.
     reviewed: u32,
     has_reviews_left: bool,
-    /// The time of today's first entry, or else the current time. What becomes due later waits for tomorrow.
-    start_ms: i64,
+    /// The number of cards that were due this morning, and how many of them are still due.
+    pub due_cards: u32,
+    cards_left: u32,
 }
 
 impl StudyHistory {
@@ -66,15 +76,23 @@ impl StudyHistory {
             .iter()
             .map(|it| it.at_ms)
             .filter(|at_ms| day_of(*at_ms) == 0);
+        // What becomes due after the first entry of today waits for tomorrow.
         let start_ms = todays.fold(now_ms, i64::min);
         let progress = PathProgress::from_attempts(&attempts, bank, start_ms);
         let current = PathProgress::from_attempts(&attempts, bank, now_ms);
-        let due_now = current.figure(store, bank)?.due as u32;
-        let drawings = attempts.iter().filter(|attempt| is_drill(attempt));
-        let drawing_days = drawings.map(|drawing| day_of(drawing.at_ms)).collect();
+        let learner = store.learner()?;
+        let due_now = current.planned_questions(bank, &learner).into_iter();
+        let due_now = due_now
+            .filter(|it| level.includes_lesson(it.lesson))
+            .count() as u32;
         let (drills, mocks): (Vec<CompletedMock>, _) = completed_mocks(&attempts)
             .into_iter()
             .partition(|mock| mock.is_drill);
+        let choices = attempts.iter().filter(|it| is_coding_round_choice(it));
+        let changes = choices.map(|it| it.at_ms);
+        let changes = changes.chain(store.plan()?.map(|it| it.at_ms));
+        let plan_start_day = changes.map(day_of).max().unwrap_or(0);
+        let sitting_days = find_sitting_days(&attempts, day_of);
         let (today, earlier): (Vec<Attempt>, _) = attempts
             .into_iter()
             .partition(|attempt| day_of(attempt.at_ms) == 0);
@@ -83,20 +101,28 @@ impl StudyHistory {
             Some((unit, day_of(at_ms), at_ms.min(now_ms)))
         });
         let syllabus = Syllabus::for_bank(bank);
+        let morning = PathProgress::from_attempts(&earlier, bank, start_ms);
+        let due_cards = morning.due_cards();
+        let is_left = |card: &&&Card| current.card_state(card).is_due;
+        let drawings = earlier.iter().filter(|attempt| is_drill(attempt));
         let mut history = Self {
             finished_earlier: finished_tasks(&earlier, syllabus, now_ms),
             finished_today: finished_tasks(&today, syllabus, now_ms),
             units_done: units_done.collect(),
-            drawing_days,
+            last_drawing_ms: drawings.map(|it| it.at_ms).max(),
+            due_cards: due_cards.len() as u32,
+            cards_left: due_cards.iter().filter(is_left).count() as u32,
             mocks: mocks
                 .iter()
                 .map(|it| (day_of(it.at_ms), it.at_ms))
                 .collect(),
+            sitting_days,
+            plan_start_day,
+            days_ahead: date - local_day_number(now_ms),
             due: 0,
             due_now,
             reviewed: 0,
             has_reviews_left: false,
-            start_ms,
             earlier,
             today,
         };
@@ -123,20 +149,21 @@ impl StudyHistory {
         history
             .finished_today
             .extend(seen.map(|(id, _)| task::challenge_id(&id)));
-        history.count_reviews(&progress, &store.learner()?, bank, level);
+        history.count_reviews(&morning, &progress, &learner, bank, level);
         Ok(history)
     }
 
-    /// Counts this morning's reviews. `progress` and `learner` include today's answers.
+    /// Counts this morning's reviews. Unlike `earlier`, `progress` and `learner` include today's answers.
     fn count_reviews(
         &mut self,
+        earlier: &PathProgress,
         progress: &PathProgress,
         learner: &Learner,
         bank: &Bank,
         level: PlanLevel,
     ) {
         let due = |progress: &PathProgress, learner: &Learner| {
-            let questions = progress.due_questions(bank, learner).into_iter();
+            let questions = progress.planned_questions(bank, learner).into_iter();
             let questions = questions.filter(|question| level.includes_lesson(question.lesson));
             Vec::from_iter(questions.map(|question| question.id.to_string()))
         };
@@ -150,8 +177,7 @@ impl StudyHistory {
                 morning.record_answer(question, answer.right, answer.hints, answer.at_ms);
             }
         }
-        let earlier = PathProgress::from_attempts(&self.earlier, bank, self.start_ms);
-        let due_this_morning = due(&earlier, &morning);
+        let due_this_morning = due(earlier, &morning);
         self.due = due_this_morning.len() as u32;
 
         // An answer doesn't record which round asked it, so any answer about earlier work counts as a review.
@@ -193,6 +219,15 @@ impl StudyHistory {
         self.finished_today.contains(id)
     }
 
+    /// Returns the day on which the round with this task id had its sitting, if that was before today.
+    pub(super) fn earlier_sitting_day(&self, id: &str) -> Option<i64> {
+        self.sitting_days.get(id).copied().filter(|day| *day < 0)
+    }
+
+    pub(super) fn had_sitting_today(&self, id: &str) -> bool {
+        self.sitting_days.get(id) == Some(&0)
+    }
+
     /// Returns how often a task was put off before today.
     pub(super) fn times_put_off(&self) -> BTreeMap<&str, usize> {
         let mut times = BTreeMap::new();
@@ -205,27 +240,6 @@ impl StudyHistory {
     /// Returns the challenges that the latest interview report before today recommended.
     pub(super) fn assigned_challenges(&self) -> Vec<&str> {
         open_assignments(&self.earlier)
-    }
-
-    /// Returns the finished chapters whose spoken answer is new or due, the new ones first.
-    pub(super) fn spoken_answers_due(&self) -> Vec<u8> {
-        let mut memories = BTreeMap::new();
-        for answer in self.earlier.iter().filter(|it| is_spoken_answer(it)) {
-            let before = memories.remove(&answer.lesson);
-            let after = ItemState::after_answer(before, answer.right, answer.hints, answer.at_ms);
-            memories.insert(answer.lesson, after);
-        }
-        let is_done = |unit: &Unit| self.was_finished_earlier(&task::unit_id(unit));
-        let chapters = units().chunk_by(|unit, next| unit.lesson == next.lesson);
-        let finished = chapters.filter(|chapter| chapter.iter().all(is_done));
-        let mut due = Vec::from_iter(finished.map(|chapter| chapter[0].lesson));
-        due.retain(|lesson| {
-            memories
-                .get(lesson)
-                .is_none_or(|it| it.is_due(self.start_ms))
-        });
-        due.sort_by_key(|lesson| memories.get(lesson).map(|it| it.memory.last_ms));
-        due
     }
 
     /// Returns the minutes spent on an exercise before today.
@@ -246,7 +260,7 @@ impl StudyHistory {
             .collect()
     }
 
-    /// Returns `task` with its status. A review that is under way keeps only the questions that are left.
+    /// Returns `task` with its status. A review that is under way keeps only the questions or cards that are left.
     pub(super) fn check_off(&self, mut task: Task) -> Task {
         let mut marks = self.today.iter();
         let is_put_off = marks.any(|mark| mark.item == PUT_OFF_ITEM && mark.answer == task.id);
@@ -261,6 +275,16 @@ impl StudyHistory {
                 };
                 is_done
             }
+            Activity::Cards => {
+                let answered = self.due_cards - self.cards_left;
+                let left = task.count.saturating_sub(answered);
+                let is_done = left == 0 || is_put_off && answered > 0;
+                if !is_done {
+                    task = Task::cards(left);
+                }
+                is_done
+            }
+            Activity::Sitting => self.had_sitting_today(&task.id),
             Activity::Exercise if exercise_minutes(&self.today, &task.id) >= task.minutes => true,
             _ => self.is_finished_today(&task.id),
         };
@@ -273,9 +297,20 @@ impl StudyHistory {
     }
 }
 
-/// Returns whether `attempt` answers a speaking prompt, whose id is a UUID, and isn't part of an interview.
-fn is_spoken_answer(attempt: &Attempt) -> bool {
-    attempt.kind == AttemptKind::Mock && attempt.item.parse::<Uuid>().is_ok()
+fn find_sitting_days(attempts: &[Attempt], day_of: impl Fn(i64) -> i64) -> BTreeMap<String, i64> {
+    let (mut days, mut spent) = (BTreeMap::new(), BTreeMap::<&str, u64>::new());
+    for check in attempts
+        .iter()
+        .filter(|it| it.kind == AttemptKind::Exercise)
+    {
+        let spent_ms = spent.entry(&check.item).or_default();
+        *spent_ms = spent_ms.saturating_add(check.elapsed_ms);
+        if check.right || *spent_ms >= SITTING_WORK_MS_MIN {
+            let id = task::exercise_id(&check.item);
+            days.entry(id).or_insert(day_of(check.at_ms));
+        }
+    }
+    days
 }
 
 fn exercise_minutes(attempts: &[Attempt], id: &str) -> u32 {
@@ -304,9 +339,9 @@ fn finished_tasks(attempts: &[Attempt], syllabus: &Syllabus, now_ms: i64) -> BTr
         AttemptKind::Quiz if attempt.exam => Some(task::EXAM_ID.to_owned()),
         AttemptKind::Quiz => Some(task::practice_id(attempt.lesson)),
         AttemptKind::Exercise => attempt.right.then(|| task::exercise_id(&attempt.item)),
+        AttemptKind::Poll if ends_run_through(attempt) => Some(task::RUN_THROUGH_ID.to_owned()),
         AttemptKind::Poll => ShortReading::from_attempt(attempt).map(ShortReading::item_id),
-        _ if is_drill(attempt) => Some(task::DRAWING_ID.to_owned()),
-        _ => is_spoken_answer(attempt).then(|| task::speaking_id(attempt.lesson)),
+        AttemptKind::Mock => is_drill(attempt).then(|| task::DRAWING_ID.to_owned()),
     });
     parts.chain(passes).chain(others).collect()
 }

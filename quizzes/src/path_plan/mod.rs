@@ -1,22 +1,26 @@
 //! The study plan: the path's units spread over the days until the interview, and the task that Continue opens.
 //!
-//! Nothing but the learner's settings is saved. `history` finds what was left this morning, `schedule` spreads that
-//! over the days, and `depth` lists what follows the path.
+//! Nothing but the learner's settings is saved. `history` finds what was left this morning, `sittings` reserves the
+//! days of a coding round, `schedule` spreads the rest over the days, and `depth` lists what follows the path.
 
 mod depth;
 mod history;
 mod schedule;
+mod sittings;
 pub(crate) mod task;
 
 use history::{PUT_OFF_ITEM, StudyHistory};
 use schedule::Scheduler;
-pub use task::{Activity, CHALLENGE_MINUTES, Task, TaskStatus, short_names, total_minutes};
+use sittings::ReservedSittings;
+pub use task::{
+    Activity, CHALLENGE_MINUTES, SITTING_MINUTES, Task, TaskStatus, short_names, total_minutes,
+};
 
 use crate::bank::Bank;
+use crate::cards::{Branch, chosen_branch};
 use crate::choose::USUAL_DAYS;
 use crate::error::QuizError;
-use crate::internal::path::{Unit, units};
-use crate::internal::syllabus::{Syllabus, mark_deep_dive_read};
+use crate::path::{Unit, units};
 use crate::plan::saved::{SavedPlans, save_time_zone};
 use crate::plan::{
     DAYS_AHEAD_MAX, DayAhead, MINUTES_USUAL, Offer, days_between, format_day_ahead, is_upcoming,
@@ -25,6 +29,7 @@ use crate::plan_options::{PlanLevel, is_project_planned, plan_level, plans_codin
 pub use crate::plan_options::{is_short_path, set_short_path};
 use crate::progress::NextStep;
 use crate::store::{RecordError, StudyStore, documents};
+use crate::syllabus::{Syllabus, mark_deep_dive_read};
 
 /// The placement test is offered until the learner has given this many answers.
 const ANSWERS_PLACED: usize = 10;
@@ -38,9 +43,11 @@ pub struct PlanSettings {
     pub minutes: u32,
     /// The level of the interview.
     pub level: PlanLevel,
+    /// The answer that the learner rehearses.
+    pub branch: Branch,
     /// Whether the learner has only two hours, for the short path.
     pub is_short: bool,
-    /// Whether the exercises come before the optional depth.
+    /// Whether the plan reserves sittings for the timed coding rounds.
     pub has_coding_round: bool,
     /// Whether the plan has the project's stages.
     pub has_project: bool,
@@ -57,6 +64,8 @@ pub struct PathPlan {
     pub past_interview_ms: Option<i64>,
     /// Whether the short path comes first, by the learner's choice or because the whole path won't fit.
     pub is_short_first: bool,
+    /// Whether a sitting of the coding round takes the place of the mock interview.
+    pub is_mock_replaced: bool,
     /// Today's tasks, in order.
     pub today: Vec<Task>,
     /// The tasks of each later day, through the day of the interview. Without a date, this covers three weeks, or goes
@@ -79,13 +88,17 @@ pub struct PathPlan {
 pub enum TaskKind {
     /// The questions that are due.
     Review,
+    /// The cards that are due.
+    Cards,
+    /// The learner's interview so far.
+    RunThrough,
     /// A unit of the path.
     Unit(&'static Unit),
     /// A drawing from memory.
     Drawing,
     /// A full mock interview.
     Mock,
-    /// Anything else, such as a spoken answer, a text or an exercise.
+    /// Anything else, such as a text or an exercise.
     Other,
 }
 
@@ -112,6 +125,8 @@ impl Task {
     pub fn kind(&self) -> TaskKind {
         match self.activity {
             Activity::Review => TaskKind::Review,
+            Activity::Cards => TaskKind::Cards,
+            Activity::RunThrough => TaskKind::RunThrough,
             Activity::Unit(unit) => TaskKind::Unit(unit),
             Activity::Drawing => TaskKind::Drawing,
             Activity::Mock => TaskKind::Mock,
@@ -169,6 +184,7 @@ impl PathPlan {
             days: interview_ms.map(|at_ms| days_between(now_ms, at_ms)),
             minutes,
             level: plan_level(store)?,
+            branch: chosen_branch(store)?,
             is_short: is_short_path(store)?,
             has_coding_round: plans_coding_round(store)?,
             has_project: is_project_planned(store)?,
@@ -176,11 +192,10 @@ impl PathPlan {
         let plans = SavedPlans::load(store, now_ms)?;
         let history = StudyHistory::load(store, bank, &plans, settings.level, now_ms)?;
         let depth = depth::tasks_after_path(&settings, &history, Syllabus::for_bank(bank), offers);
-        let mut scheduler = Scheduler::new(&settings, &history, depth);
+        let sittings = ReservedSittings::new(&settings, &history, offers);
+        let mut scheduler = Scheduler::new(&settings, &history, sittings, depth);
 
-        let mock = scheduler.needs_mock.then(|| Task::mock(settings.level));
-        let queue = scheduler.path.iter().chain(&mock).chain(&scheduler.depth);
-        let queue = Vec::from_iter(queue.cloned());
+        let queue = scheduler.work_left();
         let today = scheduler.plan_day().into_iter();
         let today = Vec::from_iter(today.map(|task| history.check_off(task)));
         let queue = queue
@@ -210,6 +225,7 @@ impl PathPlan {
             interview_ms,
             past_interview_ms,
             is_short_first: scheduler.is_short_first,
+            is_mock_replaced: scheduler.is_mock_replaced,
             today,
             later_days,
             after_today: after_today.unwrap_or_else(Task::free_practice),
@@ -252,23 +268,52 @@ impl PathPlan {
         days.collect()
     }
 
+    /// Returns the open sittings of the coding round, each with its number of days from today.
+    pub fn sittings(&self) -> impl Iterator<Item = (i64, &Task)> {
+        let days = (0..).zip(self.days());
+        let tasks = days.flat_map(|(day, tasks)| tasks.iter().map(move |it| (day, it)));
+        tasks.filter(|(_, task)| task.is_sitting() && task.is_open())
+    }
+
+    /// Returns the units that aren't done, and that no day through the interview finishes.
+    #[must_use]
+    pub fn units_left_out(&self) -> Vec<&'static Unit> {
+        let whole = self.days().flatten().filter(|task| !task.is_split);
+        let done = self.units_done.iter().map(|it| it.0);
+        let kept = Vec::from_iter(whole.filter_map(Task::unit).chain(done).map(|it| it.number));
+        let is_left_out =
+            |unit: &&Unit| self.interview_ms.is_some() && !kept.contains(&unit.number);
+        units().iter().filter(is_left_out).collect()
+    }
+
+    /// Returns the first unit of the plan that isn't done.
+    #[must_use]
+    pub fn next_unit(&self) -> Option<&'static Unit> {
+        let planned = self.days().flatten().filter_map(Task::unit);
+        let is_left = |unit: &&Unit| self.units_done.iter().all(|it| it.0.id != unit.id);
+        planned.chain(units()).find(is_left)
+    }
+
     /// Returns the time for the units that aren't done, in minutes. While a learner with only two hours is on the short
-    /// path, this counts only its units and the overview that ends it.
+    /// path, this counts only its units and the run-through that ends it.
     #[must_use]
     pub fn minutes_left(&self) -> u32 {
         let left = units()
             .iter()
             .filter(|unit| self.units_done.iter().all(|it| it.0.id != unit.id));
-        let overview = Task::overview();
-        let has_overview = self.settings.is_short
-            && self
-                .today
-                .iter()
-                .any(|it| it.id == overview.id && it.is_open());
+        let is_last = |task: &&Task| task.id == task::RUN_THROUGH_ID && task.is_open();
+        let has_short_units = self
+            .today
+            .iter()
+            .filter_map(Task::unit)
+            .any(|it| it.is_short);
+        let mut today = self.today.iter();
+        let ending = today.rfind(|it| !it.is_sitting()).filter(is_last);
+        let ending = ending.filter(|_| self.settings.is_short && has_short_units);
         let is_short =
-            has_overview || self.settings.is_short && left.clone().any(|unit| unit.is_short);
+            ending.is_some() || self.settings.is_short && left.clone().any(|unit| unit.is_short);
         let counted = left.filter(|unit| unit.is_short || !is_short);
-        counted.map(|unit| unit.minutes).sum::<u32>() + u32::from(has_overview) * overview.minutes
+        counted.map(|unit| unit.minutes).sum::<u32>() + total_minutes(ending)
     }
 
     /// Returns whether none of today's tasks is open.
@@ -296,25 +341,16 @@ impl PathPlan {
     #[must_use]
     pub fn next_step(&self) -> NextStep {
         let NextTask { task, is_today, .. } = self.next_task();
-        describe_next_step(
-            &task.instruction(),
-            is_today.then_some(task.minutes),
-            task.command,
-        )
+        let what = task.instruction();
+        let text = match is_today {
+            true => format!("{what} ({} min).", task.minutes),
+            false => format!("you're done for today. If you have more time, {what}."),
+        };
+        NextStep {
+            text,
+            command: task.command,
+        }
     }
-}
-
-/// Words the next step. A task has `minutes_today` only if it is one of today's.
-pub(crate) fn describe_next_step(
-    what: &str,
-    minutes_today: Option<u32>,
-    command: String,
-) -> NextStep {
-    let text = match minutes_today {
-        Some(minutes) => format!("{what} ({minutes} min)."),
-        None => format!("you're done for today. If you have more time, {what}."),
-    };
-    NextStep { text, command }
 }
 
 /// Returns what Continue opens.

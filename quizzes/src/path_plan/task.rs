@@ -1,22 +1,23 @@
 //! One task of the plan, with its description, its time, its command and its page.
 
+use crate::cards::{ANSWER_SECONDS, Branch};
 use crate::design_challenges::{ChallengeOutline, challenge_outlines};
+use crate::drills;
 use crate::exercise::PROJECT_COMMAND;
-use crate::internal::drills;
-use crate::internal::path::{Unit, units};
-use crate::internal::syllabus::DeepDive;
 use crate::lesson::{STAFF_CHAPTER, STAFF_CHAPTER_TITLE};
+use crate::path::{Unit, units};
 use crate::plan::{Offer, ShortReading};
 use crate::plan_options::PlanLevel;
 use crate::screen_text::count_with_noun;
+use crate::syllabus::DeepDive;
 
 /// The time for a challenge outside the path, in minutes.
 pub const CHALLENGE_MINUTES: u32 = 8;
-/// The time to give one spoken answer and read its key points, in minutes.
-pub(super) const SPEAKING_MINUTES: u32 = 2;
 pub(super) const MOCK_MINUTES: u32 = 45;
+/// The time for a timed coding round, in minutes.
+pub const SITTING_MINUTES: u32 = 45;
 const INTERVIEW_DRILL_MINUTES: u32 = 10;
-/// The time to read the overview, the cheat sheet or a model answer, in minutes.
+/// The time to read the cheat sheet or a model answer, in minutes.
 const SUMMARY_MINUTES: u32 = 5;
 const STAFF_CHAPTER_MINUTES: u32 = 20;
 const STAFF_CHAPTER_PAGE: &str = "11-staff-follow-ups";
@@ -33,6 +34,8 @@ pub(super) const INTERVIEW_DRILLS: [(&str, &str); 5] = [
 ];
 
 pub(super) const REVIEW_ID: &str = "review";
+pub(super) const CARDS_ID: &str = "cards";
+pub(super) const RUN_THROUGH_ID: &str = "run-through";
 pub(super) const DRAWING_ID: &str = "drawing";
 pub(super) const MOCK_ID: &str = "mock";
 pub(super) const EXAM_ID: &str = "exam";
@@ -42,8 +45,10 @@ pub(super) const EXAM_ID: &str = "exam";
 pub enum Activity {
     /// Answer the questions that are due.
     Review,
-    /// Give a finished chapter's 60-second answer aloud.
-    Speaking,
+    /// Answer the cards that are due.
+    Cards,
+    /// Answer the core cards of the finished units, in the interview's order.
+    RunThrough,
     /// Draw the store from memory.
     Drawing,
     /// Play a unit of the path.
@@ -58,6 +63,8 @@ pub enum Activity {
     DeepDive,
     /// Pass a challenge outside the path.
     Challenge(&'static ChallengeOutline),
+    /// Do a timed coding round, in one piece.
+    Sitting,
     /// Work on a coding exercise, a bug hunt or a project stage.
     Exercise,
     /// Answer the questions that are reserved for the exam.
@@ -72,7 +79,8 @@ impl Activity {
     pub fn name(self) -> &'static str {
         match self {
             Self::Review => "review",
-            Self::Speaking => "speaking",
+            Self::Cards => "speaking",
+            Self::RunThrough => "run_through",
             Self::Drawing => "drawing",
             Self::Unit(_) => "unit",
             Self::Mock => "interview",
@@ -83,6 +91,7 @@ impl Activity {
             Self::Reading(ShortReading::ModelAnswer(_)) => "model_answer",
             Self::DeepDive => "deep_dive",
             Self::Challenge(_) => "challenge",
+            Self::Sitting => "coding_round",
             Self::Exercise => "exercise",
             Self::Exam => "exam",
             Self::Practice => "questions",
@@ -110,7 +119,7 @@ pub struct Task {
     pub activity: Activity,
     /// The lesson, if the task is about a single one.
     pub lesson: Option<u8>,
-    /// The number of questions or spoken answers, or 0 if the task has no fixed number.
+    /// The number of questions or cards, or 0 if the task has no fixed number.
     pub count: u32,
     /// The time that the day gives to the task, in minutes.
     pub minutes: u32,
@@ -124,6 +133,8 @@ pub struct Task {
     pub is_resumed: bool,
     /// Whether the task goes on after this day.
     pub is_split: bool,
+    /// Whether the task needs a day that has time for all of it.
+    pub(super) is_one_piece: bool,
     /// An instruction in lowercase. A unit's has no verb, because that depends on how the unit is split.
     what: String,
 }
@@ -133,8 +144,9 @@ pub(super) fn minutes_for_questions(questions: u32) -> u32 {
     (questions * 11 + 5) / 10
 }
 
-pub(super) fn speaking_id(lesson: u8) -> String {
-    format!("speaking/{lesson}")
+/// Returns the minutes needed to answer this many cards again.
+pub(super) fn minutes_for_cards(cards: u32) -> u32 {
+    (cards * ANSWER_SECONDS).div_ceil(60)
 }
 
 pub(super) fn interview_drill_id(number: usize) -> String {
@@ -181,6 +193,7 @@ impl Task {
             status: TaskStatus::Open,
             is_resumed: false,
             is_split: false,
+            is_one_piece: false,
             what: what.to_owned(),
         }
     }
@@ -216,18 +229,25 @@ impl Task {
         }
     }
 
-    pub(super) fn speaking(lesson: u8) -> Self {
-        let what = format!("give a 60-second answer on lesson {lesson} aloud");
-        let command = format!("kvorum speak --lesson {lesson} --count 1");
-        let href = format!("speaking.html?lesson={lesson}&count=1");
+    /// Returns the task of answering `count` of the cards that are due.
+    pub(super) fn cards(count: u32) -> Self {
+        let what = format!("answer {} aloud", count_with_noun(count as usize, "card"));
+        let command = format!("kvorum speak --count {count}");
+        let href = format!("speaking.html?count={count}");
         let texts = [&*what, &command, &href];
-        let task = Self::new(
-            &speaking_id(lesson),
-            Activity::Speaking,
-            SPEAKING_MINUTES,
-            texts,
-        );
-        Self { count: 1, ..task }.in_lesson(lesson)
+        Self {
+            count,
+            ..Self::new(CARDS_ID, Activity::Cards, minutes_for_cards(count), texts)
+        }
+    }
+
+    pub(super) fn run_through(minutes: u32) -> Self {
+        let texts = [
+            "your interview so far",
+            "kvorum speak --interview",
+            "speaking.html?mode=interview",
+        ];
+        Self::new(RUN_THROUGH_ID, Activity::RunThrough, minutes, texts)
     }
 
     pub(super) fn drawing() -> Self {
@@ -239,9 +259,16 @@ impl Task {
         Self::new(DRAWING_ID, Activity::Drawing, drills::DRILL_MINUTES, texts)
     }
 
-    pub(super) fn mock(level: PlanLevel) -> Self {
+    /// Returns the mock interview in the scenario whose model answer is the one that the learner rehearses.
+    pub(super) fn mock(level: PlanLevel, branch: Branch) -> Self {
+        let scenario = match branch {
+            Branch::Dynamo => "cart",
+            Branch::Raft => "kv",
+        };
         let option = ("minutes", &*MOCK_MINUTES.to_string());
         let [command, href] = interview_command_and_href(option, level);
+        let command = format!("{command} --scenario {scenario}");
+        let href = format!("{href}&scenario={scenario}");
         let texts = ["do a full mock interview", &command, &href];
         Self::new(MOCK_ID, Activity::Mock, MOCK_MINUTES, texts)
     }
@@ -261,18 +288,6 @@ impl Task {
 
     fn reading(text: ShortReading, minutes: u32, texts: [&str; 3]) -> Self {
         Self::new(&text.item_id(), Activity::Reading(text), minutes, texts)
-    }
-
-    pub(super) fn overview() -> Self {
-        let (what, href) = (
-            "read the five-minute overview",
-            "five-minutes.html?task=overview",
-        );
-        Self::reading(
-            ShortReading::Overview,
-            SUMMARY_MINUTES,
-            [what, "kvorum read overview", href],
-        )
     }
 
     pub(super) fn cheat_sheet() -> Self {
@@ -347,13 +362,19 @@ impl Task {
             &offer.command,
             &href,
         ];
-        Self::new(
-            &exercise_id(&offer.item),
-            Activity::Exercise,
-            minutes,
-            texts,
-        )
-        .in_lesson(offer.lesson)
+        let id = exercise_id(&offer.item);
+        Self {
+            is_one_piece: offer.is_coding_round,
+            ..Self::new(&id, Activity::Exercise, minutes, texts).in_lesson(offer.lesson)
+        }
+    }
+
+    pub(super) fn sitting(round: &Offer) -> Self {
+        Self {
+            activity: Activity::Sitting,
+            what: format!("do coding round {}", round.name),
+            ..Self::exercise(round, SITTING_MINUTES)
+        }
     }
 
     /// Creates the task for an exercise that was passed today. It is no longer offered, so its name is unknown.
@@ -421,6 +442,12 @@ impl Task {
         matches!(self.activity, Activity::Reading(_) | Activity::DeepDive)
     }
 
+    /// Returns whether this is a timed coding round.
+    #[must_use]
+    pub fn is_sitting(&self) -> bool {
+        matches!(self.activity, Activity::Sitting)
+    }
+
     /// Returns whether the task is neither done nor put off.
     #[must_use]
     pub fn is_open(&self) -> bool {
@@ -431,6 +458,7 @@ impl Task {
     #[must_use]
     pub fn instruction(&self) -> String {
         let verb = match (self.is_resumed, self.is_split) {
+            _ if matches!(self.activity, Activity::RunThrough) => "rehearse ",
             _ if self.unit().is_none() => "",
             (false, false) => "do ",
             (false, true) => "start ",
@@ -470,16 +498,17 @@ impl Task {
             Activity::Reading(ShortReading::Essentials(lesson)) => {
                 return format!("lesson {lesson}");
             }
-            Activity::Reading(ShortReading::Overview) => "overview",
             Activity::Reading(ShortReading::ModelAnswer(_)) => "model answer",
             Activity::Reading(_) => "cheat sheet",
             Activity::Review => "review",
-            Activity::Speaking => "spoken answer",
+            Activity::Cards => "cards",
+            Activity::RunThrough => "your interview so far",
             Activity::Drawing => "drawing from memory",
             Activity::Mock => "mock interview",
             Activity::InterviewDrill => "interview drill",
             Activity::DeepDive => "deep dive",
             Activity::Challenge(_) => "challenge",
+            Activity::Sitting => "timed coding round",
             Activity::Exercise => "exercise",
             Activity::Exam => "exam",
             Activity::Practice => "questions",

@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use jiff::civil::Date;
 
-use crate::internal::path_plan::task::capitalize;
-use crate::internal::path_plan::{PathPlan, Task, short_names, total_minutes};
+use crate::path_plan::task::capitalize;
+use crate::path_plan::{PathPlan, Task, short_names, total_minutes};
 use crate::typed::today;
 
 /// The maximum length of a line without its line ending, in bytes.
@@ -32,13 +32,16 @@ impl PathPlan {
         file.push_line("PRODID:-//Kvorum//Study plan//EN");
         let dates = today(self.now_ms).series(jiff::Span::new().days(1));
         for ((ahead, tasks), date) in (0..).zip(self.days()).zip(dates.clone()) {
-            let (minutes, names) = (total_minutes(tasks), short_names(tasks));
+            let is_done = !tasks.is_empty() && !tasks.iter().any(Task::is_open);
+            let tasks = Vec::from_iter(tasks.iter().filter(|it| it.is_open()).cloned());
+            let (minutes, names) = (total_minutes(&tasks), short_names(&tasks));
             let title = match self.settings.days == Some(ahead) {
                 true => "Kvorum: interview day".to_owned(),
+                false if is_done => "Kvorum: done for today".to_owned(),
                 false if tasks.is_empty() => "Kvorum: free practice".to_owned(),
                 false => format!("Kvorum, {minutes} min: {}", names.join(", ")),
             };
-            let tasks = tasks.iter().map(describe_task);
+            let tasks = tasks.iter().map(|task| describe_task(task, home));
             let advice = format!(
                 "The plan adapts to your answers. For the current one, open {}.",
                 home.unwrap_or("the path in the course, or run kvorum plan")
@@ -62,13 +65,20 @@ impl PathPlan {
     }
 }
 
-/// Returns a task's line in an event, followed by a line for each challenge in its unit.
-fn describe_task(task: &Task) -> String {
-    let line = format!(
+/// Returns a task's line in an event, followed by a line for each challenge in its unit, or by the way to its sitting.
+fn describe_task(task: &Task, home: Option<&str>) -> String {
+    let mut line = format!(
         "- {} ({} min)\n",
         capitalize(&task.instruction()),
         task.minutes
     );
+    if task.is_sitting() {
+        let folder = home.and_then(|it| it.strip_suffix("index.html"));
+        line += &match folder.or(home.filter(|it| it.ends_with('/'))) {
+            Some(folder) => format!("  Open {folder}{}\n", task.href),
+            None => format!("  Run: {}\n", task.command),
+        };
+    }
     let challenges = task.challenge_titles().into_iter();
     challenges.fold(line, |text, title| text + "  Challenge: " + title + "\n")
 }

@@ -5,7 +5,6 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Unit};
 
-use crate::choose::USUAL_DAYS;
 use crate::typed::{parse_date, today};
 
 /// The UTC hour at which an interview date is stored.
@@ -32,15 +31,6 @@ pub fn parse_interview_date(text: &str, now_ms: i64) -> Result<i64, String> {
 /// Returns whether the interview is today or later, by the learner's calendar.
 pub(crate) fn is_upcoming(interview_ms: i64, now_ms: i64) -> bool {
     utc_date(interview_ms) >= today(now_ms)
-}
-
-/// Returns the interview day to plan for. If there is no upcoming interview, that day is three weeks from today.
-pub(crate) fn interview_ms_or_default(interview_ms: Option<i64>, now_ms: i64) -> i64 {
-    let upcoming = interview_ms.filter(|interview_ms| is_upcoming(*interview_ms, now_ms));
-    upcoming.unwrap_or_else(|| {
-        let usual = today(now_ms).saturating_add(jiff::Span::new().days(USUAL_DAYS));
-        noon_utc_ms(usual).unwrap_or(now_ms)
-    })
 }
 
 /// Describes a number of days from now: `today`, `tomorrow` or `in 5 days`.

@@ -1,35 +1,24 @@
 //! The interview date, the read marks, and the forms in which a study plan is shown.
 //!
-//! A day of the plan has the reviews that are due, and then the next units of the course's path. [`DailyPlan`] lists
+//! A day of the plan has the reviews that are due, and then the next units of the course's path. `PathPlan` lists
 //! today's tasks with their commands, and plans each later day by assuming that the previous one was completed.
 
 mod calendar;
+mod coding_round;
 mod dates;
 mod marks;
 mod reading;
 mod render;
-mod report;
 pub(crate) mod saved;
 
 use serde::Serialize;
 
 pub use dates::{DAYS_AHEAD_MAX, day_text, days_between, parse_interview_date};
-pub(crate) use dates::{
-    format_day_ahead, format_days_from_now, interview_ms_or_default, is_upcoming,
-};
+pub(crate) use dates::{format_day_ahead, format_days_from_now, is_upcoming};
 pub use marks::ShortReading;
 pub use reading::ReadingLength;
-pub(crate) use reading::WORDS_PER_MINUTE;
-pub use report::{
-    CourseCompletion, CoursePart, DailyPlan, LessonOutlook, StudyBlock, StudyKind, StudyPlan,
-    render_plan, render_today,
-};
 
 use crate::exercise::{HUNT_COMMAND, PROJECT_COMMAND};
-
-pub use crate::compat::aliases::plan::interview_on;
-pub use crate::compat::first_release::plan::{Block, Outlook};
-pub use crate::compat::study_block::mark_reading_task_done;
 
 /// The daily study time of a learner who hasn't set one, in minutes.
 pub const MINUTES_USUAL: u32 = 30;
@@ -56,6 +45,10 @@ pub struct Offer {
     pub minutes: u32,
     /// Whether the learner has started the exercise.
     pub is_begun: bool,
+    /// Whether the exercise is on the coding round's track, and the plan has that track.
+    pub is_coding_round: bool,
+    /// Whether it is also one of the timed rounds, which get whole sittings.
+    pub is_timed_round: bool,
     /// The command that starts or continues the exercise.
     pub command: String,
 }

@@ -1,7 +1,7 @@
 //! Estimates the time to read a text.
 
 /// The assumed speed for reading unfamiliar technical text, in words per minute.
-pub(crate) const WORDS_PER_MINUTE: u32 = 160;
+const WORDS_PER_MINUTE: u32 = 160;
 /// The time to predict a lab's result, run it and read the explanation, in minutes.
 const LAB_MINUTES: u32 = 2;
 

@@ -1,16 +1,14 @@
 //! Renders the plan as terminal text.
 
 use super::{day_text, format_day_ahead, format_days_from_now};
-use crate::internal::path::units;
-use crate::internal::path_plan::task::capitalize;
-use crate::internal::path_plan::{
-    Activity, PathPlan, Task, TaskStatus, short_names, total_minutes,
-};
+use crate::path::units;
+use crate::path_plan::task::capitalize;
+use crate::path_plan::{Activity, PathPlan, Task, TaskStatus, short_names, total_minutes};
 use crate::screen_text::ScreenText;
 
 /// The indentation that aligns continuation lines with a task's description.
 const BESIDE: &str = "           ";
-/// The fewest later days to list. The list goes on until the path ends with a mock interview.
+/// The fewest later days to list. The list goes on through the first mock interview and the last sitting.
 const DAYS_SHOWN_MIN: usize = 3;
 
 impl PathPlan {
@@ -30,8 +28,12 @@ impl PathPlan {
             "{date}; {} minutes per day",
             self.settings.minutes
         ));
-        if let Some(notice) = self.describe_short_path() {
-            text.push_paragraphs(&notice);
+        let coding_round = self.describe_coding_round();
+        let short_path = self.describe_short_path();
+        // Both notes say which units the plan leaves out.
+        let short_path = short_path.filter(|_| self.settings.is_short || coding_round.is_none());
+        for notice in short_path.iter().chain(&coding_round) {
+            text.push_paragraphs(notice);
         }
         text.push_raw("\n").push_heading("Today");
         let today = Vec::from_iter(self.today.iter().cloned().chain(self.units_done_ahead()));
@@ -45,7 +47,8 @@ impl PathPlan {
         let is_mock = |task: &Task| matches!(task.activity, Activity::Mock);
         let mut days = self.days();
         let shown = days.position(|tasks| tasks.iter().any(is_mock));
-        let shown = shown.map_or(usize::MAX, |day| day.max(DAYS_SHOWN_MIN));
+        let least = self.sittings().last().map_or(0, |(day, _)| day as usize);
+        let shown = shown.map_or(usize::MAX, |day| day.max(least).max(DAYS_SHOWN_MIN));
         // Leaving out a single day would save no room.
         let is_cut = self.later_days.len().saturating_sub(1) > shown;
         if !self.later_days.is_empty() {
@@ -113,7 +116,7 @@ impl PathPlan {
             }
         };
         Some(format!(
-            "{lead}: {short} units and the overview. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing."
+            "{lead}: {short} units, and then your interview so far. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing."
         ))
     }
 }

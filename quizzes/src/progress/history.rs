@@ -4,25 +4,25 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use crate::challenges::{ASSIGNMENT_PREFIX, challenge_id, states_in};
+use crate::drills::{is_drill, is_part_answer};
 use crate::finished::marks_lesson_as_read;
-use crate::internal::challenges::{ASSIGNMENT_PREFIX, challenge_id, states_in};
-use crate::internal::drills::{is_drill, is_part_answer};
-use crate::internal::path::is_unit_mark;
-use crate::internal::syllabus::marked_deep_dive;
 use crate::interview::ITEMS as SCORE_ITEMS;
 use crate::mock::{DRILL_ITEMS, INTERVIEW_ITEMS};
+use crate::path::is_unit_mark;
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
 use crate::plan_options::is_plan_option;
 use crate::store::documents::is_document;
 use crate::store::{Attempt, AttemptKind, RecordError, StudyStore};
+use crate::syllabus::marked_deep_dive;
 use crate::typed::local_day_number;
 
 /// The number of days in the history.
 const DAYS_SHOWN: i64 = 28;
 
 /// What the learner did on one day.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct StudyDay {
     /// The learner's date, as the number of days since the Unix epoch.
     pub day: i64,
@@ -48,7 +48,7 @@ pub struct StudyTotals {
 }
 
 /// The learner's study streak and recent activity.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StudyHistory {
     /// The number of consecutive days of study, ending today or yesterday.
     pub streak_days: u32,
@@ -76,7 +76,7 @@ fn ends_interview(attempt: &Attempt) -> bool {
     attempt.item.starts_with(INTERVIEW_ITEMS) || attempt.item.starts_with(DRILL_ITEMS)
 }
 
-/// Returns whether `attempt` answers a question, a poll, a puzzle or a speaking prompt.
+/// Returns whether `attempt` answers a question, a poll, a puzzle or a card.
 fn is_answer(attempt: &Attempt) -> bool {
     match attempt.kind {
         AttemptKind::Quiz => true,

@@ -1,22 +1,19 @@
 //! The learner's progress report. It is computed from the progress database and the question bank, and is never stored.
 
-mod estimate;
 mod history;
-mod readiness;
+mod lessons;
 pub(crate) mod render;
 mod weak;
 
 use serde::Serialize;
 
-pub use estimate::{LessonProgress, Progress, Raise, Trend, render_report};
 pub use history::{StudyDay, StudyHistory, StudyTotals};
-pub use readiness::Readiness;
-pub(crate) use readiness::{PlannedWork, ReadinessInputs};
+pub use lessons::LessonProgress;
 pub use render::render_progress;
-pub use weak::{WeakMisconception, WeakTopic};
+pub use weak::WeakTopic;
 
 use crate::bank::Bank;
-use crate::internal::path::{PathFigure, PathProgress};
+use crate::path::{PathFigure, PathProgress};
 use crate::store::{RecordError, StudyStore};
 
 /// What `kvorum progress` and the Progress page show.
@@ -26,6 +23,8 @@ pub struct ProgressReport {
     pub path: PathProgress,
     /// The numbers of learned units and of due questions.
     pub figure: PathFigure,
+    /// The answers and exercises in each lesson.
+    pub lessons: Vec<LessonProgress>,
     /// What the learner has done on each recent day, and in all.
     pub history: StudyHistory,
     /// The topics that the latest answers got wrong.
@@ -42,6 +41,7 @@ impl ProgressReport {
         let path = PathProgress::from_attempts(&attempts, bank, now_ms);
         Ok(Self {
             figure: path.figure(store, bank)?,
+            lessons: lessons::lesson_rows(store)?,
             history: StudyHistory::from_attempts(store, &attempts, now_ms)?,
             weak: weak::weak_topics(store, &attempts, bank)?,
             path,
@@ -64,6 +64,16 @@ impl NextStep {
         Self {
             text: "continue on the path.".to_owned(),
             command: "kvorum".to_owned(),
+        }
+    }
+
+    /// Returns the step that continues the path, whose next unit is `unit`.
+    #[cfg(feature = "record")]
+    pub(crate) fn continue_with(unit: &crate::path::Unit) -> Self {
+        let (number, title) = (unit.number, &unit.title);
+        Self {
+            text: format!("continue on the path with unit {number}, {title}."),
+            ..Self::continue_path()
         }
     }
 }

@@ -3,11 +3,10 @@
 use super::{NextStep, ProgressReport, StudyDay, StudyHistory, WeakTopic};
 use crate::bank::Bank;
 use crate::error::QuizError;
-use crate::internal::path::{PathProgress, Unit, UnitState, units};
-use crate::lesson::{STAFF_CHAPTER, lesson_title};
+use crate::path::{PathProgress, Unit, UnitState, units};
 use crate::plan::{day_text, days_between, format_days_from_now, is_upcoming};
 use crate::screen_text::{ScreenText, Tone, count_with_noun};
-use crate::store::{AttemptKind, InterviewPlan, StudyStore};
+use crate::store::{InterviewPlan, StudyStore};
 
 /// The maximum number of weak topics to list. A longer list wouldn't tell the learner where to focus.
 const WEAK_SHOWN_MAX: usize = 5;
@@ -29,27 +28,30 @@ pub fn render_progress(
     let report = ProgressReport::load(record, bank, now_ms)?;
     let mut text = ScreenText::new(width, colour);
     let streak_days = report.history.streak_days;
-    let status = describe_status(record.plan()?, None, streak_days, now_ms);
+    let status = describe_status(record.plan()?, streak_days, now_ms);
+    if report.figure.answers > 0 {
+        text.push_heading(&report.figure.can_say_line());
+    }
     text.push_heading(&report.figure.to_string());
     if !status.is_empty() {
         text.push_paragraphs(&status);
     }
     text.push_raw("\n");
-    let exercises = record.lesson_counts(AttemptKind::Exercise)?;
-    for lesson in 1..=STAFF_CHAPTER {
-        let own = Vec::from_iter(units().iter().filter(|unit| unit.lesson == lesson));
-        let exercises = exercises.iter().find(|count| count.lesson == lesson);
-        if own.is_empty() && exercises.is_none() {
+    for row in &report.lessons {
+        let own = Vec::from_iter(units().iter().filter(|unit| unit.lesson == row.lesson));
+        if own.is_empty() && row.exercises_tried == 0 {
             continue;
         }
-        let title = lesson_title(lesson).unwrap_or_default();
-        text.push_heading(&format!("Lesson {lesson}: {title}"));
+        text.push_heading(&format!("Lesson {}: {}", row.lesson, row.title));
         for unit in own {
             render_unit_row(&mut text, unit, &report.path);
         }
-        if let Some(count) = exercises {
-            let (passed, tried) = (count.ever_known, count.distinct);
-            let minutes = record.exercise_ms(lesson)?.div_ceil(60_000);
+        if row.exercises_tried > 0 {
+            let (passed, tried, minutes) = (
+                row.exercises_passed,
+                row.exercises_tried,
+                row.exercise_minutes,
+            );
             let line = format!("exercises: {passed} passed, {tried} attempted, {minutes} min");
             text.push_indented("     ", "     ", &line);
         }
@@ -65,18 +67,8 @@ pub(crate) fn render_next_step(text: &mut ScreenText, next: &NextStep) {
     text.push_raw(&format!("    {}\n", next.command));
 }
 
-/// Describes the interview's date, the due reviews and the streak.
-pub(crate) fn describe_status(
-    plan: Option<InterviewPlan>,
-    due: Option<usize>,
-    streak_days: u32,
-    now_ms: i64,
-) -> String {
-    let due = due.map(|due| match due {
-        0 => "Nothing is due for review.".to_owned(),
-        1 => "1 question is due for review.".to_owned(),
-        due => format!("{due} questions are due for review."),
-    });
+/// Describes the interview's date and the streak.
+fn describe_status(plan: Option<InterviewPlan>, streak_days: u32, now_ms: i64) -> String {
     let streak =
         (streak_days > 1).then(|| format!("You have studied {streak_days} days in a row."));
     let day = match plan {
@@ -87,7 +79,7 @@ pub(crate) fn describe_status(
         }
         _ => None,
     };
-    Vec::from_iter([day, due, streak].into_iter().flatten()).join(" ")
+    Vec::from_iter([day, streak].into_iter().flatten()).join(" ")
 }
 
 fn render_unit_row(text: &mut ScreenText, unit: &Unit, path: &PathProgress) {
@@ -143,7 +135,7 @@ fn render_trend(days: &[StudyDay]) -> String {
     format!("{marks}  {legend}\n{}.", told.join(", "))
 }
 
-pub(crate) fn render_weak_topics(text: &mut ScreenText, weak: &[WeakTopic]) {
+fn render_weak_topics(text: &mut ScreenText, weak: &[WeakTopic]) {
     if !weak.is_empty() {
         text.push_raw("\n").push_heading("Weak topics");
     }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::bank::Bank;
-use crate::internal::drills::traced_request;
+use crate::drills::traced_request;
 use crate::store::{Attempt, RecordError, StudyStore};
 
 /// Each request that a drill traces, and the section that follows it through the store.

@@ -103,7 +103,16 @@ impl Record {
     fn readable_lines(&self) -> Vec<(u64, RecordLine)> {
         let mut lines = Vec::new();
         let (mut id, mut unreadable) = (0, 0);
-        let select = format!("SELECT {ATTEMPT_COLUMNS} FROM attempt WHERE id = :id");
+        // A damaged file can't be migrated, and one of schema version 3 has no column for the missed points.
+        let columns = match self
+            .connection
+            .borrow()
+            .prepare("SELECT missed FROM attempt")
+        {
+            Ok(_) => ATTEMPT_COLUMNS.to_owned(),
+            Err(_) => ATTEMPT_COLUMNS.replace("missed", "'[]'"),
+        };
+        let select = format!("SELECT {columns} FROM attempt WHERE id = :id");
         while unreadable < UNREADABLE_MAX {
             id += 1;
             let found = self.query_rows(&select, &[(":id", &id)], decode_attempt);

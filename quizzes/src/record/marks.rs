@@ -3,13 +3,14 @@
 use rusqlite::{Connection, params};
 
 use super::{InterviewPlan, Record, RecordError, Reset, derive};
+use crate::store::plans::{after_saved_plans, current_plan};
 use crate::store::resets::plan_resets;
 
 /// Methods for interview plans and lesson resets. Reads return a [`RecordError`] if the database can't be read.
 impl Record {
     /// Returns the current interview plan, or `None` if the learner hasn't made one.
     pub fn plan(&self) -> Result<Option<InterviewPlan>, RecordError> {
-        Ok(self.plans()?.pop())
+        current_plan(self)
     }
 
     /// Returns every saved interview plan, oldest first.
@@ -40,11 +41,7 @@ impl Record {
     /// Returns [`RecordError::Refused`] if the daily minutes are out of range, or another error if the write fails.
     pub fn keep_plan(&self, plan: &InterviewPlan) -> Result<(), RecordError> {
         self.in_write_transaction(|transaction| {
-            // The plan with the latest timestamp applies, so this one must not sort before a plan from a fast clock.
-            let at_ms = self
-                .plan()?
-                .map_or(plan.at_ms, |held| held.at_ms.max(plan.at_ms));
-            insert_plan(transaction, &InterviewPlan { at_ms, ..*plan })
+            insert_plan(transaction, &after_saved_plans(self, *plan)?)
                 .map_err(|source| self.wrap_error(source))
         })
     }

@@ -9,7 +9,7 @@ use rusqlite::{Connection, Transaction, TransactionBehavior};
 /// The SQLite application id, "KVOR" in ASCII, which distinguishes our files from other programs' databases.
 pub(super) const APPLICATION_ID: i64 = 0x4B56_4F52;
 
-const LADDER: [&str; 3] = [V1, V2, V3];
+const LADDER: [&str; 4] = [V1, V2, V3, V4];
 
 /// The schema version that this build writes.
 pub(super) const VERSION: i64 = LADDER.len() as i64;
@@ -149,11 +149,14 @@ CREATE TABLE derived_state (
 ) STRICT;
 ";
 
-/// Additions that older releases can ignore. They don't raise the version, so those releases still open the record.
+/// Schema version 4 stores the points that a card's answer missed. Some releases of version 3 already added the rest.
 ///
 /// `reset_undone` lists the resets that an import reverted. The indexes serve the two lookups that a rebuild makes
 /// for every answer. Without them, a rebuild takes quadratic time.
-const ADDITION: &str = "
+const V4: &str = "
+ALTER TABLE attempt ADD COLUMN missed TEXT NOT NULL DEFAULT '[]'
+    CHECK (json_valid(missed) AND json_type(missed) = 'array');
+
 CREATE TABLE IF NOT EXISTS reset_undone (reset INTEGER PRIMARY KEY) STRICT;
 CREATE TRIGGER IF NOT EXISTS reset_undone_never_changes BEFORE UPDATE ON reset_undone
 BEGIN SELECT RAISE(ABORT, 'reset_undone is append-only: a row never changes'); END;
@@ -195,10 +198,7 @@ pub(super) fn classify_database(connection: &Connection) -> rusqlite::Result<Fil
 
 /// Returns whether the database's schema is up to date, so that it needs no migration.
 pub(super) fn is_schema_current(connection: &Connection) -> rusqlite::Result<bool> {
-    // The additions are created in one transaction, so it is enough to look for the newest one.
-    let has_addition = "SELECT count(*) FROM sqlite_schema WHERE name = 'reset_mark_by_lesson'";
-    Ok(read_pragma(connection, "user_version")? == VERSION
-        && connection.query_row(has_addition, [], |row| row.get(0))?)
+    Ok(read_pragma(connection, "user_version")? == VERSION)
 }
 
 /// Migrates the database to [`VERSION`] in one transaction, so either all migrations apply or none do.
@@ -213,7 +213,6 @@ pub(super) fn migrate_to_latest(connection: &mut Connection) -> rusqlite::Result
     for migration in migrations {
         transaction.execute_batch(migration)?;
     }
-    transaction.execute_batch(ADDITION)?;
     write_schema_version(&transaction)?;
     transaction.commit()
 }

@@ -38,9 +38,6 @@ pub use home::default_path;
 
 use home::{DatabaseLocation, LockPurpose};
 
-#[allow(deprecated)]
-pub use crate::compat::first_release::record::{ForecastCount, ItemStanding, Kept, Plan};
-
 /// The timeout for acquiring a lock that another process holds. Saving an answer is one short transaction, so reaching
 /// this timeout means that something is stuck.
 const LOCK_WAIT: Duration = Duration::from_secs(5);
@@ -243,12 +240,13 @@ fn save_attempt(transaction: &Connection, attempt: &Attempt) -> rusqlite::Result
 fn insert_attempt(connection: &Connection, attempt: &Attempt) -> rusqlite::Result<i64> {
     let answer: String = attempt.answer.chars().take(ANSWER_CHARS_MAX).collect();
     let misconceptions = serde_json::Value::from(attempt.misconceptions.clone()).to_string();
+    let missed = serde_json::Value::from(attempt.missed.clone()).to_string();
     connection
         .prepare_cached(
             "INSERT INTO attempt (at_ms, kind, item, revision, lesson, seed, answer, is_right,
                                   elapsed_ms, hints, confidence, misconceptions,
-                                  difficulty, guess, forecast, exam)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)",
+                                  difficulty, guess, forecast, exam, missed)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17)",
         )?
         .insert(params![
             attempt.at_ms,
@@ -267,6 +265,7 @@ fn insert_attempt(connection: &Connection, attempt: &Attempt) -> rusqlite::Resul
             attempt.challenge.map(|challenge| challenge.guess),
             attempt.forecast,
             attempt.exam,
+            missed,
         ])
 }
 

@@ -17,7 +17,7 @@ use crate::store::documents::NO_LESSON;
 /// The columns of the `attempt` table that [`decode_attempt`] decodes.
 pub(super) const ATTEMPT_COLUMNS: &str =
     "id, at_ms, kind, item, revision, lesson, seed, answer, is_right,
-    elapsed_ms, hints, confidence, misconceptions, difficulty, guess, forecast, exam";
+    elapsed_ms, hints, confidence, misconceptions, difficulty, guess, forecast, exam, missed";
 
 /// Read-only queries. Each returns a [`RecordError`] if the database can't be read.
 impl Record {
@@ -194,7 +194,7 @@ impl Record {
     }
 }
 
-fn read_misconceptions(row: &Row<'_>, column: usize) -> rusqlite::Result<Vec<String>> {
+fn read_ids(row: &Row<'_>, column: usize) -> rusqlite::Result<Vec<String>> {
     let text: String = row.get(column)?;
     serde_json::from_str(&text).map_err(|source| {
         rusqlite::Error::FromSqlConversionFailure(column, Type::Text, Box::new(source))
@@ -225,10 +225,11 @@ pub(super) fn decode_attempt(row: &Row<'_>) -> rusqlite::Result<StoredAttempt> {
             elapsed_ms: row.get(9)?,
             hints: row.get(10)?,
             confidence: row.get(11)?,
-            misconceptions: read_misconceptions(row, 12)?,
+            misconceptions: read_ids(row, 12)?,
             challenge: read_challenge(row, 13)?,
             forecast: row.get(15)?,
             exam: row.get(16)?,
+            missed: read_ids(row, 17)?,
         },
     })
 }

@@ -7,10 +7,11 @@ use rusqlite::Connection;
 
 use super::{IMPORT_LINES_MAX, Imported, Record, RecordError, derive, marks};
 use crate::store::resets::ResetChanges;
+use crate::store::tally::ImportTally;
 use crate::store::transfer::{
     FORMAT_ADVICE, LINE_BYTES_MAX, RecordLine, SPLIT_ADVICE, SavedLines, restored_designs,
 };
-use crate::store::{ParsedExport, export_lines};
+use crate::store::{ParsedExport, export_lines, plans};
 
 impl Record {
     /// Writes all attempts, plans and resets to `out`, each group oldest first. Returns the number of lines written.
@@ -61,7 +62,8 @@ impl Record {
             let mut saved = SavedLines::from_store(self)?;
             let designs = restored_designs(self, export)?;
             let resets = ResetChanges::for_import(self, export)?;
-            let mut imported = Imported::default();
+            let plan_notes = plans::notes_for_import(self, export)?;
+            let mut tally = ImportTally::default();
             for (number, line) in export.lines.iter().filter(|it| resets.takes(&it.1)) {
                 let is_new = saved.insert(line);
                 let taken = match line {
@@ -73,13 +75,13 @@ impl Record {
                     RecordLine::Reset(reset) => marks::insert_reset(transaction, reset),
                 };
                 match taken.map_err(|source| self.wrap_error(source)) {
-                    Ok(()) => imported.count_line(line, is_new),
+                    Ok(()) => tally.count(line, is_new),
                     Err(RecordError::Refused { source, .. }) => refused(*number, source)?,
                     Err(other) => return Err(other),
                 }
             }
             let failed = |source| self.wrap_error(source);
-            for entry in designs.iter().chain(&resets.notes) {
+            for entry in designs.iter().chain(&resets.notes).chain(&plan_notes) {
                 match super::insert_attempt(transaction, entry).map_err(failed) {
                     // The line that it is about was rejected for the same reason, and has been reported.
                     Ok(_) | Err(RecordError::Refused { .. }) => {}
@@ -89,9 +91,8 @@ impl Record {
             for reset in &resets.undone {
                 marks::undo_reset(transaction, reset).map_err(failed)?;
             }
-            imported.restored = resets.restored;
             mark_merged_and_rebuild(transaction).map_err(failed)?;
-            Ok(imported)
+            Ok(tally.finish(&resets))
         })
     }
 

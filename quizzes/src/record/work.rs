@@ -6,8 +6,8 @@ use rusqlite::params;
 use serde_json::Value;
 
 use super::{Record, RecordError};
-use crate::internal::work::WorkItems;
 use crate::store::ParsedExport;
+use crate::work::WorkItems;
 
 /// The first draft creates the table, so opening an earlier release's database doesn't change it. Those releases ignore
 /// the table, and the schema's version stays the same.

@@ -4,6 +4,8 @@
 //! effect as `q`. The [`Mode`] determines which questions are asked and when feedback is shown. All modes display
 //! questions and read answers in the same way.
 
+mod board;
+mod card;
 mod diagram;
 mod exam;
 mod page;
@@ -11,15 +13,16 @@ mod placement;
 mod poll;
 mod practice;
 mod session;
-mod speech;
+mod speaking;
 mod terminal;
 mod unit;
 
 use serde::Serialize;
 
-pub use speech::{run_speaking, speaking_sheet};
+pub use card::{CardEnd, ask_unit_card, parse_point_numbers, render_strong_answer};
+pub use speaking::{CardRound, run_speaking, speaking_sheet};
 pub use terminal::{Line, Lines, Terminal};
-pub use unit::{ask_follow_ups, ask_step_question};
+pub use unit::{ask_follow_up, ask_step_question};
 
 use crate::bank::Bank;
 use crate::choose::{ExerciseCall, QuestionPool};

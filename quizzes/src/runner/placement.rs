@@ -6,8 +6,8 @@ use super::session::{Interruption, QuizSession, ScoreSheet, to_ending};
 use crate::bank::{Bank, Question};
 use crate::choose::{PlacementStep, next_placement};
 use crate::error::QuizError;
-use crate::internal::path::{PathProgress, mark_placement_asked, units};
 use crate::learner::Learner;
+use crate::path::{PathProgress, mark_placement_asked, units};
 use crate::progress::NextStep;
 use crate::screen_text::count_with_noun;
 

@@ -6,7 +6,8 @@ use super::{Ending, Summary};
 use crate::bank::Bank;
 use crate::choose::{Chooser, QuestionPool};
 use crate::error::QuizError;
-use crate::internal::path::PathProgress;
+use crate::path::PathProgress;
+use crate::path_plan::PathPlan;
 use crate::progress::NextStep;
 use crate::screen_text::{ScreenText, count_with_noun, printable_path};
 
@@ -42,7 +43,15 @@ pub(super) fn run_practice(
         practice.print_welcome(&mut session)?;
     }
     let ending = to_ending(practice.ask_all_questions(&mut session))?;
-    let next = NextStep::continue_path();
+    let now_ms = session.clock.now_ms();
+    let has_run_out = practice.chooser.is_on_path()
+        && ending == Ending::Done
+        && practice.chooser.next(now_ms).is_none();
+    let next_unit = match has_run_out {
+        true => PathPlan::load(session.record, bank, now_ms, &[])?.next_unit(),
+        false => None,
+    };
+    let next = next_unit.map_or_else(NextStep::continue_path, NextStep::continue_with);
     let Practice { chosen, score, .. } = practice;
     let summary = score.into_summary(chosen, ending, next);
     let mut text = session.new_screen_text();
@@ -56,9 +65,15 @@ pub(super) fn run_practice(
                 "Questions come up for review when you are likely to start forgetting them.",
             );
         }
+        (_, 0) if has_run_out => {}
         _ => render_score(&mut text, &summary),
     }
-    let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
+    if has_run_out {
+        text.push_paragraphs(
+            "The units that you have done have no more questions today. To look ahead, add --lesson.",
+        );
+    }
+    let path = PathProgress::load(session.record, bank, now_ms)?;
     text.push_paragraphs(&path.figure(session.record, bank)?.to_string());
     page::render_next_step(&mut text, &summary.next);
     session.write(text)?;

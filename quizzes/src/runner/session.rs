@@ -410,7 +410,7 @@ impl<'s> QuizSession<'s> {
     /// Reads a line. Returns `None` if it is too long. `q` and the end of the input stop the session.
     ///
     /// Even a one-letter reply waits for Enter. Otherwise, an Enter typed out of habit would answer the next prompt.
-    fn read_input(&mut self) -> Result<Option<String>, Interruption> {
+    pub(super) fn read_input(&mut self) -> Result<Option<String>, Interruption> {
         Self::input_to_text(self.terminal.read_line().map_err(QuizError::from)?)
     }
 

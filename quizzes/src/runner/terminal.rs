@@ -13,7 +13,7 @@ const LINE_BYTES_MAX: usize = 1 << 20;
 pub enum Line {
     /// The text that was read, without the line terminator.
     Text(String),
-    /// The line was discarded because it was too long or wasn't valid text.
+    /// The line was discarded because it was too long.
     TooLong,
     /// The input has ended.
     End,
@@ -116,8 +116,7 @@ impl<R: BufRead, W: Write> Lines<R, W> {
     /// Creates a terminal that reads from `input` and writes to `output`.
     pub fn new(input: R, output: W) -> Self {
         Self {
-            input: TextLines::new(input)
-                .with_fallback_decoder(crate::legacy_text::decode_non_utf8_line),
+            input: TextLines::new(input).with_lenient_decoding(),
             output,
             echoes: false,
             typed: false,
@@ -154,6 +153,12 @@ impl<R: BufRead, W: Write> Terminal for Lines<R, W> {
         if self.echoes {
             let shown: String = text.chars().filter(|c| !c.is_control()).collect();
             self.write(&format!("{shown}\n"))?;
+        }
+        if text.contains(char::REPLACEMENT_CHARACTER) {
+            self.write(
+                "Part of that line isn't UTF-8 text, and was read as \u{fffd}. Save the input as UTF-8, or set the \
+                 terminal to UTF-8.\n",
+            )?;
         }
         Ok(Line::Text(text))
     }

@@ -6,14 +6,14 @@ use super::{Ending, SessionOptions, Terminal};
 use crate::bank::{Bank, Question};
 use crate::clock::Clock;
 use crate::error::QuizError;
-use crate::internal::path::{PathProgress, Unit, find_question, mark_follow_up_asked};
+use crate::path::{Unit, find_question, mark_follow_up_asked};
 use crate::record::Record;
 
-/// Asks the follow-up of `unit`, and then further questions until the unit is over.
+/// Asks the follow-up of `unit`, which ticks it off. It does nothing if a custom bank lacks the question.
 ///
 /// # Errors
 /// Returns [`QuizError`] if the session can't continue. All answers given before the error have been saved.
-pub fn ask_follow_ups(
+pub fn ask_follow_up(
     terminal: &mut dyn Terminal,
     clock: &dyn Clock,
     bank: &Bank,
@@ -23,7 +23,10 @@ pub fn ask_follow_ups(
 ) -> Result<Ending, QuizError> {
     mark_follow_up_asked(record, unit, clock.now_ms())?;
     let mut session = QuizSession::new(terminal, clock, record, options);
-    to_ending(ask_until_over(&mut session, bank, unit))
+    let question = unit.find_follow_up(bank);
+    to_ending(question.map_or(Ok(()), |it| {
+        ask(&mut session, it, "Interviewer's follow-up")
+    }))
 }
 
 /// Asks the question with this ID between two steps of a unit. It does nothing if a custom bank lacks the question.
@@ -41,27 +44,6 @@ pub fn ask_step_question(
     let mut session = QuizSession::new(terminal, clock, record, options);
     let question = find_question(bank, id);
     to_ending(question.map_or(Ok(()), |it| ask(&mut session, it, "Quick check")))
-}
-
-fn ask_until_over(
-    session: &mut QuizSession<'_>,
-    bank: &Bank,
-    unit: &Unit,
-) -> Result<(), Interruption> {
-    let mut asked = Vec::new();
-    loop {
-        let path = PathProgress::load(session.record, bank, session.clock.now_ms())?;
-        let next = path.next_question(unit, &asked);
-        let Some(question) = next.and_then(|id| find_question(bank, id)) else {
-            return Ok(());
-        };
-        let title = match asked.is_empty() {
-            true => "Interviewer's follow-up",
-            false => "Another question",
-        };
-        ask(session, question, title)?;
-        asked.push(question.id.to_string());
-    }
 }
 
 fn ask(

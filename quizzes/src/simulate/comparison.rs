@@ -9,7 +9,7 @@ use super::{
     SimulationReport,
 };
 use crate::bank::{Bank, Question};
-use crate::internal::concepts::importance;
+use crate::concepts::importance;
 use crate::learner::memory::DAY_MS;
 use crate::learner::typical_answer_ms;
 
@@ -53,7 +53,7 @@ impl ScheduleComparison {
     /// Panics if the embedded file is invalid, which that test rules out.
     #[must_use]
     pub fn published() -> Self {
-        let printed = include_str!("../../simulation.json");
+        let printed = kvorum_data_files::text("quizzes/simulation.json");
         serde_json::from_str(printed).expect("the embedded simulation.json must be a valid report")
     }
 

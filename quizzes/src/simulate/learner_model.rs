@@ -3,8 +3,6 @@
 //! A schedule sees only a learner's answers, not their internal state. There are three forgetting models, so that no
 //! schedule is evaluated only by the model that it was designed for.
 
-use std::collections::BTreeMap;
-
 use kvorum::base::rng::Rng;
 
 use crate::bank::Question;
@@ -45,10 +43,6 @@ pub struct Mind {
     law: Law,
     /// This learner's forgetting rate relative to a typical learner. Values above 1 mean faster forgetting.
     haste: f64,
-    /// The probability of solving an unseen question of medium difficulty when the rest of its lesson is fully known.
-    reach: f64,
-    /// The probability that reading a lesson teaches one of its questions of medium difficulty.
-    uptake: f64,
     items: Vec<MemoryTrace>,
 }
 
@@ -59,12 +53,6 @@ struct MemoryTrace {
     guess: f64,
     /// How hard the item is to remember, relative to a typical item. Values above 1 mean harder.
     hardness: f64,
-    lesson: u8,
-    difficulty: u8,
-    /// Whether the item has been asked during the simulation.
-    is_met: bool,
-    /// Whether the learner knows the item from experience, so that it doesn't fade.
-    is_durable: bool,
     state: RetentionState,
 }
 
@@ -87,20 +75,6 @@ const HARDNESS_SPREAD: f64 = 0.5;
 /// The standard deviation and mean of the learners' initial abilities, in logits.
 const ABILITY_SPREAD: f64 = 1.0;
 const ABILITY_MEAN: f64 = -0.5;
-/// The range from which `reach` is drawn for learners who can transfer their knowledge to new questions.
-const REACH: (f64, f64) = (0.3, 0.9);
-/// The range from which `uptake` is drawn.
-const UPTAKE: (f64, f64) = (0.2, 0.6);
-/// The fraction of the learners who have worked with distributed stores.
-const EXPERIENCED: f64 = 0.4;
-/// The mean and standard deviation of their ability, and its standard deviation between lessons, in logits.
-const EXPERIENCE_MEAN: f64 = 0.3;
-const EXPERIENCE_SPREAD: f64 = 1.5;
-const EXPERIENCE_LESSON_SPREAD: f64 = 0.7;
-/// The probability of recalling something known from experience, which allows for slips.
-const DURABLE_RECALL: f64 = 0.95;
-/// The question difficulty at which the probability of transfer equals `reach`.
-const DIFFICULTY_MIDDLING: f64 = 3.0;
 
 /// The initial half-life in days, after a missed question with feedback and after a correct answer.
 const HALF_LIFE_MISSED: f64 = 2.0;
@@ -132,10 +106,6 @@ impl Mind {
             let mut trace = MemoryTrace {
                 guess: challenge.guess,
                 hardness: (HARDNESS_SPREAD * sample_standard_normal(rng)).exp(),
-                lesson: question.lesson,
-                difficulty: question.difficulty,
-                is_met: false,
-                is_durable: false,
                 state: RetentionState::Blank,
             };
             if rng.chance(challenge.probability_known(ability)) {
@@ -147,61 +117,7 @@ impl Mind {
             trace
         });
         let items = items.collect();
-        Self {
-            law,
-            haste,
-            reach: 0.0,
-            uptake: 0.0,
-            items,
-        }
-    }
-
-    /// Lets this learner solve some unseen questions by transferring knowledge from the same lesson.
-    #[must_use]
-    pub fn with_knowledge_transfer(self, rng: &mut Rng) -> Self {
-        let (least, most) = REACH;
-        Self {
-            reach: least + (most - least) * rng.unit(),
-            ..self
-        }
-    }
-
-    /// Gives this learner a background: how much they learn from reading, and for some learners, work experience.
-    /// Unlike the prior knowledge from [`Self::new`], experience doesn't fade during the course.
-    #[must_use]
-    pub fn with_background(mut self, rng: &mut Rng) -> Self {
-        self.uptake = UPTAKE.0 + (UPTAKE.1 - UPTAKE.0) * rng.unit();
-        if !rng.chance(EXPERIENCED) {
-            return self;
-        }
-        let ability = EXPERIENCE_MEAN + EXPERIENCE_SPREAD * sample_standard_normal(rng);
-        let mut offsets = BTreeMap::new();
-        for item in &mut self.items {
-            let offset = offsets.entry(item.lesson);
-            let offset =
-                *offset.or_insert_with(|| EXPERIENCE_LESSON_SPREAD * sample_standard_normal(rng));
-            let challenge = Challenge {
-                difficulty: item.difficulty,
-                guess: item.guess,
-            };
-            item.is_durable = rng.chance(challenge.probability_known(ability + offset));
-        }
-        self
-    }
-
-    /// Simulates reading a lesson, which teaches some of its questions, and more of the easy ones.
-    pub fn read(&mut self, lesson: u8, at_ms: i64, rng: &mut Rng) {
-        self.read_fraction(lesson, 1.0, at_ms, rng);
-    }
-
-    /// Simulates reading a text that covers a fraction of a lesson.
-    pub(super) fn read_fraction(&mut self, lesson: u8, fraction: f64, at_ms: i64, rng: &mut Rng) {
-        for item in self.items.iter_mut().filter(|item| item.lesson == lesson) {
-            let difficulty = f64::from(item.difficulty) / DIFFICULTY_MIDDLING;
-            if rng.chance(fraction * self.uptake.powf(difficulty)) {
-                item.record_practice(self.law, self.haste, true, at_ms);
-            }
-        }
+        Self { law, haste, items }
     }
 
     /// Returns the probability of recalling the item at `index`.
@@ -214,39 +130,16 @@ impl Mind {
     #[must_use]
     pub fn probability_correct(&self, index: usize, at_ms: i64) -> f64 {
         let guess = self.items[index].guess;
-        guess + (1.0 - guess) * self.probability_known(index, at_ms)
-    }
-
-    /// Returns the probability that the learner recalls the item at `index` or solves it by transfer.
-    fn probability_known(&self, index: usize, at_ms: i64) -> f64 {
-        let item = &self.items[index];
-        let recalled = self.recall(index, at_ms);
-        if item.is_met || self.reach == 0.0 {
-            return recalled;
-        }
-        let lesson = || {
-            self.items
-                .iter()
-                .filter(|other| other.lesson == item.lesson)
-        };
-        let met = lesson().filter(|other| other.is_met);
-        let learnt: f64 = met
-            .map(|other| other.recall_probability(self.haste, at_ms))
-            .sum();
-        let reach = self
-            .reach
-            .powf(f64::from(item.difficulty) / DIFFICULTY_MIDDLING);
-        1.0 - (1.0 - recalled) * (1.0 - reach * learnt / lesson().count() as f64)
+        guess + (1.0 - guess) * self.recall(index, at_ms)
     }
 
     /// Simulates answering the question at `index` and learning from its feedback. Returns whether the answer was
     /// correct.
     pub fn simulate_answer(&mut self, index: usize, at_ms: i64, rng: &mut Rng) -> bool {
-        let known = self.probability_known(index, at_ms);
+        let known = self.recall(index, at_ms);
         let trace = &mut self.items[index];
         let recalled = rng.chance(known);
         let guessed = rng.chance(trace.guess);
-        trace.is_met = true;
         trace.record_practice(self.law, self.haste, recalled, at_ms);
         recalled || guessed
     }
@@ -263,15 +156,6 @@ impl Mind {
 
 impl MemoryTrace {
     fn recall_probability(&self, haste: f64, at_ms: i64) -> f64 {
-        let practiced = self.recall_from_practice(haste, at_ms);
-        match self.is_durable {
-            true => practiced.max(DURABLE_RECALL),
-            false => practiced,
-        }
-    }
-
-    /// Returns the probability of recall from study alone.
-    fn recall_from_practice(&self, haste: f64, at_ms: i64) -> f64 {
         match &self.state {
             RetentionState::Blank => 0.0,
             RetentionState::Fsrs(memory) => {
@@ -294,7 +178,7 @@ impl MemoryTrace {
     }
 
     fn record_practice(&mut self, law: Law, haste: f64, recalled: bool, at_ms: i64) {
-        let before = self.recall_from_practice(haste, at_ms);
+        let before = self.recall_probability(haste, at_ms);
         let drag = haste * self.hardness;
         self.state = match (
             law,

@@ -3,27 +3,15 @@
 //! Each learner is generated from a seed, and studies for the same period once under every schedule. A schedule sees
 //! only which answers were correct. The result is the true probability of recall, excluding guesses, averaged over all
 //! practice questions. It is reported both with and without weights for the importance of their concepts.
-//!
-//! [`simulate_exams`] uses the same learners for a different purpose, to check that the readiness estimate predicts
-//! their exam scores. [`simulate_plan`] lets them follow the study plan, to check its forecast.
 
 pub(crate) mod comparison;
-mod examined;
-mod followed;
 mod learner_model;
 mod report;
 mod schedule;
 
-pub use examined::{Examined, simulate_exams};
-pub use followed::{FollowedPlan, simulate_plan};
 pub use learner_model::{Law, Mind};
 pub use report::{ScheduleOutcome, SimulationReport};
 pub use schedule::{Schedule, ScheduleKind};
-
-use crate::bank::Bank;
-
-pub use crate::compat::aliases::simulate::{examined, followed, one_learner};
-pub use crate::compat::first_release::simulate::{Kind, Outcome};
 
 /// The maximum number of learners, so that a mistyped number can't make the simulation run forever.
 pub const LEARNERS_MAX: u32 = 10_000;
@@ -56,19 +44,3 @@ impl Default for SimulationOptions {
 
 /// The arbitrary start time of every simulation, in milliseconds since the Unix epoch.
 const START_MS: i64 = 1_700_000_000_000;
-
-/// Simulates one learner under every schedule. Returns their unweighted recall on the day of the interview, in the
-/// order of [`ScheduleKind::ALL`].
-#[must_use]
-pub fn simulate_learner(
-    bank: &Bank,
-    law: Law,
-    number: u32,
-    options: &SimulationOptions,
-) -> Vec<f64> {
-    let recalls = comparison::compare_schedules(bank, law, number, options);
-    recalls[..ScheduleKind::ALL.len()]
-        .iter()
-        .map(|it| it.unweighted)
-        .collect()
-}

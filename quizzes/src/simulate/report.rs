@@ -4,7 +4,7 @@ use kvorum::draw::{IntervalPanel, IntervalRow, intervals_svg};
 use serde::{Deserialize, Serialize};
 
 use super::comparison::ScheduleComparison;
-use super::{Law, ScheduleKind, SimulationOptions};
+use super::{Law, SimulationOptions};
 use crate::screen_text::ScreenText;
 
 /// The half-width of a 95% confidence interval, in standard errors.
@@ -45,14 +45,6 @@ pub struct SimulationReport {
 }
 
 impl SimulationReport {
-    /// Builds a report from `recalls`, which has one list of learners per forgetting model. Each learner has one recall
-    /// value per schedule.
-    #[must_use]
-    pub fn from_recalls(options: &SimulationOptions, recalls: &[(Law, Vec<Vec<f64>>)]) -> Self {
-        let names = ScheduleKind::ALL.map(ScheduleKind::name);
-        Self::summarize(options, &names, recalls, |recall| *recall)
-    }
-
     /// Builds a report on the schedules called `names`, from one `measure` of each result.
     pub(super) fn summarize<T>(
         options: &SimulationOptions,

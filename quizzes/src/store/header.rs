@@ -1,12 +1,13 @@
-//! The first line of a complete export, such as `{"export":{"version":2,"lines":120}}`. Earlier releases wrote none.
+//! The first line of a complete export, such as `{"export":{"version":3,"lines":120}}`. Earlier releases wrote none.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::Reset;
 
-/// The version of the export format. An export without a header has version 1.
-const VERSION: u64 = 2;
+/// The version of the export format. An export without a header has version 1. Version 3 adds places, notes about
+/// plans, code that isn't UTF-8, and a card's missed points.
+const VERSION: u64 = 3;
 /// These limits keep a header shorter than the longest line that an import accepts.
 const REASONS_MAX: usize = 20;
 const REASON_CHARS_MAX: usize = 400;

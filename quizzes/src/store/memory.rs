@@ -10,13 +10,14 @@ use serde::{Deserialize, Serialize};
 
 use super::derived::DerivedStats;
 use super::resets::{ResetChanges, ResetRules};
+use super::tally::ImportTally;
 use super::transfer::{
     RecordLine, SavedLines, check_attempt_ranges, check_plan_ranges, restored_designs,
 };
 use super::{
     ANSWER_CHARS_MAX, Attempt, AttemptFilter, AttemptKind, Calibration, Imported, InterviewPlan,
     LessonCount, MisconceptionCount, ParsedExport, RecordError, Reset, StoredAttempt, StudyStore,
-    rules,
+    plans, rules,
 };
 use crate::answer_store::AnswerStore;
 use crate::error::QuizError;
@@ -199,13 +200,10 @@ impl StudyStore for MemoryStudyStore {
 
     fn keep_plan(&self, plan: &InterviewPlan) -> Result<(), RecordError> {
         check_plan_ranges(plan).map_err(RecordError::OutOfRange)?;
-        // The plan with the latest timestamp applies, so this one must not sort before a plan from a fast clock.
-        let at_ms = self
-            .plan()?
-            .map_or(plan.at_ms, |held| held.at_ms.max(plan.at_ms));
+        let plan = plans::after_saved_plans(self, *plan)?;
         self.0
             .borrow_mut()
-            .append_and_apply(StudyLogEntry::Plan(InterviewPlan { at_ms, ..*plan }));
+            .append_and_apply(StudyLogEntry::Plan(plan));
         Ok(())
     }
 
@@ -247,11 +245,12 @@ impl StudyStore for MemoryStudyStore {
         let mut saved = SavedLines::from_store(self)?;
         let designs = restored_designs(self, export)?;
         let resets = ResetChanges::for_import(self, export)?;
+        let plan_notes = plans::notes_for_import(self, export)?;
         let log = &mut *self.0.borrow_mut();
-        let mut imported = Imported::default();
+        let mut tally = ImportTally::default();
         for (_, line) in export.lines.iter().filter(|it| resets.takes(&it.1)) {
             let is_new = saved.insert(line);
-            imported.count_line(line, is_new);
+            tally.count(line, is_new);
             if is_new {
                 log.append_and_apply(match line.clone() {
                     RecordLine::Attempt(attempt) => StudyLogEntry::Attempt(attempt),
@@ -260,11 +259,11 @@ impl StudyStore for MemoryStudyStore {
                 });
             }
         }
-        for entry in designs.into_iter().chain(resets.notes) {
+        let imported = tally.finish(&resets);
+        for entry in designs.into_iter().chain(resets.notes).chain(plan_notes) {
             log.append_and_apply(StudyLogEntry::Attempt(entry));
         }
         let undone = resets.undone;
-        imported.restored = resets.restored;
         if log.merged < log.attempts.len() || !undone.is_empty() {
             log.append_and_apply(StudyLogEntry::Merged { undone });
         }

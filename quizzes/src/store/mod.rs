@@ -8,9 +8,11 @@ pub(crate) mod documents;
 mod error;
 pub(crate) mod header;
 mod memory;
+pub(crate) mod plans;
 pub(crate) mod resets;
 mod rows;
 pub(crate) mod rules;
+pub(crate) mod tally;
 pub(crate) mod transfer;
 
 use std::collections::BTreeMap;
@@ -21,7 +23,8 @@ pub use rows::{
     AT_MS_MAX, AttemptFilter, Calibration, DayCount, InterviewPlan, LessonCount,
     MisconceptionCount, PLAN_MINUTES_MAX, Reset,
 };
-pub use transfer::{BadExportLine, IMPORT_LINES_MAX, Imported, ParsedExport, export_lines};
+pub use tally::Imported;
+pub use transfer::{BadExportLine, IMPORT_LINES_MAX, ParsedExport, export_lines};
 
 use self::resets::ResetRules;
 use crate::answer_store::AnswerStore;
@@ -70,9 +73,10 @@ pub trait StudyStore: AnswerStore {
     /// store has no answers. A reset in this store is undone only by the backup that was made just before it.
     fn merge(&self, export: &ParsedExport) -> Result<Imported, RecordError>;
 
-    /// Returns the current interview plan, or `None` if the learner hasn't made one.
+    /// Returns the current interview plan, or `None` if the learner hasn't made one. Each field has its latest change
+    /// from any device.
     fn plan(&self) -> Result<Option<InterviewPlan>, RecordError> {
-        Ok(self.plans()?.pop())
+        plans::current_plan(self)
     }
 
     /// Returns the attempts that count, in timestamp order. Regraded attempts and those that a reset covers are left out.

@@ -9,7 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::documents::{is_document, split};
-use super::rules::attempt_identity;
+use super::rules::{AttemptIdentity, attempt_identity};
+use super::tally::is_answer;
 use super::transfer::{ExportSource, RecordLine};
 use super::{Attempt, AttemptFilter, ParsedExport, RecordError, Reset, StudyStore};
 use crate::bank::revision::hash_text;
@@ -141,7 +142,7 @@ pub(crate) fn plan_resets(
     let (mut resets, mut count) = (Vec::new(), 0);
     for lesson in lessons {
         let own = answers.iter().filter(|it| it.lesson == lesson);
-        count += own.clone().count();
+        count += own.clone().filter(|it| is_answer(it)).count();
         let at_ms = own.map(|it| it.at_ms).fold(now_ms, i64::max);
         // The notes about an earlier reset must not apply to this one.
         let mut candidates = (at_ms..=i64::MAX).map(|at_ms| Reset { at_ms, lesson });
@@ -163,7 +164,7 @@ enum TakenResets {
 
 /// What an import does to a store's resets.
 #[derive(Debug, Default)]
-pub(crate) struct ResetChanges {
+pub(crate) struct ResetChanges<'a> {
     taken: TakenResets,
     /// The entries to add to the log.
     pub notes: Vec<Attempt>,
@@ -171,12 +172,14 @@ pub(crate) struct ResetChanges {
     pub undone: Vec<Reset>,
     /// The lessons in which answers count again because of that.
     pub restored: Vec<u8>,
+    /// The entries that count in the export, but that a reset here goes on covering.
+    pub still_reset: BTreeSet<AttemptIdentity<'a>>,
 }
 
-impl ResetChanges {
+impl<'a> ResetChanges<'a> {
     pub(crate) fn for_import(
         store: &dyn StudyStore,
-        export: &ParsedExport,
+        export: &'a ParsedExport,
     ) -> Result<Self, RecordError> {
         let mut changes = Self::default();
         if matches!(export.source, ExportSource::OwnLog) {
@@ -219,6 +222,8 @@ impl ResetChanges {
                 for reset in covering.into_iter().filter(|it| !is_undone(it)) {
                     spared.entry(reset).or_default().insert(answer_id(answer));
                 }
+            } else if counted_there {
+                changes.still_reset.insert(attempt_identity(answer));
             }
         }
         for (reset, ids) in spared {

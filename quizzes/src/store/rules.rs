@@ -84,8 +84,11 @@ pub(crate) fn calibration_bucket(forecast: f64) -> u8 {
     (forecast * 10.0).floor().clamp(0.0, 9.0) as u8
 }
 
+/// An answer's time, seed, item and kind.
+pub(crate) type AttemptIdentity<'a> = (i64, u64, &'a str, &'static str);
+
 /// Identifies an answer. Nobody answers an item twice in one millisecond, so a second match is a regrade.
-pub(crate) fn attempt_identity(attempt: &Attempt) -> (i64, u64, &str, &'static str) {
+pub(crate) fn attempt_identity(attempt: &Attempt) -> AttemptIdentity<'_> {
     (
         attempt.at_ms,
         attempt.seed,

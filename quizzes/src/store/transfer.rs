@@ -9,14 +9,13 @@ use std::fmt::Display;
 use kvorum::base::text::normalize_text;
 use serde::{Deserialize, Serialize};
 
-use super::documents::is_document;
 use super::header::ExportHeader;
 use super::resets::is_local_note;
 use super::{
     ANSWER_CHARS_MAX, AT_MS_MAX, Attempt, AttemptFilter, InterviewPlan, PLAN_MINUTES_MAX,
     RecordError, Reset, StudyStore,
 };
-use crate::internal::designs::versions::{entries_to_restore, is_design_entry};
+use crate::designs::versions::entries_to_restore;
 
 /// The highest lesson number and the longest item id, in characters, that the database's schema accepts.
 const LESSON_MAX: u8 = 99;
@@ -117,35 +116,6 @@ fn explain_parse_error(number: u64, line: &str, error: &serde_json::Error) -> St
         );
     };
     format!("line {number} {cause}; {FORMAT_ADVICE}")
-}
-
-/// A summary of the changes made by an import.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Imported {
-    /// The number of answers added.
-    pub answers: u64,
-    /// The number of answers skipped because they were already in the database.
-    pub known: u64,
-    /// The number of plans and resets added.
-    pub marks: u64,
-    /// The lessons whose reset was undone by the import, so that their earlier answers count again.
-    pub restored: Vec<u8>,
-}
-
-impl Imported {
-    /// Counts a line that was added, or skipped because it wasn't new.
-    pub(crate) fn count_line(&mut self, line: &RecordLine, is_new: bool) {
-        match (line, is_new) {
-            // A design takes many lines, so callers count designs by listing them.
-            (RecordLine::Attempt(attempt), _) if is_design_entry(attempt) => {}
-            (RecordLine::Attempt(attempt), _) if is_document(attempt) => {
-                self.marks += u64::from(is_new)
-            }
-            (RecordLine::Attempt(_), true) => self.answers += 1,
-            (RecordLine::Attempt(_), false) => self.known += 1,
-            (_, is_new) => self.marks += u64::from(is_new),
-        }
-    }
 }
 
 /// The key for detecting duplicate attempts: timestamp, kind, item, seed, correctness and answer text. Nobody answers
@@ -356,6 +326,12 @@ impl ParsedExport {
             RecordLine::Reset(reset) => Some(*reset),
             RecordLine::Attempt(_) | RecordLine::Plan(_) => None,
         })
+    }
+
+    /// Returns whether the text was empty or blank. The export of a learner without any progress still has a header.
+    #[must_use]
+    pub fn is_blank(&self) -> bool {
+        self.lines.is_empty() && self.bad.is_empty() && self.header().is_none()
     }
 
     /// Returns the lines that can't be imported.

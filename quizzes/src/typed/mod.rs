@@ -27,7 +27,3 @@ pub(crate) use quantity::{has_unit, units_match};
 pub(crate) use range::{RANGE_SIGNS, parse_range};
 #[cfg(feature = "study")]
 pub(crate) use zone::{day_number_at_offset, local_day_number, utc_offset_seconds};
-
-pub use crate::compat::aliases::typed::{count, in_unit, rate, seconds, share, size};
-#[cfg(feature = "study")]
-pub use crate::compat::aliases::typed_day::day;

@@ -53,7 +53,7 @@ pub struct ExportedWork {
 }
 
 /// The work in an export, and what its header says.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct ImportedWork {
     pub(super) documents: Vec<WorkDocument>,
     pub(super) undoes: Vec<Reset>,
@@ -67,6 +67,14 @@ impl ImportedWork {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.documents.is_empty()
+    }
+
+    /// Returns this work without the items whose key and value `is_unwanted`.
+    #[must_use]
+    pub fn without(&self, is_unwanted: impl Fn(&str, &Value) -> bool) -> Self {
+        let mut work = self.clone();
+        work.documents.retain(|it| !is_unwanted(&it.key, &it.value));
+        work
     }
 }
 

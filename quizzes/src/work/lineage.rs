@@ -120,6 +120,13 @@ impl Lineage {
     }
 }
 
+/// Returns whether `value` is the newest of the versions in `row`.
+#[must_use]
+pub fn is_newest_version(row: &Value, value: &Value) -> bool {
+    let newest = row[0].as_str();
+    newest.is_some_and(|it| split_version(it).0 == version_of(value))
+}
+
 /// The versions that resets removed here, which an ordinary import doesn't bring back.
 #[derive(Debug, Default)]
 pub(super) struct RemovedVersions {

@@ -1,57 +1,95 @@
-//! Decides what an import does to the learner's work. Like the merge of saved designs, it needs no clock and loses
-//! nothing: of two versions, the one that continues the other wins. If neither does, the imported one becomes a copy.
+//! Decides what an import does to the learner's work. It needs no clock, and loses nothing: an imported text replaces
+//! one that it descends from, and otherwise the learner's text stays. The text that loses becomes a copy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
+use super::copies::{LosingVersion, LossReason, has_copy, has_same_text, is_in_place, keep_copies};
 use super::documents::WorkDocument;
 use super::lineage::{Lineage, RemovedVersions};
-use super::{
-    ImportedWork, WorkItems, WorkKey, canonical, has_work, item_text, summarize, version_of,
-};
+use super::places::merge_place;
+use super::{ImportedWork, WorkItems, WorkKey, canonical, has_work, item_text, summarize};
+use crate::designs::{self, SavedDesign};
+use crate::store::{Imported, ParsedExport, RecordError, StudyStore};
 
-/// The effects of an import, which the caller applies.
-#[derive(Debug, Default)]
-pub struct WorkMerge {
-    /// The items to write.
-    pub changes: WorkItems,
-    /// The keys and the imported values that became copies.
-    pub conflicts: Vec<(String, Value)>,
-    /// Sentences that tell the learner what happened.
-    pub notes: Vec<String>,
+/// The effects of an import.
+#[derive(Debug)]
+pub struct WorkMerge<'a> {
+    local: &'a WorkItems,
+    merged: WorkItems,
+    notes: Vec<String>,
+    /// The versions that need a copy. A caller that keeps one in a file can remove it.
+    pub losers: Vec<LosingVersion>,
 }
 
-/// Returns the item that keeps `value` as another version of `key`.
-#[must_use]
-pub fn conflict_copy(key: &str, value: &Value) -> (String, Value) {
-    let copy = json!({ "key": key, "value": value });
-    (format!("copy/{}", version_of(&copy)), copy)
+impl WorkMerge<'_> {
+    /// Returns the items to write, with a copy of each losing version, and sentences that tell the learner what happened.
+    #[must_use]
+    pub fn finish(mut self) -> (WorkItems, Vec<String>) {
+        let is_changed = |key: &String, value: &Value| self.local.get(key) != Some(value);
+        let added = summarize(self.merged.iter().filter(|it| is_changed(it.0, it.1)));
+        let mut notes = Vec::from_iter(added.map(|it| format!("Imported {it}.")));
+        notes.extend(keep_copies(&mut self.merged, &self.losers));
+        notes.extend(self.notes);
+        self.merged.retain(|key, value| is_changed(key, value));
+        (self.merged, notes)
+    }
 }
 
-/// Merges `imported` into `local`.
+/// Adds an export's answers and saved designs to `store`. Returns the counts, and the designs that lost.
+///
+/// # Errors
+/// Returns [`RecordError`] if the store can't be read or written.
+pub fn merge_log(
+    store: &dyn StudyStore,
+    export: &ParsedExport,
+) -> Result<(Imported, Vec<LosingVersion>), RecordError> {
+    let own = designs::current(store)?;
+    let imported = store.merge(export)?;
+    let merged = designs::current(store)?;
+    let is_gone = |design: &&SavedDesign| merged.iter().all(|it| it.text != design.text);
+    let mut losers = Vec::new();
+    for (side, reason) in [
+        (own, LossReason::Replaced),
+        (designs::in_export(export), LossReason::Older),
+    ] {
+        let gone = side.iter().filter(is_gone);
+        losers.extend(gone.map(|it| LosingVersion::of_design(it, reason)));
+    }
+    Ok((imported, losers))
+}
+
+/// Merges `imported` into `local`. `losers` are those of [`merge_log`].
 #[must_use]
-pub fn merge_work(local: &WorkItems, imported: &ImportedWork) -> WorkMerge {
-    let (mut items, mut merge) = (local.clone(), WorkMerge::default());
+pub fn merge_work<'a>(
+    local: &'a WorkItems,
+    imported: &ImportedWork,
+    mut losers: Vec<LosingVersion>,
+) -> WorkMerge<'a> {
+    let (mut items, mut notes) = (local.clone(), Vec::new());
     let removed = RemovedVersions::after_undoing(&mut items, &imported.undoes);
     let (documents, removed) = split_off_removed(&imported.documents, &removed);
-    let interviews = merge_journals(&mut items, &documents, &mut merge.notes);
-    let mut older = 0;
-    for document in &documents {
+    let interviews = merge_journals(&mut items, &documents, &mut notes);
+    let mut copies = Vec::new();
+    for document in documents {
         let (mut key, value, mut is_outdated) = (document.key.clone(), &document.value, false);
         match WorkKey::parse(&document.key) {
             Some(WorkKey::Journal(_)) => continue,
+            Some(WorkKey::Place(_)) => {
+                merge_place(&mut items, key, value);
+                continue;
+            }
             Some(WorkKey::Settings) => {
                 merge_settings(items.entry(key).or_insert_with(|| value.clone()), value);
                 continue;
             }
             Some(WorkKey::Copy) => {
-                let own = value["key"].as_str().and_then(|it| local.get(it));
-                if own != Some(&value["value"]) {
-                    items.entry(key).or_insert_with(|| value.clone());
-                }
+                copies.push(document);
                 continue;
             }
+            // Even a missing file stays missing, so that starting its task gives the learner a starter.
+            Some(WorkKey::Code(_) | WorkKey::Challenge(_)) if is_empty(value) => continue,
             Some(WorkKey::InterviewDraft(id, name)) => {
                 if let Some((id, is_behind)) = interviews.get(id) {
                     (key, is_outdated) = (format!("interview/draft/{id}/{name}"), *is_behind);
@@ -59,59 +97,74 @@ pub fn merge_work(local: &WorkItems, imported: &ImportedWork) -> WorkMerge {
             }
             _ => {}
         }
-        let own = items.get(&key).filter(|it| has_work(&key, it));
-        let (mine, theirs) = (Lineage::of_item(&items, &key), document.lineage());
-        let (is_older, is_newer) = (mine.includes(&theirs), theirs.includes(&mine));
-        let has_same_text =
-            item_text(value).is_some() && own.and_then(item_text) == item_text(value);
-        match own {
-            Some(own) if canonical(own) == canonical(value) => {
-                items.extend([mine.joined_with(&theirs).to_row(&key)]);
-            }
-            // A missing draft comes back even from an old export, because the learner may have lost its file.
-            None if !is_outdated => items.extend([theirs.to_row(&key), (key, value.clone())]),
-            Some(_) if is_newer && !is_older && !is_outdated => {
-                items.extend([theirs.replacing(&mine).to_row(&key), (key, value.clone())]);
-            }
-            _ if has_same_text => {}
-            None if is_older => {}
-            _ if is_older && !is_newer => older += 1,
-            _ => merge.conflicts.push((key, value.clone())),
+        losers.extend(merge_draft(&mut items, key, document, is_outdated));
+    }
+    for WorkDocument { key, value, .. } in copies {
+        let (subject, text) = (value["key"].as_str().unwrap_or_default(), &value["value"]);
+        if !is_in_place(&items, subject, text) && !has_copy(&items, subject, text) {
+            items.insert(key.clone(), value.clone());
         }
     }
-    items.retain(|key, value| local.get(key) != Some(value));
-    let added = summarize(&items).map(|it| format!("Imported {it}."));
-    merge.notes.splice(..0, added);
-    merge.conflicts.retain(|(key, value)| {
-        let (key, copy) = conflict_copy(key, value);
-        !local.values().any(|it| *it == copy) && items.insert(key, copy).is_none()
-    });
-    let differing = count_drafts(merge.conflicts.len(), "differs", "differ");
-    merge.notes.extend(differing.map(|it| {
-        format!("{it} from yours, so Kvorum kept both. To choose, see \"Other versions\" on the Settings page.")
-    }));
-    let older = count_drafts(older, "is", "are");
-    merge
-        .notes
-        .extend(older.map(|it| format!("{it} older than yours, so Kvorum kept yours.")));
+    losers.retain(|it| !is_blank(&it.value) && !is_in_place(&items, &it.key, &it.value));
     let removed = summarize(removed.iter().map(|it| (&it.key, &it.value)));
-    merge.notes.extend(removed.map(|it| {
+    notes.extend(removed.map(|it| {
         format!("Skipped {it} that a reset removed here. To undo a reset, import its backup.")
     }));
     let omitted = imported.omitted.iter();
-    merge
-        .notes
-        .extend(omitted.map(|it| format!("This export was incomplete when it was made: {it}.")));
-    merge.changes = items;
-    merge
+    notes.extend(omitted.map(|it| format!("This export was incomplete when it was made: {it}.")));
+    WorkMerge {
+        local,
+        merged: items,
+        notes,
+        losers,
+    }
 }
 
-fn count_drafts(count: usize, singular_verb: &str, plural_verb: &str) -> Option<String> {
-    match count {
-        0 => None,
-        1 => Some(format!("1 imported draft {singular_verb}")),
-        _ => Some(format!("{count} imported drafts {plural_verb}")),
-    }
+fn is_empty(value: &Value) -> bool {
+    item_text(value).is_some_and(|it| it.trim().is_empty())
+}
+
+/// Returns whether a draft's text is empty, or is the one that the learner started from.
+fn is_blank(value: &Value) -> bool {
+    is_empty(value) || value["text"].is_string() && value["text"] == value["opening"]
+}
+
+/// Chooses between the draft under `key` and an imported one, and returns the other. The imported one `is_outdated` if its
+/// interview has gone on here.
+fn merge_draft(
+    items: &mut WorkItems,
+    key: String,
+    document: &WorkDocument,
+    is_outdated: bool,
+) -> Option<LosingVersion> {
+    let value = &document.value;
+    let own = items.get(&key).filter(|it| has_work(&key, it));
+    let (mine, theirs) = (Lineage::of_item(items, &key), document.lineage());
+    let (is_older, is_newer) = (mine.includes(&theirs), theirs.includes(&mine));
+    // Any work replaces a blank draft, even from an old export, because the learner may have lost or emptied its file.
+    let own = own.filter(|it| !is_blank(it) || is_blank(value)).cloned();
+    let reason = match own {
+        Some(own) if canonical(&own) == canonical(value) => {
+            items.extend([mine.joined_with(&theirs).to_row(&key)]);
+            return None;
+        }
+        None if !is_outdated => {
+            items.extend([theirs.to_row(&key), (key, value.clone())]);
+            return None;
+        }
+        Some(own) if is_blank(value) && !has_same_text(&own, value) => return None,
+        Some(own) if is_newer && !is_older && !is_outdated => {
+            let versions = theirs.replacing(&mine).to_row(&key);
+            items.extend([versions, (key.clone(), value.clone())]);
+            let (value, reason) = (own, LossReason::Replaced);
+            return Some(LosingVersion { key, value, reason });
+        }
+        None if is_older => LossReason::Older,
+        _ if is_older && !is_newer => LossReason::Older,
+        _ => LossReason::Conflict,
+    };
+    let value = value.clone();
+    Some(LosingVersion { key, value, reason })
 }
 
 /// Returns the documents to merge, and those that a reset removed here. An interview is removed only if all its parts are.

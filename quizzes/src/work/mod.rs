@@ -4,16 +4,22 @@
 //! SQLite or in files. They change with every keystroke, so they stay out of the append-only log. An export carries
 //! them as documents, like saved designs.
 
+mod copies;
 mod documents;
 mod lineage;
 mod merge;
+mod places;
+mod raw_bytes;
 mod reset;
 
 use std::collections::BTreeMap;
 
+pub use copies::{LosingVersion, LossReason, conflict_copy};
 pub use documents::{ExportedWork, ImportedWork, export_work, take_work};
-pub use lineage::removed_versions_row;
-pub use merge::{WorkMerge, conflict_copy, merge_work};
+pub use lineage::{is_newest_version, removed_versions_row};
+pub use merge::{WorkMerge, merge_log, merge_work};
+pub use places::{PUZZLE_PLACE_PREFIX, cleared_place};
+pub use raw_bytes::{escape_bytes, unescape_bytes};
 pub use reset::PlannedReset;
 use serde_json::Value;
 
@@ -50,7 +56,7 @@ pub enum WorkKey<'a> {
     Code(&'a str),
     /// [`MODULE_PREFIX`] and the file's path.
     Module(&'a str),
-    /// [`PLACE_PREFIX`] and the unit's ID. A place stays on its device.
+    /// [`PLACE_PREFIX`] and the unit's ID, or [`PUZZLE_PLACE_PREFIX`] and a puzzle's.
     Place(&'a str),
     /// [`SETTINGS_KEY`].
     Settings,
@@ -60,7 +66,7 @@ pub enum WorkKey<'a> {
     InterviewDraft(&'a str, &'a str),
     /// `whiteboard/drafts/ID`.
     Drawing,
-    /// `copy/ID`, which holds the `key` and the `value` of a version that conflicted with the current one.
+    /// `copy/ID`, which holds the `key` and the `value` of a version that lost to the current one.
     Copy,
 }
 
@@ -109,7 +115,10 @@ impl<'a> WorkKey<'a> {
 
     /// Returns whether an import chooses between two versions of this item. Other items merge, or never change.
     fn has_versions(self) -> bool {
-        !matches!(self, Self::Settings | Self::Journal(_) | Self::Copy)
+        !matches!(
+            self,
+            Self::Settings | Self::Journal(_) | Self::Place(_) | Self::Copy
+        )
     }
 }
 
@@ -160,7 +169,7 @@ pub fn has_work(key: &str, value: &Value) -> bool {
         Some(WorkKey::InterviewDraft("settings", _) | WorkKey::InterviewDraft(_, "position")) => {
             false
         }
-        Some(WorkKey::Place(_)) | None => false,
+        None => false,
         Some(_) => true,
     }
 }

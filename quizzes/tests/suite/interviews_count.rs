@@ -1,12 +1,12 @@
-//! Checks that the progress database stores a mock interview's scores, and that they count toward readiness.
+//! Checks that the progress database stores a mock interview's scores, and that they count toward the estimated ability.
 
 use kvorum_quiz::choose::{Chooser, QuestionPool};
-use kvorum_quiz::internal::interviews::logged_interviews;
-use kvorum_quiz::internal::path::{find_unit, mark_unit_read, review_assignment};
 use kvorum_quiz::interview::{Held, Mark, save_score, scored_interviews};
+use kvorum_quiz::interviews::logged_interviews;
 use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::path::{ProgressReport, find_unit, mark_unit_read, review_assignment};
 use kvorum_quiz::{
-    Attempt, AttemptKind, Bank, MemoryStudyStore, Progress, Record, StudyStore, mock_completed,
+    Attempt, AttemptKind, Bank, MemoryStudyStore, Record, StudyStore, mock_completed,
 };
 
 const NOW_MS: i64 = 1_700_000_000_000;
@@ -47,7 +47,7 @@ fn scores_are_read_back_grouped_by_interview() {
 }
 
 #[test]
-fn a_good_interview_raises_readiness_and_a_bad_one_lowers_it() {
+fn a_good_interview_raises_the_ability_and_a_bad_one_lowers_it() {
     let bank = Bank::embedded().unwrap();
     let ready = |mark: Option<u8>| {
         let folder = tempfile::tempdir().unwrap();
@@ -58,8 +58,11 @@ fn a_good_interview_raises_readiness_and_a_bad_one_lowers_it() {
             NOW_MS,
             marks.as_ref().map_or(&[][..], |marks| marks),
         );
-        let progress = Progress::gather(&record, &bank, NOW_MS + 9000).unwrap();
-        progress.readiness.share
+        let learner = record.learner().unwrap();
+        let questions = bank.questions().iter();
+        questions
+            .map(|it| learner.probability_known(it, NOW_MS + 9000))
+            .sum::<f64>()
     };
     let (good, before, bad) = (ready(Some(4)), ready(None), ready(Some(1)));
     assert!(good > before && before > bad, "{good} {before} {bad}");
@@ -70,9 +73,10 @@ fn an_interview_adds_no_answers_to_the_trend() {
     let folder = tempfile::tempdir().unwrap();
     let record = Record::open(&folder.path().join("record.sqlite")).unwrap();
     interview(&record, NOW_MS, &[("api", 4), ("failures", 1)]);
-    let progress = Progress::gather(&record, &Bank::embedded().unwrap(), NOW_MS + 9000).unwrap();
-    assert!(progress.trend.days.iter().all(|day| day.answers == 0));
-    assert_eq!(progress.trend.streak_days, 1);
+    let progress =
+        ProgressReport::load(&record, &Bank::embedded().unwrap(), NOW_MS + 9000).unwrap();
+    assert!(progress.history.days.iter().all(|day| day.answers == 0));
+    assert_eq!(progress.history.streak_days, 1);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Checks that the book's figures on study schedules match the simulation, and that the adaptive schedule is ahead.
 
 use kvorum_quiz::Bank;
-use kvorum_quiz::internal::{Recall, ScheduleComparison, compare_schedules};
 use kvorum_quiz::simulate::{Law, ScheduleKind, SimulationOptions};
+use kvorum_quiz::{Recall, ScheduleComparison, compare_schedules};
 
 /// The tolerance for a figure, on a scale of 0 to 1. Math libraries round differently on different machines.
 const OFF_MAX: f64 = 0.002;

@@ -5,7 +5,7 @@
 
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum-redis-clients</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
 
   <dependencies>

@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 
 use bytes::Bytes;
-use kvorum::base::limits::{CONTEXT_BYTES_MAX, VALUE_BYTES_MAX};
+use kvorum::base::limits::{CONTEXT_BYTES_MAX, NODES_MAX, VALUE_BYTES_MAX};
 use kvorum::blocking::internal::all_setting_specs;
 use kvorum::blocking::{
     Cluster, ClusterConfig, Conflict, Context, EndedRun, FailedCheck, GetOptions, PlacementKind,
@@ -136,7 +136,13 @@ pub(crate) fn handle_cluster_op(
             *notices = cluster.take_notices();
             Ok(Response::new().put_number(CLUSTERS.register(Mutex::new(cluster))))
         }
-        Op::ClusterDefaults => Ok(write_config(Response::new(), &ClusterConfig::default())),
+        Op::ClusterDefaults => {
+            let config = match (read_store_defaults(request)?, request.read_number("nodes")?) {
+                (store, 0) => store,
+                (store, nodes) => scaled_to(store, nodes),
+            };
+            Ok(write_config(Response::new(), &config))
+        }
         Op::ClusterClose => {
             CLUSTERS.unregister(request.read_handle()?);
             Ok(Response::new())
@@ -225,9 +231,10 @@ fn dispatch_cluster_op(
 ) -> Result<Response, Failure> {
     match op {
         Op::Send => sent::start_request(cluster, sent, request),
-        Op::Told => Ok(encode_read_result(
-            cluster.wait(sent::read_ticket(sent, request)?)?,
-        )),
+        Op::Told => {
+            let read = cluster.wait(sent::read_ticket(sent, request)?)?;
+            Ok(encode_read_result(read, cluster))
+        }
         Op::ToScript => Ok(Response::new().put_str(&replay(cluster.config(), cluster.journal()))),
         Op::Put | Op::Get | Op::Delete | Op::Change => run_client_request(op, cluster, request),
         Op::Increment | Op::Cas | Op::CasDelete => registers::update_register(op, cluster, request),
@@ -277,24 +284,24 @@ fn run_client_request(
     match op {
         Op::Put => {
             let value = request.read_bytes("value", VALUE_BYTES_MAX)?;
-            let options = read_put_options(cluster, request)?;
+            let options = read_put_options(request)?;
             let context = cluster.put(key, value, &options)?;
             Ok(Response::new().put_bytes(&context.0))
         }
         Op::Delete => {
-            let options = read_put_options(cluster, request)?;
+            let options = read_put_options(request)?;
             let context = cluster.delete(key, &options)?;
             Ok(Response::new().put_bytes(&context.0))
         }
         Op::Change => {
             let change = read_crdt_change(request)?;
-            let options = read_put_options(cluster, request)?;
+            let options = read_put_options(request)?;
             let context = cluster.update(key, &change, &options)?;
             Ok(Response::new().put_bytes(&context.0))
         }
         _ => {
             let options = read_get_options(request)?;
-            Ok(encode_read_result(cluster.get(key, &options)?))
+            Ok(encode_read_result(cluster.get(key, &options)?, cluster))
         }
     }
 }
@@ -482,25 +489,28 @@ pub(crate) fn read_get_options(request: &mut Request<'_>) -> Result<GetOptions, 
     })
 }
 
-/// Reads a write's consistency level. `PutOptions.withWait` sends `wait=N` in its place.
-fn read_write_level(cluster: &Cluster, request: &mut Request<'_>) -> Result<Level, Failure> {
+/// Reads a write's consistency level or its number of replicas to wait for, which `PutOptions.withWait` sends as
+/// `wait=N` in the same place.
+fn read_level_or_wait(
+    request: &mut Request<'_>,
+) -> Result<(Option<Level>, Option<usize>), Failure> {
     let text = request.read_str("write", NAME_BYTES_MAX)?;
     let Some(replicas) = text.strip_prefix("wait=") else {
-        return parse_level("write", text);
+        return Ok((Some(parse_level("write", text)?), None));
     };
     let replicas = replicas
         .parse()
         .map_err(|_| Failure::invalid(format!("wait is {replicas}: it must be 0 or more")))?;
-    Ok(cluster.wait_level(replicas)?)
+    Ok((None, Some(replicas)))
 }
 
-pub(crate) fn read_put_options(
-    cluster: &Cluster,
-    request: &mut Request<'_>,
-) -> Result<PutOptions, Failure> {
+pub(crate) fn read_put_options(request: &mut Request<'_>) -> Result<PutOptions, Failure> {
+    let via = request.read_option(Request::read_node)?;
+    let (write, wait) = request.read_option(read_level_or_wait)?.unwrap_or_default();
     Ok(PutOptions {
-        via: request.read_option(Request::read_node)?,
-        write: request.read_option(|request| read_write_level(cluster, request))?,
+        via,
+        write,
+        wait,
         context: request.read_option(|request| {
             let context = request.read_bytes("context", CONTEXT_BYTES_MAX)?;
             Ok(Context(Bytes::copy_from_slice(context)))
@@ -543,6 +553,7 @@ fn read_crdt_change(request: &mut Request<'_>) -> Result<Change, Failure> {
 
 /// Reads a cluster configuration from the request, in the field order of `dev.kvorum.ClusterConfig`.
 fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
+    let store = read_store_defaults(request)?;
     let mut config = ClusterConfig {
         nodes: request.read_number("nodes")?,
         zones: request.read_number("zones")?,
@@ -553,7 +564,7 @@ fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
         conflict: request.read_enum(&CONFLICTS)?,
         placement: request.read_enum(&PLACEMENTS)?,
         readrepair: match request.read_bool()? {
-            true => ReadRepair::Async,
+            true => store.readrepair,
             false => ReadRepair::Off,
         },
         repair: request.read_duration("repair")?,
@@ -563,15 +574,60 @@ fn read_config(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
         loss: request.read_float()?,
         // Any 64-bit pattern is a valid seed, so read the `long` without a sign check.
         seed: request.read_handle()?,
-        ..ClusterConfig::default()
+        ..store.clone()
     };
+    // A component that has its default value follows the other settings. If the user chose it, it is among them too.
+    let majority = Level::Count(config.replication / 2 + 1);
+    for (level, usual) in [
+        (&mut config.read, store.read),
+        (&mut config.write, store.write),
+    ] {
+        if *level == majority && usual == Level::Quorum {
+            *level = usual;
+        }
+    }
+    let (mut given, usual) = (Vec::new(), scaled_to(store.clone(), config.nodes));
+    match config.replication == usual.replication {
+        true => config.replication = store.replication,
+        false => given.push("replication"),
+    }
+    match config.zones == usual.zones {
+        true => config.zones = store.zones,
+        false => given.push("zones"),
+    }
     for (name, text) in request.read_list(|request| {
         let name = request.read_str("setting", TEXT_BYTES_MAX)?;
         Ok((name, request.read_str("setting", TEXT_BYTES_MAX)?))
     })? {
-        set_cluster(&mut config, name, text)?;
+        if name != "like" {
+            set_cluster(&mut config, name, text)?;
+            given.push(name);
+        }
+    }
+    config.scale_real_store(|name| given.contains(&name));
+    if !given.contains(&"replication") {
+        config.fit_default_replication();
     }
     Ok(config)
+}
+
+/// Reads the name of a real store, or `none`, and returns its default settings.
+fn read_store_defaults(request: &mut Request<'_>) -> Result<ClusterConfig, Failure> {
+    let mut config = ClusterConfig::default();
+    set_cluster(
+        &mut config,
+        "like",
+        request.read_str("like", TEXT_BYTES_MAX)?,
+    )?;
+    Ok(config)
+}
+
+/// Returns what the defaults in `config` become for a number of nodes. A number out of range fails when the cluster starts.
+fn scaled_to(mut config: ClusterConfig, nodes: u32) -> ClusterConfig {
+    config.nodes = nodes.min(NODES_MAX);
+    config.scale_real_store(|_| false);
+    config.fit_default_replication();
+    config
 }
 
 /// Writes a cluster configuration to the response, in the field order of `dev.kvorum.ClusterConfig`.
@@ -622,14 +678,20 @@ fn non_default_settings(config: &ClusterConfig) -> Vec<(&'static str, String)> {
         "write",
         "readrepair",
     ];
-    let (mut config, mut usual) = (config.clone(), ClusterConfig::default());
+    let (mut config, mut usual) = (config.clone(), config.defaults());
+    (usual.nodes, usual.replication) = (config.nodes, config.replication);
+    usual.scale_real_store(|_| false);
+    usual.like = None;
     let mut descriptions = Vec::new();
+    let majority = (config.replication / 2 + 1).to_string();
     for setting in all_setting_specs().map(|spec| spec.setting) {
         let text = (setting.value)(&mut config).to_string();
         let is_usual = text == (setting.value)(&mut usual).to_string();
         let named = match setting.name {
-            "read" | "write" => !text.starts_with(|first: char| first.is_ascii_digit()),
-            "readrepair" => text == "blocking",
+            "read" | "write" => {
+                text == majority || !text.starts_with(|first: char| first.is_ascii_digit())
+            }
+            "readrepair" => text != "off",
             name => !FIELDS.contains(&name),
         };
         if named && !is_usual {
@@ -644,10 +706,12 @@ pub(crate) fn write_nodes(response: Response, nodes: Vec<NodeId>) -> Response {
 }
 
 /// Encodes the result of a read or an update, in the field order of `dev.kvorum.Read`.
-pub(crate) fn encode_read_result(read: Read) -> Response {
+pub(crate) fn encode_read_result(read: Read, cluster: &Cluster) -> Response {
+    let vectors = crate::vectors::describe_siblings(&read, cluster.history());
     write_values(Response::new(), read.values)
         .put_bytes(&read.context.0)
         .put_number(read.version)
+        .put_list(vectors, |response, vector| response.put_str(&vector))
 }
 
 fn write_values(response: Response, values: Vec<Bytes>) -> Response {

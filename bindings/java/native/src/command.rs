@@ -4,7 +4,7 @@
 //! therefore owns the terminal, the signals and the exit code, as if a shell had started it.
 #![expect(
     clippy::disallowed_methods,
-    reason = "this runs a program and deletes its file"
+    reason = "this runs a program and deletes a temporary file"
 )]
 
 use std::ffi::OsString;
@@ -23,17 +23,24 @@ use crate::response::Response;
 
 /// Replaces this process with the `kvorum` executable, and returns only if that fails.
 ///
-/// The request has five fields: the path of the executable, which must be the only file in its directory; the command
-/// name that the user typed; the path of `java`; the path of the JAR, or an empty string; and the arguments.
+/// The request has six fields: the path of the executable; whether it is temporary, and then the only file in its
+/// directory; the command name that the user typed; the path of `java`; the path of the JAR, or an empty string; and the
+/// arguments.
 pub(crate) fn exec_kvorum(request: &mut Request<'_>) -> Result<Response, Failure> {
     let program = request.read_str("program", TEXT_BYTES_MAX)?;
+    let is_temporary = request.read_bool()?;
     let started_by = request.read_str("command", TEXT_BYTES_MAX)?;
     let java = request.read_str("java", TEXT_BYTES_MAX)?;
     let jar = request.read_str("jar", TEXT_BYTES_MAX)?;
     let arguments =
         request.read_list(|request| request.read_str("argument", FIELD_BYTES_SENT_MAX))?;
-    let file = open_and_unlink(Path::new(program)).map_err(exec_failure)?;
-    let error = Command::new(format!("/proc/self/fd/{}", file.as_raw_fd()))
+    let unlinked = is_temporary.then(|| open_and_unlink(Path::new(program)));
+    let unlinked = unlinked.transpose().map_err(exec_failure)?;
+    let path = match &unlinked {
+        Some(file) => format!("/proc/self/fd/{}", file.as_raw_fd()),
+        None => program.to_owned(),
+    };
+    let error = Command::new(path)
         .arg0(started_by)
         .args(raw_arguments(&arguments))
         .env("KVORUM_JAVA", java)

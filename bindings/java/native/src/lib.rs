@@ -10,11 +10,13 @@
 //! - Work runs on the caller's thread. No Rust thread is ever attached to the JVM, no array is held in a JNI critical
 //!   section, and two clusters never share a lock while they work. A long call therefore neither blocks other Java
 //!   threads nor delays a safepoint.
-//! - Java holds numeric handles, never pointers (see [`registry`]). A handle that is closed, forged, or used while
+//! - Java holds numeric handles, never pointers (see `registry`). A handle that is closed, forged, or used while
 //!   another thread closes it produces a `closed` error, not a crash. The only address that Java passes in is that of
-//!   the calling thread's [`scratch`] buffer.
-//! - A panic never unwinds into the JVM. It becomes an `InternalException` (see [`Policy`]).
+//!   the calling thread's `scratch` buffer.
+//! - A panic never unwinds into the JVM. It becomes an `InternalException` (see `Policy`).
 //! - Every length and number from Java is validated here or in the engine before it is used.
+
+use kvorum_lessons as _;
 
 mod cluster;
 #[cfg(target_os = "linux")]
@@ -38,6 +40,8 @@ mod services;
 mod store;
 mod topology;
 mod value;
+#[path = "../../../vectors.rs"]
+mod vectors;
 
 use std::any::Any;
 
@@ -74,6 +78,10 @@ fn dispatch_op(op: i32, request: &[u8], notices: &mut Vec<String>) -> Result<Res
     let mut request = Request::new(request);
     let response = match op {
         Op::Describe => describe::describe_library(),
+        Op::ContextText => {
+            let context = request.read_bytes("context", request::FIELD_BYTES_SENT_MAX)?;
+            Response::new().put_str(&vectors::describe_context(context))
+        }
         Op::ScenarioRun => scenario::run_scenario(&mut request)?,
         #[cfg(target_os = "linux")]
         Op::Command => command::exec_kvorum(&mut request)?,

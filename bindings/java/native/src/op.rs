@@ -24,6 +24,7 @@ macro_rules! operations {
 operations! {
     Describe = "DESCRIBE",
     PanicForTest = "PANIC_FOR_TEST",
+    ContextText = "CONTEXT_TEXT",
     ScenarioRun = "SCENARIO_RUN",
     ClusterStart = "CLUSTER_START",
     ClusterClose = "CLUSTER_CLOSE",

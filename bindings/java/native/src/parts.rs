@@ -13,7 +13,7 @@ use kvorum::base::stop::Stop;
 use kvorum::parts::{ObjectParts, OwnersOf, PartObject, PartValue, Raised};
 use kvorum::sim::OwnParts;
 use kvorum_exercise_runner::Language;
-use kvorum_exercise_runner::internal::{PluggableExercise, combine_parts};
+use kvorum_exercise_runner::{PluggableExercise, combine_parts};
 
 use crate::failure::Failure;
 use crate::op::Op;

@@ -30,16 +30,9 @@ pub(crate) fn update_register(
     let key = request.read_key()?;
     if op == Op::Increment {
         let by = request.read_number("by")?;
-        let (conditions, options) = (
-            read_conditions(request)?,
-            read_put_options(cluster, request)?,
-        );
-        return Ok(encode_read_result(cluster.increment(
-            key,
-            by,
-            &conditions,
-            &options,
-        )?));
+        let (conditions, options) = (read_conditions(request)?, read_put_options(request)?);
+        let read = cluster.increment(key, by, &conditions, &options)?;
+        return Ok(encode_read_result(read, cluster));
     }
     let edit = match op {
         Op::Cas => Edit::Put(Bytes::copy_from_slice(
@@ -47,16 +40,9 @@ pub(crate) fn update_register(
         )),
         _ => Edit::Delete,
     };
-    let (conditions, options) = (
-        read_conditions(request)?,
-        read_put_options(cluster, request)?,
-    );
-    Ok(encode_read_result(cluster.cas(
-        key,
-        &conditions,
-        edit,
-        &options,
-    )?))
+    let (conditions, options) = (read_conditions(request)?, read_put_options(request)?);
+    let read = cluster.cas(key, &conditions, edit, &options)?;
+    Ok(encode_read_result(read, cluster))
 }
 
 pub(crate) fn read_conditions(request: &mut Request<'_>) -> Result<Vec<Condition>, Failure> {
@@ -87,10 +73,7 @@ pub(crate) fn handle_lease_op(
     let name = request.read_str("lease name", KEY_BYTES_MAX)?;
     let holder = request.read_str("holder", VALUE_BYTES_MAX)?;
     if op == Op::AcquireLease {
-        let (ttl, options) = (
-            request.read_duration("ttl")?,
-            read_put_options(cluster, request)?,
-        );
+        let (ttl, options) = (request.read_duration("ttl")?, read_put_options(request)?);
         return Ok(write_lease(
             &cluster.acquire_lease(name, holder, ttl, &options)?,
         ));
@@ -103,13 +86,10 @@ pub(crate) fn handle_lease_op(
         until: Mono(0),
     };
     if op == Op::RenewLease {
-        let (ttl, options) = (
-            request.read_duration("ttl")?,
-            read_put_options(cluster, request)?,
-        );
+        let (ttl, options) = (request.read_duration("ttl")?, read_put_options(request)?);
         return Ok(write_lease(&cluster.renew_lease(&lease, ttl, &options)?));
     }
-    cluster.release_lease(&lease, &read_put_options(cluster, request)?)?;
+    cluster.release_lease(&lease, &read_put_options(request)?)?;
     Ok(Response::new())
 }
 

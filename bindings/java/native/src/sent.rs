@@ -59,10 +59,7 @@ pub(crate) fn start_request(
         Ok(Bytes::copy_from_slice(word))
     })?;
     let by = request.read_handle()?.cast_signed();
-    let (conditions, options) = (
-        read_conditions(request)?,
-        read_put_options(cluster, request)?,
-    );
+    let (conditions, options) = (read_conditions(request)?, read_put_options(request)?);
     let word = |place: usize| words.get(place).cloned().unwrap_or_default();
     let change = |change: Change| (change, &options);
     let (change, options) = match verb {
@@ -114,6 +111,11 @@ fn to_get_options(options: &PutOptions) -> Result<GetOptions, Failure> {
     if options.context.is_some() || options.ttl.is_some() || options.token.is_some() {
         return Err(Failure::invalid(
             "the context, ttl and token options apply only to writes; remove them from this get",
+        ));
+    }
+    if options.wait.is_some() {
+        return Err(Failure::invalid(
+            "the wait option applies only to writes; remove it from this get",
         ));
     }
     Ok(options.to_read_options())

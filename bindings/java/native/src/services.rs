@@ -27,7 +27,8 @@ pub(crate) fn handle_service_op(
     Ok(match op {
         Op::CacheGet => {
             let (key, options) = (request.read_key()?, read_get_options(request)?);
-            encode_read_result(cluster.cache().get(key, &options)?)
+            let read = cluster.cache().get(key, &options)?;
+            encode_read_result(read, cluster)
         }
         Op::CacheStartGet => {
             let (key, options) = (request.read_key()?, read_get_options(request)?);

@@ -36,7 +36,7 @@ public final class BuildNative {
         for (String name : List.of(System.mapLibraryName("kvorum_jni"), program)) {
             Files.copy(built(messages, profile, name), folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }
-        // The command is extracted at each start, which is faster without its symbols.
+        // Each start verifies the command's checksum, which is faster without its symbols.
         if (!platform.startsWith("windows")) {
             run(crate, "strip", folder.resolve(program).toString());
         }

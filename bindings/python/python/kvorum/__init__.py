@@ -162,3 +162,4 @@ __all__ = [
 # would ever release it. So clusters made before a fork are closed in the child.
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_after_fork)
+del os

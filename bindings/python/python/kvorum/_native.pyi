@@ -96,6 +96,7 @@ _Placement = Literal[
 class _Config(TypedDict):
     nodes: int
     seed: int
+    like: Literal["dynamo", "cassandra", "redis", "etcd", "dynamodb"] | None
     zones: int
     evenzones: bool
     tokens: int
@@ -107,6 +108,7 @@ class _Config(TypedDict):
     placement: _Placement
     sloppy: bool
     sloppyreads: bool
+    failfast: bool
     readrepair: Literal["off", "async", "blocking"]
     digests: bool
     hedge: Literal["off", "p99"] | float
@@ -148,6 +150,7 @@ class _Config(TypedDict):
     regiondelay: float
     failover: float
     wal: bool
+    fsync: float
     sstables: bool
     compaction: object
     bloom: bool
@@ -362,6 +365,11 @@ class Read:
     def values(self) -> list[bytes]:
         """The key's values: a single value, or the siblings in byte order. Empty if the key has no value."""
     @property
+    def vectors(self) -> list[str]:
+        """The version vector of each sibling, as text. Empty without siblings, or if the recent history doesn't have an
+        acknowledged write for each of them.
+        """
+    @property
     def context(self) -> Context:
         """The causal context. Pass it to the next write of the key, so that the write replaces the versions that this read
         saw.
@@ -447,7 +455,7 @@ class Cluster:
     ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
     asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.
 
-    Unless you set them, ``replication``, ``read`` and ``write`` shrink to fit a small cluster, as in a script.
+    Unless you set it, ``replication`` shrinks to fit a small cluster, as in a script.
 
     A setting that has no effect, and an event such as a region failover, logs a warning to the "kvorum" logger.
 
@@ -456,6 +464,7 @@ class Cluster:
 
     The cluster takes these settings, whose defaults appear in the signature:
 
+    like         a real store to imitate; other settings override its defaults
     nodes        number of nodes, named n1 to nN
     zones        number of zones; nodes are assigned round-robin
     evenzones    whether a key's replicas are spread evenly over the zones
@@ -466,8 +475,9 @@ class Cluster:
     conflict     how concurrent writes are resolved
     ttl          default time to live (TTL) of a value
     placement    how keys are assigned to nodes
-    sloppy       whether fallback nodes count toward a write quorum
+    sloppy       whether fallback nodes count toward a quorum
     sloppyreads  whether fallback nodes also count toward a read quorum
+    failfast     whether a request fails at once if too few replicas are known to be up
     readrepair   how a read repairs a stale replica
     digests      whether the other replicas in a read send only a digest first
     hedge        when a slow read is also sent to an extra replica
@@ -510,6 +520,7 @@ class Cluster:
     regiondelay  extra one-way delay between regions
     failover     how long a region is down before the others take over
     wal          whether writes go to a write-ahead log
+    fsync        interval between fsyncs; 0 to fsync before each acknowledgment
     sstables     whether a full memtable is flushed to disk
     compaction   how SSTables are merged; can also be a custom component
     bloom        whether SSTables have Bloom filters
@@ -530,23 +541,25 @@ class Cluster:
         nodes: int = 5,
         *,
         seed: int = 0,
+        like: Literal["dynamo", "cassandra", "redis", "etcd", "dynamodb"] | None = None,
         zones: int = 1,
-        evenzones: bool = False,
+        evenzones: bool = True,
         tokens: int = 16,
         replication: int = 3,
-        read: _Level = 2,
-        write: _Level = 2,
+        read: _Level = "quorum",
+        write: _Level = "quorum",
         conflict: _Kind | parts.Merge = "siblings",
         ttl: float | timedelta | None = None,
         placement: _Placement | parts.Placement | parts.Solution = "ring",
         sloppy: bool = False,
-        sloppyreads: bool = False,
+        sloppyreads: bool = True,
+        failfast: bool = False,
         readrepair: bool | Literal["off", "async", "blocking"] = "async",
         digests: bool = True,
         hedge: bool | Literal["off", "p99"] | float | timedelta = "p99",
         hints: bool | Callable[[int], parts.HintStore] | parts.Solution = True,
         hintwindow: float | timedelta = 10800.0,
-        hintfrom: Literal["write", "outage"] = "write",
+        hintfrom: Literal["write", "outage"] = "outage",
         hintrate: int = 1048576,
         repair: float | timedelta = 1.0,
         repairrate: int = 0,
@@ -582,6 +595,7 @@ class Cluster:
         regiondelay: float | timedelta = 0.025,
         failover: float | timedelta = 10.0,
         wal: bool = True,
+        fsync: float | timedelta = 0.0,
         sstables: bool = True,
         compaction: Literal["leveled", "tiered", "off"] | parts.CompactionPicker | None = None,
         bloom: bool = True,
@@ -697,8 +711,8 @@ class Cluster:
         *,
         if_absent: bool = False,
         if_exists: bool = False,
-        if_version: int | None = None,
-        if_value: bytes | str | None = None,
+        if_version: int = ...,
+        if_value: bytes | str | None = ...,
         via: str | None = None,
         write: _Level | None = None,
         timeout: float | timedelta | None = None,
@@ -721,8 +735,8 @@ class Cluster:
         *,
         if_absent: bool = False,
         if_exists: bool = False,
-        if_version: int | None = None,
-        if_value: bytes | str | None = None,
+        if_version: int = ...,
+        if_value: bytes | str | None = ...,
         via: str | None = None,
         timeout: float | timedelta | None = None,
         table: str | None = None,
@@ -737,8 +751,8 @@ class Cluster:
         version that a get() returned, and ``if_value`` a specific value. If a condition fails, nothing changes, and
         Conflict is raised with the register's current contents.
 
-        Passing None as ``if_value`` or ``if_version`` sets no condition. If the write has no other, it issues a
-        RuntimeWarning. After a get(), pass its version, which also works for a key that has no value.
+        ``if_value=None`` requires that the key has no value, so a get()'s value always works as a condition. So does
+        its version, which also notices a value that changed back. ``if_version=None`` raises InvalidArgument.
         """
     def cas_delete(
         self,
@@ -746,8 +760,8 @@ class Cluster:
         *,
         if_absent: bool = False,
         if_exists: bool = False,
-        if_version: int | None = None,
-        if_value: bytes | str | None = None,
+        if_version: int = ...,
+        if_value: bytes | str | None = ...,
         via: str | None = None,
         timeout: float | timedelta | None = None,
         table: str | None = None,
@@ -1530,7 +1544,9 @@ def hash64(data: bytes | str, seed: int = 0, /) -> int:
     function.
     """
 
-def _read(values: Sequence[bytes], context: Context, version: int, is_change: bool) -> Read:
+def _read(
+    values: Sequence[bytes], context: Context, version: int, is_change: bool, vectors: Sequence[str] | None = None
+) -> Read:
     """Reconstructs a pickled [`Read`]."""
 
 def run_script(text: str, *, name: str = "<script>", seed: int | None = None) -> Report:

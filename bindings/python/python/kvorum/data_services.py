@@ -12,7 +12,6 @@ from hashlib import sha256
 from typing import Any, Literal, Self, TypedDict, Unpack
 from uuid import UUID
 
-from kvorum._conditions import warn_if_unconditional
 from kvorum._native import Pending
 from kvorum.errors import InvalidArgument
 from kvorum.services import _Handle
@@ -37,7 +36,7 @@ class _Conditions(TypedDict, total=False):
     if_absent: bool
     if_exists: bool
     if_version: int
-    if_value: bytes | str
+    if_value: bytes | str | None
 
 
 @dataclass(frozen=True, repr=False)
@@ -50,9 +49,6 @@ class TransactionItem:
     _verb: str
     _arguments: Mapping[str, object]
     _conditions: _Conditions
-
-    def __post_init__(self) -> None:
-        warn_if_unconditional(self._conditions)
 
     @classmethod
     def put(cls, key: bytes | str, value: bytes | str, **conditions: Unpack[_Conditions]) -> Self:
@@ -77,8 +73,8 @@ class TransactionItem:
         return cls("check", {"key": key}, conditions)
 
     def __repr__(self) -> str:
-        given = {**self._arguments, **self._conditions}
-        arguments = ", ".join(f"{name}={value!r}" for name, value in given.items() if value is not None)
+        given = {name: value for name, value in self._arguments.items() if value is not None}
+        arguments = ", ".join(f"{name}={value!r}" for name, value in {**given, **self._conditions}.items())
         return f"TransactionItem.{self._verb}({arguments})"
 
 

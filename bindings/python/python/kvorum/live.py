@@ -52,6 +52,8 @@ class LiveCluster:
     ``restart_after=0.1`` or a timedelta means ``--restart-after 100ms``. ``settings`` holds its ``NAME=VALUE``
     arguments, such as ``"write=1 hints=off"`` or ``{"write": 1, "hints": False}``. Invalid ones raise
     InvalidArgument, and other failures raise Io.
+
+    A ``data`` folder that was served with a password needs one again, unless you pass ``remove_password=True``.
     """
 
     def __init__(
@@ -132,7 +134,7 @@ class LiveCluster:
         """Returns the leader of the shard that holds ``key``. With one shard, the default, you can omit the key.
 
         Waits up to 10 seconds for a leader that a majority follows, and then raises Unavailable. Raises
-        InvalidArgument if the table isn't ``raft``.
+        InvalidArgument if the cluster isn't in Raft mode.
         """
         if not isinstance(key, bytes | str):
             raise TypeError(f"key must be bytes or str, not {type(key).__name__}")
@@ -307,6 +309,7 @@ def _failure(exit_code: int, output: str) -> KvorumError:
             advice = "use table= with 'cas', 'lww' or 'siblings'"
         return InvalidArgument(f"LiveCluster has no argument {name}=; {advice}")
     message = re.split(r"\s+(?:Usage:|For more information)", message)[0].replace("[NAME=VALUE]...", "settings=")
+    message = message.replace("--remove-password", "remove_password=True")
     message = _FLAG.sub(lambda flag: f"{flag[1].replace('-', '_')}={repr(flag[2]) if flag[2] else ''}", message)
     if message.startswith("no leader"):
         return Unavailable(message)

@@ -222,7 +222,7 @@ class Hint(NamedTuple):
 
 
 class HintStore(Protocol):
-    """Which writes a node keeps for others that are away. The class is given the ``hintwindow`` in milliseconds."""
+    """Which writes a node keeps for others that are down. The class gets the age in ms at which a hint expires."""
 
     def add(self, target: str, key: bytes, oldest_ms: int | None, now_ms: int) -> bool:
         """Whether a write that ``target`` missed is kept; ``oldest_ms`` is since when a hint waits for it."""

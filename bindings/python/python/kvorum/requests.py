@@ -45,7 +45,7 @@ class _Conditions(_Terms, total=False):
     if_absent: bool
     if_exists: bool
     if_version: int
-    if_value: bytes | str
+    if_value: bytes | str | None
     token: int
     wait: int
 

@@ -81,9 +81,7 @@ impl Cluster {
     ) -> PyResult<Context> {
         let (key, value) = (extract_bytes("key", key)?, extract_bytes("value", value)?);
         let options = options::parse_write_options("put", options)?;
-        let context = self.with_cluster(py, |cluster| {
-            Ok(cluster.put(key, value, &options.into_engine_options(cluster)?)?)
-        })?;
+        let context = self.with_cluster(py, |cluster| Ok(cluster.put(key, value, &options)?))?;
         Ok(Context { context })
     }
 
@@ -106,8 +104,9 @@ impl Cluster {
     ) -> PyResult<Read> {
         let key = extract_bytes("key", key)?;
         let options = options::parse_read_options("get", options)?;
-        let read = self.with_cluster(py, |cluster| Ok(cluster.get(key, &options)?))?;
-        Ok(Read::from_read(read))
+        self.with_cluster(py, |cluster| {
+            Ok(Read::from_read(cluster.get(key, &options)?, cluster))
+        })
     }
 
     /// Reads several keys concurrently, and returns one Read for each key, in the same order. Takes the options of
@@ -129,7 +128,9 @@ impl Cluster {
         let options = options::parse_read_options("mget", options)?;
         self.with_cluster(py, |cluster| {
             let reads = cluster.get_many(&keys, &options)?.into_iter();
-            reads.map(|read| Ok(Read::from_read(read?))).collect()
+            reads
+                .map(|read| Ok(Read::from_read(read?, cluster)))
+                .collect()
         })
     }
 
@@ -148,9 +149,7 @@ impl Cluster {
     ) -> PyResult<Context> {
         let key = extract_bytes("key", key)?;
         let options = options::parse_write_options("delete", options)?;
-        let context = self.with_cluster(py, |cluster| {
-            Ok(cluster.delete(key, &options.into_engine_options(cluster)?)?)
-        })?;
+        let context = self.with_cluster(py, |cluster| Ok(cluster.delete(key, &options)?))?;
         Ok(Context { context })
     }
 
@@ -189,7 +188,7 @@ impl Cluster {
     /// the new sum and version. A retry returns the result of the first attempt.
     #[pyo3(
         signature = (key, by=None, **options),
-        text_signature = "($self, key, by=1, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
+        text_signature = "($self, key, by=1, *, if_absent=False, if_exists=False, if_version=..., if_value=..., \
             via=None, write=None, timeout=None, table=None, ttl=None, token=None, to=None, session=None, wait=None)"
     )]
     fn incr(
@@ -203,7 +202,7 @@ impl Cluster {
         let by = by.map_or(Ok(1), |by| extract_i64("by", by))?;
         let (conditions, options) = options::parse_incr_options("incr", options)?;
         let read = self.with_cluster(py, |cluster| {
-            Ok(cluster.increment(key, by, &conditions, &options.into_engine_options(cluster)?)?)
+            Ok(cluster.increment(key, by, &conditions, &options)?)
         })?;
         Ok(Read::from_update(read))
     }
@@ -215,11 +214,11 @@ impl Cluster {
     /// version that a get() returned, and ``if_value`` a specific value. If a condition fails, nothing changes, and
     /// Conflict is raised with the register's current contents.
     ///
-    /// Passing None as ``if_value`` or ``if_version`` sets no condition. If the write has no other, it issues a
-    /// RuntimeWarning. After a get(), pass its version, which also works for a key that has no value.
+    /// ``if_value=None`` requires that the key has no value, so a get()'s value always works as a condition. So does
+    /// its version, which also notices a value that changed back. ``if_version=None`` raises InvalidArgument.
     #[pyo3(
         signature = (key, value, **options),
-        text_signature = "($self, key, value, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
+        text_signature = "($self, key, value, *, if_absent=False, if_exists=False, if_version=..., if_value=..., \
             via=None, timeout=None, table=None, ttl=None, token=None, wait=None)"
     )]
     fn cas(
@@ -233,12 +232,7 @@ impl Cluster {
         let edit = Edit::Put(Bytes::copy_from_slice(value));
         let (conditions, options) = options::parse_cas_options("cas", options)?;
         let read = self.with_cluster(py, |cluster| {
-            Ok(cluster.cas(
-                key,
-                &conditions,
-                edit,
-                &options.into_engine_options(cluster)?,
-            )?)
+            Ok(cluster.cas(key, &conditions, edit, &options)?)
         })?;
         Ok(Read::from_update(read))
     }
@@ -246,7 +240,7 @@ impl Cluster {
     /// Deletes a register's value, with the same conditions as cas(). The register's version keeps increasing.
     #[pyo3(
         signature = (key, **options),
-        text_signature = "($self, key, *, if_absent=False, if_exists=False, if_version=None, if_value=None, \
+        text_signature = "($self, key, *, if_absent=False, if_exists=False, if_version=..., if_value=..., \
             via=None, timeout=None, table=None, token=None, wait=None)"
     )]
     fn cas_delete(
@@ -258,12 +252,7 @@ impl Cluster {
         let key = extract_bytes("key", key)?;
         let (conditions, options) = options::parse_cas_options("cas_delete", options)?;
         let read = self.with_cluster(py, |cluster| {
-            Ok(cluster.cas(
-                key,
-                &conditions,
-                Edit::Delete,
-                &options.into_engine_options(cluster)?,
-            )?)
+            Ok(cluster.cas(key, &conditions, Edit::Delete, &options)?)
         })?;
         Ok(Read::from_update(read))
     }

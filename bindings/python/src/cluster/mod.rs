@@ -50,7 +50,7 @@ use crate::trace::PyTrace;
 /// ``mode`` selects the architecture: 'leaderless', 'raft' (a Raft group per partition) or 'primary' (a primary with
 /// asynchronous replicas). A setting that doesn't apply to the mode raises InvalidArgument unless it has its default.
 ///
-/// Unless you set them, ``replication``, ``read`` and ``write`` shrink to fit a small cluster, as in a script.
+/// Unless you set it, ``replication`` shrinks to fit a small cluster, as in a script.
 ///
 /// A setting that has no effect, and an event such as a region failover, logs a warning to the "kvorum" logger.
 ///
@@ -59,6 +59,7 @@ use crate::trace::PyTrace;
 ///
 /// The cluster takes these settings, whose defaults appear in the signature:
 ///
+/// like         a real store to imitate; other settings override its defaults
 /// nodes        number of nodes, named n1 to nN
 /// zones        number of zones; nodes are assigned round-robin
 /// evenzones    whether a key's replicas are spread evenly over the zones
@@ -69,8 +70,9 @@ use crate::trace::PyTrace;
 /// conflict     how concurrent writes are resolved
 /// ttl          default time to live (TTL) of a value
 /// placement    how keys are assigned to nodes
-/// sloppy       whether fallback nodes count toward a write quorum
+/// sloppy       whether fallback nodes count toward a quorum
 /// sloppyreads  whether fallback nodes also count toward a read quorum
+/// failfast     whether a request fails at once if too few replicas are known to be up
 /// readrepair   how a read repairs a stale replica
 /// digests      whether the other replicas in a read send only a digest first
 /// hedge        when a slow read is also sent to an extra replica
@@ -113,6 +115,7 @@ use crate::trace::PyTrace;
 /// regiondelay  extra one-way delay between regions
 /// failover     how long a region is down before the others take over
 /// wal          whether writes go to a write-ahead log
+/// fsync        interval between fsyncs; 0 to fsync before each acknowledgment
 /// sstables     whether a full memtable is flushed to disk
 /// compaction   how SSTables are merged; can also be a custom component
 /// bloom        whether SSTables have Bloom filters
@@ -236,16 +239,17 @@ impl Cluster {
     #[new]
     #[pyo3(
         signature = (nodes=None, **settings),
-        text_signature = "(nodes=5, *, seed=0, zones=1, evenzones=False, tokens=16, replication=3, read=2, write=2, \
-            conflict='siblings', ttl=None, placement='ring', sloppy=False, sloppyreads=False, readrepair='async', \
-            digests=True, hedge='p99', hints=True, hintwindow=10800.0, hintfrom='write', hintrate=1048576, \
-            repair=1.0, repairrate=0, purge='safe', purgeevery=60.0, grace=60.0, detector='swim', gossip=1.0, \
-            health=True, memtable=262144, rate=0, burst=100, timeout=0.5, delay_min=0.001, delay_max=0.005, \
-            loss=0.0, duplicate=0.0, reorder=0.0, mutant=None, mode='leaderless', partitions=4, heartbeat=0.1, \
-            election=0.5, backlog=1000, prevote=True, checkquorum=True, leasereads=False, splitsize=67108864, \
-            splitrate=0, wait=0, minreplicas=0, regions=1, regiondelay=0.025, failover=10.0, wal=True, \
-            sstables=True, compaction=None, bloom=True, tombstones=True, zoneaware=True, memory=0, eviction=None, \
-            resolver=None, filter=None, versions=None, clock=None, difference=None, node=None)"
+        text_signature = "(nodes=5, *, seed=0, like=None, zones=1, evenzones=True, tokens=16, replication=3, read='quorum', \
+            write='quorum', conflict='siblings', ttl=None, placement='ring', sloppy=False, sloppyreads=True, \
+            failfast=False, readrepair='async', digests=True, hedge='p99', hints=True, hintwindow=10800.0, \
+            hintfrom='outage', hintrate=1048576, repair=1.0, repairrate=0, purge='safe', purgeevery=60.0, \
+            grace=60.0, detector='swim', gossip=1.0, health=True, memtable=262144, rate=0, burst=100, \
+            timeout=0.5, delay_min=0.001, delay_max=0.005, loss=0.0, duplicate=0.0, reorder=0.0, mutant=None, \
+            mode='leaderless', partitions=4, heartbeat=0.1, election=0.5, backlog=1000, prevote=True, \
+            checkquorum=True, leasereads=False, splitsize=67108864, splitrate=0, wait=0, minreplicas=0, \
+            regions=1, regiondelay=0.025, failover=10.0, wal=True, fsync=0.0, sstables=True, compaction=None, \
+            bloom=True, tombstones=True, zoneaware=True, memory=0, eviction=None, resolver=None, filter=None, \
+            versions=None, clock=None, difference=None, node=None)"
     )]
     fn new(
         py: Python<'_>,

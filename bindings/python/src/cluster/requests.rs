@@ -43,6 +43,7 @@ pub(super) enum ResultKind {
 /// What the engine returned for a request that succeeded.
 #[derive(Clone)]
 enum PendingReply {
+    Values(Read),
     Store(blocking::Read),
     Service(ServiceReply),
 }
@@ -54,10 +55,8 @@ impl ResultKind {
             (PendingReply::Store(blocking::Read { context, .. }), Self::Context) => {
                 Py::new(py, Context { context })?.into_any()
             }
-            (PendingReply::Store(read), Self::Change) => {
-                Py::new(py, Read::from_update(read))?.into_any()
-            }
-            (PendingReply::Store(read), _) => Py::new(py, Read::from_read(read))?.into_any(),
+            (PendingReply::Store(read), _) => Py::new(py, Read::from_update(read))?.into_any(),
+            (PendingReply::Values(read), _) => Py::new(py, read)?.into_any(),
         })
     }
 }
@@ -85,6 +84,9 @@ impl Pending {
                 .services()
                 .wait(self.ticket)
                 .map(PendingReply::Service),
+            ResultKind::Values => cluster
+                .wait(self.ticket)
+                .map(|read| PendingReply::Values(Read::from_read(read, cluster))),
             _ => cluster.wait(self.ticket).map(PendingReply::Store),
         };
         match outcome {
@@ -212,15 +214,8 @@ impl Cluster {
                     options::parse_write_options("put", options)?,
                 );
                 (
-                    cluster.with_cluster(py, |cluster| {
-                        Ok(
-                            cluster.start_put(
-                                key,
-                                value,
-                                &options.into_engine_options(cluster)?,
-                            )?,
-                        )
-                    })?,
+                    cluster
+                        .with_cluster(py, |cluster| Ok(cluster.start_put(key, value, &options)?))?,
                     ResultKind::Context,
                 )
             }
@@ -228,9 +223,7 @@ impl Cluster {
                 let [] = unpack_arguments(verb, words)?;
                 let options = options::parse_write_options("delete", options)?;
                 (
-                    cluster.with_cluster(py, |cluster| {
-                        Ok(cluster.start_delete(key, &options.into_engine_options(cluster)?)?)
-                    })?,
+                    cluster.with_cluster(py, |cluster| Ok(cluster.start_delete(key, &options)?))?,
                     ResultKind::Context,
                 )
             }
@@ -247,12 +240,7 @@ impl Cluster {
                 };
                 let (conditions, options) = options::parse_cas_options(verb, options)?;
                 let sent = cluster.with_cluster(py, |cluster| {
-                    Ok(cluster.start_cas(
-                        key,
-                        &conditions,
-                        edit,
-                        &options.into_engine_options(cluster)?,
-                    )?)
+                    Ok(cluster.start_cas(key, &conditions, edit, &options)?)
                 })?;
                 (sent, ResultKind::Change)
             }
@@ -263,12 +251,7 @@ impl Cluster {
                 };
                 let (conditions, options) = options::parse_incr_options("incr", options)?;
                 let sent = cluster.with_cluster(py, |cluster| {
-                    Ok(cluster.start_increment(
-                        key,
-                        by,
-                        &conditions,
-                        &options.into_engine_options(cluster)?,
-                    )?)
+                    Ok(cluster.start_increment(key, by, &conditions, &options)?)
                 })?;
                 (sent, ResultKind::Change)
             }

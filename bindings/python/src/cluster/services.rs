@@ -137,8 +137,10 @@ impl Cluster {
             extract_bytes("key", key)?,
             options::parse_read_options("cache.get", options)?,
         );
-        let read = self.with_cluster(py, |cluster| Ok(cluster.cache().get(key, &options)?))?;
-        Ok(Read::from_read(read))
+        self.with_cluster(py, |cluster| {
+            let read = cluster.cache().get(key, &options)?;
+            Ok(Read::from_read(read, cluster))
+        })
     }
 
     fn _fail_service(&self, py: Python<'_>, fault: &str) -> PyResult<()> {

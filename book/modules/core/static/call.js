@@ -21,7 +21,7 @@ const loadExercises = () => import("./exercises/main.js");
 
 /** @type {Transport} */
 export async function callModule(name, sent, signal, options) {
-  const { module, envelope, timeoutMs, call = name } = CALLS[name];
+  const { module, envelope, timeoutMs } = CALLS[name];
   if (name.startsWith("exercise/") && envelope !== "log")
     return (await loadExercises()).callExercise(name, sent, signal, options);
   if (module === null || module === "python") throw new Error(`The call ${name} needs kvorum learn.`);
@@ -29,25 +29,26 @@ export async function callModule(name, sent, signal, options) {
   const limits = { timeoutMs, signal: options.isQuick ? undefined : signal };
   switch (envelope) {
     case "told":
-      return recordedOr(call, sent, async () => (await shared.exchange({ call, sent }, limits)).told);
+      return recordedOr(name, sent, async () => (await shared.exchange({ call: name, sent }, limits)).told);
     case "attempts":
       return ledger.transact(async (_, attempts) => {
-        const request = { call, sent, kept: attempts(), now_ms: Date.now() };
+        const request = { call: name, sent, kept: attempts(), now_ms: Date.now() };
         const { told, added } = await shared.exchange(request, { ...limits, bankCall: "bank" });
         return { told, added: added.map((/** @type {object} */ attempt) => JSON.stringify({ attempt })) };
       });
     case "log": {
       const bankCall = name.startsWith("study/") ? BANK_CALL : undefined;
-      const send = () => shared.record({ call, sent }, { ...limits, bankCall });
-      return isRecorded(call, sent) && (await canUseRecordings()) ? recordedOr(call, sent, send) : send();
+      const send = () => shared.record({ call: name, sent }, { ...limits, bankCall });
+      return isRecorded(name, sent) && (await canUseRecordings()) ? recordedOr(name, sent, send) : send();
     }
     case "journals": {
       const worker = name === "interview/run" && !sent.meanwhile && !sent.prepare ? runner(name) : shared;
-      return callWithJournals(name, sent, (request) => worker.exchange({ ...request, call }, limits));
+      return callWithJournals(name, sent, (request) => worker.exchange({ ...request, call: name }, limits));
     }
     default: {
-      const send = (worker = shared) => worker.exchange({ ...sent, call }, limits);
-      return signal ? send(runner(`${call} ${options.lane ?? 0}`)) : recordedOr(call, sent, send);
+      const send = (worker = shared) => worker.exchange({ ...sent, call: name }, limits);
+      // The calls of one group share their workers.
+      return signal ? send(runner(`${name.split("/")[0]} ${options.lane ?? 0}`)) : recordedOr(name, sent, send);
     }
   }
 }

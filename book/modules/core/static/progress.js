@@ -1,7 +1,6 @@
 // Keeps progress in this browser: the answers in the log, and the work in IndexedDB.
 import { call } from "../call.js";
 import { ledger } from "../ledger.js";
-import { readPosition, writePosition } from "../preferences.js";
 import { storage } from "../storage.js";
 import { read, swap } from "./items.js";
 
@@ -51,8 +50,6 @@ export const staticProgress = {
     return reply;
   },
   backUp: (file, before_reset) => ledger.download(file, { before_reset }),
-  // Local storage keeps one place per lesson.
-  places: (lesson) => ({ get: () => readPosition(lesson), set: (_unit, position) => writePosition(lesson, position) }),
   mayHave: async (test) => test(await ledger.read()),
   firstVisit: async () => ({ isNew: (await ledger.lines()).length === 0 }),
   finish: async (lesson) => call((await hasResets()) ? "study/read" : "read", { lesson }),

@@ -1,4 +1,4 @@
-// The learner's work. `quizzes/src/internal/work/mod.rs` lists its keys. Each page gives its own values their type.
+// The learner's work. `quizzes/src/work/mod.rs` lists its keys. Each page gives its own values their type.
 
 type WorkItems = Record<string, any>;
 

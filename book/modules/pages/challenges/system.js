@@ -67,17 +67,17 @@ export async function playSystemChallenge({ view, stage, body, actions }, sessio
 
   /** Returns a function that plays a goal's failure, if there is one to watch. @param {ChallengeGoal} goal */
   const watcherOf = (goal) => {
-    const { text, finding } = goal;
+    const { text, example, steps } = goal;
     const { goals = [], load } = (provisional ?? latest)?.verdict ?? {};
-    if (finding?.example?.steps) {
-      const { title, why, steps } = finding.example;
+    if (example && steps) {
+      const { title, why } = example;
       return () => {
         board.focus();
         board.play({ claim: text, held: false, why: `${title} ${why}`, steps });
       };
     }
     // The last goal is the budget. The others share one load run, which is worth watching if something happens in it.
-    const first = goals.slice(0, -1).find((it) => it.status === "missed" && !it.finding);
+    const first = goals.slice(0, -1).find((it) => it.status === "fails" && !it.is_claim);
     return goal === first && load?.events.length ? board.replayRun : undefined;
   };
 
@@ -187,7 +187,7 @@ export async function playSystemChallenge({ view, stage, body, actions }, sessio
       ];
       return ["passed", [...parts, goalList(verdict.goals), restart()], links];
     }
-    const missed = verdict.goals.filter(({ status }) => status !== "met").length;
+    const missed = verdict.goals.filter(({ status }) => status !== "holds").length;
     const title = missed > 0 ? `${missed} of ${verdict.goals.length} goals not met` : "This design can't run";
     const boxes = challenge.offer.kinds.length > 0 ? "Change or add a box" : "Change a box's settings";
     const prompt = element("p", { className: "challenge-prompt" }, hasTables ? "Change or add a table" : boxes);

@@ -3,8 +3,8 @@
 import { call } from "../../core/call.js";
 import { button, element } from "../../core/elements.js";
 import * as work from "../../core/work/main.js";
-import { createTrace, mountStore } from "../../picture/open-store/kit.js";
 import { parts } from "../../study/parts.js";
+import { createTrace, mountStore } from "../../whiteboard/open-store/kit.js";
 import { drillResult } from "./result.js";
 
 export async function start() {
@@ -14,9 +14,6 @@ export async function start() {
   const LESSON_MAX = 10;
   const STAGES = ["Draw it from memory", "Trace two requests", "Explain the parts"];
   /** A page beside this one. It has no scheme, host or folder, so a link can't send the learner to another site. */
-  const OWN_PAGE = /^[\w-]+\.html([?#]\S*)?$/;
-  /** The page that follows the drill, if the drill is a step of a unit. */
-  const onward = new URLSearchParams(location.search).get("then");
 
   /** @type {OpenedDrill} */
   let drill;
@@ -93,8 +90,6 @@ export async function start() {
   };
 
   const open = async () => {
-    if (onward !== null && !OWN_PAGE.test(onward))
-      throw new Error("In this page's address, `then` must name a page of the course, such as index.html.");
     await drafts.refresh();
     await (history.state?.drill ? restore(history.state.drill) : choose());
     resumed.hidden = !base;
@@ -102,7 +97,6 @@ export async function start() {
       parent: board,
       text: draft.text,
       store: drill.store,
-      placeholder: "Name a part, in your words",
       async edit(kind, request) {
         if (kind !== "add-part") return call(`board/${kind}`, request);
         const edit = await call("study/drill-edit", {
@@ -128,11 +122,11 @@ export async function start() {
     const { searches } = await import("../../challenge-progress/main.js");
     const search = (await searches.resume()).find((it) => it.unmet && location.href.endsWith(it.href));
     if (!search?.unmet) return;
-    const { text, run, detail } = search.unmet;
-    refutation.textContent = `${search.message} ${run ? "" : detail}`;
+    const { text, story, detail } = search.unmet;
+    refutation.textContent = `${search.message} ${story ? "" : detail}`;
     // An unfinished drawing stays, and the run then has its own picture.
     if (!base) await store.setText(search.text);
-    if (run) await store.play({ title: base ? "Your earlier store" : "Your store", detail: text, result: run });
+    if (story) await store.play({ title: base ? "Your earlier store" : "Your store", detail: text, result: story });
     await searches.dismiss(search);
   };
 
@@ -162,8 +156,7 @@ export async function start() {
       (_, at) => new Option(at ? `Lessons 1 to ${at + 1}` : "Lesson 1", `${at + 1}`, false, at + 1 === id.lesson),
     );
     const select = element("select", { ariaLabel: "Start a drawing on other lessons" }, ...options);
-    const then = onward ? `&then=${encodeURIComponent(onward)}` : "";
-    select.onchange = () => location.assign(`drill.html?lesson=${select.value}${then}`);
+    select.onchange = () => location.assign(`drill.html?lesson=${select.value}`);
     return select;
   };
 
@@ -286,7 +279,7 @@ export async function start() {
         if (part && failures.length < questions.parts.length) return explaining(part);
         result = await grade();
       }
-      return drillResult(drill, result, store, board, onward);
+      return drillResult(drill, result, store, board);
     });
   await show();
 }

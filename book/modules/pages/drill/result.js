@@ -2,15 +2,14 @@
 
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
-import { stillStore } from "../../picture/open-store/kit.js";
 import { parts } from "../../study/parts.js";
+import { stillStore } from "../../whiteboard/open-store/kit.js";
 
 /**
- * `onward` is the page that Continue opens, if the drill is a step of a unit.
- * @type {(drill: OpenedDrill, result: DrillResult, store: MountedStore, board: HTMLElement, onward: string | null) =>
+ * @type {(drill: OpenedDrill, result: DrillResult, store: MountedStore, board: HTMLElement) =>
  * Promise<Children>}
  */
-export const drillResult = async (drill, result, store, board, onward) => {
+export const drillResult = async (drill, result, store, board) => {
   const { action, aside, counted, fold, heading, link } = parts;
   const { forgotten, extra, goals } = result;
 
@@ -23,33 +22,33 @@ export const drillResult = async (drill, result, store, board, onward) => {
   const list = (items) => element("ul", { className: "drill-marks" }, ...items);
 
   /** @param {DrillResult["goals"][number]} goal */
-  const play = ({ text, run, status }) => {
+  const play = ({ text, story, status }) => {
     observer.disconnect();
-    if (!run) return;
-    playing.textContent = `This run uses a small cluster${status === "met" ? "" : ", and its last caption has the failure"}.`;
-    store.play({ title: "Your store", detail: text, result: run });
+    if (!story) return;
+    playing.textContent = `This run uses a small cluster${status === "holds" ? "" : ", and its last caption has the failure"}.`;
+    store.play({ title: "Your store", detail: text, result: story });
   };
   const playing = aside(result.is_passed ? "To watch a run, open the requirements under the picture." : "");
   /** @param {DrillResult["goals"][number]} goal */
   const goalItem = (goal) => {
     const need = drill.needs[drill.need_goals.findIndex((ids) => ids.includes(goal.id))];
-    const details = goal.status === "met" ? [] : [aside(`The brief says: “${need}”`), aside(goal.detail)];
-    const item = marked(goal.status === "met", goal.text, ...details);
+    const details = goal.status === "holds" ? [] : [aside(`The brief says: “${need}”`), aside(goal.detail)];
+    const item = marked(goal.status === "holds", goal.text, ...details);
     const watch = action("Watch", () => {
       play(goal);
       board.scrollIntoView({ block: "center" });
     });
     watch.ariaLabel = `Watch: ${goal.text}`;
-    item.append(goal.run?.script ? watch : "");
+    item.append(goal.story?.script ? watch : "");
     return item;
   };
-  const [met, missed] = [goals.filter((it) => it.status === "met"), goals.filter((it) => it.status !== "met")];
+  const [met, missed] = [goals.filter((it) => it.status === "holds"), goals.filter((it) => it.status !== "holds")];
 
   /** @type {PartMarks} */
   const marks = Object.fromEntries(forgotten.map((it) => [it.name, "bad"]));
   const [model, path] = await Promise.all([
     stillStore({ text: result.model, store: drill.store, name: "Model", marks }),
-    onward ? undefined : call("study/path", {}),
+    call("study/path", {}),
   ]);
   // On a phone the picture is below the fold, so the first failure waits until it can be seen.
   const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && play(missed[0]), {
@@ -146,8 +145,6 @@ export const drillResult = async (drill, result, store, board, onward) => {
           element("ul", {}, ...extra.map((it) => element("li", {}, `${it.title}: ${it.price}`))),
         )
       : "",
-    path
-      ? parts.nextStep(path, again, link("See your store summary", "progress.html#cheat-sheet", "kv-button plain"))
-      : parts.row(parts.continueLink(onward ?? undefined)),
+    parts.nextStep(path, again, link("See your store summary", "progress.html#cheat-sheet", "kv-button plain")),
   ];
 };

@@ -4,12 +4,12 @@ import { canRunJava, canRunThreads } from "../../core/capabilities.js";
 import { pythonObstacle } from "../../core/python.js";
 
 /** Returns why this site can't run the task, if it can't. @param {ExerciseTask} task */
-const obstacle = async ({ kind, language, needs_threads }) => {
+const obstacle = async ({ kind, language, needs_threads, levels }) => {
   const learn = "Install Kvorum and run `kvorum learn`, which opens this page with your own";
   if (kind === "hunt") return undefined;
   if (language === "java" && !canRunJava)
     return `Java can't run in a browser. ${learn} JDK. You can also switch to Python here.`;
-  if (needs_threads && !canRunThreads)
+  if (needs_threads && !canRunThreads && !levels)
     return `This exercise uses real threads, which Python in a browser doesn't have. ${learn} Python.`;
   return pythonObstacle();
 };

@@ -1,10 +1,14 @@
 // The task panel's part for an exercise in levels: the progress, the optional clock and each revealed level's task.
 
-import { button, div, element, fold, makeReachable, refused } from "../../core/elements.js";
+import { canRunThreads } from "../../core/capabilities.js";
+import { button, div, element, fold, makeReachable, prose, refused } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
+import { endingOf } from "./results.js";
 import { askToConfirm, requestFor } from "./task.js";
 
 const TICK_MS = 500;
+const NEEDS_THREADS =
+  "This level uses real threads, which Python in a browser doesn't have. To check it, install Kvorum, run `kvorum learn`, and paste your code there.";
 
 /** @param {number} leftMs */
 const countdown = (leftMs) => `${parts.clockText(Math.max(0, Math.ceil(leftMs / 1000)))} left`;
@@ -19,7 +23,7 @@ export const createLevels = (task, onChange) => {
   const result = element("span", { role: "status" });
   const question = element("div", { className: "conflict", role: "alert" });
   const problem = refused();
-  const sections = div("level-tasks");
+  const [ending, sections] = [div("level-ending"), div("level-tasks")];
   /** @type {LevelsState} */
   let state;
   /** @type {number | undefined} */
@@ -60,12 +64,20 @@ export const createLevels = (task, onChange) => {
       }),
     );
 
+  const obstacle = () =>
+    task.needs_threads && !canRunThreads && state.shown.length === state.count ? NEEDS_THREADS : undefined;
+
   /** @param {LevelsState} levels */
   const update = (levels) => {
     const isNewLevel = levels.shown.length !== state?.shown.length;
     state = levels;
     showSteps(levels);
     showClock(levels.clock);
+    const blocked = obstacle();
+    ending.replaceChildren(
+      blocked ? element("p", { className: "note" }, ...prose(blocked)) : "",
+      ...(levels.summary || blocked ? endingOf(levels) : []),
+    );
     if (!isNewLevel) return;
     // The task is the course's own text.
     sections.replaceChildren(
@@ -79,8 +91,10 @@ export const createLevels = (task, onChange) => {
 
   const clock = div("level-clock", time, result, toggle);
   return {
-    parts: [steps, clock, question, problem, sections],
+    parts: [steps, clock, question, problem, ending, sections],
     update,
+    obstacle,
+    reset: () => requestFor(task, problem, "levels", update, { reset: true }),
     focusLatest() {
       const summary = /** @type {HTMLElement} */ (sections.lastElementChild?.firstElementChild);
       sections.closest("details")?.setAttribute("open", "");

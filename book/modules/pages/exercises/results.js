@@ -48,16 +48,28 @@ const outputOf = (lines) =>
     ? [Object.assign(fold("Your code printed", element("pre", {}, lines.join("\n"))), { open: true })]
     : [];
 
-const pass = ({ headline, held, beyond, output = [] }) => [
+/** Returns each level's time, and the link to a round's follow-ups. @param {LevelsState} levels */
+export const endingOf = ({ summary, follow_ups_href: href }) => [
+  ...(summary?.length ? [element("ul", {}, ...listItems(summary))] : []),
+  ...(href ? [element("p", {}, element("a", { href, className: "kv-button" }, "Answer two follow-ups aloud"))] : []),
+];
+
+const pass = ({ headline, held, beyond, follow_ups = [], levels, output = [] }) => [
   verdict(headline, true),
   ...outputOf(output),
   fold(`${held.length} checks passed`, element("ul", {}, ...listItems(held.map(describeCheck)))),
-  ...notesOf(beyond),
+  ...(levels ? endingOf(levels) : []),
+  // A round's notes would give away the answers to its follow-ups.
+  ...(levels?.follow_ups_href ? [fold("Notes on the solution", ...notesOf(beyond))] : notesOf(beyond)),
+  ...follow_ups.flatMap(({ title, text }) => [
+    element("p", {}, element("strong", {}, "Follow-up question:"), " ", ...prose(title)),
+    fold("Answer aloud, and then compare", element("p", {}, ...prose(text))),
+  ]),
 ];
 
 const levelPassed = ({ headline, unlocked }) => [
   verdict(headline, true),
-  element("p", {}, "The task now shows ", element("strong", {}, unlocked), ". Add its methods to your code."),
+  element("p", {}, "The task now shows ", element("strong", {}, unlocked), ". Extend your code to pass it."),
 ];
 
 // Asks for the root cause until the learner picks the right one.

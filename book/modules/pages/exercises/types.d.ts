@@ -14,6 +14,10 @@ type ExerciseTask = Omit<OpenedTask, "text" | "version"> & { text: string; versi
 interface LevelsView {
   parts: HTMLElement[];
   update(levels: LevelsState): void;
+  /** Says why this site can't check the current level, if it can't. */
+  obstacle(): string | undefined;
+  /** Hides all levels but the first, and clears the clock. */
+  reset(): void;
   focusLatest(): void;
 }
 
@@ -32,6 +36,7 @@ interface ExerciseRunner {
 
 type StartRunner = (host: {
   wasm: BufferSource;
+  dataFiles: object;
   loadPyodide(options: object): Promise<any>;
   onTest(name: string): void;
   onCall(): void;

@@ -37,10 +37,11 @@ const workbench = (task, host, levels) => {
   const status = element("span", { className: "note status" });
   const placeholder = task.kind === "playground" ? "Your program's output" : "The results of the checks";
   const invitation = task.story ? ` Replay runs the story “${task.story}” on a store that uses your code.` : "";
+  const invitationNote = element("p", { className: "note" }, `${placeholder} will appear here.`, invitation);
   const outcome = element(
     "div",
     { className: "outcome", role: "region", ariaLabel: "Results", ariaLive: "polite", tabIndex: 0 },
-    element("p", { className: "note" }, `${placeholder} will appear here.`, invitation),
+    invitationNote,
   );
   /** @param {Error} error */
   const refusal = (error) => element("p", { className: "refused" }, ...prose(error.message));
@@ -91,6 +92,8 @@ const workbench = (task, host, levels) => {
     };
     try {
       if (!(await draft.settle())) throw new Error("The file is not saved yet.");
+      const obstacle = action === "check" && levels?.obstacle();
+      if (obstacle) throw new Error(obstacle);
       const replays = action === "replay" && (await import("./replay/main.js"));
       const { exercise, language } = task;
       const told = await call(`exercise/${action}`, { exercise, language }, current.signal, { onProgress });
@@ -119,9 +122,14 @@ const workbench = (task, host, levels) => {
   );
 
   const question = element("div", { className: "conflict", role: "alert" });
+  const warning = levels
+    ? "Return to level 1 with the starter, and clear the clock? Ctrl+Z brings your code back."
+    : "Replace your code with the starter? Ctrl+Z brings it back.";
   const reset = button("Reset", () =>
-    askToConfirm(question, "Replace your code with the starter? Ctrl+Z brings it back.", "Replace my code", () => {
+    askToConfirm(question, warning, "Replace my code", () => {
       draft.replace(task.starter);
+      levels?.reset();
+      if (levels) outcome.replaceChildren(invitationNote);
       showCode();
     }),
   );

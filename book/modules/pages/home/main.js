@@ -1,4 +1,4 @@
-// The home page. A first visit shows the guided tour, and every other visit shows the path beside the learner's store.
+// The home page. A first visit shows the guided tour, and every other visit shows the path beside the learner's board.
 
 import { call } from "../../core/call.js";
 import { readPreference, writePreference } from "../../core/preferences.js";

@@ -1,16 +1,17 @@
-// The path beside the learner's store. It reads the path again after each change to the plan.
+// The path beside the learner's board, or their store. It reads the path again after each change to the plan.
 
 import { call } from "../../core/call.js";
 import { canGoOffline } from "../../core/capabilities.js";
 import { button, div, element } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
+import { createAnswerPanel } from "./answer-panel.js";
 import { hasShortPathLeft, lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { createStorePanel } from "./store-panel.js";
 
 const EXACT_MINUTES_MAX = 120;
 const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so the two-hour path's units come first.";
-/** Below this width the path is above the store, as in main.css. */
+/** Below this width the path is above the board, as in main.css. */
 const narrow = matchMedia("(width < 900px)");
 
 /** @param {StudyPath} path */
@@ -28,6 +29,12 @@ function describeTimeLeft({ minutes_left: minutes, interview }) {
 function describeShortPath({ units }) {
   const count = units.filter(({ is_short }) => is_short).length;
   return `The two-hour path builds the Dynamo answer in ${count} of these units. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.`;
+}
+
+/** @param {StudyPath} path */
+function describeDue({ due, due_cards }) {
+  const counts = Object.entries({ question: due, card: due_cards }).filter(([, count]) => count > 0);
+  return `Review ${counts.map(([noun, count]) => parts.counted(count, noun)).join(" and ")}`;
 }
 
 /** @param {StudyPath["interview"]} interview */
@@ -82,10 +89,21 @@ export function createPathView(path) {
   const review = parts.link("", "review.html", "path-review");
   const timeLeft = element("span");
   const note = element("p", { className: "path-note", role: "status" });
+  const sitting = element("p", { className: "path-note path-sitting" });
   const [farewell, list, placement, reminder] = ["path-farewell", "path-list", "path-placement", "path-reminder"].map(
     (className) => div(className),
   );
-  const store = createStorePanel();
+  const learned = element("span", { className: "path-learned" });
+  /** @param {boolean} isStore */
+  const showSide = (isStore) => {
+    [store.box.hidden, answer.box.hidden] = [!isStore, isStore];
+    (isStore ? toAnswer : toStore).focus({ preventScroll: true });
+  };
+  const toStore = button("Your store", () => showSide(true), { className: "path-flip" });
+  const toAnswer = button("Your answer", () => showSide(false), { className: "path-flip" });
+  const store = createStorePanel(toAnswer);
+  const answer = createAnswerPanel(toStore, (branch) => guarded(refusal, () => changePlan({ branch }))());
+  store.box.hidden = true;
 
   const reload = async () => {
     const latest = await call("study/path", {});
@@ -95,7 +113,11 @@ export function createPathView(path) {
     draw();
   };
   /** @param {object} change */
-  const changePlan = (change) => call("study/plan", change).then(reload);
+  const changePlan = async (change) => {
+    const plan = await call("study/plan", change);
+    await reload();
+    return plan;
+  };
   const editPlan = () => openPlanDialog(path, changePlan, () => dateButton.focus());
   const dateButton = button("", editPlan, { className: "path-date", ariaHasPopup: "dialog" });
   const shortButton = button(
@@ -118,25 +140,40 @@ export function createPathView(path) {
     ];
   };
 
+  /** A round needs a keyboard and 45 minutes, so the learner can put it off. @param {PathSitting} next */
+  const describeSitting = ({ day, task }) => {
+    const putOff = guarded(refusal, () => changePlan({ put_off: task.id }).then(() => title.focus()));
+    const link = parts.link(`Coding round ${task.is_today ? "" : "on "}${day}`, task.href);
+    return [
+      link,
+      ` · ${task.minutes} min`,
+      ...(task.is_today ? [" · ", button("Not today", putOff, { className: "path-date" })] : []),
+    ];
+  };
+
   const drawList = () => {
     // A phone can't show all ten lessons at once, so Continue comes before them.
     const isInList = path.next.unit !== null && !narrow.matches;
     list.replaceChildren(isInList ? "" : nextCard(path), lessonList(path, isInList));
   };
   const draw = () => {
-    title.textContent = `${path.learned} of ${path.units.length} learned`;
-    [review.textContent, review.hidden] = [`${parts.counted(path.due, "question")} to review`, path.due === 0];
+    title.textContent = path.answers > 0 ? parts.describeAnswers(path) : "Learn to say the whole answer";
+    learned.textContent = `${path.learned} of ${path.units.length} units learned`;
+    [review.textContent, review.hidden] = [describeDue(path), path.due + path.due_cards === 0];
     dateButton.textContent = describeInterview(path.interview);
     timeLeft.textContent = describeTimeLeft(path);
     shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
     note.textContent = path.is_short ? describeShortPath(path) : path.is_short_first ? SHORT_FIRST_NOTE : "";
-    shortButton.hidden = note.hidden = !hasShortPathLeft(path);
+    note.hidden = !hasShortPathLeft(path);
+    sitting.replaceChildren(...(path.sitting && !path.past_interview ? describeSitting(path.sitting) : []));
+    shortButton.hidden = note.hidden && !(path.is_short && path.minutes_left > 0);
     const hasEndedShortPath = path.is_short_first && !hasShortPathLeft(path) && path.minutes_left > 0;
     if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
     else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
     placement.replaceChildren(...placementOffer(path));
     drawList();
     store.update(path);
+    answer.update(path);
   };
   draw();
   narrow.addEventListener("change", drawList);
@@ -144,9 +181,11 @@ export function createPathView(path) {
   const header = element(
     "header",
     {},
-    div("path-figure", title, review),
+    title,
+    div("path-figure", learned, review),
     div("path-plan", element("span", {}, dateButton, " · ", timeLeft), shortButton),
     note,
+    sitting,
     refusal,
   );
   return {
@@ -159,7 +198,7 @@ export function createPathView(path) {
       return [
         farewell,
         element("section", { className: "path", ariaLabel: "The path" }, header, list, pageLinks()),
-        div("path-side", store.box, placement, reminder),
+        div("path-side", answer.box, store.box, placement, reminder),
       ];
     },
   };

@@ -41,14 +41,22 @@ function dateShortcuts(date) {
   return element("div", { className: "shortcuts", role: "group", ariaLabel: "Time until the interview" }, ...shortcuts);
 }
 
-/** @param {StudyPath} path */
-function daysAhead({ ahead }) {
-  const { fold, sentence } = parts;
-  const days = ahead.map(({ day, work }) => element("li", {}, element("b", {}, day), " ", sentence(work.join(", "))));
-  return days.length > 0 ? fold("The days ahead, in your saved plan", element("ul", {}, ...days)) : "";
+/** Lists the days of a saved plan, and marks those that take longer than the learner chose. @param {PathSchedule} plan */
+function dayList({ days, minutes_per_day, coding_round_note }) {
+  const items = days.map(({ day, work, minutes }, at) =>
+    element(
+      "li",
+      {},
+      element("b", {}, minutes > 0 ? `${day} · ${minutes} min` : day),
+      minutes > minutes_per_day ? element("mark", {}, `Longer than your ${minutes_per_day} minutes`) : "",
+      element("div", {}, parts.sentence(work.join(", ") || (at === 0 ? "nothing is left" : "free practice"))),
+    ),
+  );
+  const note = coding_round_note ? element("li", {}, coding_round_note) : "";
+  return element("ul", { tabIndex: 0, ariaLabel: "The days of your plan" }, note, ...items);
 }
 
-/** @param {StudyPath} path @param {(change: object) => Promise<void>} changePlan @param {() => void} onClose */
+/** @param {StudyPath} path @param {(change: object) => Promise<PathSchedule>} changePlan @param {() => void} onClose */
 export function openPlanDialog(path, changePlan, onClose) {
   const { action, guarded, row } = parts;
   const date = element("input", { type: "date", min: dateIn(0), value: path.interview?.date ?? "" });
@@ -73,7 +81,7 @@ export function openPlanDialog(path, changePlan, onClose) {
       if (!form.reportValidity()) return;
       form.ariaBusy = "true";
       try {
-        await changePlan({
+        const plan = await changePlan({
           date: date.value || null,
           minutes: Number(minutes.value),
           coding_round: codingRound.checked,
@@ -81,12 +89,19 @@ export function openPlanDialog(path, changePlan, onClose) {
           level: level.value,
         });
         await afterward?.();
-        dialog.close();
+        showSaved(plan);
       } finally {
         form.ariaBusy = "false";
       }
     });
   const save = saving();
+  /** @param {PathSchedule} plan */
+  const showSaved = (plan) => {
+    const done = action("Done", () => dialog.close(), true);
+    dialog.ariaLabel = "Your plan";
+    dialog.replaceChildren(element("h2", {}, dialog.ariaLabel), dayList(plan), row(done));
+    done.focus();
+  };
 
   /** @type {HTMLFormElement} */
   const form = element(
@@ -99,9 +114,9 @@ export function openPlanDialog(path, changePlan, onClose) {
       element("label", {}, "Study time per day", minutes),
       element("label", {}, "Level", level),
     ),
-    element("label", { className: "choice" }, codingRound, "My interview has a coding round"),
+    element("label", { className: "choice" }, codingRound, "Do you also have a coding round?"),
     element("label", { className: "choice" }, project, "Include the project: code a store in any language"),
-    parts.aside("Coding comes after the path and the mock interview, so it needs days to spare."),
+    parts.aside("A coding round gets up to three sittings of 45 minutes. The project needs days to spare."),
     refusal,
     row(
       element("button", { type: "submit", className: "kv-button" }, "Save"),
@@ -115,6 +130,7 @@ export function openPlanDialog(path, changePlan, onClose) {
   };
   const title = "When is your interview?";
   const properties = { className: "study-app plan-dialog", ariaLabel: title };
-  const dialog = parts.openDialog(document.body, properties, element("h2", {}, title), form, daysAhead(path));
+  const saved = path.interview ? parts.fold("Your saved plan", dayList(path)) : "";
+  const dialog = parts.openDialog(document.body, properties, element("h2", {}, title), form, saved);
   dialog.addEventListener("close", onClose);
 }

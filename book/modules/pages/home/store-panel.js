@@ -35,7 +35,8 @@ async function loadParts() {
   return hasPass ? loadWritableParts() : [];
 }
 
-export function createStorePanel() {
+/** @param {HTMLElement} toAnswer Shows the board instead. */
+export function createStorePanel(toAnswer) {
   const picture = element("div", { className: "path-picture", id: "path-picture", role: "tabpanel" });
   /** @type {PathUnit["store"] | undefined} */
   let chosen;
@@ -105,7 +106,7 @@ export function createStorePanel() {
     choose(index);
     tabs[index].focus();
   };
-  const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList);
+  const header = element("header", {}, element("h2", {}, "Your store"), nextPart, tabList, toAnswer);
   const colors = element("span");
   const legend = element("small", { className: "path-legend" }, colors, toWhiteboard);
   const explainColors = () => {

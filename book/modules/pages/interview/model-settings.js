@@ -48,7 +48,9 @@ const testConnection = async (typed, status, signal) => {
   while (reply.send && !signal.aborted) {
     const { wait_seconds, tries } = reply.send;
     status.textContent =
-      wait_seconds > 0 ? `The server asked to wait ${wait_seconds} s.` : `Sending a test message to ${setup.url}.`;
+      wait_seconds > 0
+        ? `The server is busy. Trying again in ${wait_seconds} s.`
+        : `Sending a test message to ${setup.url}.`;
     await new Promise((resolve) => setTimeout(resolve, wait_seconds * 1000));
     const outcome = await model.send(setup, reply.send, signal, () => {});
     reply = await call("interview/model-setup", { ...typed, test: true, tries, outcome });

@@ -34,7 +34,7 @@ const takeTurn = async (context, dimension) => {
   };
   const preview = makePreview(setup.model);
   /** @type {ChatAttempt} */
-  let tries = { ...model.accepted, has_waited: false };
+  let tries = { ...model.accepted, waits: 0 };
   let reply = await context.call("model-turn", { ...task, tries });
   if (reply.send && setup.needs_key && !model.key && !(await model.askForKey(setup, context.signal))) {
     model.failures = setup.failures_max;
@@ -42,7 +42,9 @@ const takeTurn = async (context, dimension) => {
   }
   while (reply.send) {
     const { wait_seconds, progress, exchange } = reply.send;
-    context.status(wait_seconds > 0 ? `The model's server asked to wait ${wait_seconds} s. ${progress}` : progress);
+    context.status(
+      wait_seconds > 0 ? `The model's server is busy. Trying again in ${wait_seconds} s. ${progress}` : progress,
+    );
     await new Promise((resolve) => setTimeout(resolve, wait_seconds * 1000));
     context.signal.throwIfAborted();
     // Another tab may have turned the model off, or chosen another endpoint.

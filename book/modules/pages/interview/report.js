@@ -146,7 +146,7 @@ export const showReport = (first, signal) => {
 
   const draw = () => {
     if (interview.step.kind !== "over") return;
-    const { outline, reviews, legacy } = interview.step.report;
+    const { outline, reviews } = interview.step.report;
     const { fixes_title, fixes, fixes_note } = outline;
     overview.replaceChildren(
       fixes.length > 0 || fixes_note ? heading(fixes_title) : "",
@@ -160,13 +160,13 @@ export const showReport = (first, signal) => {
       ...listed("What to study next", outline.study.map(studyItem)),
     );
     checklists.replaceChildren(
-      reviews.length > 0 && !legacy
+      reviews.length > 0
         ? div("iv-checklists", heading("Compare your answers with the model answers"), ...reviews.map(checklistOf))
         : "",
     );
   };
 
-  const { store, takes_readers: takesReaders } = opened.outline;
+  const { store } = opened.outline;
   const drawing = first.design ?? drafts.get("board");
   const board = div("iv-store");
   const storeTitle = store?.title ?? (first.design ? "Your design" : "Your whiteboard, which you didn't submit");
@@ -193,7 +193,7 @@ export const showReport = (first, signal) => {
     });
 
   const refusal = element("div");
-  const again = takesReaders && !first.drill ? undefined : replay;
+  const again = first.drill ? replay : undefined;
   const repeat = parts.guarded(refusal, () =>
     begin({ scenario: first.scenario, level: first.level, phase: replay.id }),
   );
@@ -225,7 +225,7 @@ export const showReport = (first, signal) => {
       scores,
       message,
       hasAnswers ? assistant : "",
-      takesReaders ? fold("Add a friend's scores", friendForm(opened.rubric, context)) : "",
+      fold("Add a friend's scores", friendForm(opened.rubric, context)),
       checklists,
       ...(deciding ? [heading("The requirement that drives the design"), paragraph(sentence(deciding))] : []),
       reference ? modelDesign : "",

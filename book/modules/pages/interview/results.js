@@ -5,6 +5,8 @@ import { parts } from "../../study/parts.js";
 import { mountWhiteboard } from "./board.js";
 import { claimOutcome, nameNodes, outcomeItem, outcomeMark, runsOf } from "./talk.js";
 
+/** @param {ShownClaim} claim */
+const isPassing = ({ status }) => status === "holds" || status === "provisional";
 /** The journal stores a failure as "fell". @param {string} value */
 const changeValue = (value) => (value === "fell" ? "failed" : value);
 const { aside, counted, fold, sentence } = parts;
@@ -68,8 +70,9 @@ export const createResults = (parent, signal) => {
   /** @param {ShownClaim} claim */
   const play = async (claim) => {
     // The explanation goes below the picture, where it has room. A failure has its own card there.
-    passed.textContent = claim.held ? `${sentence(claim.claim)}: ${nameNodes(claim.why, claim.store_steps)}` : "";
-    return (await mounted?.board)?.play({ ...claim, why: "", steps: claim.store_steps ?? claim.steps });
+    const held = isPassing(claim);
+    passed.textContent = held ? `${sentence(claim.claim)}: ${nameNodes(claim.why, claim.store_steps)}` : "";
+    return (await mounted?.board)?.play({ ...claim, held, why: "", steps: claim.store_steps ?? claim.steps });
   };
 
   /** Returns the control that shows a claim's run. @param {ShownClaim} claim @param {string} text @param {string} className */
@@ -94,7 +97,7 @@ export const createResults = (parent, signal) => {
   const claimItem = (claim) => {
     const { required, runs, why, script, instead, cure_hidden } = claim;
     const facts = [required ? "Required" : "", runs === null ? "" : `${counted(runs, "run")} tried`].filter(Boolean);
-    const playVerb = claim.status === "fell" ? "Play the counterexample" : "Play a passing run";
+    const playVerb = claim.status === "fails" ? "Play the counterexample" : "Play a passing run";
     const item = outcomeItem(
       claimOutcome(claim),
       sentence(claim.claim),
@@ -113,7 +116,7 @@ export const createResults = (parent, signal) => {
 
   /** Plays a check's counterexample, or else goes to its explanation. @param {ShownClaim} claim @param {HTMLElement} item */
   const unmetChip = (claim, item) => {
-    const hasFailed = claim.status === "fell";
+    const hasFailed = claim.status === "fails";
     const show = () => (hasFailed && !claim.load ? play(claim) : item.scrollIntoView({ block: "nearest" }));
     const text = `${hasFailed ? "Fails" : "Not tested"}: ${claim.claim}`;
     return button(text, show, { className: `iv-chip${hasFailed ? " is-bad" : ""}` });
@@ -143,7 +146,7 @@ export const createResults = (parent, signal) => {
       mounted.board.then((board) => board?.showRate(run.peak_rate ?? interview.peak_rate));
       const { claims, unclaimed, changes, predictions, costs } =
         /** @type {Omit<InterviewRun, "claims"> & { claims: ShownClaim[] }} */ (run);
-      const held = claims.filter(({ status }) => status === "held").length;
+      const held = claims.filter(({ status }) => status === "holds").length;
       const tally = claims.some(({ status }) => status === "provisional")
         ? "results so far"
         : `${held} of ${counted(claims.length, "check")} held`;
@@ -151,7 +154,7 @@ export const createResults = (parent, signal) => {
       const advice = "The problem requires this guarantee, but your design doesn't claim it.";
       const missing = unclaimed.map((it) => outcomeItem(outcomeMark(false, "Missing"), sentence(it), aside(advice)));
       const required = claims.filter((claim) => claim.required);
-      const listed = claims.filter((claim) => claim.claimed || !claim.held);
+      const listed = claims.filter((claim) => claim.claimed || !isPassing(claim));
       const changeRows = changes.map((it) => [sentence(it.what), changeValue(it.before), changeValue(it.after)]);
       const costRows = costs.map(({ what, value }) => [sentence(what), value]);
       const predicted = [
@@ -160,7 +163,7 @@ export const createResults = (parent, signal) => {
         outcomeList(predictions.map(predictionItem)),
       ];
       const items = listed.map(claimItem);
-      unmet.replaceChildren(...listed.flatMap((claim, at) => (claim.held ? [] : unmetChip(claim, items[at]))));
+      unmet.replaceChildren(...listed.flatMap((claim, at) => (isPassing(claim) ? [] : unmetChip(claim, items[at]))));
       details.replaceChildren(
         outcomeList([...items, ...missing], "Claims"),
         ...tableSection("Requirements", ["Requirement", "Result", "Run"], required.map(requirementRow)),

@@ -171,7 +171,7 @@ export const showRoom = (first, signal) => {
   const offered = new Set();
   const hasModel = () => !!hooks.beforeAssessment && !!hooks.isActive?.();
   // A full interview goes straight to its report, which has the whole self-assessment.
-  const isAssessedInReport = first.checklists && !first.drill;
+  const isAssessedInReport = !first.drill;
   const hookedReview = () => {
     const { step } = room.interview;
     const isDue =

@@ -7,7 +7,7 @@ import { runsOf } from "./talk.js";
 /** @param {InterviewRun | undefined} run */
 const searchedClaims = (run) => run?.claims.filter(({ load }) => !load) ?? [];
 /** @param {InterviewRun | undefined} run */
-const firstFailure = (run) => searchedClaims(run).find(({ status }) => status === "fell");
+const firstFailure = (run) => searchedClaims(run).find(({ status }) => status === "fails");
 
 /**
  * `showRun` shows results that aren't recorded yet. Without a run, it withdraws them.
@@ -39,10 +39,10 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
       status("Running a short search first.");
       const run = await call({ provisional: true });
       const why = "A short search found no counterexample, but the full search can still find one.";
-      for (const claim of searchedClaims(run).filter(({ held }) => held))
+      for (const claim of searchedClaims(run).filter((it) => it.status === "holds"))
         Object.assign(claim, { status: "provisional", why, script: "" });
       showRun(run);
-      soFar = `Provisional result: ${parts.counted(run.claims.filter((it) => it.status === "fell").length, "failure")}. `;
+      soFar = `Provisional result: ${parts.counted(run.claims.filter((it) => it.status === "fails").length, "failure")}. `;
       // On a phone, a playback would scroll the next question out of view.
       const failed = isNarrow() ? undefined : firstFailure(run);
       if (failed) room.play(failed);
@@ -65,7 +65,7 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
     await room.call("run", {}).finally(stop);
     const run = runsOf(room.interview).at(-1);
     // Beside a failed load check, a passing run would seem to show that failure.
-    const hasFailed = run?.claims.some(({ status }) => status === "fell");
+    const hasFailed = run?.claims.some(({ status }) => status === "fails");
     const first = hasFailed ? firstFailure(run) : searchedClaims(run).find(({ script }) => script);
     if (first && !hasPlayed) room.play(first);
   };

@@ -105,7 +105,12 @@ export const showStart = (lobby) => {
   const form = div(
     "iv-start",
     div("iv-choices", scenario.box, level.box, length.box),
-    element("label", { className: "iv-toggle" }, practice, "Practice mode: see a strong answer after each of yours"),
+    element(
+      "label",
+      { className: "iv-toggle" },
+      practice,
+      "Practice mode: see a strong answer each time that you answer",
+    ),
     ...unknown.map((text) => aside(text)),
     refusal,
     parts.row(parts.action("Start", start, true), aside("The clock starts right away. You can pause at any time.")),

@@ -1,5 +1,6 @@
 // The conversation, for the interview and for the report's transcript. Every text is inserted as text.
 
+import { createTicking } from "../../card/ticking.js";
 import { button, div, element, listItems } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 
@@ -15,9 +16,9 @@ export const outcomeItem = (outcome, title, ...details) =>
 
 /** @type {(claim: ShownClaim) => HTMLElement} */
 export const claimOutcome = ({ status }) =>
-  status === "untested" || status === "provisional"
-    ? outcomeMark(null, status === "untested" ? "Not tested" : "OK so far")
-    : outcomeMark(status === "held", status === "held" ? "Holds" : "Fails");
+  status === "unknown" || status === "provisional"
+    ? outcomeMark(null, status === "unknown" ? "Not tested" : "OK so far")
+    : outcomeMark(status === "holds", status === "holds" ? "Holds" : "Fails");
 /**
  * Calls a store's nodes n1, n2 and so on, as the open store does when it plays these steps.
  * @type {(text: string, storeSteps?: CounterexampleStep[] | null) => string}
@@ -44,23 +45,23 @@ const bubble = (className, speaker, ...children) =>
 
 /** Without `tick`, the points are only a list. @param {TranscriptLine} line @param {InterviewTicker} [tick] */
 const strongAnswer = ({ entry, strong = [], strong_text = "", ticked = [] }, tick) => {
-  const boxes = strong.map((_, at) => element("input", { type: "checkbox", checked: ticked.includes(at) }));
-  const onchange = () =>
-    tick?.(
-      entry,
-      [...boxes.keys()].filter((at) => boxes[at].checked),
-    );
-  const points = strong.map((text, at) => element("label", {}, boxes[at], element("span", {}, text)));
+  const paragraphs = strong_text
+    .split("\n\n")
+    .filter(Boolean)
+    .map((text) => element("p", {}, text));
+  const { list, note, whole, toggle } = createTicking({
+    points: strong,
+    ticked,
+    wholeAnswer: [parts.aside("This answer has its own design and numbers."), ...paragraphs],
+    describeMissed: (now) => (now.length > 0 ? ["The report will list the points that you missed."] : []),
+    onTick: (now) => tick?.(entry, now),
+  });
+  toggle.className = "iv-link";
   return bubble(
     "is-strong",
-    strong_text ? "One strong answer, with its own design and numbers" : "One strong answer",
-    ...strong_text
-      .split("\n\n")
-      .filter(Boolean)
-      .map((text) => element("p", {}, text)),
-    tick
-      ? element("fieldset", { onchange }, element("legend", {}, "Tick the points that you made"), ...points)
-      : element("ul", {}, ...listItems(strong)),
+    "One strong answer",
+    ...(tick ? [list, note] : [element("ul", {}, ...listItems(strong))]),
+    ...(strong_text ? [toggle, whole] : []),
   );
 };
 

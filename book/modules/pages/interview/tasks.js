@@ -83,7 +83,7 @@ const failure = (room, claim) => {
     className: "iv-link",
     ariaLabel: `Apply this fix: ${claim.claim}`,
   });
-  const hasNoFix = claim.status === "fell" && !claim.cure_hidden;
+  const hasNoFix = claim.status === "fails" && !claim.cure_hidden;
   const cure =
     claim.instead ?? (hasNoFix ? `${claim.why} Kvorum found no fix among the few changes that it tries.` : claim.why);
   const details = [element("div", {}, cure), edits.length > 0 ? fix : ""];
@@ -94,7 +94,7 @@ const failure = (room, claim) => {
 const mend = (room, say, required, isTwist) => {
   const { claims = [], unclaimed = [] } = runsOf(room.interview).at(-1) ?? {};
   const items = [
-    ...claims.filter(({ held }) => !held).map((claim) => failure(room, claim)),
+    ...claims.filter(({ status }) => status !== "holds").map((claim) => failure(room, claim)),
     ...unclaimed.map((claim) => element("li", {}, outcomeMark(false, "Missing"), element("b", {}, sentence(claim)))),
   ];
   const again = async () => {
@@ -222,12 +222,6 @@ export const taskOf = (room, signal) => {
       return room.search.stage() ? undefined : predict(room, step.say, step.predictions, signal);
     case "mark":
       return assess(room, /** @type {InterviewReview} */ (step.review), signal);
-    case "limit":
-      return {
-        title: "One last question",
-        body: [element("p", {}, step.say)],
-        actions: [true, false].map((named) => action(room, named ? "Yes" : "No", () => room.call("limit", { named }))),
-      };
     default:
       return undefined;
   }

@@ -8,7 +8,7 @@ import { parts as studyParts } from "../../study/parts.js";
 const STANDINGS = { known: "✓ Yes", due: "↻ Due", missed: "✗ Missed", untested: "Not asked" };
 const TITLE = "Store summary";
 
-const loadKit = () => import("../../picture/open-store/kit.js");
+const loadKit = () => import("../../whiteboard/open-store/kit.js");
 const courseSheetLink = () => studyParts.link("Course cheat sheet", "cheatsheet.html", "kv-button");
 
 function invitation() {

@@ -6,10 +6,12 @@ import { feedback, stemParts } from "../../lesson/questions.js";
 import { parts } from "../../study/parts.js";
 
 const { aside, counted, heading, link } = parts;
+/** The most cards that the speaking page plays in one round. */
+const CARDS_MAX = 99;
 const EMPTY = {
   review: ["Nothing is due for review", "Each question comes back when you are about to forget it."],
   exam: ["No exam questions are left", "You have seen all the questions that are reserved for the exam."],
-  practice: ["No questions right now", "There is nothing to practice here at the moment."],
+  practice: ["No questions right now", "The units that you have done have no more questions today."],
   placement: ["Placement is complete", "You have already answered its questions."],
 };
 
@@ -17,6 +19,7 @@ const otherPractice = () =>
   element(
     "nav",
     { className: "review-more", ariaLabel: "More practice" },
+    link("Your interview so far", "speaking.html?mode=interview"),
     link("Answer aloud", "speaking.html"),
     link("Draw your store from memory", "drill.html"),
     link("More questions", "review.html?mode=practice"),
@@ -28,7 +31,15 @@ export const roundSummary = async (round, changed) => {
   const { results, mode } = round;
   /** @type {StudyPath} */
   const path = await call("study/path", {});
-  const onward = [parts.nextStep(path), otherPractice()];
+  // The plan offers the cards that fit into the day. A review of everything that is due goes on with all of them.
+  const hasCards = mode === "review" && path.due_cards > 0 && !new URLSearchParams(location.search).has("count");
+  const cards = `speaking.html?count=${Math.min(path.due_cards, CARDS_MAX)}`;
+  if (hasCards && results.length === 0) {
+    location.replace(cards);
+    return [aside("Opening the cards that are due…")];
+  }
+  const toCards = hasCards ? [link(`Answer ${counted(path.due_cards, "card")} aloud`, cards, "kv-button plain")] : [];
+  const onward = [parts.nextStep(path, ...toCards), otherPractice()];
   if (results.length === 0)
     return [
       element("div", { className: "study-result" }, heading(EMPTY[mode][0]), element("p", {}, EMPTY[mode][1])),
@@ -80,7 +91,7 @@ export const roundSummary = async (round, changed) => {
   const outcome =
     placed.length > 0
       ? `The path now skips what you know: ${placed.join("; ")}.`
-      : `${path.learned} of ${path.units.length} learned${due}`;
+      : `${path.learned} of ${path.units.length} units learned${due}`;
   return [
     element("div", { className: "study-result" }, title, element("p", {}, outcome)),
     ...onward,

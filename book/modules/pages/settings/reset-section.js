@@ -1,10 +1,10 @@
 // Resets a lesson or the whole course, after a backup.
 
 import { div, element, prose } from "../../core/elements.js";
-import { writePosition } from "../../core/preferences.js";
 import { progress } from "../../core/progress.js";
 import { transfer } from "../../core/work/main.js";
 import { parts } from "../../study/parts.js";
+import { removeOldPlace } from "../../unit/old-place.js";
 
 /** @type {(lessons: { lesson: number; title: string }[], onReset: () => Promise<unknown>) => HTMLElement} */
 export function resetSection(lessons, onReset) {
@@ -34,7 +34,7 @@ export function resetSection(lessons, onReset) {
       if (downloaded && downloaded.text !== (await transfer("export", { before_reset: planned })).text)
         throw new Error("Your work has changed since that backup. Press Reset again to download a new one.");
       const { removed, has_code, backup = file } = await transfer("reset", planned);
-      for (const it of lessons) if (it.lesson === (lesson ?? it.lesson)) writePosition(it.lesson, undefined);
+      for (const it of lessons) if (it.lesson === (lesson ?? it.lesson)) removeOldPlace(it.lesson);
       await onReset();
       const code = has_code ? " Your code files are unchanged, and each exercise has its own Reset button." : "";
       say(

@@ -33,7 +33,7 @@ export async function transferSection(onImport) {
       status.replaceChildren();
       /** @type {ProgressImportReply} */
       const report = await ledger.upload(file, { skip_bad });
-      const { is_imported, is_cut, answers, designs, known, restored, notes, bad } = report;
+      const { is_imported, is_cut, answers, designs, known, still_reset, restored, notes, bad } = report;
       const badCount = report.bad_count - Number(is_cut);
       const unreadable = counted(badCount, "unreadable line");
       if (is_imported) {
@@ -42,6 +42,10 @@ export async function transferSection(onImport) {
         const drawn = designs > 0 ? ` and ${counted(designs, "design")}` : "";
         status.replaceChildren(element("p", {}, `Imported ${counted(answers, "answer")}${drawn}.${rest}`));
         if (restored.length > 0) notes.unshift("The reset is undone, and your earlier answers count again.");
+        if (still_reset > 0)
+          notes.unshift(
+            `The file also has ${counted(still_reset, "answer")} that you reset here, and a reset answer doesn't count. To undo a reset, import the backup that it saved, which has “before-reset” in its name.`,
+          );
         status.append(...notes.map((it) => element("p", {}, it)));
         await onImport();
       } else {

@@ -1,36 +1,16 @@
-// Lists the versions that conflicted with the learner's own, and lets them choose.
+// Lists the versions that lost a conflict or an import, and lets them choose.
 
-import { div, element } from "../../core/elements.js";
+import { element } from "../../core/elements.js";
 import { randomId, read, recover, swap, textOf } from "../../core/work/main.js";
 import { parts } from "../../study/parts.js";
-
-/** @param {string} key */
-function titleOf(key) {
-  const [kind, first, second, third] = key.split("/");
-  if (key.startsWith("exercise/file/")) return `File ${key.split("/").slice(2).join("/")}`;
-  /** @type {Record<string, string>} */
-  const titles = {
-    challenge: `Challenge ${first}`,
-    drill: `Drill ${first}, up to lesson ${second}`,
-    exercise: `Code for ${second}`,
-    interview: `Interview ${second}: ${third}`,
-  };
-  return titles[kind] ?? "A whiteboard draft";
-}
+import { differences } from "./differences.js";
+import { draftTitle } from "./draft-titles.js";
 
 /** @param {unknown} value */
-const linesOf = (value) => (textOf(value) ?? JSON.stringify(value, null, 2) ?? "You have no draft.").split(/^/m);
-
-/** Shows a version, and marks the lines that the other one lacks. @param {string} title @param {unknown} value @param {unknown} other */
-function preview(title, value, other) {
-  const shared = new Set(linesOf(other));
-  const text = element("pre", { tabIndex: 0 });
-  for (const line of linesOf(value)) text.append(shared.has(line) ? line : element("mark", {}, line));
-  return element("figure", {}, element("figcaption", {}, title), text);
-}
+const shownText = (value) => textOf(value) ?? JSON.stringify(value, null, 2) ?? "";
 
 /**
- * Returns the sections of the Settings page that list the conflict copies, and that reset the course.
+ * Returns the section of the Settings page that lists the conflict copies.
  * @type {() => HTMLElement}
  */
 export function versionsSection() {
@@ -41,6 +21,7 @@ export function versionsSection() {
   const version = async ([copyKey, copy]) => {
     const { key, value } = copy;
     const current = (await read(key))[key];
+    const title = await draftTitle(key, value);
     /** @param {string} message */
     const remove = async (message) => {
       await swap(copyKey, copy, undefined);
@@ -52,11 +33,12 @@ export function versionsSection() {
       if (current !== undefined) await swap(`copy/${randomId()}`, undefined, { key, value: current });
       if (!(await swap(key, current, value)).isSaved)
         throw new Error("This draft has just changed. Reload the page to compare it again.");
-      await remove(`${titleOf(key)} now uses the version that you chose.`);
+      await remove(`“${title}” now uses the version that you chose.`);
     };
+    const comparison = element("div");
     const box = fold(
-      titleOf(key),
-      div("work-versions", preview("In use", current, value), preview("Other version", value, current)),
+      title,
+      comparison,
       row(
         action("Use the other version", guarded(refusal, use)),
         action(
@@ -65,16 +47,20 @@ export function versionsSection() {
         ),
       ),
     );
+    // Comparing long texts takes time, so it waits until the learner looks.
     box.ontoggle = () => {
-      const top = box.querySelector("mark")?.offsetTop ?? 0;
-      for (const text of box.querySelectorAll("pre")) text.scrollTop = top - text.clientHeight / 3;
+      if (comparison.hasChildNodes()) return;
+      if (current === undefined) comparison.append(aside("You have no version of this in use."));
+      comparison.append(differences(shownText(current), shownText(value)));
     };
     return box;
   };
   const show = async () => {
     await recover();
     const versions = await Promise.all(Object.entries(await read("copy/")).map(version));
-    const advice = aside("These drafts changed in two places. If you switch versions, the replaced one stays here.");
+    const advice = aside(
+      "These versions come from an import or another tab. If you switch versions, the replaced one stays here.",
+    );
     list.replaceChildren(...(versions.length > 0 ? [heading("Other versions"), advice, ...versions] : []));
   };
   guarded(refusal, show)();

@@ -50,7 +50,7 @@ const nodes = (ids, countMax = LISTED_NODES_MAX) => {
 };
 /**
  * Returns the error code of a response or of a line's result.
- * @type {(outcome: RunEvent | Step["result"]) => string | undefined}
+ * @type {(outcome: RunEvent | Step["result"] | undefined) => string | undefined}
  */
 const errorOf = (outcome) => (outcome?.kind === "Rejected" ? outcome.code : undefined);
 /** @param {StoredRecord} record */

@@ -10,7 +10,6 @@ const upTo = (last) => Array.from({ length: Number(last) }, (_, at) => `${at + 1
 const size = (text) => Number.parseFloat(text) * (MS[text.match(/[a-z]+$/)?.[0]] ?? 1) || 0;
 const among = (values, own) => (values.includes(own) ? values : [...values, own].sort((a, b) => size(a) - size(b)));
 
-const LEADER_MODE = / mode=(raft|primary)\b/;
 const SWITCH = ["off", "on"];
 
 // The settings of the leader-based modes. An election timeout must be from 3 to 1,000 heartbeat intervals.
@@ -67,24 +66,11 @@ const withSetting = (line, name, value) => {
   return line.replace(named.test(line) ? named : /(?= +#| *$)/, ` ${name}=${value}`);
 };
 
-// A sloppy quorum covers reads too, as in Dynamo, and many replicas spread evenly over the zones.
-const withKnob = (line, name, value) => {
-  const turned = withSetting(line, name, value);
-  if (name === "sloppy") return withSetting(turned, "sloppyreads", value);
-  const zones = Number(line.match(/ zones=(\d+)/)?.[1]);
-  const canBeUneven = name === "replication" && zones > 1 && Number(value) >= zones + 2;
-  const isOpen = !LEADER_MODE.test(line) && !line.includes(" evenzones=");
-  return canBeUneven && isOpen ? withSetting(turned, "evenzones", "on") : turned;
-};
-
-// No level may ask for more copies than there are; a cluster that names none asks for two.
-const withinCopies = (line, copies) => {
-  if (copies === "1" && CLUSTER.test(line) && !LEADER_MODE.test(line))
-    return withSetting(withSetting(line, "read", 1), "write", 1);
-  return line
+// No level may ask for more copies than there are.
+const withinCopies = (line, copies) =>
+  line
     .replace(/(?<= (?:read|write)=)\d+/g, (level) => Math.min(level, copies))
     .replace(/(?<= (?:wait|minreplicas)=)\d+/g, (count) => Math.min(count, copies - 1));
-};
 
 /** @param {Ran} ran */
 const ofSettings = (ran, lines) => {
@@ -105,10 +91,11 @@ const ofSettings = (ran, lines) => {
     .filter(([name, , , isUsual]) => isShared(name) && clusters.some((line) => isUsual || line.includes(` ${name}=`)))
     .map(([name, label, values]) => {
       const turn = (value) => {
-        const turned = lines.map((line) => (CLUSTER.test(line) ? withKnob(line, name, value) : line));
+        const turned = lines.map((line) => (CLUSTER.test(line) ? withSetting(line, name, value) : line));
         return name === "replication" ? turned.map((line) => withinCopies(line, value)) : turned;
       };
-      return { id: name, label, values, value: settings[name], turn };
+      const value = settings[name] === "quorum" ? `${(Number(settings.replication) >> 1) + 1}` : settings[name];
+      return { id: name, label, values, value, turn };
     });
 };
 

@@ -19,7 +19,7 @@ const isRequest = ({ verb, service }) =>
     ? service?.kind === "VerifyMigration" || service?.kind === "CutOver"
     : [...STORE_VERBS, ...SERVICE_VERBS].includes(verb);
 
-/** Returns the cards that a script line needs. @param {Step["service"]} line @returns {Record<string, ServiceCard>} */
+/** Returns the cards that a script line needs. @param {Step["service"] | undefined} line @returns {Record<string, ServiceCard>} */
 const cardsOf = (line) => {
   const status = "not started";
   switch (line?.kind) {
@@ -51,7 +51,7 @@ const cardsOf = (line) => {
   }
 };
 
-/** @type {(lines: Step["service"][]) => ServiceState | undefined} */
+/** @type {(lines: (Step["service"] | undefined)[]) => ServiceState | undefined} */
 const initialState = (lines) => {
   const cards = Object.fromEntries(lines.flatMap((line) => Object.entries(cardsOf(line))));
   return Object.keys(cards).length > 0 ? { cards, locks: {}, active: "" } : undefined;

@@ -16,7 +16,7 @@ const ICONS = {
   "Skip to the result": "M16 6h2v12h-2zM6 6v12l9-6z",
 };
 
-/** @param {RequirementResult} result @returns {Promise<ScenePlay>} */
+/** @param {StoreStory} result @returns {Promise<ScenePlay>} */
 export const recordScenes = ({ script, key, lens, steps }, has_letters = true) =>
   call("scenes", { script, key, lens, steps, has_letters });
 
@@ -93,11 +93,11 @@ function createSide({ title, detail, result, play }, other) {
   const show = showSteps(scene, play, { compared: other && framesOf(other.play) });
   const [mark, tone] = [
     () => element("i", { ariaHidden: "true" }),
-    { held: "good", fell: "bad", untested: "" }[result.status],
+    { holds: "good", fails: "bad", unknown: "" }[result.status],
   ];
   const heading = element("h3", { title: detail }, mark(), element("b", {}, title), detail && ` ${detail}`);
   const caption = element("p", { className: "scene-caption", tabIndex: 0 });
-  const outcome = { held: "passes", fell: "fails", untested: "isn't tested" }[result.status];
+  const outcome = { holds: "passes", fails: "fails", unknown: "isn't tested" }[result.status];
   const box = element(
     "section",
     { className: "scene-side", ariaLabel: `${title}, which ${outcome}` },

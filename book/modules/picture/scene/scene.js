@@ -78,7 +78,8 @@ export function createScene(onNode) {
       const made = elementOf(seat);
       made.replaceChildren(...drawSeat(seat, frame, cast));
       const [node, ...others] = frame.nodes.filter((it) => seat.nodes.includes(it.node));
-      made.ariaDescription = others.length === 0 ? (node?.description ?? null) : null;
+      if (others.length === 0 && node?.description) made.setAttribute("aria-description", node.description);
+      else made.removeAttribute("aria-description");
       // A card that is too narrow for its name still needs one.
       made.ariaLabel = onNode && !made.textContent?.trim() ? seat.name : null;
     }

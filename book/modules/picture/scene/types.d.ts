@@ -84,5 +84,5 @@ type Lens = (frame: ShownFrame, cast: Cast) => (SVGElement | string)[];
 type StepRemarks = { isWrong?: boolean; clientNote?: string | null };
 
 /** A requirement's run on one store. `detail` follows the title. */
-type TitledRun = { title: string; detail: string; result: RequirementResult };
+type TitledRun = { title: string; detail: string; result: StoreStory };
 type ComparedRun = TitledRun & { play: ScenePlay };

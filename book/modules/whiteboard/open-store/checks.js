@@ -1,8 +1,8 @@
 // Checks the store after each edit: the selected requirement first, then the others and the figures, and then each one in full.
 import { call } from "../../core/call.js";
-import { dollars } from "../../whiteboard/format.js";
+import { dollars } from "../format.js";
 
-/** @typedef {RequirementResult & { isFinal: boolean, isRefuted: boolean }} CheckedRequirement */
+/** @typedef {CheckResult & { isFinal: boolean, isRefuted: boolean }} CheckedRequirement */
 /** @typedef {{ results: Map<string, CheckedRequirement>, figures: StoreFigure[] }} StoreFindings */
 
 /** @param {string} store @param {{ selected(): string | undefined, onUpdate(): void, onError(error: Error): void }} host */
@@ -19,8 +19,8 @@ export function createChecks(store, { selected, onUpdate, onError }) {
         isQuick: provisional,
       });
       signal.throwIfAborted();
-      const isRefuted = found.results.get(name)?.status === "held" && result.status === "fell";
-      found.results.set(name, { ...result, isFinal: !provisional || result.status === "fell", isRefuted });
+      const isRefuted = found.results.get(name)?.status === "holds" && result.status === "fails";
+      found.results.set(name, { ...result, isFinal: !provisional || result.status === "fails", isRefuted });
       onUpdate();
     };
     /** @param {string[]} waiting */

@@ -1,6 +1,6 @@
 // Draws the client, and its way into the store.
 import { drawn } from "../../core/elements.js";
-import { center } from "../../whiteboard/geometry.js";
+import { center } from "../geometry.js";
 import { fitted } from "./fitted.js";
 import { label } from "./marks.js";
 

@@ -1,8 +1,8 @@
 // Draws the client, the nodes in their zones, and the parts that act outside a node.
 import { drawn } from "../../core/elements.js";
-import { around, center } from "../../whiteboard/geometry.js";
-import { widthOf } from "../../whiteboard/text.js";
-import { words } from "../narrator/words.js";
+import { words } from "../../picture/narrator/words.js";
+import { around, center } from "../geometry.js";
+import { widthOf } from "../text.js";
 import { drawClient, drawRoute } from "./draw-client.js";
 import { drawPartitions, slotsOf } from "./draw-partitions.js";
 import { drawRing } from "./draw-ring.js";

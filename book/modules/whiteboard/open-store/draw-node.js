@@ -1,7 +1,7 @@
 // Draws the inside of one node along the path of a write: the log, the memtable, the SSTables and expiration.
 import { drawn } from "../../core/elements.js";
-import { widthOf } from "../../whiteboard/text.js";
-import { words } from "../narrator/words.js";
+import { words } from "../../picture/narrator/words.js";
+import { widthOf } from "../text.js";
 import { holdingOf } from "./draw-cluster.js";
 import { drawChips, label, tintOf } from "./marks.js";
 

@@ -1,8 +1,8 @@
 // Draws how a store with leaders divides its keys: the router, the partition map and the Raft groups, or else the hash slots.
 import { drawn } from "../../core/elements.js";
-import { center, pathData } from "../../whiteboard/geometry.js";
-import { words } from "../narrator/words.js";
-import { POSITIONS } from "../ring.js";
+import { words } from "../../picture/narrator/words.js";
+import { POSITIONS } from "../../picture/ring.js";
+import { center, pathData } from "../geometry.js";
 import { showsCacheAside } from "./draw-client.js";
 import { fitted } from "./fitted.js";
 import { curveOf } from "./floor-plan.js";

@@ -1,7 +1,7 @@
 // Draws how a store without leaders divides its keys: the ring's ranges, the remainders of hash mod N, or only sample keys.
 import { drawn } from "../../core/elements.js";
-import { words } from "../narrator/words.js";
-import { drawRanges, POSITIONS, point } from "../ring.js";
+import { words } from "../../picture/narrator/words.js";
+import { drawRanges, POSITIONS, point } from "../../picture/ring.js";
 import { fitted } from "./fitted.js";
 import { label, tintOf } from "./marks.js";
 

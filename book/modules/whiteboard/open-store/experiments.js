@@ -4,8 +4,8 @@
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
 import { queue } from "../../core/turns.js";
-import { aside, div, openDialog, textButton, whenChanged } from "../../whiteboard/controls.js";
-import { words } from "../narrator/words.js";
+import { words } from "../../picture/narrator/words.js";
+import { aside, div, openDialog, textButton, whenChanged } from "../controls.js";
 import { runOfScenes } from "./runs.js";
 
 const WORD_CHARACTERS_MAX = 16;

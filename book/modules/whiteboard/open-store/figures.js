@@ -1,6 +1,6 @@
 // The store's figures before and after the last edit. Those that have changed most come first.
 import { element } from "../../core/elements.js";
-import { aside, div, openDialog, textButton, whenChanged } from "../../whiteboard/controls.js";
+import { aside, div, openDialog, textButton, whenChanged } from "../controls.js";
 
 /** A figure that changes by a smaller fraction is neither better nor worse. */
 const SMALL_CHANGE = 0.2;

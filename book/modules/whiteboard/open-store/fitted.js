@@ -1,6 +1,6 @@
 // Draws text in the narrow places of the store's picture.
 import { drawn } from "../../core/elements.js";
-import { widthOf, wrap } from "../../whiteboard/text.js";
+import { widthOf, wrap } from "../text.js";
 
 /** Text that is condensed further than this is hard to read. */
 const SCALE_MIN = 0.85;

@@ -6,7 +6,7 @@
 //   client -------->  ( ring )   [ zone 1 ] | one node    |
 //            parts                          |             |
 //                   [ zone 3 ]   parts      '-------------'
-import { around, center } from "../../whiteboard/geometry.js";
+import { around, center } from "../geometry.js";
 import { planRaftGroups, planSlots } from "./leader-plan.js";
 import { CLIENT } from "./recording.js";
 

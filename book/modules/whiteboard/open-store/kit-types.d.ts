@@ -12,9 +12,6 @@ type PartEditCall = (
 
 interface PartEditorOptions {
   hasTray?: boolean;
-  /** The names of the parts in the tray, if it doesn't have them all. */
-  tray?: string[];
-  placeholder?: string;
   /** Replaces the open store's own calls. */
   edit?: PartEditCall;
 }
@@ -30,8 +27,6 @@ interface MountedStore {
   setText(text: string): Promise<void>;
   parts(): PartCard[];
   setEditable(isEditable: boolean): void;
-  /** Lists all parts, or only the store's own. */
-  showTray(isOwn?: boolean): void;
   clearReply(): void;
   /** Plays a run in place of the map, or two runs of the same script side by side. */
   play(...runs: TitledRun[]): Promise<void>;

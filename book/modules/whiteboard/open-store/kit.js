@@ -2,10 +2,10 @@
 
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
-import { div, loadStyles, textButton } from "../../whiteboard/controls.js";
-import { createDesign } from "../../whiteboard/design.js";
-import { sentence } from "../../whiteboard/format.js";
-import { createRunPlayer, recordScenes } from "../scene/run.js";
+import { createRunPlayer, recordScenes } from "../../picture/scene/run.js";
+import { div, loadStyles, textButton } from "../controls.js";
+import { createDesign } from "../design.js";
+import { sentence } from "../format.js";
 import { createPartEditor } from "./parts.js";
 import { createStorePicture } from "./picture.js";
 import { recordAtRest } from "./recording.js";
@@ -133,7 +133,6 @@ export async function mountStore(options) {
     editor: field,
     text: settled,
     parts: ownParts,
-    showTray: editor.showTray,
     clearReply: editor.clearReply,
     rest,
     highlight,

@@ -6,7 +6,7 @@
 //   | n1 | n4 |  | n2 | n5 |  | n3 | n6 |       zone 1   [ n1 ]     [ n4 ]
 //   | p1-|----|--|----|-p1-|--|-p1 |    |       zone 2   [ n2 ]     [ n5 ]
 //     zone 1       zone 2       zone 3          zone 3   [ n3 ]     [ n6 ]
-import { around, clamp } from "../../whiteboard/geometry.js";
+import { around, clamp } from "../geometry.js";
 
 const HEADER_PIXELS = 62;
 /** The room for a node's name, role and value, above the rows of the Raft groups. */

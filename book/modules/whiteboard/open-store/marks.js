@@ -1,6 +1,6 @@
 // The small things that the whole picture uses: text, colors, and the buttons that stand for parts.
 import { drawn } from "../../core/elements.js";
-import { BOLD_FONT, widthOf, wrap } from "../../whiteboard/text.js";
+import { BOLD_FONT, widthOf, wrap } from "../text.js";
 
 export const CHIP_PITCH_PIXELS = 27;
 /** The name of the chip that stands for the parts that a narrow picture has no room for. */

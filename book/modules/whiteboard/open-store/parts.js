@@ -3,9 +3,10 @@ import { call } from "../../core/call.js";
 import { canLinkToPages } from "../../core/capabilities.js";
 import { element } from "../../core/elements.js";
 import { queue } from "../../core/turns.js";
-import { aside, div, iconButton, openDialog, textButton } from "../../whiteboard/controls.js";
-import { createRow } from "../../whiteboard/fields.js";
-import { sentence } from "../../whiteboard/format.js";
+import { aside, div, iconButton, openDialog, textButton } from "../controls.js";
+import { createRow } from "../fields.js";
+import { sentence } from "../format.js";
+import { choiceRows } from "./choice-rows.js";
 import { ALL_PARTS } from "./marks.js";
 
 const WORDING_CHARACTERS_MAX = 200;
@@ -21,20 +22,22 @@ export function createPartEditor(options, root, described) {
   const partNamed = (/** @type {string} */ name) => described()?.parts.find((it) => it.name === name);
   /** What the open dialog does when the store changes. @type {(() => void)[]} */
   let updates = [];
+  /** Counts the searches and the additions, so that a late list replaces nothing newer. */
+  let searches = 0;
 
   /** A reply shows only its first lines, so a longer one gets a button for the rest. @param {HTMLElement} output */
   const offerWholeReply = (output) => {
     const text = /** @type {HTMLElement} */ (output.firstElementChild);
     if (text.scrollHeight <= text.clientHeight + 1) return;
-    const sentences = [...new Intl.Segmenter("en", { granularity: "sentence" }).segment(text.textContent ?? "")];
+    const sentences = (text.textContent ?? "").split(/(?<=[.?!]["”)]? +)(?=["“(]?[A-Z\d])/);
     const showAll = () =>
-      openDialog(
-        root,
-        "The whole reply",
-        ...sentences.map((it) => element("p", { className: "os-sentence" }, it.segment)),
-      );
+      openDialog(root, "The whole reply", ...sentences.map((it) => element("p", { className: "os-sentence" }, it)));
     text.after(textButton("Read all", showAll, "is-link"));
   };
+
+  /** None of the parts is highlighted, so Enter never picks one. @param {PartSuggestion[]} suggestions */
+  const listParts = (suggestions) =>
+    div("wb-chips", ...suggestions.map(({ label, text }) => textButton(label, () => add(text), "is-chip", "plus")));
 
   /** Returns whether the store changed. @param {Parameters<PartEditCall>[0]} action @param {string} name @param {string} [value] */
   const edit = (action, name, value, output = reply) =>
@@ -48,14 +51,14 @@ export function createPartEditor(options, root, described) {
           text: edited = text,
           message,
           suggestions,
+          rows,
         } = await (options.edit?.(action, request) ?? call(`board/${action}`, request));
         const isChanged = edits.length > 0 || edited !== text;
-        /** @param {string} part */
-        const offer = (part) => textButton(partNamed(part)?.title ?? part, () => add(part), "is-chip", "plus");
         reply.replaceChildren();
         output.replaceChildren(
           div("os-reply-text", message && sentence(message)),
-          div("wb-chips", ...suggestions.map(offer)),
+          listParts(suggestions),
+          ...choiceRows(rows, (picked) => add(picked.join(", "))),
         );
         offerWholeReply(output);
         output.dataset.tone = isChanged ? "neutral" : "warning";
@@ -70,6 +73,7 @@ export function createPartEditor(options, root, described) {
   /** @param {string} wording */
   const add = async (wording) => {
     const typed = input.value;
+    searches += 1;
     if (reply.contains(document.activeElement)) input.focus();
     if ((await edit("add-part", wording)) && input.value === typed) input.value = "";
   };
@@ -129,10 +133,7 @@ export function createPartEditor(options, root, described) {
 
   /** Lists every part that can be added, or only the store's own. @returns {void} */
   const showTray = (isOwn = false) => {
-    const parts =
-      described()?.parts.filter((it) =>
-        isOwn ? it.is_present : (options.tray?.includes(it.name) ?? !it.is_built_in),
-      ) ?? [];
+    const parts = described()?.parts.filter((it) => (isOwn ? it.is_present : !it.is_built_in)) ?? [];
     /** @param {PartCard} part */
     const entry = ({ name, title, purpose, is_present }) => {
       const onclick = () => {
@@ -174,13 +175,20 @@ export function createPartEditor(options, root, described) {
   const input = element("input", {
     type: "text",
     ariaLabel: "Add a part",
-    // Beside the tray's button, a phone has room for only a few words.
-    placeholder: options.placeholder ?? (hasTray ? "Type a part" : "Add a part, in your words"),
+    placeholder: "Type a part",
     maxLength: WORDING_CHARACTERS_MAX,
     autocomplete: "off",
     autocapitalize: "off",
     enterKeyHint: "done",
   });
+  input.oninput = async () => {
+    const turn = ++searches;
+    // Enter makes the same search, and reports any error.
+    const found = await call("board/search-parts", { typed: input.value }).catch(() => {});
+    if (turn !== searches || !found) return;
+    if (found.suggestions.length > 0) reply.replaceChildren(listParts(found.suggestions));
+    else reply.querySelector(".wb-chips")?.replaceChildren();
+  };
   const submit = iconButton("plus", "Add the part", () => {});
   submit.type = "submit";
   submit.classList.add("is-primary");
@@ -205,7 +213,6 @@ export function createPartEditor(options, root, described) {
   return {
     box,
     showCard,
-    showTray,
     /** Waits for the edits so far. */
     settled: () => inTurn(async () => {}),
     focus: () => input.focus(),

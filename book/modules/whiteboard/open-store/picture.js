@@ -1,8 +1,8 @@
 // The map of a store at rest, as a single SVG. A narrow map shows either the cluster or the inside of a node.
 import { drawn } from "../../core/elements.js";
-import { closestData, div } from "../../whiteboard/controls.js";
-import { svgDocument } from "../../whiteboard/export.js";
-import { words } from "../narrator/words.js";
+import { words } from "../../picture/narrator/words.js";
+import { closestData, div } from "../controls.js";
+import { svgDocument } from "../export.js";
 import { drawCluster } from "./draw-cluster.js";
 import { drawNode } from "./draw-node.js";
 import { planPicture } from "./floor-plan.js";

@@ -1,8 +1,8 @@
 // Reads the recording of a store at rest: where its keys are, and what each node holds.
 import { call } from "../../core/call.js";
-import { words } from "../narrator/words.js";
-import { createFilm } from "../player/film.js";
-import { replicas } from "../player/replicas.js";
+import { words } from "../../picture/narrator/words.js";
+import { createFilm } from "../../picture/player/film.js";
+import { replicas } from "../../picture/player/replicas.js";
 
 export const CLIENT = 0;
 

@@ -1,8 +1,8 @@
 // The list of the store's requirements, with their results.
 import { element } from "../../core/elements.js";
-import { STATUS_WORDS } from "../../whiteboard/checklist.js";
-import { aside, div, icon, whenChanged } from "../../whiteboard/controls.js";
-import { STATUSES } from "../../whiteboard/runs.js";
+import { STATUS_WORDS } from "../checklist.js";
+import { aside, div, icon, whenChanged } from "../controls.js";
+import { STATUSES } from "../runs.js";
 
 /** The two requirements that exclude each other. */
 const FORK = ["fresh", "writable"];
@@ -41,7 +41,7 @@ export function createRequirementList(checks, onSelect) {
       const [result, was] = [checks.now(), checks.before()].map((it) => it.results.get(id));
       const status = !result
         ? "pending"
-        : result.status === "held" && !result.isFinal
+        : result.status === "holds" && !result.isFinal
           ? "provisional"
           : STATUSES[result.status];
       const changed = !!result && (result.isRefuted || (!!was && was.status !== result.status));
@@ -53,7 +53,7 @@ export function createRequirementList(checks, onSelect) {
       const tone = isGivenUp
         ? "warning"
         : result
-          ? { held: "good", fell: "bad", untested: "warning" }[result.status]
+          ? { holds: "good", fails: "bad", unknown: "warning" }[result.status]
           : "neutral";
       Object.assign(button.dataset, { requirement: id, status, tone, changed });
       const isOpening = about.hidden && id === selected;
@@ -75,14 +75,14 @@ export function createRequirementList(checks, onSelect) {
       });
       for (const update of updates) update(selected);
       const results = [...checks.now().results.values()];
-      const held = results.filter((it) => it.status === "held").length;
+      const held = results.filter((it) => it.status === "holds").length;
       const isComplete = results.length === requirements.length;
       const count = `${held} of ${requirements.length} ${results.every((it) => it.isFinal) ? "hold" : "OK so far"}`;
       tally.textContent = isComplete ? count : checks.isRunning() ? "Checking…" : "";
-      const failing = requirements.filter((it) => checks.now().results.get(it.id)?.status === "fell");
+      const failing = requirements.filter((it) => checks.now().results.get(it.id)?.status === "fails");
       const titles = failing
         .filter(
-          ({ id }) => checks.before().results.get(id)?.status === "held" || checks.now().results.get(id)?.isRefuted,
+          ({ id }) => checks.before().results.get(id)?.status === "holds" || checks.now().results.get(id)?.isRefuted,
         )
         .map((it) => it.title);
       broken.textContent = titles.length > 0 ? `Now fails: ${titles.join("; ")}` : "";

@@ -1,20 +1,20 @@
 // Plays a store's runs on a scene: a requirement's, a counterexample, or the user's own moves.
 import { call } from "../../core/call.js";
-import { div } from "../../whiteboard/controls.js";
-import { createPlayback } from "../../whiteboard/playback.js";
-import { narrator } from "../narrator/narrator.js";
-import { words } from "../narrator/words.js";
-import { createFilm } from "../player/film.js";
-import { filmScene, keyAt } from "../player/film-scene.js";
-import { serviceBoard } from "../player/service-board.js";
-import { placeAfter, stepsOf } from "../replay.js";
-import { recordScenes, remarksOn, showSteps } from "../scene/run.js";
-import { createScene } from "../scene/scene.js";
+import { narrator } from "../../picture/narrator/narrator.js";
+import { words } from "../../picture/narrator/words.js";
+import { createFilm } from "../../picture/player/film.js";
+import { filmScene, keyAt } from "../../picture/player/film-scene.js";
+import { serviceBoard } from "../../picture/player/service-board.js";
+import { placeAfter, stepsOf } from "../../picture/replay.js";
+import { recordScenes, remarksOn, showSteps } from "../../picture/scene/run.js";
+import { createScene } from "../../picture/scene/scene.js";
+import { div } from "../controls.js";
+import { createPlayback } from "../playback.js";
 
 const OUTCOMES = {
-  held: ["A passing run", "This run meets the requirement.", "good"],
-  fell: ["Counterexample", "The requirement fails.", "bad"],
-  untested: ["Not tested", "The requirement isn't tested.", "warning"],
+  holds: ["A passing run", "This run meets the requirement.", "good"],
+  fails: ["Counterexample", "The requirement fails.", "bad"],
+  unknown: ["Not tested", "The requirement isn't tested.", "warning"],
 };
 
 /** @param {string} script @param {Record<string, string>} place */
@@ -87,13 +87,13 @@ async function recordFilm(script) {
   };
 }
 
-/** @param {RequirementResult} result @param {string} title */
+/** @param {StoreStory} result @param {string} title */
 export async function recordRequirement(result, title) {
   const [kind, verdict, tone] = OUTCOMES[result.status];
   const { script, steps, status, summary } = result;
   return {
     run: steps.length > 0 ? runOfScenes(await recordScenes(result, false), steps, script) : await recordFilm(script),
-    labels: { title: `${kind}: ${title}`, verdict, tone, why: status === "held" ? "" : summary },
+    labels: { title: `${kind}: ${title}`, verdict, tone, why: status === "holds" ? "" : summary },
   };
 }
 

@@ -6,9 +6,9 @@
 
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
-import { div, textButton } from "../../whiteboard/controls.js";
-import { sentence } from "../../whiteboard/format.js";
-import { isTextField } from "../../whiteboard/keys.js";
+import { div, textButton } from "../controls.js";
+import { sentence } from "../format.js";
+import { isTextField } from "../keys.js";
 import { createChecks } from "./checks.js";
 import { createExperiments } from "./experiments.js";
 import { createFigures } from "./figures.js";
@@ -105,11 +105,12 @@ export function createOpenStore(options) {
     if (!result || !requirement || run === wanted.run) return;
     wanted.run = run;
     const { text } = wanted;
-    if (!result.script) {
+    const { story } = result;
+    if (!story?.script) {
       await select(undefined);
-      throw new Error(result.summary);
+      throw new Error((story ?? result).summary);
     }
-    const recorded = await recordRequirement(result, requirement.title);
+    const recorded = await recordRequirement(story, requirement.title);
     if (run === wanted.run && text === wanted.text) play(recorded.run, recorded.labels);
   };
   /** Shows a requirement's run, or else the user's own. @param {string | undefined} requirement */

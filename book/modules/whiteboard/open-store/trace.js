@@ -1,6 +1,6 @@
 // Lets the learner trace a request by tapping its steps in order. The host grades the answer.
 import { element } from "../../core/elements.js";
-import { aside, div, textButton } from "../../whiteboard/controls.js";
+import { aside, div, textButton } from "../controls.js";
 
 /**
  * @type {<Id>(options: { prompt: string; steps: { id: Id; text: string }[]; onChange?(ids: Id[]): void }) => { box:

@@ -1,21 +1,5 @@
 // The types of the open store. Those of its calls are generated, in `book/generated/calls.d.ts`.
 
-/** Where the keys are after a script line. `book/wasm/src/layout.rs` writes it. */
-interface ClusterLayout {
-  members: [node: number, zone: number][];
-  tokens: KeyLayout["tokens"];
-  partitions: { name: string; start: number; end: number; replicas: number[]; leader: number | null }[];
-  keys: { position: number; owners: number[] }[];
-  sample: KeyLayout["keys"];
-  usage: [node: number, keys: number, memoryBytes: number][];
-  memory_limit?: number | null;
-}
-
-interface Step {
-  /** Missing if the line didn't change it. */
-  layout?: ClusterLayout | null;
-}
-
 /** A run that the open store can play. With `onNode`, its nodes are buttons. */
 interface StoreRun {
   length: number;

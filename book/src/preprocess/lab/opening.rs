@@ -6,8 +6,8 @@
 use kvorum::base::stop::Stop;
 use kvorum::script::internal::outline_line;
 use kvorum::script::{Step, StepResult};
-use kvorum_stage::internal::typed_json;
-use kvorum_stage::steps::focused_step_index;
+use kvorum_labs::steps::focused_step_index;
+use kvorum_labs::typed_json;
 use serde_json::{Value, json};
 
 use super::LabRun;
@@ -99,11 +99,13 @@ pub(super) fn opening_animation(script: &str, run: &LabRun, ask: Option<&str>) -
     };
     let beginning: Vec<&str> = script.lines().take(line_count).collect();
     let request = json!({ "script": beginning.join("\n"), "still": false, "focus": "" });
-    let mut ran = kvorum_stage::handle_stateless_call("run", &request, &Stop::default()).ok()?;
+    let mut ran = kvorum_labs::handle_stateless_call("run", &request, &Stop::default()).ok()?;
 
     let mut placement = ran["focus"]["placement"].take();
     if let Some(fields) = placement.as_object_mut().filter(|_| may_show_placement) {
+        // These are the lab's result, which the learner has yet to predict.
         fields.remove("after");
+        fields.insert("shares".to_owned(), json!([]));
         return Some(json!({ "subject": "placement", "placement": placement }));
     }
     let mut scene = ran["scenes"].as_array_mut()?.pop()?;
@@ -255,6 +257,6 @@ mod tests {
     fn the_opening_of_a_ring_lab_has_no_result() {
         let opening = opening("cluster nodes=5\nasked: show balance keys=1000");
         assert_eq!(opening["subject"], "placement");
-        assert!(!opening.to_string().contains("shares"));
+        assert!(!opening.to_string().contains(r#"shares":[["#));
     }
 }

@@ -13,22 +13,19 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use axum::routing::{self, MethodRouter};
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::internal::{
-    ReplayChecks, Story, StoryPart, run_own_test, take_printed_lines, written_language,
-};
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::{
     Checked, Exercise, ExerciseError, Harness, Language, Sheet, WORKSHOP, Workshop, check as run,
 };
-use kvorum_lessons::hunt::Hunt;
-use kvorum_page_calls::internal::PageCall;
+use kvorum_course::exercise::{
+    ReplayChecks, Story, StoryPart, run_own_test, take_printed_lines, written_language,
+};
+use kvorum_course::hunt::Hunt;
+use kvorum_page_calls::PageCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{Clock as _, SystemClock};
-use kvorum_study::exercise::{PageCheck, PageTask};
-use kvorum_study::internal::{
-    CodeReplay, ProgramOutput, describe_program, record_replay, story_for_task,
-};
+use kvorum_study::exercise::{CheckReport, PageCheck, PageTask, TaskRequest};
+use kvorum_study::{CodeReplay, ProgramOutput, describe_program, record_replay, story_for_task};
 use serde::Serialize;
-use serde_json::Value;
 use tokio::sync::Semaphore;
 
 use super::{Exercises, RequestedTask, read_draft, unavailable_error};
@@ -165,8 +162,12 @@ impl Exercises {
     }
 
     /// Runs the file of the playground or of an exercise as a program.
-    pub(super) fn run_program(&self, sent: &Value, stop: Stop) -> Result<ProgramOutput, HttpError> {
-        let wanted = &RequestedTask::from_request(sent)?;
+    pub(super) fn run_program(
+        &self,
+        request: &TaskRequest,
+        stop: Stop,
+    ) -> Result<ProgramOutput, HttpError> {
+        let wanted = &RequestedTask::from_request(request)?;
         if matches!(wanted.task, PageTask::Hunt(_)) {
             let wanted = "a bug hunt can only be checked";
             return Err(http_error(StatusCode::NOT_FOUND, wanted));
@@ -192,10 +193,10 @@ impl Exercises {
     /// Runs an exercise's story with the learner's file.
     pub(super) fn replay_exercise(
         &self,
-        sent: &Value,
+        request: &TaskRequest,
         stop: Stop,
     ) -> Result<CodeReplay, HttpError> {
-        let wanted = RequestedTask::from_request(sent)?;
+        let wanted = RequestedTask::from_request(request)?;
         let (exercise, story) = story_for_task(wanted.task)?;
         let workshop = self.open_workspace(&wanted)?;
         let written = [(exercise, wanted.language_or_default(&workshop))];
@@ -229,8 +230,12 @@ impl Exercises {
     }
 
     /// Checks the learner's file as it is saved on disk, and records the result.
-    pub(super) fn check_solution(&self, sent: &Value, stop: Stop) -> Result<Value, HttpError> {
-        let wanted = &RequestedTask::from_request(sent)?;
+    pub(super) fn check_solution(
+        &self,
+        request: &TaskRequest,
+        stop: Stop,
+    ) -> Result<CheckReport, HttpError> {
+        let wanted = &RequestedTask::from_request(request)?;
         let exercise = match wanted.task {
             PageTask::Exercise(exercise) => exercise,
             PageTask::Hunt(hunt) => return self.check_hunt(wanted, hunt, &stop),
@@ -266,10 +271,10 @@ impl Exercises {
                 self.answers.save_attempt(&attempt)?;
             }
             workshop.save_settings().map_err(unavailable_error)?;
-            let (task, mut told) = (wanted.task, PageCheck::describe(exercise, &checked));
-            if checked.failure.is_none() {
-                told["output"] = printed.into();
-            }
+            let (task, told) = (
+                wanted.task,
+                PageCheck::describe(exercise, &checked, printed),
+            );
             Ok(task.with_levels(told, sheet.language, (&before, &workshop.settings), now_ms))
         })
     }
@@ -279,7 +284,7 @@ impl Exercises {
         wanted: &RequestedTask,
         hunt: &Hunt,
         stop: &Stop,
-    ) -> Result<Value, HttpError> {
+    ) -> Result<CheckReport, HttpError> {
         *lock_ignoring_poison(&self.runner.doing) = (0, String::new());
         let script = read_draft(&wanted.file_path(&self.open_workspace(wanted)?))?.text;
         let check = PageCheck::for_hunt(hunt, &script, stop, SystemClock.now_ms());

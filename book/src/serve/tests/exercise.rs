@@ -9,7 +9,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use kvorum_lessons::exercise::{DRAFT_BYTES_MAX, Language, find};
+use kvorum_course::exercise::{DRAFT_BYTES_MAX, Language, find};
 
 use super::*;
 
@@ -167,8 +167,9 @@ fn invalid_or_cross_origin_exercise_requests_are_rejected() {
         (json!({}), 400),
         (json!({ "exercise": 2.1 }), 400),
         (json!({ "exercise": "../../etc/passwd" }), 404),
-        (json!({ "exercise": "2.1", "language": "../java" }), 404),
+        (json!({ "exercise": "2.1", "language": "../java" }), 400),
     ] {
+        let sent = with(sent, "text", "");
         for action in ["open", "look", "save", "hint", "check"] {
             assert_eq!(server.exercise(action, &sent).0, status, "{action} {sent}");
         }
@@ -246,10 +247,8 @@ fn an_exercise_runs_its_own_test_and_a_pass_shows_what_it_printed() {
 #[test]
 fn the_whole_store_runs_only_passed_parts_and_a_replay_records_no_attempt() {
     let server = Running::with_one_page();
-    let internal =
-        |call: &str, sent: &Value| server.post(&format!("/api/internal/exercise/{call}"), sent);
     let passed = || {
-        let (_, told) = internal("parts", &json!({}));
+        let (_, told) = server.exercise("parts", &json!({}));
         let parts = told["parts"].as_array().unwrap().iter();
         Vec::from_iter(
             parts
@@ -260,15 +259,15 @@ fn the_whole_store_runs_only_passed_parts_and_a_replay_records_no_attempt() {
     for exercise in ["3.2", "8.1", "8.2"] {
         server.solve(exercise);
     }
-    let (_, told) = internal("replay", &about("8.2"));
+    let (_, told) = server.exercise("replay", &about("8.2"));
     assert_eq!(told["ends_well"], true, "{}", told["replay"]);
     assert!(passed().is_empty());
-    assert_eq!(internal("replay-store", &json!({})).0, 422);
-    assert_eq!(internal("replay", &about("2.2")).0, 404);
+    assert_eq!(server.exercise("replay-store", &json!({})).0, 422);
+    assert_eq!(server.exercise("replay", &about("2.2")).0, 404);
     for exercise in ["3.2", "8.1"] {
         assert_eq!(server.exercise("check", &about(exercise)).1["passed"], true);
     }
-    let (_, told) = internal("replay-store", &json!({}));
+    let (_, told) = server.exercise("replay-store", &json!({}));
     assert_eq!(told["ends_well"], true, "{}", told["replay"]);
     assert_eq!(told["own_parts"], json!(passed()));
     assert_eq!(passed().len(), 2);

@@ -2,10 +2,11 @@
 
 use std::fs;
 
-use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
-use kvorum_lessons::interview::phase::{Length, Level};
-use kvorum_lessons::interview::scenario;
-use kvorum_page_calls::internal::CallGroup;
+use kvorum_course::interview::AttemptRequest;
+use kvorum_course::interview::journal::{DESIGN, FOLDER, Journal, REPORT};
+use kvorum_course::interview::phase::{Length, Level};
+use kvorum_course::interview::scenario;
+use kvorum_page_calls::CallGroup;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
@@ -31,8 +32,10 @@ fn an_interview_leaves_its_journal_design_report_and_scores() {
     call(&server, "design", &json!({ "text": CART }));
     let mut step = call(&server, "next", &json!({}))["step"].take();
     let dimension = step["review"]["dimension"].take();
-    let mark = json!({ "dimension": dimension, "mark": 3 });
-    let over = call(&server, "mark", &mark)["step"].take();
+    let points = step["review"]["points"].as_array().unwrap().iter();
+    let covered = Value::from_iter(points.map(|it| it["id"].clone()));
+    let all = json!({ "dimension": dimension, "covered": covered });
+    let over = call(&server, "assess", &all)["step"].take();
 
     let file = |name| fs::read_to_string(root.join("cart-1").join(name)).unwrap();
     assert_eq!(file(DESIGN), CART);
@@ -50,7 +53,7 @@ fn an_interview_leaves_its_journal_design_report_and_scores() {
         call(&server, "open", &json!({ "id": "cart-1" }))["step"],
         over
     );
-    assert_eq!((export(), marks()), (before, json!([[dimension, 3]])));
+    assert_eq!((export(), marks()), (before, json!([[dimension, 4]])));
     let none = json!({ "id": "cart-1", "dimension": dimension, "covered": [] });
     let over = call(&server, "assess", &none)["step"].take();
     assert_eq!(over["report"]["markdown"], file(REPORT));
@@ -61,9 +64,9 @@ fn an_interview_leaves_its_journal_design_report_and_scores() {
 #[test]
 fn refused_interview_calls_have_a_status_and_store_nothing() {
     let server = Running::with_one_page();
-    let names = CallGroup::Interview.calls().iter().map(|it| it.name);
-    for name in names.chain(["board"]) {
-        let (status, reply) = server.post(&format!("/api/interview/{name}"), &json!({}));
+    let calls = [CallGroup::Interview, CallGroup::Board].map(CallGroup::calls);
+    for name in calls.concat().iter().filter_map(|it| it.path()) {
+        let (status, reply) = server.post(&name, &json!({}));
         assert!(
             status == 200 || status < 500 && reply["error"].is_string(),
             "{name}: {status} {reply}"
@@ -96,8 +99,14 @@ fn the_start_screen_does_not_restart_an_abandoned_interview() {
     let root = server.folder.path().join(FOLDER);
     let yesterday_ms = SystemClock.now_ms() - 86_400_000;
     let cart = scenario::find("cart").unwrap();
-    Journal::begin(&root, cart, Level::Senior, Length::Minutes45, yesterday_ms).unwrap();
-    let entry_count = || Journal::stored(&root)[0].1.len();
+    let request = AttemptRequest {
+        scenario: cart,
+        has_design: false,
+        level: Level::Senior,
+        length: Length::Minutes45,
+    };
+    Journal::begin_attempt(&root, &request, yesterday_ms).unwrap();
+    let entry_count = || Journal::stored(&root)[0].1.entries.len();
 
     let lobby = call(&server, "look", &json!({ "lobby_only": true }));
     assert_eq!(lobby["past"][0]["id"], "cart-1");

@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 use kvorum::base::stop::Stop;
 use kvorum::script::Step;
-use kvorum_lessons::exercise::{Checked, Exercise, ExerciseLevels, Language, Settings, find};
-use kvorum_lessons::hunt::{Hunt, judge_until};
+use kvorum_course::exercise::{Checked, Exercise, ExerciseLevels, Language, Settings, find};
+use kvorum_course::hunt::{Hunt, judge_until};
+use kvorum_labs::html::embed_svg;
 use kvorum_quiz::Attempt;
 use kvorum_quiz::learner::ItemState;
-use kvorum_stage::html::embed_svg;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 use super::PageTask;
 use super::levels::LevelsState;
@@ -23,10 +22,10 @@ const EVENT_LINES: usize = 12;
 const RESULT_CHARS_MAX: usize = 400;
 
 /// A finished check that has not been recorded yet.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Serialize, Deserialize)]
 pub struct PageCheck {
     /// What the page shows.
-    pub told: Value,
+    pub told: CheckReport,
     /// The attempt and its outcome, unless the learner's script was invalid.
     attempt: Option<(Attempt, String)>,
     is_starter: bool,
@@ -35,58 +34,62 @@ pub struct PageCheck {
 }
 
 /// What the page shows after a check.
-#[derive(Default, Serialize)]
-pub(super) struct CheckReport {
-    pub passed: bool,
-    pub headline: String,
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct CheckReport {
+    pub(super) passed: bool,
+    pub(super) headline: String,
     /// After a pass: an exercise's tests, the first lines that its code printed, and further notes.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub held: Option<Vec<PassedTest>>,
+    pub(super) held: Option<Vec<PassedTest>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub output: Option<Vec<String>>,
+    pub(super) output: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub beyond: Option<Vec<FurtherNote>>,
+    pub(super) beyond: Option<Vec<FurtherNote>>,
+    /// The follow-up questions as titles, and their answers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) follow_ups: Option<Vec<FurtherNote>>,
     /// After a failure: the test, the number of tests before it, its report and any diagram.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub test: Option<String>,
+    pub(super) test: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub passed_count: Option<usize>,
+    pub(super) passed_count: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub details: Option<Vec<String>>,
+    pub(super) details: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub picture: Option<Option<String>>,
+    pub(super) picture: Option<String>,
     /// In a bug hunt: the lines that failed, what to try next and the last events.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub failed: Option<Vec<FailedLine>>,
+    pub(super) failed: Option<Vec<FailedLine>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub advice: Option<String>,
+    pub(super) advice: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub events: Option<String>,
+    pub(super) events: Option<String>,
     /// Once a hunt's bug is found: its possible causes, and the real one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub causes: Option<Vec<PossibleCause>>,
+    pub(super) causes: Option<Vec<PossibleCause>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub bug: Option<String>,
-    /// In an exercise with levels: the title of the level that this check revealed, and the levels after it.
+    pub(super) bug: Option<String>,
+    /// In an exercise with levels: the title of the level that this check revealed, and the levels after it. Recording the
+    /// check adds both.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub unlocked: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub levels: Option<LevelsState>,
+    pub(super) unlocked: Option<String>,
+    #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
+    pub(super) levels: Option<LevelsState>,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct PassedTest {
     name: String,
     cases: u32,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct FurtherNote {
     title: String,
     text: String,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct FailedLine {
     line: usize,
     source: String,
@@ -94,7 +97,7 @@ pub(super) struct FailedLine {
     result: String,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct PossibleCause {
     text: String,
     /// Why it isn't the cause, unless it is.
@@ -107,13 +110,14 @@ impl PageCheck {
     pub fn for_exercise(
         exercise: &Exercise,
         checked: &Checked,
+        printed: Vec<String>,
         is_starter: bool,
         seed: u64,
         now_ms: i64,
     ) -> Self {
         let attempt = exercise.attempt(checked, seed, now_ms);
         Self {
-            told: Self::describe(exercise, checked),
+            told: Self::describe(exercise, checked, printed),
             attempt: Some((attempt, checked.outcome().to_owned())),
             levels_passed: ExerciseLevels::for_exercise(exercise)
                 .map(|levels| levels.passed_in(checked)),
@@ -121,9 +125,9 @@ impl PageCheck {
         }
     }
 
-    /// Returns what the page shows for the check of an exercise.
+    /// Returns what the page shows for the check of an exercise. A pass includes the lines that the code `printed`.
     #[must_use]
-    pub fn describe(exercise: &Exercise, checked: &Checked) -> Value {
+    pub fn describe(exercise: &Exercise, checked: &Checked, printed: Vec<String>) -> CheckReport {
         let card = &exercise.card;
         let Some(failure) = &checked.failure else {
             let held = checked.tests.iter();
@@ -131,22 +135,24 @@ impl PageCheck {
                 name: test.name.clone(),
                 cases: test.cases,
             });
-            return json!(CheckReport {
+            return CheckReport {
                 passed: true,
                 headline: format!("{} {}: passed", card.number, card.title),
                 held: Some(held.collect()),
-                beyond: Some(list_notes(&exercise.notes())),
+                output: Some(printed),
+                beyond: Some(list_notes(&card.completion_notes())),
+                follow_ups: Some(list_notes(&exercise.follow_ups())),
                 ..CheckReport::default()
-            });
+            };
         };
-        json!(CheckReport {
+        CheckReport {
             headline: failure.headline(),
             test: Some(failure.test.clone()),
             passed_count: Some(checked.tests.len().saturating_sub(1)),
             details: Some(failure.details()),
-            picture: Some(failure.run.as_ref().map(|run| embed_svg(&run.picture))),
+            picture: failure.run.as_ref().map(|run| embed_svg(&run.picture)),
             ..CheckReport::default()
-        })
+        }
     }
 
     /// Runs a hunt's script on the broken cluster and on a healthy one. The result is meaningless if `stop` was set.
@@ -162,7 +168,7 @@ impl PageCheck {
                     ..CheckReport::default()
                 };
                 return Self {
-                    told: json!(told),
+                    told,
                     attempt: None,
                     levels_passed: None,
                     is_starter,
@@ -200,7 +206,7 @@ impl PageCheck {
         let attempt = hunt.attempt(&judged.verdict, now_ms);
         let outcome = attempt.answer.clone();
         Self {
-            told: json!(told),
+            told,
             attempt: Some((attempt, outcome)),
             levels_passed: None,
             is_starter,
@@ -225,7 +231,7 @@ impl PageCheck {
 
     /// Returns what the static site shows after [`Self::apply_to_settings`] has changed the settings from `before` to `after`.
     #[must_use]
-    pub fn check_result_json(&self, before: &Settings, after: &Settings, now_ms: i64) -> Value {
+    pub fn recorded_report(&self, before: &Settings, after: &Settings, now_ms: i64) -> CheckReport {
         let told = self.told.clone();
         match self.attempt.as_ref().and_then(|(it, _)| find(&it.item)) {
             Some(exercise) => {

@@ -2,22 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::exercise::{Language, Settings};
-use kvorum_page_calls::internal::dispatch_call;
+use kvorum_course::exercise::{Language, Settings};
+use kvorum_labs::Declined;
+use kvorum_page_calls::dispatch_call;
 use kvorum_quiz::learner::ItemState;
-use kvorum_stage::Declined;
 use serde_json::Value;
 
-use super::{PageTask, passed_tasks, program, replay, requests};
-
-// The released methods of `PageTask` and `PageCheck` build these values from the types with the same names.
-type OpenedTaskJson = Value;
-type RevealedHintsJson = Value;
-type TaskSolutionJson = Value;
-type LevelsStateJson = Value;
-type IncidentDiagramJson = Value;
-type PassedTasksJson = Value;
-type CheckReportJson = Value;
+use super::levels::LevelsState;
+use super::requests::LevelsRequest;
+use super::task::{IncidentDiagram, PassedTasks, RevealedHints, TaskSolution, passed_tasks};
+use super::{CheckReport, CodeRequest, OpenedTask, PageTask, TaskRequest, program, replay};
 
 /// The place that has the learner's code and settings. Each method returns [`Declined`] if the request is invalid, or if
 /// that place fails.
@@ -29,17 +23,17 @@ pub trait ExerciseHost {
     /// Runs `change` on the request's task, and saves the settings.
     fn change_settings<Reply>(
         &self,
-        sent: &Value,
+        request: &TaskRequest,
         change: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Reply, Declined>,
     ) -> Result<Reply, Declined>;
     /// Describes a task, and starts counting the learner's working time.
-    fn open(&self, sent: &Value) -> Result<OpenedTaskJson, Declined>;
+    fn open(&self, request: &TaskRequest) -> Result<OpenedTask, Declined>;
     /// Tests the learner's code, or runs their hunt's script.
-    fn check(&self, sent: &Value) -> Result<CheckReportJson, Declined>;
+    fn check(&self, request: &CodeRequest) -> Result<CheckReport, Declined>;
     /// Runs the playground's program, or the learner's own test.
-    fn run(&self, sent: &Value) -> Result<program::ProgramOutput, Declined>;
+    fn run(&self, request: &CodeRequest) -> Result<program::ProgramOutput, Declined>;
     /// Runs an exercise's story with the learner's code.
-    fn replay(&self, sent: &Value) -> Result<replay::CodeReplay, Declined>;
+    fn replay(&self, request: &CodeRequest) -> Result<replay::CodeReplay, Declined>;
 }
 
 /// Handles a call that both deployments answer, or returns `None` for any other.
@@ -60,25 +54,34 @@ pub fn handle_exercise_call(
     ))
 }
 
-fn reveal_hint(host: &impl ExerciseHost, sent: &Value) -> Result<RevealedHintsJson, Declined> {
-    host.change_settings(sent, PageTask::reveal_next_hint)
+fn reveal_hint(host: &impl ExerciseHost, request: &TaskRequest) -> Result<RevealedHints, Declined> {
+    host.change_settings(request, PageTask::reveal_next_hint)
 }
 
-fn reveal_solution(host: &impl ExerciseHost, sent: &Value) -> Result<TaskSolutionJson, Declined> {
-    host.change_settings(sent, PageTask::solution)
+fn reveal_solution(
+    host: &impl ExerciseHost,
+    request: &TaskRequest,
+) -> Result<TaskSolution, Declined> {
+    host.change_settings(request, PageTask::solution)
 }
 
-fn update_levels(host: &impl ExerciseHost, sent: &Value) -> Result<LevelsStateJson, Declined> {
-    host.change_settings(sent, |task, language, settings| {
-        task.update_levels(sent, language, settings, host.now_ms())
+fn update_levels(
+    host: &impl ExerciseHost,
+    request: &LevelsRequest,
+) -> Result<LevelsState, Declined> {
+    host.change_settings(&request.task, |task, language, settings| {
+        task.update_levels(request, language, settings, host.now_ms())
     })
 }
 
-fn draw_incident(_: &impl ExerciseHost, sent: &Value) -> Result<IncidentDiagramJson, Declined> {
-    PageTask::from_request(sent)?.0.incident_diagram()
+fn draw_incident(
+    _: &impl ExerciseHost,
+    request: &TaskRequest,
+) -> Result<IncidentDiagram, Declined> {
+    request.find()?.incident_diagram()
 }
 
-fn list_passed(host: &impl ExerciseHost) -> Result<PassedTasksJson, Declined> {
+fn list_passed(host: &impl ExerciseHost) -> Result<PassedTasks, Declined> {
     Ok(passed_tasks(&host.items()?))
 }
 

@@ -5,35 +5,45 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::internal::{
-    ReplayChecks, Story, StoryPart, WHOLE_STORE, take_printed_lines,
-};
-use kvorum_lessons::exercise::lint::lint_embedded;
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::lint::lint_embedded;
+use kvorum_course::exercise::{
     DRAFT_BYTES_MAX, EmbeddedPython, Exercise, Harness, Language, Settings, check_text, exercises,
 };
-use kvorum_page_calls::internal::{CallEnvelope, CallGroup, dispatch_call};
+use kvorum_course::exercise::{
+    HarnessSetup, ReplayChecks, Story, StoryPart, WHOLE_STORE, take_printed_lines,
+};
+use kvorum_labs::{Declined, read};
+use kvorum_page_calls::{CallEnvelope, CallGroup, dispatch_call};
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::{AttemptKind, StudyStore};
-use kvorum_stage::{Declined, read};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::host::{ExerciseHost, handle_exercise_call};
 use super::program::{ProgramOutput, describe_program};
 use super::python::{PYODIDE, notify_test_started};
 use super::replay::{CodeReplay, record_replay, story_for_task};
-use super::{PageCheck, PageTask, requests};
+use super::{CheckReport, CodeRequest, OpenedTask, PageCheck, PageTask, TaskRequest};
 use crate::quiz::with_answer_log;
 use crate::{malformed, unknown};
 
-type CheckReportJson = Value;
-/// The harness's Python modules and limits, as [`EmbeddedPython::setup`] returns them.
-type HarnessSetupJson = Value;
+#[derive(Deserialize)]
+struct RecordCheckRequest {
+    /// The module's response to `exercise/check`.
+    check: PageCheck,
+}
+
+#[derive(Deserialize)]
+struct ExerciseLintRequest {
+    #[serde(flatten)]
+    task: TaskRequest,
+    /// A number that selects one mutant. Without it, all of them run.
+    mutant: Option<u64>,
+}
 
 #[derive(Serialize)]
 struct RecordedCheck {
-    told: CheckReportJson,
+    told: CheckReport,
     settings: Settings,
 }
 
@@ -104,48 +114,43 @@ impl ExerciseHost for PageExercise<'_> {
 
     fn change_settings<Reply>(
         &self,
-        sent: &Value,
+        request: &TaskRequest,
         change: impl FnOnce(PageTask, Language, &mut Settings) -> Result<Reply, Declined>,
     ) -> Result<Reply, Declined> {
-        let (task, language) = PageTask::from_request(sent)?;
         change(
-            task,
-            language.unwrap_or(Language::Python),
+            request.find()?,
+            request.language.unwrap_or(Language::Python),
             &mut self.settings.borrow_mut(),
         )
     }
 
-    fn open(&self, sent: &Value) -> Result<Value, Declined> {
-        self.change_settings(sent, |task, language, settings| {
+    fn open(&self, request: &TaskRequest) -> Result<OpenedTask, Declined> {
+        self.change_settings(request, |task, language, settings| {
             Ok(task.open(language, settings, self.now_ms))
         })
     }
 
-    fn check(&self, sent: &Value) -> Result<CheckReportJson, Declined> {
-        let (task, seed) = (PageTask::from_request(sent)?.0, self.settings.borrow().seed);
-        let check = check_solution(task, draft_text(sent)?, seed, self.now_ms)?;
+    fn check(&self, request: &CodeRequest) -> Result<CheckReport, Declined> {
+        let (task, seed) = (request.task.find()?, self.settings.borrow().seed);
+        let check = check_solution(task, draft_text(request)?, seed, self.now_ms)?;
         Ok(self.check.borrow_mut().insert(check).told.clone())
     }
 
-    fn run(&self, sent: &Value) -> Result<ProgramOutput, Declined> {
-        let task = match sent["exercise"].is_null() {
-            true => PageTask::Playground,
-            false => PageTask::from_request(sent)?.0,
-        };
-        run_program(task, draft_text(sent)?)
+    fn run(&self, request: &CodeRequest) -> Result<ProgramOutput, Declined> {
+        run_program(request.task.find()?, draft_text(request)?)
     }
 
-    fn replay(&self, sent: &Value) -> Result<CodeReplay, Declined> {
+    fn replay(&self, request: &CodeRequest) -> Result<CodeReplay, Declined> {
         let checks = ReplayChecks {
             seed: self.settings.borrow().seed,
             on_progress: &mut notify_test_started,
         };
-        if sent["exercise"] == WHOLE_STORE {
-            return replay_store(&sent["texts"], checks);
+        if request.task.exercise == WHOLE_STORE {
+            return replay_store(&request.texts, checks);
         }
-        let (exercise, story) = story_for_task(PageTask::from_request(sent)?.0)?;
+        let (exercise, story) = story_for_task(request.task.find()?)?;
         let harness = exercise_harness(exercise)?;
-        let part = StoryPart::from_text(exercise, &harness, draft_text(sent)?);
+        let part = StoryPart::from_text(exercise, &harness, draft_text(request)?);
         record_replay(story, &[part], checks).map_err(Declined::impossible)
     }
 }
@@ -156,38 +161,40 @@ impl PageExercise<'_> {
             .ok_or_else(|| Declined::new(Declined::BROKEN, "this call has no answer log"))
     }
 
-    fn record(&self, sent: &Value) -> Result<RecordedCheck, Declined> {
-        let check: PageCheck = read(&sent["check"])?;
+    fn record(
+        &self,
+        RecordCheckRequest { check }: &RecordCheckRequest,
+    ) -> Result<RecordedCheck, Declined> {
         let before = self.settings.borrow();
         let mut settings = before.clone();
         if let Some(attempt) = check.apply_to_settings(&mut settings, &self.items()?) {
             self.log()?.append(&attempt).map_err(Declined::impossible)?;
         }
-        let told = check.check_result_json(&before, &settings, self.now_ms);
+        let told = check.recorded_report(&before, &settings, self.now_ms);
         Ok(RecordedCheck { told, settings })
     }
 
-    fn describe_harness(&self) -> Result<HarnessSetupJson, Declined> {
+    fn describe_harness(&self) -> Result<HarnessSetup, Declined> {
         Ok(EmbeddedPython::setup())
     }
 
-    fn lint(&self, sent: &Value) -> Result<ExerciseLint, Declined> {
-        lint_exercise(PageTask::from_request(sent)?.0, sent)
+    fn lint(&self, request: &ExerciseLintRequest) -> Result<ExerciseLint, Declined> {
+        lint_exercise(request.task.find()?, request.mutant)
     }
 }
 
-fn draft_text(sent: &Value) -> Result<&str, Declined> {
-    code_text(&sent["text"])
+fn draft_text(request: &CodeRequest) -> Result<&str, Declined> {
+    let text = request.text.as_deref();
+    check_code_size(text.ok_or_else(|| malformed("the request is missing \"text\""))?)
 }
 
-fn code_text(text: &Value) -> Result<&str, Declined> {
-    match text.as_str() {
-        Some(text) if text.len() <= DRAFT_BYTES_MAX => Ok(text),
-        Some(_) => Err(Declined::new(
+fn check_code_size(text: &str) -> Result<&str, Declined> {
+    match text.len() <= DRAFT_BYTES_MAX {
+        true => Ok(text),
+        false => Err(Declined::new(
             Declined::TOO_LARGE,
             format!("Your code is larger than {DRAFT_BYTES_MAX} bytes. Shorten it, and try again."),
         )),
-        None => Err(malformed("the request is missing \"text\"")),
     }
 }
 
@@ -213,23 +220,28 @@ fn check_solution(
         }
         PageTask::Playground => return Err(PageTask::not_graded_error()),
     };
-    let harness = exercise_harness(exercise)?;
+    // Only the last level needs threads, and the check stops there.
+    let harness = match task.exercise_levels() {
+        Some(_) => Arc::new(Mutex::new(Harness::embedded(PYODIDE))),
+        None => exercise_harness(exercise)?,
+    };
     let checked = check_text(exercise, &harness, text, seed, &mut notify_test_started);
     let checked = checked.map_err(Declined::impossible)?;
     let is_starter = text == exercise.starter(Language::Python);
-    let mut check = PageCheck::for_exercise(exercise, &checked, is_starter, seed, now_ms);
-    if checked.failure.is_none() {
-        check.told["output"] = take_printed_lines(&harness).into();
-    }
+    let printed = take_printed_lines(&harness);
+    let mut check = PageCheck::for_exercise(exercise, &checked, printed, is_starter, seed, now_ms);
     // Remove the report's line about the saved diagram, because the browser doesn't write that file.
     let run = checked.failure.and_then(|failure| failure.run);
-    if let (Some(run), Some(details)) = (run, check.told["details"].as_array_mut()) {
-        details.retain(|line| !line.as_str().is_some_and(|line| line.ends_with(&run.kept)));
+    if let (Some(run), Some(details)) = (run, &mut check.told.details) {
+        details.retain(|line| !line.ends_with(&run.kept));
     }
     Ok(check)
 }
 
-fn replay_store(texts: &Value, checks: ReplayChecks<'_>) -> Result<CodeReplay, Declined> {
+fn replay_store(
+    texts: &BTreeMap<String, String>,
+    checks: ReplayChecks<'_>,
+) -> Result<CodeReplay, Declined> {
     let harness = Arc::new(Mutex::new(Harness::embedded(PYODIDE)));
     let mut parts = Vec::new();
     // This worker doesn't load the path, so it can't ask for the order of the track.
@@ -238,7 +250,11 @@ fn replay_store(texts: &Value, checks: ReplayChecks<'_>) -> Result<CodeReplay, D
         .filter(|it| Story::for_exercise(it).is_some())
     {
         if let Some(text) = texts.get(&exercise.card.id) {
-            parts.push(StoryPart::from_text(exercise, &harness, code_text(text)?));
+            parts.push(StoryPart::from_text(
+                exercise,
+                &harness,
+                check_code_size(text)?,
+            ));
         }
     }
     if parts.is_empty() {
@@ -264,16 +280,13 @@ fn run_program(task: PageTask, text: &str) -> Result<ProgramOutput, Declined> {
     Ok(describe_program(task, Language::Python, ran, advice))
 }
 
-/// Lints an exercise with all of its mutants or, if `mutant` is a number, with the one that it selects.
-fn lint_exercise(task: PageTask, sent: &Value) -> Result<ExerciseLint, Declined> {
+/// Lints an exercise with all of its mutants or, if there is a `mutant`, with the one that it selects.
+fn lint_exercise(task: PageTask, mutant: Option<u64>) -> Result<ExerciseLint, Declined> {
     let PageTask::Exercise(exercise) = task else {
         return Err(Declined::impossible("only an exercise can be linted"));
     };
     let count = exercise.card.mutants.len() as u64;
-    let is_chosen = |index: usize| {
-        let chosen = sent["mutant"].as_u64();
-        chosen.is_none_or(|chosen| chosen % count == index as u64)
-    };
+    let is_chosen = |index: usize| mutant.is_none_or(|chosen| chosen % count == index as u64);
     let report = lint_embedded(exercise, &exercise_harness(exercise)?, &is_chosen);
     let report = report.map_err(Declined::impossible)?;
     let caught: usize = report.caught.values().sum();

@@ -1,16 +1,16 @@
 //! Builds the exercises page's data for a multi-level exercise. Levels that aren't revealed yet are never sent.
 
-use kvorum_lessons::exercise::{ExerciseLevels, Language, Settings};
-use kvorum_stage::Declined;
+use kvorum_course::exercise::{ExerciseLevels, Language, Settings};
+use kvorum_labs::Declined;
 use serde::Serialize;
-use serde_json::{Value, json};
 
 use super::PageTask;
 use super::check::CheckReport;
+use super::requests::{ClockAction, LevelsRequest};
 use super::task::{RevealedHints, markdown_to_html};
-use crate::{malformed, unknown};
+use crate::unknown;
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct LevelsState {
     count: usize,
     passed: usize,
@@ -18,16 +18,20 @@ pub(super) struct LevelsState {
     /// The current level's hints.
     revealed: RevealedHints,
     clock: LevelsClockState,
+    /// Once all levels have passed or the time is up: a sentence on each level's time, and one on the pace.
+    summary: Option<Vec<String>>,
+    /// The page that asks a round's follow-up questions.
+    follow_ups_href: Option<String>,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct RevealedLevel {
     title: String,
     /// HTML.
     task: String,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct LevelsClockState {
     minutes: u32,
     status: Option<String>,
@@ -35,12 +39,7 @@ struct LevelsClockState {
 }
 
 impl PageTask {
-    /// Returns the revealed levels, the current level's hints and the clock, or null if the task has no levels.
-    #[must_use]
-    pub fn levels(self, language: Language, settings: &Settings, now_ms: i64) -> Value {
-        json!(self.levels_state(language, settings, now_ms))
-    }
-
+    /// Returns the revealed levels, the current level's hints and the clock, if the task has levels.
     pub(super) fn levels_state(
         self,
         language: Language,
@@ -53,7 +52,17 @@ impl PageTask {
             task: markdown_to_html(&levels.task(level, language)),
         };
         let clock = levels.clock();
+        let cards = match self {
+            Self::Exercise(exercise) if exercise.is_round() => {
+                Some(exercise.follow_up_cards().join(","))
+            }
+            _ => None,
+        };
         Some(LevelsState {
+            summary: levels
+                .has_ended(settings, now_ms)
+                .then(|| clock.summary(settings)),
+            follow_ups_href: cards.map(|cards| format!("speaking.html?card={cards}")),
             count: levels.count(),
             passed: levels.passed(settings),
             shown: (1..=levels.current(settings)).map(level).collect(),
@@ -66,29 +75,27 @@ impl PageTask {
         })
     }
 
-    /// Starts or stops the clock if the request has `"clock": "start"` or `"stop"`, and returns [`Self::levels`].
-    ///
-    /// # Errors
-    /// Returns [`Declined`] if the task has no levels, or `clock` has another value.
-    pub fn update_levels(
+    /// Resets the levels, or starts or stops the clock, if the request asks for that. Returns the levels.
+    pub(super) fn update_levels(
         self,
-        sent: &Value,
+        request: &LevelsRequest,
         language: Language,
         settings: &mut Settings,
         now_ms: i64,
-    ) -> Result<Value, Declined> {
+    ) -> Result<LevelsState, Declined> {
         let no_levels = || unknown("this task has no levels");
-        let clock = self.exercise_levels().ok_or_else(no_levels)?.clock();
-        match &sent["clock"] {
-            Value::Null => {}
-            action if action == "start" => clock.start(settings, now_ms),
-            action if action == "stop" => clock.stop(settings),
-            _ => {
-                let usage = "\"clock\" must be \"start\" or \"stop\"";
-                return Err(malformed(usage));
-            }
+        let levels = self.exercise_levels().ok_or_else(no_levels)?;
+        if request.reset {
+            levels.reset_to_first_level(settings);
         }
-        Ok(self.levels(language, settings, now_ms))
+        let clock = levels.clock();
+        match request.clock {
+            Some(ClockAction::Start) => clock.start(settings, now_ms),
+            Some(ClockAction::Stop) => clock.stop(settings),
+            None => {}
+        }
+        self.levels_state(language, settings, now_ms)
+            .ok_or_else(no_levels)
     }
 
     /// Adds the levels to `told`, the result of a recorded check that began with the settings `before`. If the check
@@ -96,27 +103,29 @@ impl PageTask {
     #[must_use]
     pub fn with_levels(
         self,
-        mut told: Value,
+        mut told: CheckReport,
         language: Language,
         (before, after): (&Settings, &Settings),
         now_ms: i64,
-    ) -> Value {
+    ) -> CheckReport {
         let Some(levels) = self.exercise_levels() else {
             return told;
         };
         let level = levels.current(after);
-        if level > levels.current(before) && told["passed"] == false {
-            told = json!(CheckReport {
+        if level > levels.current(before) && !told.passed {
+            told = CheckReport {
                 headline: format!("Level {} of {}: passed", level - 1, levels.count()),
                 unlocked: Some(levels.title(level)),
                 ..CheckReport::default()
-            });
+            };
         }
-        told["levels"] = self.levels(language, after, now_ms);
+        told.levels = self.levels_state(language, after, now_ms);
         told
     }
 
-    pub(super) fn exercise_levels(self) -> Option<ExerciseLevels<'static>> {
+    /// Returns the task's levels, if it has any.
+    #[must_use]
+    pub fn exercise_levels(self) -> Option<ExerciseLevels<'static>> {
         match self {
             Self::Exercise(exercise) => ExerciseLevels::for_exercise(exercise),
             _ => None,

@@ -1,7 +1,7 @@
 //! What the page shows after Run.
 
-use kvorum_lessons::exercise::internal::own_test_advice;
-use kvorum_lessons::exercise::{Language, Ran};
+use kvorum_course::exercise::own_test_advice;
+use kvorum_course::exercise::{Language, Ran};
 use serde::Serialize;
 
 use super::PageTask;

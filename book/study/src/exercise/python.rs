@@ -4,7 +4,7 @@
     expect(unsafe_code, reason = "WebAssembly imports are foreign functions")
 )]
 
-use kvorum_lessons::exercise::EmbeddedPython;
+use kvorum_course::exercise::EmbeddedPython;
 
 pub(super) use host::notify_test_started;
 

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::exercise::internal::{
-    FailedPartCheck, ReplayChecks, ReplayStep, Story, StoryPart,
-};
-use kvorum_lessons::exercise::{Exercise, ExerciseError};
+use kvorum_course::exercise::{Exercise, ExerciseError};
+use kvorum_course::exercise::{FailedPartCheck, ReplayChecks, ReplayStep, Story, StoryPart};
+use kvorum_labs::Declined;
 use kvorum_quiz::learner::ItemState;
-use kvorum_scene::internal::{SceneLens, ScenePlay, ScenePlayer, ScriptStep};
-use kvorum_stage::Declined;
+use kvorum_scene::{SceneLens, ScenePlay, ScenePlayer, ScriptStep};
 use serde::Serialize;
 
 use super::PageTask;

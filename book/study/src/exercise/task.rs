@@ -2,18 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::exercise::internal::Story;
-use kvorum_lessons::exercise::{self, Exercise, Language, Settings};
-use kvorum_lessons::hunt::{self, Hunt};
+use kvorum_course::exercise::Story;
+use kvorum_course::exercise::{self, Exercise, Language, Settings};
+use kvorum_course::hunt::{self, Hunt};
+use kvorum_labs::Declined;
+use kvorum_labs::html::{embed_svg, text_to_html};
 use kvorum_quiz::learner::ItemState;
-use kvorum_stage::Declined;
-use kvorum_stage::html::{embed_svg, text_to_html};
 use pulldown_cmark::{Parser, html};
 use serde::Serialize;
-use serde_json::{Value, json};
 
 use super::levels::LevelsState;
-use crate::{malformed, unknown};
+use crate::unknown;
 
 const PLAYGROUND: &str = "playground";
 const HUNT_PREFIX: &str = "hunt-";
@@ -31,7 +30,7 @@ pub enum PageTask {
 
 /// An open exercise, hunt or playground.
 #[derive(Serialize)]
-struct OpenedTask {
+pub struct OpenedTask {
     kind: TaskKindName,
     /// The fragment that opens it.
     exercise: String,
@@ -46,7 +45,8 @@ struct OpenedTask {
     #[serde(skip_serializing_if = "Option::is_none")]
     revealed: Option<RevealedHints>,
     language: Language,
-    file: String,
+    /// The name of the learner's file. The server replaces it with the path.
+    pub file: String,
     starter: String,
     /// Only an exercise has this field and the next two.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -58,9 +58,10 @@ struct OpenedTask {
     levels: Option<Option<LevelsState>>,
     /// The learner's file, which only the server adds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    text: Option<String>,
+    pub text: Option<String>,
+    /// The version of that file.
     #[serde(skip_serializing_if = "Option::is_none")]
-    version: Option<String>,
+    pub version: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -72,48 +73,30 @@ enum TaskKindName {
 }
 
 /// The hints that have been shown, and the number of others.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct RevealedHints {
     hints: Vec<String>,
     left: usize,
 }
 
 #[derive(Serialize)]
-struct TaskSolution<'a> {
-    solution: &'a str,
+pub(super) struct TaskSolution {
+    solution: &'static str,
 }
 
 #[derive(Serialize)]
-struct IncidentDiagram {
+pub(super) struct IncidentDiagram {
     picture: String,
 }
 
 #[derive(Serialize)]
-struct PassedTasks {
+pub(super) struct PassedTasks {
     passed: Vec<String>,
 }
 
 impl PageTask {
-    /// Reads the `exercise` and the optional `language` of a request. An exercise is named by its number or id, and a
-    /// hunt by `hunt-` and its number or id.
-    ///
-    /// # Errors
-    /// Returns [`Declined`] if the request names no task, or an unknown task or language.
-    pub fn from_request(sent: &Value) -> Result<(Self, Option<Language>), Declined> {
-        let Some(name) = sent["exercise"].as_str() else {
-            let usage = "send {\"exercise\": \"2.1\", \"language\": \"python\"}";
-            return Err(malformed(usage));
-        };
-        let task = Self::find(name).ok_or_else(|| unknown(format!("unknown exercise '{name}'")))?;
-        let language = sent["language"].as_str().map(|name| {
-            let mut all = Language::ALL.into_iter();
-            let found = all.find(|language| language.name() == name);
-            found.ok_or_else(|| unknown(format!("unknown language '{name}'")))
-        });
-        Ok((task, language.transpose()?))
-    }
-
-    fn find(name: &str) -> Option<Self> {
+    /// Finds an exercise by its number or ID, and a hunt by `hunt-` and its number or ID.
+    pub(super) fn find(name: &str) -> Option<Self> {
         match name.strip_prefix(HUNT_PREFIX) {
             Some(name) => hunt::find(name).map(Self::Hunt),
             None if name == PLAYGROUND => Some(Self::Playground),
@@ -168,7 +151,7 @@ impl PageTask {
     }
 
     /// Starts counting the learner's working time, and returns everything about the task except the learner's file.
-    pub fn open(self, language: Language, settings: &mut Settings, now_ms: i64) -> Value {
+    pub fn open(self, language: Language, settings: &mut Settings, now_ms: i64) -> OpenedTask {
         let mut opened = OpenedTask {
             kind: TaskKindName::Playground,
             exercise: self.anchor(),
@@ -216,7 +199,7 @@ impl PageTask {
             let work = settings.work.entry(item).or_default();
             work.record_activity(now_ms);
         }
-        json!(opened)
+        opened
     }
 
     pub(super) fn revealed_hints(self, language: Language, settings: &Settings) -> RevealedHints {
@@ -236,20 +219,24 @@ impl PageTask {
     ///
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] for the playground.
-    pub fn reveal_next_hint(
+    pub(super) fn reveal_next_hint(
         self,
         language: Language,
         settings: &mut Settings,
-    ) -> Result<Value, Declined> {
+    ) -> Result<RevealedHints, Declined> {
         settings.reveal_hint(&self.item()?, self.hints(settings));
-        Ok(json!(self.revealed_hints(language, settings)))
+        Ok(self.revealed_hints(language, settings))
     }
 
     /// Returns the reference solution. As in the terminal, seeing it counts as taking every hint.
     ///
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] for the playground.
-    pub fn solution(self, language: Language, settings: &mut Settings) -> Result<Value, Declined> {
+    pub(super) fn solution(
+        self,
+        language: Language,
+        settings: &mut Settings,
+    ) -> Result<TaskSolution, Declined> {
         let solution = match self {
             Self::Exercise(exercise) => exercise.solution(language),
             Self::Hunt(hunt) => &hunt.solution,
@@ -257,21 +244,21 @@ impl PageTask {
         };
         let count = self.hints(settings).len() as u32;
         settings.hints.insert(self.item()?, count);
-        Ok(json!(TaskSolution { solution }))
+        Ok(TaskSolution { solution })
     }
 
     /// Returns a diagram of the incident that a hunt's report describes.
     ///
     /// # Errors
     /// Returns [`Declined::UNKNOWN`] unless the task is a hunt.
-    pub fn incident_diagram(self) -> Result<Value, Declined> {
+    pub(super) fn incident_diagram(self) -> Result<IncidentDiagram, Declined> {
         let Self::Hunt(hunt) = self else {
             let message = "only a bug hunt has an incident";
             return Err(unknown(message));
         };
         let played = hunt::run_incident_script(hunt).map_err(Declined::impossible)?;
         let picture = embed_svg(&played.render_svg_diagram());
-        Ok(json!(IncidentDiagram { picture }))
+        Ok(IncidentDiagram { picture })
     }
 }
 
@@ -283,10 +270,9 @@ pub(super) fn markdown_to_html(markdown: &str) -> String {
 }
 
 /// Lists the [anchors](PageTask::anchor) of the tasks that were ever passed, given the exercise items in the answer log.
-#[must_use]
-pub fn passed_tasks(items: &BTreeMap<String, ItemState>) -> Value {
+pub(super) fn passed_tasks(items: &BTreeMap<String, ItemState>) -> PassedTasks {
     let passed = items.iter().filter(|(_, state)| state.was_right());
     let anchors = passed.filter_map(|(item, _)| PageTask::find(item).map(PageTask::anchor));
     let passed = anchors.collect();
-    json!(PassedTasks { passed })
+    PassedTasks { passed }
 }

@@ -2,10 +2,10 @@
 
 use std::cell::RefCell;
 
+use kvorum_labs::{Declined, read};
 use kvorum_quiz::exercise::ExerciseOutline;
-use kvorum_quiz::internal::syllabus::Syllabus;
-use kvorum_quiz::{Bank, BankFile, MemoryStudyStore, Prompt, StudyStore};
-use kvorum_stage::{Declined, read};
+use kvorum_quiz::syllabus::Syllabus;
+use kvorum_quiz::{Bank, BankFile, MemoryStudyStore, StudyStore};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -23,7 +23,6 @@ struct CourseTexts {
     questions: Vec<String>,
     misconceptions: String,
     polls: String,
-    prompts: String,
     exercises: Vec<ExerciseOutline>,
     #[serde(default)]
     syllabus: Syllabus,
@@ -71,12 +70,10 @@ fn load_coach(texts: CourseTexts) -> Result<StudyCoach, Declined> {
         &file(&texts.misconceptions),
         &file(&texts.polls),
     );
-    let prompts = Prompt::load(&file(&texts.prompts));
     Ok(StudyCoach::new(
         texts
             .syllabus
             .attach_to(bank.map_err(Declined::impossible)?),
-        prompts.map_err(Declined::impossible)?,
         texts.exercises,
     ))
 }

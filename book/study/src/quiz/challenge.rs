@@ -2,18 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_challenges::internal::{
+use kvorum_challenges::{
     BuiltStore, ChallengeOffer, ChallengeProgress, ChallengeReply, ChallengeStatus,
-    ChallengeVerdict, ClaimStatus, DesignChallenge, GoalResult, HINT_COUNT, HintStyle, ListedGoal,
-    LoadResult, OpeningDesign, PendingQuestion, PuzzleRequest, PuzzleView, chosen_branch,
-    find_outline, fork_json, guess_json, next_challenge, part_origins, prediction_json,
+    ChallengeVerdict, ClaimVerdict, DesignChallenge, GoalResult, HINT_COUNT, HintStyle, ListedGoal,
+    LoadResult, OpeningDesign, PendingQuestion, PuzzleRequest, PuzzleView, find_outline,
+    next_challenge, part_origins,
 };
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design_check::CheckEffort;
+use kvorum_labs::Declined;
+use kvorum_quiz::challenges::StoreBranch;
 use kvorum_quiz::design_challenges::{ChallengeOutline, ChallengeTrack, challenge_outlines};
-use kvorum_quiz::internal::challenges::StoreBranch;
-use kvorum_stage::Declined;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::links::{LessonLink, lesson_link};
 use super::{ELAPSED_MS_MAX, StudyContext, store_error};
@@ -32,7 +31,7 @@ pub(super) struct ChallengeRequest {
     #[serde(default)]
     round: u32,
     text: String,
-    /// The learner's answer.
+    /// The learner's answer. Without one, the reply has the options.
     #[serde(default)]
     words: String,
     /// The open question, as the previous reply returned it.
@@ -60,15 +59,12 @@ pub(super) struct ChallengeCheckRequest {
     hints: u32,
     #[serde(default)]
     elapsed_ms: u64,
-    /// The options that a released program chose in the question before the run.
-    guess: Option<Vec<String>>,
 }
 
 #[derive(Serialize)]
 pub(super) struct ChallengeList {
     statuses: BTreeMap<String, ChallengeStatus>,
     next: Option<&'static ChallengeOutline>,
-    branch: Option<StoreBranch>,
     stores: Vec<BuiltStore>,
     /// For each of those stores, the ID of the challenge that adds each part, by the part's name.
     origins: Vec<BTreeMap<&'static str, &'static str>>,
@@ -93,23 +89,11 @@ pub(super) struct OpenedChallenge {
     ask: String,
     requirements: Vec<ListedGoal>,
     given_up: Vec<String>,
-    tray: Vec<TrayPart>,
     hint_count: usize,
     design: OpeningDesign,
     start: String,
-    /// Only released programs read this field and the rest. No challenge inherits an offer, so all of its settings are new.
-    new_settings: Vec<String>,
-    is_already_met: bool,
-    failing: String,
-    fork: Value,
-    hints: Vec<String>,
+    /// The course's own answer, which a unit's last picture runs.
     solution: String,
-}
-
-#[derive(Serialize)]
-struct TrayPart {
-    name: &'static str,
-    title: &'static str,
 }
 
 #[derive(Serialize)]
@@ -124,11 +108,6 @@ pub(super) struct ChallengeAnswer {
 #[derive(Serialize)]
 pub(super) struct ChallengeHints {
     hints: Vec<String>,
-}
-
-#[derive(Serialize)]
-pub(super) struct ChallengePrediction {
-    question: Option<Value>,
 }
 
 #[derive(Serialize)]
@@ -152,7 +131,6 @@ pub(super) enum ChallengeCheck {
 pub(super) struct DecidedChallenge {
     #[serde(flatten)]
     verdict: ChallengeVerdict,
-    guess: Option<Value>,
     /// Whether the search has yet to run, if the request `defers_search`.
     #[serde(skip_serializing_if = "Option::is_none")]
     provisional: Option<bool>,
@@ -185,7 +163,6 @@ pub(super) fn list_challenges(context: &StudyContext<'_>) -> Result<ChallengeLis
     Ok(ChallengeList {
         statuses: statuses.collect(),
         next: progress.recommend(),
-        branch: chosen_branch(&progress),
         stores: progress.stores(),
         origins,
     })
@@ -206,11 +183,6 @@ pub(super) fn open_challenge(
     design
         .changes
         .extend(challenge.explain_outdated_pass(&design));
-    design.changes.extend(challenge.inherited_changes(&design));
-    let tray = challenge.tray().into_iter().map(|it| TrayPart {
-        name: &it.name,
-        title: &it.title,
-    });
     Ok(OpenedChallenge {
         id: &outline.id,
         title: &outline.title,
@@ -230,15 +202,9 @@ pub(super) fn open_challenge(
         ask: challenge.ask(),
         requirements: challenge.goals(),
         given_up: challenge.given_up(),
-        tray: Vec::from_iter(tray),
-        is_already_met: false,
-        failing: challenge.opening().text,
         hint_count: HINT_COUNT,
         design,
         start: challenge.opening().text,
-        new_settings: challenge.offer.setting_paths(),
-        fork: fork_json(&progress, &outline.id),
-        hints: challenge.opening_hints().into(),
         solution: challenge.solution(),
     })
 }
@@ -279,15 +245,6 @@ pub(super) fn list_hints(
     Ok(ChallengeHints { hints })
 }
 
-/// Only released programs ask for a prediction.
-pub(super) fn ask_question(
-    context: &StudyContext<'_>,
-    request: &ChallengeRequest,
-) -> Result<ChallengePrediction, Declined> {
-    let question = prediction_json(&request.challenge(context)?);
-    Ok(ChallengePrediction { question })
-}
-
 pub(super) fn show_solution(
     context: &StudyContext<'_>,
     request: &ChallengeRequest,
@@ -317,10 +274,10 @@ pub(super) fn check_challenge(
     };
     // Random runs can't change a missed goal, or one that the load run decides.
     let awaits_random_runs = request.provisional
-        && verdict.goals.iter().any(|goal| match goal.status {
-            ClaimStatus::Held => goal.finding.is_some() || verdict.load.is_none(),
-            ClaimStatus::Fell => false,
-            ClaimStatus::Untested => true,
+        && verdict.goals.iter().any(|goal| match goal.result.status {
+            ClaimVerdict::Holds => goal.is_claim || verdict.load.is_none(),
+            ClaimVerdict::Fails => false,
+            ClaimVerdict::Unknown => true,
         });
     if awaits_random_runs {
         return Ok(ChallengeCheck::WithoutRandomRuns {
@@ -336,9 +293,7 @@ pub(super) fn check_challenge(
             .record(store, &verdict, request.hints, elapsed_ms, now_ms)
             .map_err(store_error)?;
     }
-    let guess = request.guess.as_ref();
     Ok(ChallengeCheck::Decided(Box::new(DecidedChallenge {
-        guess: guess.and_then(|it| guess_json(&challenge, &verdict, it)),
         provisional: request.defers_search.then_some(verdict.awaits_search),
         changes: challenge.changes(&request.text),
         status: load_progress(context)?.status(&request.id),

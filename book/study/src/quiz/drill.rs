@@ -1,13 +1,13 @@
 //! The calls of the drill, and of the learner's stores on the progress page.
 
-use kvorum_challenges::internal::{
+use kvorum_challenges::{
     AnswerEdit, ChallengeProgress, Drill, DrillAnswers, DrillId, DrillQuestions, DrillResult,
     StoreSheet, answer_from_memory, empty_store, store_sheets,
 };
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design_check::CheckEffort;
+use kvorum_labs::Declined;
 use kvorum_quiz::LESSON_COUNT;
-use kvorum_quiz::internal::drills::DrillHistory;
-use kvorum_stage::Declined;
+use kvorum_quiz::drills::DrillHistory;
 use serde::{Deserialize, Serialize};
 
 use super::{StudyContext, store_error};

@@ -1,8 +1,8 @@
 //! What the ending of a unit shows if the unit has no challenge.
 
-use kvorum_challenges::internal::{Puzzle, PuzzleRequest, PuzzleView};
-use kvorum_quiz::internal::path::{Unit, UnitStep, find_unit};
-use kvorum_stage::Declined;
+use kvorum_challenges::{Puzzle, PuzzleRequest, PuzzleView};
+use kvorum_labs::Declined;
+use kvorum_quiz::path::{Unit, UnitStep, find_unit};
 use serde::{Deserialize, Serialize};
 
 use super::StudyContext;

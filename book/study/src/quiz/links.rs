@@ -1,7 +1,5 @@
-//! Builds the links from the plan and from feedback to the book's pages. They are relative to the site's root.
+//! Builds the links from challenges and from feedback to the book's pages. They are relative to the site's root.
 
-use kvorum_quiz::internal::path_plan::Task;
-use kvorum_quiz::plan::StudyBlock;
 use kvorum_quiz::{Bank, anchor_heading, lesson_title};
 use serde::Serialize;
 
@@ -21,18 +19,8 @@ pub(super) struct SectionLinked<T> {
     heading: Option<String>,
 }
 
-/// The released form of a task.
-#[derive(Serialize)]
-pub(super) struct LinkedBlock {
-    #[serde(flatten)]
-    block: StudyBlock,
-    activity: &'static str,
-    /// The page that starts it.
-    href: String,
-}
-
 /// Returns the link to a lesson's page. The page's name is taken from a question's anchor into that lesson.
-pub(super) fn lesson_href(bank: &Bank, lesson: u8) -> String {
+fn lesson_href(bank: &Bank, lesson: u8) -> String {
     let prefix = format!("{lesson:02}-");
     let anchors = bank.questions().iter().map(|question| &question.anchor);
     let page = anchors
@@ -59,25 +47,17 @@ pub(super) fn with_section_link<T>(value: T, anchor: &str) -> SectionLinked<T> {
     }
 }
 
-fn find_section(anchor: &str) -> (String, Option<String>) {
-    let href = match anchor.split_once('#') {
+pub(super) fn section_href(anchor: &str) -> String {
+    match anchor.split_once('#') {
         Some((page, section)) => format!("{page}.html#{section}"),
         None => format!("{anchor}.html"),
-    };
+    }
+}
+
+fn find_section(anchor: &str) -> (String, Option<String>) {
+    let href = section_href(anchor);
     let lesson = anchor
         .get(..2)
         .and_then(|number| lesson_title(number.parse().ok()?));
     (href, anchor_heading(anchor).or(lesson.map(str::to_owned)))
-}
-
-pub(super) fn practice_href(lesson: u8) -> String {
-    format!("review.html?mode=practice&lesson={lesson}")
-}
-
-pub(super) fn link_block(block: &StudyBlock, task: &Task) -> LinkedBlock {
-    LinkedBlock {
-        block: block.clone(),
-        activity: task.activity.name(),
-        href: task.href.clone(),
-    }
 }

@@ -5,12 +5,13 @@ mod learner;
 #[cfg(test)]
 mod tests;
 
+use kvorum_labs::Declined;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitState, UnitStatus, units};
 use kvorum_quiz::lesson_title;
-use kvorum_stage::Declined;
+use kvorum_quiz::path::{PathProgress, Unit, UnitState, UnitStatus, units};
 use serde::Serialize;
 
+use super::cards::LearnerBoard;
 use super::schedule::PathSchedule;
 use super::{StudyContext, overview, store_error};
 
@@ -26,6 +27,12 @@ pub(super) struct StudyPath {
     learned: usize,
     /// The length of Review's queue.
     due: usize,
+    /// The number of cards that are due.
+    due_cards: usize,
+    /// Of the `answers` cards that the finished units have, the number that the learner can say in full.
+    can_say: usize,
+    answers: usize,
+    board: LearnerBoard,
     units: Vec<PathUnit>,
     lessons: Vec<PathLesson>,
     /// The ID of the puzzle that a review ends with.
@@ -129,6 +136,10 @@ pub(super) fn describe_path(context: &StudyContext<'_>) -> Result<StudyPath, Dec
         is_new: progress.is_new() && settings.is_none(),
         learned: figure.learned,
         due: figure.due,
+        due_cards: figure.due_cards,
+        can_say: figure.can_say,
+        answers: figure.answers,
+        board: LearnerBoard::load(context, &progress)?,
         units: units.collect(),
         lessons: path_lessons(),
         puzzle: progress.due_puzzle(),

@@ -1,14 +1,14 @@
 //! The calls of a question session. The page remembers what the session has asked, and sends that with each `next`.
 
 use kvorum::base::hash::hash64_with;
+use kvorum_labs::Declined;
 use kvorum_quiz::choose::{Chooser, QuestionPool, next_placement};
-use kvorum_quiz::internal::path::{self, UNIT_QUESTIONS_MAX, Unit, UnitStatus, find_unit, units};
-use kvorum_quiz::internal::save_and_explain_dont_know;
+use kvorum_quiz::path::{self, Unit, UnitStatus, find_unit, units};
+use kvorum_quiz::save_and_explain_dont_know;
 use kvorum_quiz::{
     Bank, Circumstances, DrawnQuestion, Question, QuizError, RecordedVerdict, exercise,
     lesson_title,
 };
-use kvorum_stage::Declined;
 use serde::{Deserialize, Serialize};
 
 use super::links::{SectionLinked, with_section_link};
@@ -201,11 +201,13 @@ pub(super) fn next_question(
     };
     if let Some(unit) = unit {
         let progress = load_progress(context)?;
-        let asked = Vec::from_iter(asked.iter().map(|(it, _)| it.id.to_string()));
+        let is_over = asked
+            .iter()
+            .any(|(it, _)| it.id.to_string().starts_with(&unit.follow_up));
         let next = request.question.as_deref();
-        if let Some(id) = next.or_else(|| progress.next_question(unit, &asked)) {
+        if let Some(id) = next.or((!is_over).then_some(unit.follow_up.as_str())) {
             step.question = draw(find_question(bank, id)?);
-            step.of = UNIT_QUESTIONS_MAX.max(done + 1);
+            step.of = done + 1;
         }
         if next.is_none() {
             path::mark_follow_up_asked(store, unit, now_ms).map_err(store_error)?;

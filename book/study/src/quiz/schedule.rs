@@ -1,6 +1,6 @@
-//! The plan's part of the `path` call. It computes no forecast.
+//! The plan, as the `path` and `plan` calls return it.
 
-use kvorum_quiz::internal::path_plan::{PathPlan, Task, TaskKind};
+use kvorum_quiz::path_plan::{PathPlan, Task, TaskKind, short_names, total_minutes};
 use kvorum_quiz::plan::day_text;
 use serde::Serialize;
 
@@ -20,11 +20,16 @@ pub(super) struct PathSchedule {
     past_interview: Option<String>,
     minutes_per_day: u32,
     settings: PathSettings,
+    /// When the coding round's sittings are, and what the plan gives up for them.
+    coding_round_note: Option<String>,
+    /// The coding round's next sitting.
+    sitting: Option<PathSitting>,
     is_day_done: bool,
     /// What Continue opens.
     next: PathTask,
     pub today: Vec<PathTask>,
-    ahead: Vec<PathDay>,
+    /// What is left of today, and then each later day.
+    days: Vec<PathDay>,
 }
 
 #[derive(Serialize)]
@@ -32,6 +37,13 @@ struct PathInterview {
     /// The date, such as `2026-12-19`.
     date: String,
     days: i64,
+}
+
+#[derive(Serialize)]
+struct PathSitting {
+    /// `today`, or a date such as `Tue 22 Dec`.
+    day: String,
+    task: PathTask,
 }
 
 #[derive(Serialize)]
@@ -43,9 +55,11 @@ struct PathSettings {
 }
 
 #[derive(Serialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "snake_case")]
 enum PathTaskKind {
     Review,
+    Cards,
+    RunThrough,
     Unit,
     Drawing,
     Mock,
@@ -68,9 +82,26 @@ pub(super) struct PathTask {
 
 #[derive(Serialize)]
 struct PathDay {
-    /// The date, such as `Tue 22 Dec`.
+    /// `Today`, or a date such as `Tue 22 Dec`.
     day: String,
     work: Vec<String>,
+    minutes: u32,
+}
+
+fn list_days(plan: &PathPlan) -> Vec<PathDay> {
+    let left = Vec::from_iter(plan.today.iter().filter(|it| it.is_open()).cloned());
+    let today = PathDay {
+        day: "Today".to_owned(),
+        work: short_names(&left),
+        minutes: total_minutes(&left),
+    };
+    let later = plan.ahead().into_iter().zip(&plan.later_days);
+    let later = later.map(|(it, tasks)| PathDay {
+        day: it.day,
+        work: it.work,
+        minutes: total_minutes(tasks),
+    });
+    std::iter::once(today).chain(later).collect()
 }
 
 impl PathTask {
@@ -79,6 +110,8 @@ impl PathTask {
             id: task.id.clone(),
             kind: match task.kind() {
                 TaskKind::Review => PathTaskKind::Review,
+                TaskKind::Cards => PathTaskKind::Cards,
+                TaskKind::RunThrough => PathTaskKind::RunThrough,
                 TaskKind::Unit(_) => PathTaskKind::Unit,
                 TaskKind::Drawing => PathTaskKind::Drawing,
                 TaskKind::Mock => PathTaskKind::Mock,
@@ -98,7 +131,6 @@ impl PathSchedule {
     pub(super) fn new(plan: &PathPlan) -> Self {
         let (settings, next) = (plan.settings, plan.next_task());
         let interview = plan.interview_ms.and_then(utc_date).zip(settings.days);
-        let ahead = plan.ahead().into_iter();
         Self {
             is_short: settings.is_short,
             is_short_first: plan.is_short_first,
@@ -111,6 +143,11 @@ impl PathSchedule {
                 coding_round: settings.has_coding_round,
                 project: settings.has_project,
             },
+            coding_round_note: plan.describe_coding_round(),
+            sitting: plan.sittings().next().map(|(day, task)| PathSitting {
+                day: plan.name_day(day),
+                task: PathTask::new(task, task.minutes, day == 0),
+            }),
             is_day_done: plan.is_day_done(),
             next: PathTask::new(&next.task, next.minutes, next.is_today),
             today: plan
@@ -118,12 +155,7 @@ impl PathSchedule {
                 .iter()
                 .map(|it| PathTask::new(it, it.minutes, true))
                 .collect(),
-            ahead: ahead
-                .map(|it| PathDay {
-                    day: it.day,
-                    work: it.work,
-                })
-                .collect(),
+            days: list_days(plan),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The calls with which a page finishes the search behind a provisional pass.
 
-use kvorum_challenges::internal::{GoalResult, OpenSearch, search_goal};
-use kvorum_page_calls::internal::dispatch_call;
-use kvorum_stage::Declined;
+use kvorum_challenges::{GoalResult, OpenSearch, search_goal};
+use kvorum_labs::Declined;
+use kvorum_page_calls::dispatch_call;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -69,7 +69,7 @@ pub(super) fn update_searches(
 /// Returns [`Declined`] if the call is unknown or malformed.
 pub fn handle_search_call(name: &str, sent: &Value) -> Result<Value, Declined> {
     dispatch_call!(Searches, name, sent, (), malformed)
-        .ok_or_else(|| unknown(format!("unknown call internal/{name}")))
+        .ok_or_else(|| unknown(format!("unknown call challenge/{name}")))
 }
 
 fn search_store_goal(GoalRequest { text, goal }: &GoalRequest) -> Result<GoalResult, Declined> {

@@ -2,12 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use kvorum_challenges::find_outline;
+use kvorum_labs::{Declined, Examiner};
+use kvorum_page_calls::CallGroup;
+use kvorum_quiz::challenges::ChallengeAttempt;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::{Attempt, AttemptKind, Bank, MemoryAnswerStore, Prompt, mock_completed};
-use kvorum_stage::{Declined, Examiner};
+use kvorum_quiz::path_plan::PathPlan;
+use kvorum_quiz::{
+    Attempt, AttemptKind, Bank, MemoryAnswerStore, MemoryStudyStore, mock_completed,
+};
 use serde_json::{Value, json};
 
-use super::{StudyCoach, handle_page_call};
+use super::handle_page_call;
 
 /// 2026-11-28 at 22:00 UTC.
 const START_MS: i64 = 1_795_903_200_000;
@@ -25,8 +31,7 @@ impl TestTab {
             "questions": Vec::from_iter(questions.iter().map(|file| file.text)),
             "misconceptions": misconceptions.text,
             "polls": polls.text,
-            "prompts": Prompt::embedded_file().text,
-            "syllabus": kvorum_lessons::internal::syllabus(),
+            "syllabus": kvorum_course::syllabus(),
             "exercises": [{
                 "id": "wal", "number": "1.1", "title": "A log", "lesson": 1, "difficulty": 2, "minutes": 20,
                 "concepts": [], "builds_on": [],
@@ -48,7 +53,7 @@ impl TestTab {
         });
         let mut response = handle_page_call(call, &request)?;
         self.log
-            .extend(kvorum_stage::read::<Vec<String>>(&response["added"])?);
+            .extend(kvorum_labs::read::<Vec<String>>(&response["added"])?);
         Ok(response["told"].take())
     }
 
@@ -92,7 +97,7 @@ fn some_answer(question: &Value) -> String {
 #[test]
 fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
     let mut tab = TestTab::new();
-    let summary = tab.call("summary", json!({}));
+    let summary = tab.call("path", json!({}));
     assert_eq!(
         (&summary["is_new"], &summary["interview"]),
         (&json!(true), &Value::Null)
@@ -101,7 +106,6 @@ fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
         summary["next"]["href"],
         "01-single-node.html#unit-requirements"
     );
-    assert_eq!(summary["needs_placement"], true);
     assert!(tab.log.is_empty());
 
     tab.utc_offset_minutes = 9 * 60;
@@ -112,9 +116,9 @@ fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
     let summary = tab.call("plan", json!({ "date": "2026-12-19", "minutes": 45 }));
     assert_eq!(
         summary["interview"],
-        json!({ "date": "2026-12-19", "text": "Sat 19 Dec 2026", "days": 20 })
+        json!({ "date": "2026-12-19", "days": 20 })
     );
-    assert_eq!(summary["is_new"], false);
+    assert_eq!(tab.call("path", json!({}))["is_new"], false);
     tab.utc_offset_minutes = -8 * 60;
     assert_eq!(
         tab.call("plan", json!({ "minutes": 50 }))["interview"]["days"],
@@ -123,14 +127,23 @@ fn the_date_is_set_and_cleared_in_the_learners_time_zone() {
 
     let summary = tab.call("plan", json!({ "date": null }));
     assert_eq!(
-        (&summary["interview"], &summary["minutes"]),
+        (&summary["interview"], &summary["minutes_per_day"]),
         (&Value::Null, &json!(50))
     );
 }
 
+/// Returns what a challenge's check records for a design that passes.
+pub(super) fn challenge_pass(id: &str) -> ChallengeAttempt {
+    ChallengeAttempt {
+        id: id.to_owned(),
+        lesson: find_outline(id).unwrap().lesson,
+        passed: true,
+        ..ChallengeAttempt::default()
+    }
+}
+
 /// Does a task as its page does.
 fn complete(tab: &mut TestTab, task: &Value) {
-    let (lesson, count) = (&task["lesson"], task["count"].as_u64().unwrap() as usize);
     let href = task["href"].as_str().unwrap();
     let parameter = |name: &str| {
         Some(
@@ -144,42 +157,41 @@ fn complete(tab: &mut TestTab, task: &Value) {
     let section = href
         .split_once("-dive-")
         .and_then(|(_, rest)| rest.split('.').next());
-    let saved = match task["work"].as_str().unwrap() {
-        "reading" if task["activity"] == "unit" => {
+    let lesson = parameter("lesson=").or(href.get(..2).map(str::to_owned));
+    let lesson = lesson.and_then(|it| it.parse::<u8>().ok());
+    let count = parameter("count=").map_or(0, |it| it.parse::<usize>().unwrap());
+    let saved = match href.split_once(".html").unwrap().0 {
+        _ if task["kind"] == "unit" => {
             let request = json!({ "mode": "unit", "unit": parameter("#unit-") });
             tab.session(request, 3);
             return;
         }
-        "reading" | "sheet" | "model_answer" => {
+        _ if parameter("task=").is_some() => {
             tab.call(
                 "read",
-                json!({ "lesson": lesson, "task": parameter("task="), "section": section }),
+                json!({ "lesson": lesson, "task": parameter("task="), "section": section.unwrap_or_default() }),
             );
             return;
         }
-        "drill" if task["activity"] == "challenge" => {
-            let pass = json!({ "id": parameter("challenge="), "lesson": lesson, "passed": true });
-            tab.call("record-challenge", pass);
-            return;
-        }
-        "drill" if task["activity"] == "drawing" => {
-            assert_eq!(href, "drill.html");
-            kvorum_quiz::internal::drills::drill_attempt("cart", 1, tab.now_ms)
-        }
+        "challenges" => challenge_pass(&parameter("challenge=").unwrap()).to_attempt(tab.now_ms),
+        "drill" => kvorum_quiz::drills::drill_attempt("cart", 1, tab.now_ms),
         "speaking" => {
-            let prompts = tab.call("prompts", json!({ "lesson": lesson, "count": count }));
-            for prompt in prompts["prompts"].as_array().unwrap() {
-                tab.call("spoken", json!({ "id": prompt["id"], "had": [1, 2] }));
+            let is_run_through = task["kind"] == "run_through";
+            let mode = if is_run_through { "interview" } else { "due" };
+            let round = tab.call("cards", json!({ "mode": mode, "count": count }));
+            for card in round["cards"].as_array().unwrap() {
+                tab.call("spoken", json!({ "id": card["id"], "said": [1, 2] }));
+            }
+            if is_run_through {
+                tab.call("finish-run-through", json!({}));
             }
             return;
         }
-        "exercise" => Attempt {
+        "exercises" => Attempt {
             right: true,
             ..Attempt::new(AttemptKind::Exercise, "wal", 1, tab.now_ms)
         },
-        work @ ("drill" | "interview") => {
-            mock_completed("kv", work == "drill", tab.now_ms, tab.now_ms)
-        }
+        "interview" => mock_completed("kv", task["kind"] != "mock", tab.now_ms, tab.now_ms),
         _ => {
             let steps = tab.session(
                 json!({ "mode": parameter("mode="), "lesson": lesson }),
@@ -193,45 +205,38 @@ fn complete(tab: &mut TestTab, task: &Value) {
 }
 
 #[test]
-fn each_task_is_checked_off_in_a_plan_that_stays_fixed_and_completion_rises_daily() {
+fn each_task_is_checked_off_in_a_plan_that_stays_fixed_and_the_time_left_falls_daily() {
     let mut tab = TestTab::new();
     tab.now_ms -= DAY_MS / 2;
-    tab.call("plan", json!({ "date": "in 9 days", "minutes": 45 }));
-    let mut percent = 0;
+    let first = tab.call("plan", json!({ "date": "in 9 days", "minutes": 45 }));
+    let mut minutes_left = first["minutes_left"].as_u64().unwrap();
     for day in 0..9 {
-        let mut summary = tab.call("summary", json!({}));
-        let tasks = summary["blocks"].as_array().unwrap().clone();
+        let mut summary = tab.call("plan", json!({}));
+        let tasks = summary["today"].as_array().unwrap().clone();
         // On odd days, the learner works from the last task to the first.
         let mut order = Vec::from_iter(0..tasks.len());
         if day % 2 == 1 {
             order.reverse();
         }
         for at in order {
-            let task = summary["blocks"][at].take();
+            let task = summary["today"][at].take();
             if task["is_done"] == false {
                 complete(&mut tab, &task);
             }
-            summary = tab.call("summary", json!({}));
-            assert_eq!(summary["blocks"][at]["is_done"], true, "day {day}: {task}");
+            summary = tab.call("plan", json!({}));
+            assert_eq!(summary["today"][at]["is_done"], true, "day {day}: {task}");
         }
-        let names = |tasks: &[Value]| Vec::from_iter(tasks.iter().map(|task| task["what"].clone()));
-        assert_eq!(names(summary["blocks"].as_array().unwrap()), names(&tasks));
-        let gain = summary["completion"]["percent_today"].as_u64().unwrap();
-        let is_rising = gain > 0 || percent == 100;
-        percent += gain;
-        assert!(
-            is_rising && summary["completion"]["percent"] == percent,
-            "day {day}: {summary:#}"
-        );
+        let names = |tasks: &[Value]| Vec::from_iter(tasks.iter().map(|task| task["id"].clone()));
+        assert_eq!(names(summary["today"].as_array().unwrap()), names(&tasks));
+        let left = summary["minutes_left"].as_u64().unwrap();
+        assert!(left < minutes_left || left == 0, "day {day}: {summary:#}");
+        minutes_left = left;
         tab.now_ms += DAY_MS;
     }
-    assert_eq!(percent, 100);
+    assert_eq!(minutes_left, 0);
     tab.now_ms += DAY_MS;
-    let after = tab.call("summary", json!({}));
-    assert_eq!(
-        (&after["past_interview"], &after["blocks"]),
-        (&json!("Mon 7 Dec 2026"), &json!([]))
-    );
+    let after = tab.call("plan", json!({}));
+    assert_eq!(after["past_interview"], "Mon 7 Dec 2026");
     let resumed = tab.call("plan", json!({ "date": null }));
     assert!(resumed["past_interview"].is_null() && resumed["is_day_done"] == false);
 }
@@ -239,11 +244,11 @@ fn each_task_is_checked_off_in_a_plan_that_stays_fixed_and_completion_rises_dail
 #[test]
 fn the_plan_call_chooses_the_short_path_and_puts_a_task_off() {
     let mut tab = TestTab::new();
-    assert_eq!(tab.call("plan", json!({ "short": true }))["short"], true);
+    assert_eq!(tab.call("plan", json!({ "short": true }))["is_short"], true);
     let path = tab.call("path", json!({}));
     let today = path["today"].as_array().unwrap();
     assert!(path["is_short"] == true && today.len() == 13, "{path}");
-    assert_eq!(today[12]["href"], "five-minutes.html?task=overview");
+    assert_eq!(today[12]["href"], "speaking.html?mode=interview");
     tab.call("plan", json!({ "put_off": path["next"]["id"] }));
     assert_eq!(tab.call("path", json!({}))["next"]["id"], today[1]["id"]);
     tab.now_ms += DAY_MS;
@@ -256,7 +261,9 @@ fn history_counts_answers_by_the_local_date() {
     tab.session(json!({}), 2);
     tab.call("read", json!({ "lesson": 2 }));
     tab.now_ms += DAY_MS / 4;
-    for (minutes, yesterday, today) in [(0, 2, 0), (-8 * 60, 0, 2)] {
+    for (minutes, yesterday, today, date) in
+        [(0, 2, 0, "2026-11-29"), (-8 * 60, 0, 2, "2026-11-28")]
+    {
         tab.utc_offset_minutes = minutes;
         let progress = tab.call("progress", json!({}));
         let history = &progress["history"];
@@ -264,17 +271,25 @@ fn history_counts_answers_by_the_local_date() {
             (&history[26]["answers"], &history[27]["answers"]),
             (&json!(yesterday), &json!(today))
         );
-        assert_eq!(history[27]["date"], progress["today"]);
+        assert_eq!(history[27]["date"], date);
     }
 }
 
 #[test]
-fn placement_ends_within_its_announced_length_and_leaves_the_plan() {
+fn placement_ends_within_its_announced_length_and_is_not_offered_again() {
     let mut tab = TestTab::new();
     let mut steps = tab.session(json!({ "mode": "placement" }), 100);
     assert!(steps.pop().unwrap()["placed"]["known"].is_array());
     assert!((10..=steps[0]["of"].as_u64().unwrap()).contains(&(steps.len() as u64)));
-    assert_eq!(tab.call("summary", json!({}))["needs_placement"], false);
+    let (store, bank) = (
+        MemoryStudyStore::from_log(&tab.log.join("\n")),
+        Bank::embedded().unwrap(),
+    );
+    assert!(
+        !PathPlan::load(&store, &bank, tab.now_ms, &[])
+            .unwrap()
+            .offers_placement
+    );
 }
 
 #[test]
@@ -306,7 +321,7 @@ fn practice_asks_every_type_and_repeats_a_question_only_as_a_new_variant() {
     );
 
     tab.now_ms += 30 * DAY_MS;
-    let due = tab.call("summary", json!({}))["due"].clone();
+    let due = tab.call("path", json!({}))["due"].clone();
     assert_eq!(tab.call("next", json!({ "mode": "review" }))["of"], due);
     assert_eq!(
         tab.call("next", json!({ "mode": "review", "lesson": 4 }))["question"],
@@ -357,7 +372,7 @@ fn an_answer_from_a_fast_clock_comes_due_like_one_given_now() {
         tab.call("mark", json!({ "attempt": attempt }));
 
         tab.now_ms = START_MS + 46 * DAY_MS;
-        assert_eq!(tab.call("summary", json!({}))["due"], 1, "{ahead_ms}");
+        assert_eq!(tab.call("path", json!({}))["due"], 1, "{ahead_ms}");
         let review = tab.call("next", json!({ "mode": "review" }))["question"].take();
         assert_eq!(review["id"], question["id"], "{ahead_ms}");
 
@@ -366,7 +381,7 @@ fn an_answer_from_a_fast_clock_comes_due_like_one_given_now() {
             json!({ "id": review["id"], "seed": review["seed"], "answer": some_answer(&review) });
         let attempt = tab.call("answer", sent)["attempt"].take();
         tab.call("mark", json!({ "attempt": attempt }));
-        assert_eq!(tab.call("summary", json!({}))["due"], 0, "{ahead_ms}");
+        assert_eq!(tab.call("path", json!({}))["due"], 0, "{ahead_ms}");
     }
 }
 
@@ -380,34 +395,26 @@ fn a_read_lesson_is_finished_once() {
         );
     }
     assert_eq!(tab.log.len(), 1);
-    let lesson = &tab.call("progress", json!({}))["lessons"][2];
-    assert_eq!(
-        (&lesson["href"], &lesson["is_finished"]),
-        (&json!("03-replication.html"), &json!(true))
-    );
+    assert_eq!(tab.call("finished", json!({}))["finished"], json!([3]));
 }
 
 #[test]
-fn ticked_points_decide_when_a_prompt_returns() {
+fn ticked_points_decide_when_a_card_returns() {
     let mut tab = TestTab::new();
-    let prompts = tab.call("prompts", json!({ "lesson": 2, "count": 2 }))["prompts"].take();
-    let all = Vec::from_iter(1..=prompts[0]["points"].as_array().unwrap().len());
-    assert_eq!(
-        tab.call("spoken", json!({ "id": prompts[0]["id"], "had": all }))["mark"],
-        "good"
-    );
-    let missed = tab.call(
-        "spoken",
-        json!({ "id": prompts[1]["id"], "had": [1, 1, 1] }),
-    );
-    assert_eq!(
-        (&missed["mark"], &missed["hit"]),
-        (&json!("again"), &json!(1))
-    );
+    let cards =
+        tab.call("cards", json!({ "mode": "due", "lesson": 2, "count": 2 }))["cards"].take();
+    let all = Vec::from_iter(1..=cards[0]["points"].as_array().unwrap().len());
+    let full = tab.call("spoken", json!({ "id": cards[0]["id"], "said": all }));
+    assert!(full["due_days"].as_u64().unwrap() > 1, "{full}");
+    let missed = tab.call("spoken", json!({ "id": cards[1]["id"], "said": [1, 1, 1] }));
+    assert_eq!(missed, json!({ "is_counted": true, "due_days": 1 }));
+    let again = json!({ "mode": "one", "card": cards[1]["id"] });
+    assert_eq!(tab.call("cards", again)["cards"][0]["is_counted"], false);
     tab.now_ms += DAY_MS;
-    assert_eq!(
-        tab.call("prompts", json!({ "count": 1 }))["prompts"][0]["id"],
-        prompts[1]["id"]
+    let due = tab.call("cards", json!({ "mode": "due", "count": 1 }))["cards"][0].take();
+    assert!(
+        due["id"] == cards[1]["id"] && due["is_counted"] == true,
+        "{due}"
     );
 }
 
@@ -424,7 +431,7 @@ fn an_import_reports_bad_lines_and_adds_each_answer_once() {
     assert_eq!(report["bad"][1]["line"], good.lines().count() + 3);
     assert!(tab.log.is_empty());
     let report = tab.call("import", json!({ "text": text, "skip_bad": true }));
-    let header = json!({ "export": { "version": 2, "lines": good.lines().count() } });
+    let header = json!({ "export": { "version": 3, "lines": good.lines().count() } });
     assert_eq!(
         tab.call("export", json!({}))["text"],
         format!("{header}\n{good}")
@@ -440,7 +447,6 @@ fn an_import_reports_bad_lines_and_adds_each_answer_once() {
 fn bad_requests_are_declined_and_save_nothing() {
     let mut tab = TestTab::new();
     let question = tab.call("next", json!({}))["question"].take();
-    let prompt = tab.call("prompts", json!({}))["prompts"][0]["id"].take();
     for (call, sent) in [
         ("nothing", json!({})),
         ("plan", json!({ "date": "soon" })),
@@ -465,15 +471,22 @@ fn bad_requests_are_declined_and_save_nothing() {
             json!({ "id": question["id"], "seed": 1, "answer": " " }),
         ),
         ("mark", json!({ "attempt": i64::MIN })),
-        ("spoken", json!({ "id": prompt, "had": [0] })),
+        ("spoken", json!({ "id": "repair", "said": [0] })),
+        ("spoken", json!({ "id": "repair", "said": [6] })),
+        ("skip-card", json!({ "id": "nothing" })),
+        (
+            "cards",
+            json!({ "mode": "one", "card": "repair", "unit": "nothing" }),
+        ),
+        ("plan", json!({ "branch": "paxos" })),
         ("import", json!({ "text": 3 })),
     ] {
         assert!(tab.try_call(call, sent.clone()).is_err(), "{call} {sent}");
     }
     tab.utc_offset_minutes = i32::MAX;
-    for call in StudyCoach::CALLS {
+    for call in CallGroup::Study.calls() {
         assert!(
-            tab.try_call(call, json!({}))
+            tab.try_call(call.name, json!({}))
                 .unwrap_err()
                 .message
                 .contains("time zone")
@@ -489,16 +502,16 @@ fn designs_and_challenges_travel_from_one_browser_to_another() {
     let edit = json!({ "name": "cart", "text": "two", "version": saved["design"]["version"] });
     tab.call("save-design", edit);
     tab.call("rename-design", json!({ "name": "cart", "to": "shop" }));
-    let attempt = json!({ "id": "zone", "lesson": 3, "passed": true });
-    tab.call("record-challenge", attempt);
+    let attempt = challenge_pass("power-failure").to_attempt(tab.now_ms);
+    tab.log.push(json!({ "attempt": attempt }).to_string());
     other.call("save-design", json!({ "name": "shop", "text": "mine" }));
     let imported = other.call("import", tab.call("export", json!({})));
     assert_eq!(imported["designs"], 1);
     let left = other.call("delete-design", json!({ "name": "shop (2)" }));
     assert_eq!(left["designs"].as_array().unwrap().len(), 1);
     assert_eq!(left["designs"][0]["text"], "mine");
-    let states = other.call("challenges", json!({}));
-    assert_eq!(states["challenges"]["zone"]["is_passed"], true);
+    let list = other.call("challenge-list", json!({}));
+    assert_eq!(list["statuses"]["power-failure"], "passed");
 }
 
 #[test]
@@ -521,7 +534,7 @@ fn a_lesson_page_recalls_every_answer_with_its_verdict() {
             assert_eq!(recall(), verdict, "{id}");
         };
         assert_eq!(recall(), Value::Null);
-        let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_stage::PAGE_SEED);
+        let asked = kvorum_quiz::DrawnQuestion::new(question, kvorum_labs::PAGE_SEED);
         let typed = some_answer(&json!(asked.view()));
         let mut verdict = examine("answer", json!({ "id": id, "answer": typed, "hints": 1 }));
         // A review answers another variant of the question. The lesson page must still recall the answer to its own
@@ -555,11 +568,15 @@ fn a_lesson_page_recalls_every_answer_with_its_verdict() {
 fn only_the_staff_level_is_asked_about_the_staff_chapter() {
     for is_staff in [false, true] {
         let mut tab = TestTab::new();
-        let summary = tab.call("plan", json!({ "staff_level": is_staff }));
-        assert_eq!(summary["staff_level"], is_staff);
-        assert_eq!(summary["streak_days"], 0);
+        let summary = tab.call(
+            "plan",
+            json!({ "level": if is_staff { "staff" } else { "senior" } }),
+        );
+        assert_eq!(summary["settings"]["level"] == "staff", is_staff);
+        let progress = tab.call("progress", json!({}));
+        assert_eq!(progress["history"][27]["answers"], 0);
         let lessons = 10 + usize::from(is_staff);
-        assert_eq!(summary["lessons"].as_array().unwrap().len(), lessons);
+        assert_eq!(progress["lessons"].as_array().unwrap().len(), lessons);
         for (mode, can_ask) in [("placement", false), ("exam", true)] {
             let steps = tab.session(json!({ "mode": mode }), 100);
             let is_asked = steps
@@ -576,16 +593,19 @@ fn answers_on_the_staff_chapter_are_kept_but_reviewed_only_at_the_staff_level() 
     tab.session(json!({ "lesson": 11, "seed": 1 }), 3);
     tab.call("read", json!({ "lesson": 11 }));
     tab.now_ms += 60 * 86_400_000;
-    let mut readiness = Vec::new();
     for is_staff in [false, true, false] {
-        let summary = tab.call("plan", json!({ "staff_level": is_staff }));
-        assert_eq!(summary["answers"], 3);
-        assert_eq!(summary["due"], if is_staff { 3 } else { 0 });
+        tab.call(
+            "plan",
+            json!({ "level": if is_staff { "staff" } else { "senior" } }),
+        );
+        assert_eq!(tab.call("progress", json!({}))["lessons"][10]["asked"], 3);
+        assert_eq!(
+            tab.call("path", json!({}))["due"],
+            if is_staff { 3 } else { 0 }
+        );
         let review = tab.call("next", json!({ "mode": "review" }));
         assert_eq!(review["question"].is_object(), is_staff);
-        let prompts = tab.call("prompts", json!({ "count": 1 })).to_string();
-        assert_eq!(prompts.contains("Staff-level follow-ups"), is_staff);
-        readiness.push(summary["readiness"].clone());
+        let round = tab.call("cards", json!({ "mode": "due", "count": 1 }));
+        assert_eq!(round["cards"][0]["lesson"] == 11, is_staff);
     }
-    assert!(readiness[0] != readiness[1] && readiness[0] == readiness[2]);
 }

@@ -3,22 +3,20 @@
 //! The static site sends the learner's items as `work`, and stores the `changes` in the response. It downloads a reset's backup
 //! first, so it sends that export and the reset the same `lesson` and `at_ms`.
 
-use kvorum_lessons::internal::reset_changes;
+use kvorum_course::reset_changes;
+use kvorum_labs::Declined;
 use kvorum_quiz::StudyStore;
-use kvorum_quiz::internal::designs;
-use kvorum_quiz::internal::work::{
-    ExportedWork, ImportedWork, PlannedReset, WorkItems, WorkKey, export_work, merge_work,
-    removed_versions_row, summarize, take_work,
-};
+use kvorum_quiz::designs;
 use kvorum_quiz::store::{BadExportLine, Imported, ParsedExport};
-use kvorum_stage::{Declined, read};
-use serde::Serialize;
-use serde_json::Value;
+use kvorum_quiz::work::{
+    ExportedWork, ImportedWork, PlannedReset, WorkItems, WorkKey, export_work, merge_log,
+    merge_work, removed_versions_row, summarize, take_work,
+};
+use serde::{Deserialize, Serialize};
 
 use super::overview::load_plan;
 use super::whiteboard::design_error;
 use super::{StudyContext, store_error, validate_lesson};
-use crate::malformed;
 
 /// The maximum size of a file that a page imports, in bytes. It fits about 80,000 answers.
 pub const IMPORT_BYTES_MAX: usize = 32 << 20;
@@ -30,6 +28,47 @@ const MODULES_NOTE: &str = "This site runs only the solution's own file. It keep
 /// Stores an import's answers and work. Returns the former's counts, and sentences about the latter.
 type WorkImporter<'a> =
     &'a mut dyn FnMut(&ParsedExport, &ImportedWork) -> Result<(Imported, Vec<String>), Declined>;
+
+/// Asks for the learner's progress, or for the plan as a calendar file.
+#[derive(Deserialize)]
+pub struct ExportRequest {
+    /// Whether to export the plan as a calendar file, with links to `home`.
+    #[serde(default)]
+    pub calendar: bool,
+    home: Option<String>,
+    /// The learner's items, which only the static site sends.
+    #[serde(default)]
+    work: WorkItems,
+    /// The reset that this export is the backup for.
+    before_reset: Option<ResetScope>,
+}
+
+/// Asks to import the text of an export.
+#[derive(Deserialize)]
+pub struct ProgressImportRequest {
+    text: String,
+    /// Whether to import the valid lines of a damaged file.
+    #[serde(default)]
+    skip_bad: bool,
+    /// The learner's items, which only the static site sends.
+    #[serde(default)]
+    work: WorkItems,
+}
+
+#[derive(Deserialize)]
+struct ResetScope {
+    /// The lesson to reset, or null for the whole course. It can't be left out.
+    #[serde(deserialize_with = "Option::deserialize")]
+    lesson: Option<u64>,
+    at_ms: Option<i64>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct ResetRequest {
+    #[serde(flatten)]
+    scope: ResetScope,
+    work: WorkItems,
+}
 
 #[derive(Serialize)]
 #[serde(untagged)]
@@ -96,91 +135,75 @@ impl ProgressExport {
 
 pub(super) fn export_progress(
     context: &StudyContext<'_>,
-    sent: &Value,
+    request: &ExportRequest,
 ) -> Result<ExportReply, Declined> {
-    if sent["calendar"] == true {
-        let text = load_plan(context)?.to_icalendar(sent["home"].as_str());
+    if request.calendar {
+        let text = load_plan(context)?.to_icalendar(request.home.as_deref());
         return Ok(ExportReply::Calendar { text });
     }
-    let items = read::<Option<WorkItems>>(&sent["work"])?.unwrap_or_default();
-    let undoes = match sent.get("before_reset") {
+    let undoes = match &request.before_reset {
         Some(reset) => plan_reset(context, reset)?.resets,
         None => Vec::new(),
     };
-    let export = export_work(context.store, &items, Vec::new(), &undoes).map_err(store_error)?;
+    let export =
+        export_work(context.store, &request.work, Vec::new(), &undoes).map_err(store_error)?;
     let mut reply = ProgressExport::new(&export, &[]);
     reply.changes = Some(export.versions);
     Ok(ExportReply::Progress(reply))
 }
 
-/// Returns the lesson that a reset names, or `None` for the whole course.
-///
-/// # Errors
-/// Returns [`Declined`] if the request says neither.
-pub fn lesson_to_reset(sent: &Value) -> Result<Option<u8>, Declined> {
-    let advice = "send the `lesson` to reset, or null for the whole course";
-    let lesson = sent.get("lesson");
-    validate_lesson(read(lesson.ok_or_else(|| malformed(advice))?)?)
-}
-
-fn plan_reset(context: &StudyContext<'_>, sent: &Value) -> Result<PlannedReset, Declined> {
-    let at_ms = read::<Option<i64>>(&sent["at_ms"])?.unwrap_or(context.now_ms);
-    PlannedReset::new(context.store, lesson_to_reset(sent)?, at_ms).map_err(store_error)
+fn plan_reset(context: &StudyContext<'_>, scope: &ResetScope) -> Result<PlannedReset, Declined> {
+    let at_ms = scope.at_ms.unwrap_or(context.now_ms);
+    PlannedReset::new(context.store, validate_lesson(scope.lesson)?, at_ms).map_err(store_error)
 }
 
 pub(super) fn reset_progress(
     context: &StudyContext<'_>,
-    sent: &Value,
+    request: &ResetRequest,
 ) -> Result<ResetReply, Declined> {
-    let (items, lesson): (WorkItems, _) = (read(&sent["work"])?, lesson_to_reset(sent)?);
-    let planned = plan_reset(context, sent)?;
+    let (items, lesson) = (&request.work, validate_lesson(request.scope.lesson)?);
+    let planned = plan_reset(context, &request.scope)?;
     planned.apply(context.store).map_err(store_error)?;
-    let mut changes = reset_changes(&items, lesson);
+    let mut changes = reset_changes(items, lesson);
     let removed = summarize(items.iter().filter(|it| changes.contains_key(it.0)));
-    changes.extend(removed_versions_row(&items, &changes, &planned.resets));
+    changes.extend(removed_versions_row(items, &changes, &planned.resets));
     Ok(ResetReply { removed, changes })
 }
 
 pub(super) fn import_progress(
     context: &StudyContext<'_>,
-    sent: &Value,
+    request: &ProgressImportRequest,
 ) -> Result<ProgressImportReply, Declined> {
     let store = context.store;
-    let Some(items) = read::<Option<WorkItems>>(&sent["work"])? else {
-        return import_with(store, sent, None);
-    };
     let mut changes = WorkItems::new();
     let mut import = |answers: &ParsedExport, work: &ImportedWork| {
-        let imported = store.merge(answers).map_err(store_error)?;
-        let mut merge = merge_work(&items, work);
-        changes = merge.changes;
+        let (imported, designs) = merge_log(store, answers).map_err(store_error)?;
+        let (merged, mut notes) = merge_work(&request.work, work, designs).finish();
         let is_module = |key: &String| matches!(WorkKey::parse(key), Some(WorkKey::Module(_)));
-        merge.notes.extend(
-            changes
+        notes.extend(
+            merged
                 .keys()
                 .any(is_module)
                 .then(|| MODULES_NOTE.to_owned()),
         );
-        Ok((imported, merge.notes))
+        changes = merged;
+        Ok((imported, notes))
     };
-    let mut report = import_with(store, sent, Some(&mut import))?;
+    let mut report = import_with(store, request, &mut import)?;
     report.changes = Some(changes);
     Ok(report)
 }
 
-/// Imports all lines or none, like the command. With `skip_bad`, it imports the valid lines of a damaged file. Without
-/// `import_work`, the work stays unopened in the answer log, so the next export still has it.
+/// Imports all lines or none, like the command. With `skip_bad`, it imports the valid lines of a damaged file.
 ///
 /// # Errors
 /// Returns [`Declined`] if the request is invalid or a write fails.
 pub fn import_with(
     store: &dyn StudyStore,
-    sent: &Value,
-    import_work: Option<WorkImporter<'_>>,
+    request: &ProgressImportRequest,
+    import_work: WorkImporter<'_>,
 ) -> Result<ProgressImportReply, Declined> {
-    let Some(text) = sent["text"].as_str() else {
-        return Err(malformed(r#"send {"text": "..."}"#));
-    };
+    let text = &request.text;
     if text.len() > IMPORT_BYTES_MAX {
         let message = format!(
             "the file is larger than {} MB; delete its first line, split it, and import each part",
@@ -189,21 +212,24 @@ pub fn import_with(
         return Err(Declined::new(Declined::TOO_LARGE, message));
     }
     let mut export = ParsedExport::parse(text);
-    let work = import_work.map(|import| (import, take_work(&mut export)));
-    let is_cut = work.as_ref().is_some_and(|it| it.1.is_cut);
+    if export.is_blank() {
+        let message =
+            "this file is empty, so there is nothing to import; choose a file that Kvorum exported";
+        return Err(Declined::impossible(message));
+    }
+    let work = take_work(&mut export);
     let bad = export.bad_lines();
-    let is_imported = read::<Option<bool>>(&sent["skip_bad"])? == Some(true) || bad.is_empty();
+    let is_imported = request.skip_bad || bad.is_empty();
     let before = designs::list(store).map_err(design_error)?;
-    let (imported, notes) = match work {
-        _ if !is_imported => Default::default(),
-        Some((import, work)) => import(&export, &work)?,
-        None => (store.merge(&export).map_err(store_error)?, Vec::new()),
+    let (imported, notes) = match is_imported {
+        true => import_work(&export, &work)?,
+        false => Default::default(),
     };
     let after = designs::list(store).map_err(design_error)?;
     Ok(ProgressImportReply {
         imported,
         notes,
-        is_cut,
+        is_cut: work.is_cut,
         designs: designs::changed_count(&before, &after),
         is_imported,
         bad_count: bad.len(),

@@ -1,17 +1,11 @@
-//! The calls that save the learner's designs and their attempts at challenges.
+//! The calls that save the learner's designs.
 
-use std::collections::BTreeMap;
-
-use kvorum_quiz::internal::challenges::{self, ChallengeAttempt, ChallengeState};
-use kvorum_quiz::internal::designs::{self, DesignError, SaveMode, SavedDesign};
-use kvorum_stage::Declined;
+use kvorum_labs::Declined;
+use kvorum_quiz::designs::{self, DesignError, SaveMode, SavedDesign};
 use serde::{Deserialize, Serialize};
 
-use super::{StudyContext, store_error, validate_lesson};
+use super::StudyContext;
 use crate::malformed;
-
-/// The maximum length of a challenge's id, in characters.
-const CHALLENGE_ID_CHARS_MAX: usize = 100;
 
 #[derive(Deserialize)]
 pub(super) struct SaveRequest {
@@ -43,11 +37,6 @@ pub(super) struct SavedDesigns {
 pub(super) struct ChangedDesign {
     design: SavedDesign,
     designs: Vec<SavedDesign>,
-}
-
-#[derive(Serialize)]
-pub(super) struct AttemptedChallenges {
-    challenges: BTreeMap<String, ChallengeState>,
 }
 
 pub(super) fn design_error(error: DesignError) -> Declined {
@@ -106,23 +95,4 @@ pub(super) fn delete_design(
 ) -> Result<SavedDesigns, Declined> {
     designs::delete(context.store, &request.name, context.now_ms).map_err(design_error)?;
     list_designs(context)
-}
-
-pub(super) fn list_attempted(context: &StudyContext<'_>) -> Result<AttemptedChallenges, Declined> {
-    let states = challenges::states(context.store, context.now_ms).map_err(store_error)?;
-    Ok(AttemptedChallenges { challenges: states })
-}
-
-pub(super) fn record_challenge(
-    context: &StudyContext<'_>,
-    attempt: &ChallengeAttempt,
-) -> Result<AttemptedChallenges, Declined> {
-    validate_lesson(Some(attempt.lesson.into()))?;
-    if !(1..=CHALLENGE_ID_CHARS_MAX).contains(&attempt.id.chars().count()) {
-        return Err(Declined::impossible(format!(
-            "send a challenge's id of 1 to {CHALLENGE_ID_CHARS_MAX} characters"
-        )));
-    }
-    challenges::record(context.store, attempt, context.now_ms).map_err(store_error)?;
-    list_attempted(context)
 }

@@ -3,17 +3,14 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use kvorum_design_board::internal::{
-    ClaimVerdict, DesignReview, ReviewAnswers, ask_about_design, review_design,
+use kvorum_course::estimate::Catalog;
+use kvorum_design_board::{DesignReview, ReviewAnswers, ask_about_design, review_design};
+use kvorum_design_check::{
+    CounterexampleStep, caption_with_wait, check_random_runs_variable, run_cancelable,
 };
-use kvorum_design_check::internal::{
-    caption_with_wait, check_random_runs_variable, counterexample_steps, run_cancelable,
-    runnable_script,
-};
-use kvorum_design_scenarios::internal::requirements::LOAD_FAULT_PREFIX;
-use kvorum_design_scenarios::internal::trial::{ClaimFinding, ClaimStatus, ExampleRun};
-use kvorum_lessons::estimate::Catalog;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_design_scenarios::requirements::LOAD_FAULT_PREFIX;
+use kvorum_design_scenarios::trial::{CheckResult, ClaimVerdict, ExampleRun};
+use kvorum_load_model::run_or_reuse;
 
 use super::parse_runnable;
 use super::records::{ClaimResult, DesignCounterexample, RequirementResults, StoreFigure};
@@ -97,35 +94,36 @@ pub(super) fn review(
     run_cancelable(cancel, || review_design(&asked.design, catalog, &mut || {})).ok_or(CANCELED)?
 }
 
-fn to_results(findings: Vec<ClaimFinding>, catalog: &Catalog) -> Vec<ClaimResult> {
+fn to_results(findings: Vec<CheckResult>, catalog: &Catalog) -> Vec<ClaimResult> {
     Vec::from_iter(findings.into_iter().map(|it| to_result(it, catalog)))
 }
 
-fn to_result(finding: ClaimFinding, catalog: &Catalog) -> ClaimResult {
-    let (verdict, word) = match finding.status {
-        ClaimStatus::Held => (ClaimVerdict::Holds, "Holds"),
-        ClaimStatus::Fell => (ClaimVerdict::Fails, "Fails"),
-        ClaimStatus::Untested => (ClaimVerdict::Unknown, "Not tested"),
+fn to_result(finding: CheckResult, catalog: &Catalog) -> ClaimResult {
+    let word = match finding.status {
+        ClaimVerdict::Holds => "Holds",
+        ClaimVerdict::Fails => "Fails",
+        ClaimVerdict::Unknown => "Not tested",
     };
+    let summary = finding.summary();
     let failed_run = finding
         .example
-        .filter(|_| finding.status == ClaimStatus::Fell);
-    let counterexample = failed_run.map(|run| to_counterexample(run, catalog));
+        .filter(|_| finding.status == ClaimVerdict::Fails);
+    let counterexample = failed_run.map(|run| to_counterexample(run, finding.steps, catalog));
     let details = counterexample.as_ref().map_or_else(Vec::new, list_events);
     let mut lines = vec![format!("{word}: {}", finding.claim)];
     // A requirement's story ends with its summary.
-    if !details.iter().any(|it| it.contains(&finding.summary)) {
-        lines.push(finding.summary.clone());
+    if !details.iter().any(|it| it.contains(&summary)) {
+        lines.push(summary.clone());
     }
     lines.extend(details);
-    lines.extend(finding.cure.as_ref().map(|it| it.text.clone()));
+    lines.extend(finding.fix.as_ref().map(|it| it.text.clone()));
     ClaimResult {
         claim: finding.claim,
-        verdict,
+        verdict: finding.status,
         runs: finding.runs,
-        summary: finding.summary,
+        summary,
         counterexample,
-        fix: finding.cure,
+        fix: finding.fix,
         description: lines.join("\n  "),
     }
 }
@@ -140,8 +138,11 @@ fn list_events(example: &DesignCounterexample) -> Vec<String> {
     }
 }
 
-fn to_counterexample(run: ExampleRun, catalog: &Catalog) -> DesignCounterexample {
-    let steps = counterexample_steps(&run.fault, &run.script);
+fn to_counterexample(
+    run: ExampleRun,
+    steps: Vec<CounterexampleStep>,
+    catalog: &Catalog,
+) -> DesignCounterexample {
     let is_load_run = run.fault.starts_with(LOAD_FAULT_PREFIX);
     let draw_charts = || {
         let runnable = parse_runnable(&run.script, catalog).ok()?;
@@ -150,8 +151,7 @@ fn to_counterexample(run: ExampleRun, catalog: &Catalog) -> DesignCounterexample
     DesignCounterexample {
         description: format!("{} {}", run.title, run.why),
         svg: is_load_run.then(draw_charts).flatten(),
-        script: Some(runnable_script(&run.script).to_owned())
-            .filter(|it| !is_load_run && !it.is_empty()),
-        steps: steps.unwrap_or_default(),
+        script: Some(run.script).filter(|it| !is_load_run && !it.is_empty()),
+        steps,
     }
 }

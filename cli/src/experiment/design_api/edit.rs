@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     DesignDocument, DesignDrawing, DrawingError, DrawingFormat, DrawnArrow, PartChange,
     WrittenSettings, import_drawing, unreadable_format,
 };
-use kvorum_design_board::internal as board;
-use kvorum_design_scenarios::internal::design::graph::with_scenario_operations;
-use kvorum_design_scenarios::internal::trial::VerifiedCure;
+use kvorum_design_board as board;
+use kvorum_design_scenarios::design::graph::with_scenario_operations;
+use kvorum_design_scenarios::design::open_design_file;
+use kvorum_design_scenarios::trial::VerifiedCure;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -106,7 +107,7 @@ pub(super) fn find_example(name: &str) -> Result<DesignContents, String> {
     parse_contents(example_text(name)?.to_owned())
 }
 
-/// Parses a design file. One that describes a single store in sections becomes boxes and arrows, as on the whiteboard.
+/// Parses a design file. An empty one starts as a new whiteboard does.
 pub(super) fn parse_document(text: &str) -> Result<DesignDocument, String> {
     if text.len() > FILE_BYTES_MAX {
         let limit = FILE_BYTES_MAX >> 20;
@@ -114,16 +115,10 @@ pub(super) fn parse_document(text: &str) -> Result<DesignDocument, String> {
             "the design is longer than the limit of {limit} MiB"
         ));
     }
-    if DesignDrawing::is_graph_file(text) {
-        return DesignDocument::parse(text).map_err(|error| error.message);
-    }
-    let view = board::call(&json!({ "action": "edit", "text": text }))?;
-    if view["sketch"].is_null() {
-        return Err(owned_text(&view["problems"][0]["message"]));
-    }
-    let converted =
-        board::call(&json!({ "action": "edit", "text": text, "sketch": view["sketch"] }))?;
-    DesignDocument::parse(&owned_text(&converted["text"])).map_err(|error| error.message)
+    let blank = board::blank_file_text(None);
+    let text = if text.trim().is_empty() { &blank } else { text };
+    let text = open_design_file(text).map_err(|problems| problems[0].to_string())?;
+    DesignDocument::parse(&text).map_err(|error| error.message)
 }
 
 fn owned_text(value: &Value) -> String {
@@ -248,7 +243,7 @@ pub(super) fn apply_edit(text: &str, mut edit: DesignEdit) -> Result<DesignConte
             let fix = fix
                 .filter(|it| !it.changes.is_empty())
                 .ok_or("this result has no fix to apply")?;
-            let view = board::call(&json!({ "action": "edit", "text": text, "fix": fix.changes }))?;
+            let view = board::call("edit", &json!({ "text": text, "fix": fix.changes }))?;
             return parse_contents(owned_text(&view["text"]));
         }
     }

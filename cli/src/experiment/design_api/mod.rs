@@ -12,11 +12,9 @@ use std::io::{self, Write as _};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use kvorum_book::internal::design_page;
-use kvorum_design_board::internal::{
-    self as board, ReviewAnswers, RunnableDesign, ask_about_design,
-};
-use kvorum_lessons::estimate::{Catalog, estimate_on_hardware, format_quantity};
+use kvorum_book::design_page;
+use kvorum_course::estimate::{Catalog, estimate_on_hardware, format_quantity};
+use kvorum_design_board::{self as board, ReviewAnswers, RunnableDesign, ask_about_design};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -127,14 +125,13 @@ fn reply(result: &impl Serialize) -> Result<String, String> {
 }
 
 fn parse_runnable<'a>(text: &str, catalog: &'a Catalog) -> Result<RunnableDesign<'a>, String> {
-    RunnableDesign::parse(text, catalog).map_err(|problems| problems.join("\n"))
+    super::design_input::parse_design(text, catalog).map_err(|problems| problems.join("\n"))
 }
 
 fn run_load(text: &str, catalog: &Catalog) -> Result<LoadRun, String> {
     let runnable = parse_runnable(text, catalog)?;
     let mut result = runnable.run_load_model().map_err(|error| error.message)?;
-    let (mut warnings, notes) = (runnable.warnings(), runnable.notes_with(&result));
-    warnings.splice(..0, super::design_input::empty_file_note(text));
+    let (warnings, notes) = (runnable.warnings(), result.notes.clone());
     let as_note = |note| format!("Note: {note}");
     let mut lines = Vec::from_iter(warnings.iter().map(as_note).chain(result.summary()));
     let dollars = format_with_commas(result.cost.total_usd as u64);
@@ -150,10 +147,10 @@ fn run_load(text: &str, catalog: &Catalog) -> Result<LoadRun, String> {
 }
 
 fn render_page(text: &str, catalog: &Catalog, results: &[ClaimResult]) -> Result<String, String> {
-    let mut view = board::call(&json!({ "action": "edit", "text": text }))?;
+    let mut view = board::call("edit", &json!({ "text": text }))?;
     // The whiteboard knows only the built-in catalog, so it would mark the caller's own hardware as a mistake.
     if let Ok(runnable) = parse_runnable(text, catalog) {
-        (view["problems"], view["reading"]) = (json!([]), board::page_reading_json(&runnable));
+        (view["problems"], view["reading"]) = (json!([]), runnable.reading_json());
     }
     let outcomes = results.iter().filter_map(|result| {
         let example = result.counterexample.as_ref()?;

@@ -1,10 +1,10 @@
 //! What the design API returns. `bindings/generate_records.py` turns these types, and those of their fields, into Python
 //! and Java. Their names, fields and comments are therefore public.
 
-use kvorum_design::internal::WrittenSettings;
-use kvorum_design_board::internal::ClaimVerdict;
-use kvorum_design_check::internal::CounterexampleStep;
-use kvorum_design_scenarios::internal::trial::VerifiedCure;
+use kvorum_design::WrittenSettings;
+use kvorum_design_check::ClaimVerdict;
+use kvorum_design_check::CounterexampleStep;
+use kvorum_design_scenarios::trial::VerifiedCure;
 use kvorum_load_model::LoadResult;
 use serde::{Deserialize, Serialize};
 

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use kvorum_design_board::internal::{RunnableDesign, test_store_requirement};
-use kvorum_design_check::internal::{
+use kvorum_design_board::{RunnableDesign, test_store_requirement};
+use kvorum_design_check::{
     StoreFigure, StoreRequirement, run_cancelable, store_figures, store_requirements,
 };
-use kvorum_design_scenarios::internal::requirements::{Requirements, scenario_twists};
-use kvorum_design_scenarios::internal::trial::{ClaimFinding, SearchProgress, cure_requirements};
+use kvorum_design_scenarios::requirements::{Requirements, scenario_twists};
+use kvorum_design_scenarios::trial::{CheckResult, SearchProgress, cure_requirements};
 
 use crate::experiment::design::test_in_parallel;
 
@@ -28,15 +28,15 @@ pub(crate) struct RequirementsPlan<'a> {
 
 #[derive(Default)]
 pub(crate) struct RequirementsReport {
-    pub(crate) scenario: Option<Vec<ClaimFinding>>,
+    pub(crate) scenario: Option<Vec<CheckResult>>,
     pub(crate) store: Option<StoreReport>,
 }
 
 pub(crate) struct StoreReport {
     /// The store's requirements, apart from those that the scenario has too.
-    pub(crate) requirements: Vec<ClaimFinding>,
+    pub(crate) requirements: Vec<CheckResult>,
     /// The requirements that a sound store can give up.
-    pub(crate) trade_offs: Vec<ClaimFinding>,
+    pub(crate) trade_offs: Vec<CheckResult>,
     pub(crate) figures: Vec<StoreFigure>,
 }
 
@@ -100,7 +100,7 @@ impl<'a> RequirementsPlan<'a> {
 
 impl RequirementsReport {
     /// Returns the findings that decide whether the design passes. With a scenario, the store's own only inform.
-    pub(crate) fn counted(&self) -> &[ClaimFinding] {
+    pub(crate) fn counted(&self) -> &[CheckResult] {
         let own = self.store.as_ref().map(|it| &it.requirements);
         self.scenario.as_ref().or(own).map_or(&[], Vec::as_slice)
     }
@@ -109,8 +109,8 @@ impl RequirementsReport {
 /// Runs [`test_in_parallel`]. A canceled run returns `None`, because the findings so far could look like a pass.
 pub(super) fn test_until_canceled(
     cancel: &Arc<AtomicBool>,
-    test: &(dyn Fn(usize) -> Option<ClaimFinding> + Sync),
-) -> Option<Vec<ClaimFinding>> {
+    test: &(dyn Fn(usize) -> Option<CheckResult> + Sync),
+) -> Option<Vec<CheckResult>> {
     let test_on_any_thread = |index| run_cancelable(cancel, || test(index)).flatten();
     run_cancelable(cancel, || test_in_parallel(&test_on_any_thread))
 }

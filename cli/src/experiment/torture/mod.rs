@@ -14,7 +14,7 @@ use indicatif::ProgressBar;
 use kvorum::script::torture::{Failure, Plan};
 use serde_json::json;
 
-use crate::args::{TortureArgs, TortureOptions};
+use crate::args::TortureArgs;
 use crate::console::interrupt::Interrupt;
 use crate::console::terminal::{BAD, GOOD, Terminal, printable, printable_path};
 use crate::exit::{Exit, Stop};
@@ -24,8 +24,6 @@ use runs::{Runs, RunsEnded};
 use seeds::Seeds;
 use summary::Total;
 
-pub use crate::compat::commands::torture;
-
 /// The default number of seeds to try when searching for an injected bug.
 const MUTANT_SEEDS_USUAL: u64 = 500;
 
@@ -33,18 +31,17 @@ const MUTANT_SEEDS_USUAL: u64 = 500;
 ///
 /// # Errors
 /// Returns [`Stop::Interrupted`] on Ctrl-C, after printing a summary of the completed runs.
-pub(crate) fn run_torture(options: &TortureOptions, terminal: &mut Terminal) -> Result<Exit, Stop> {
-    let args = &options.runs;
-    let family = match &options.replay {
+pub(crate) fn run_torture(args: &TortureArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
+    let family = match &args.replay {
         Some(file) => {
             let invalid = |error| Stop::Usage(format!("{}: {error}", file.display()));
             ScenarioFamily::Replay(read_script(file)?.parse().map_err(invalid)?)
         }
-        None if options.server => ScenarioFamily::Table,
-        None if options.services => {
-            ScenarioFamily::Services(args.mode.unwrap_or(TortureMode::Raft))
-        }
-        None => ScenarioFamily::Store(args.mode),
+        None if args.server => ScenarioFamily::Table,
+        None if args.services => ScenarioFamily::Services(args.mode.unwrap_or(TortureMode::Raft)),
+        None => args
+            .like
+            .map_or(ScenarioFamily::Store(args.mode), ScenarioFamily::Like),
     };
     run_scenario_family(args, &family, terminal)
 }

@@ -2,9 +2,10 @@
 
 use clap::ValueEnum;
 use kvorum::base::mutant::Mutant;
+use kvorum::blocking::RealStore;
 use kvorum::check::History;
 use kvorum::node::ReplicationMode;
-use kvorum::script::torture::{Plan, history_in, run_seed_in, script_in, services};
+use kvorum::script::torture::{Plan, history_in, run_seed_in, script_in, services, stores};
 use kvorum_keyspace_sim::{DEFAULT_PLAN, MUTANTS, TableScenario};
 
 use super::summary::SeedReport;
@@ -29,6 +30,8 @@ pub(super) enum ScenarioFamily {
     Store(Option<TortureMode>),
     /// Requests to the store and its services, in the chosen mode.
     Services(TortureMode),
+    /// Requests to a cluster that imitates a real store.
+    Like(RealStore),
     /// Redis commands for the live server's default table.
     Table,
     /// One given scenario for that table.
@@ -39,13 +42,17 @@ impl ScenarioFamily {
     pub(super) fn default_plan(&self) -> Plan {
         match self {
             Self::Store(_) | Self::Services(_) => Plan::default(),
+            Self::Like(store) => Plan {
+                nodes: store.config().nodes.max(Plan::default().nodes),
+                ..Plan::default()
+            },
             Self::Table | Self::Replay(_) => DEFAULT_PLAN,
         }
     }
 
     pub(super) fn mutants(&self) -> &'static [Mutant] {
         match self {
-            Self::Store(_) | Self::Services(_) => Mutant::ALL,
+            Self::Store(_) | Self::Services(_) | Self::Like(_) => Mutant::ALL,
             Self::Table | Self::Replay(_) => MUTANTS,
         }
     }
@@ -59,6 +66,7 @@ impl ScenarioFamily {
                 services::run_seed_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
                     .map(Into::into)
             }
+            Self::Like(store) => stores::run_seed(store, seed, plan).map(Into::into),
             Self::Table => Ok(TableScenario::generate(seed, plan)?.run_and_shrink().into()),
             Self::Replay(ref scenario) => Ok(scenario.run().into()),
         }
@@ -70,6 +78,7 @@ impl ScenarioFamily {
             Self::Services(mode) => {
                 services::script_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
             }
+            Self::Like(store) => stores::script(store, seed, plan),
             Self::Table => Ok(TableScenario::generate(seed, plan)?.to_string()),
             Self::Replay(ref scenario) => Ok(scenario.to_string()),
         }
@@ -81,6 +90,7 @@ impl ScenarioFamily {
             Self::Services(mode) => {
                 services::history_in(mode_for_seed(Some(mode), plan, seed), seed, plan)
             }
+            Self::Like(store) => stores::history(store, seed, plan),
             Self::Table => Ok(TableScenario::generate(seed, plan)?.run().registers),
             Self::Replay(ref scenario) => Ok(scenario.run().registers),
         }
@@ -96,6 +106,7 @@ impl ScenarioFamily {
                 " --mode {} --services",
                 mode_for_seed(Some(mode), plan, seed)
             ),
+            Self::Like(store) => format!(" --like {store}"),
             Self::Table | Self::Replay(_) => " --server".to_owned(),
         }
     }

@@ -13,8 +13,6 @@ use serde_json::json;
 use crate::console::terminal::{COMMAND, Terminal};
 use crate::exit::Stop;
 
-pub use crate::compat::aliases::experiment::list;
-
 /// The width of a mutant's name in the list, in columns.
 const NAME_COLUMNS: usize = 22;
 
@@ -52,10 +50,6 @@ impl TypedValueParser for MutantName {
 ///
 /// # Errors
 /// Fails if the output can't be written.
-pub fn list_mutants(terminal: &mut Terminal) -> Result<(), Stop> {
-    print_mutants(Mutant::ALL, terminal)
-}
-
 pub(super) fn print_mutants(mutants: &[Mutant], terminal: &mut Terminal) -> Result<(), Stop> {
     if terminal.wants_json() {
         let describe =

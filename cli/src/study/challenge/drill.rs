@@ -4,24 +4,18 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{Drill, DrillResult, answer_from_memory, empty_store};
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_quiz::internal::drills::DrillHistory;
+use kvorum_challenges::{AnswerEdit, Drill, DrillResult, answer_from_memory, empty_store};
+use kvorum_design_check::CheckEffort;
+use kvorum_quiz::drills::DrillHistory;
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::ask::{Wanted, choose};
 use super::drill_draft::SavedDrill;
-use super::{ChallengeEnd, report, searches};
+use super::{report, searches};
 use crate::console::terminal::{ASIDE, BAD, GOOD, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::study::quiz::prompt_for_reply;
 use crate::study::record::{self, database_error};
-
-/// The drill at the end of the path asks for the whole cart store.
-const PATH_DRILL: (&str, u8) = ("carts", 10);
-
-/// Whether the drill ran and the store met its brief, or else how the learner left it.
-type DrillEnd = Result<bool, ChallengeEnd>;
 
 pub(super) fn run_drill(
     brief: Option<&str>,
@@ -33,27 +27,18 @@ pub(super) fn run_drill(
     if terminal.is_interactive() {
         searches::resume(db)?;
     }
-    let end = play_drill(brief, lesson, false, db, terminal)?;
+    let end = play_drill(brief, lesson, db, terminal)?;
     searches::print_news(db, terminal)?;
     Ok(end.map_or(Exit::Done, Exit::from_check))
 }
 
-/// Plays the path's drill. It has passed once it has run, whatever the grade.
-pub(crate) fn drill_on_path(
-    db: Option<&Path>,
-    terminal: &mut Terminal,
-) -> Result<ChallengeEnd, Stop> {
-    let end = play_drill(Some(PATH_DRILL.0), Some(PATH_DRILL.1), true, db, terminal)?;
-    Ok(end.err().unwrap_or(ChallengeEnd::Passed))
-}
-
+/// Returns whether the store met its brief, unless the learner left before it ran.
 fn play_drill(
     brief: Option<&str>,
     lesson: Option<u8>,
-    is_on_path: bool,
     db: Option<&Path>,
     terminal: &mut Terminal,
-) -> Result<DrillEnd, Stop> {
+) -> Result<Option<bool>, Stop> {
     let (record, begun_ms) = (record::open(db, terminal)?, SystemClock.now_ms());
     let history = DrillHistory::load(&record).map_err(database_error)?;
     let (drill, mut saved) = SavedDrill::open(
@@ -64,7 +49,7 @@ fn play_drill(
         terminal.is_interactive(),
         |brief, lesson| Drill::choose(&history, brief, lesson, begun_ms),
     )?;
-    if let Some(end) = ask(&drill, &history, &mut saved, is_on_path, terminal)? {
+    if !ask(&drill, &history, &mut saved, terminal)? {
         writeln!(terminal)?;
         terminal.print_prose("The drawing counts only after its run.")?;
         if saved.unopened.is_none() {
@@ -74,12 +59,12 @@ fn play_drill(
             );
             terminal.suggest_command("To continue it: ", &command)?;
         }
-        return Ok(Err(end));
+        return Ok(None);
     }
     let answers = saved.answers();
     let spinner = terminal.spinner("Running your store".to_owned());
     // A script reads the exit code, so it gets the full verdict.
-    let effort = match is_on_path || terminal.is_interactive() {
+    let effort = match terminal.is_interactive() {
         true => CheckEffort::WithoutRandomRuns,
         false => CheckEffort::default(),
     };
@@ -94,17 +79,16 @@ fn play_drill(
         searches::resume(db)?;
     }
     print_result(&answers.text, &result, terminal)?;
-    Ok(Ok(result.is_passed))
+    Ok(Some(result.is_passed))
 }
 
-/// Returns how the learner left, unless they have answered everything.
+/// Returns whether the learner answered everything before they left.
 fn ask(
     drill: &Drill,
     history: &DrillHistory,
     saved: &mut SavedDrill<'_>,
-    is_on_path: bool,
     terminal: &mut Terminal,
-) -> Result<Option<ChallengeEnd>, Stop> {
+) -> Result<bool, Stop> {
     terminal.title(format!(
         "Draw it from memory: {} (up to lesson {})",
         drill.title, drill.id.lesson
@@ -114,10 +98,8 @@ fn ask(
         terminal.print_item("  - ", 4, Style::new(), need)?;
     }
     writeln!(terminal)?;
-    if !saved.draft.is_drawn
-        && let Some(end) = draw(drill.id.lesson, saved, is_on_path, terminal)?
-    {
-        return Ok(Some(end));
+    if !saved.draft.is_drawn && !draw(drill.id.lesson, saved, terminal)? {
+        return Ok(false);
     }
     writeln!(terminal)?;
     report::print_store("Your store", &saved.draft.text, terminal)?;
@@ -127,7 +109,7 @@ fn ask(
     for trace in questions.traces.iter().skip(saved.draft.traces.len()) {
         let options = trace.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&trace.prompt, options, Wanted::Order, terminal)? else {
-            return Ok(Some(ChallengeEnd::Quit));
+            return Ok(false);
         };
         saved.change(|draft| draft.traces.push(ids))?;
     }
@@ -138,21 +120,16 @@ fn ask(
         }
         let options = part.options.iter().map(|it| (&it.id, &it.text));
         let Some(ids) = choose(&part.prompt, options, Wanted::One, terminal)? else {
-            return Ok(Some(ChallengeEnd::Quit));
+            return Ok(false);
         };
         saved.change(|draft| draft.failures.push((part.name.to_owned(), ids.concat())))?;
     }
-    Ok(None)
+    Ok(true)
 }
 
-/// Returns how the learner left, unless they have finished the drawing.
-fn draw(
-    lesson: u8,
-    saved: &mut SavedDrill<'_>,
-    is_on_path: bool,
-    terminal: &mut Terminal,
-) -> Result<Option<ChallengeEnd>, Stop> {
-    let advice = "Name each part in your own words. You can also type \"remove\" and a part, \"show\", \"restart\" or \"quit\". \
+/// Returns whether the learner finished the drawing before they left.
+fn draw(lesson: u8, saved: &mut SavedDrill<'_>, terminal: &mut Terminal) -> Result<bool, Stop> {
+    let advice = "Type the name of each part, or a setting such as W = 2. You can also type \"remove\" and a part, \"show\", \"restart\" or \"quit\". \
                   Type \"done\" when your store is finished.";
     let start = "You start with a hash map on one machine.";
     if saved.draft.text == empty_store() {
@@ -164,20 +141,14 @@ fn draw(
     if saved.unopened.is_some() {
         terminal.print_prose("To load your unfinished drawing instead, type \"continue\".")?;
     }
-    if is_on_path {
-        terminal
-            .print_prose("To skip the drawing, press Enter now, or type \"skip\" at any time.")?;
-    }
-    let mut is_first_line = true;
+    let mut open = AnswerEdit::default();
     while let Some(words) = prompt_for_reply("> ", terminal)? {
-        let skips_on_enter = core::mem::take(&mut is_first_line) && is_on_path;
+        let asked = core::mem::take(&mut open);
         match words.trim().to_lowercase().as_str() {
-            "" if skips_on_enter => return Ok(Some(ChallengeEnd::Skipped)),
-            "skip" | "s" if is_on_path => return Ok(Some(ChallengeEnd::Skipped)),
             "done" => {
                 return saved
                     .set_drawing(saved.draft.text.clone(), true)
-                    .map(|()| None);
+                    .map(|()| true);
             }
             "quit" | "q" | "exit" => break,
             "show" => report::print_store("Your store", &saved.draft.text, terminal)?,
@@ -191,13 +162,37 @@ fn draw(
             }
             "" | "help" | "?" => terminal.print_prose(advice)?,
             _ => {
-                let edit = answer_from_memory(&saved.draft.text, &words, lesson);
-                terminal.print_item("  ", 2, Style::new(), &report::describe_edit(&edit))?;
-                saved.set_drawing(edit.text, false)?;
+                open = add_parts(&saved.draft.text, &words, asked, lesson);
+                terminal.print_item("  ", 2, Style::new(), &open.message)?;
+                report::print_choices(open.suggestions.iter().map(|it| &it.label), terminal)?;
+                if let Some(row) = open.rows.first() {
+                    terminal.print_item("  ", 2, Style::new(), &row.ask)?;
+                    report::print_choices(&row.choices, terminal)?;
+                }
+                saved.set_drawing(open.text.clone(), false)?;
             }
         }
     }
-    Ok(Some(ChallengeEnd::Quit))
+    Ok(false)
+}
+
+/// Applies a line. A number picks from the list that the `asked` reply ended with, and any other text replaces that list.
+fn add_parts(text: &str, line: &str, mut asked: AnswerEdit, lesson: u8) -> AnswerEdit {
+    let listed = match asked.rows.first() {
+        Some(row) => row.choices.clone(),
+        None => Vec::from_iter(asked.suggestions.iter().map(|it| it.text.clone())),
+    };
+    let number = line.trim().parse::<usize>().ok();
+    let Some(number) = number.filter(|_| !listed.is_empty()) else {
+        return answer_from_memory(text, line, lesson);
+    };
+    let Some(picked) = listed.get(number.wrapping_sub(1)) else {
+        asked.message = format!("Type a number from 1 to {}.", listed.len());
+        return asked;
+    };
+    let mut edit = answer_from_memory(text, picked, lesson);
+    edit.rows.extend(asked.rows.into_iter().skip(1));
+    edit
 }
 
 fn print_result(text: &str, result: &DrillResult, terminal: &mut Terminal) -> Result<(), Stop> {

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use kvorum_challenges::internal::{Drill, DrillAnswers, empty_store};
-use kvorum_quiz::internal::work::conflict_copy;
+use kvorum_challenges::{Drill, DrillAnswers, empty_store};
+use kvorum_quiz::work::conflict_copy;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

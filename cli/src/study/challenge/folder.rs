@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use kvorum::live::read_text;
-use kvorum_challenges::internal::{PendingQuestion, find_outline};
-use kvorum_lessons::internal::work::{CHALLENGES_FOLDER as FOLDER, REVIEW_MARK, STARTED_FILE};
-use kvorum_quiz::internal::challenges::current_id;
+use kvorum_challenges::{PendingQuestion, find_outline};
+use kvorum_course::work::{CHALLENGES_FOLDER as FOLDER, REVIEW_MARK, STARTED_FILE};
+use kvorum_quiz::challenges::current_id;
 use kvorum_quiz::{Clock as _, SystemClock};
 use serde::{Deserialize, Serialize};
 
@@ -26,12 +26,15 @@ pub(super) struct StartedChallenge {
     pub(super) since_ms: i64,
     #[serde(default)]
     pub(super) has_seen_solution: bool,
-    /// Whether the learner has picked a change that Kvorum suggested, which counts as a hint.
+    /// Whether the learner has picked a wrong option or searched the parts, which counts as a hint.
     #[serde(default)]
     pub(super) has_picked: bool,
     /// The question that the next answer replies to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) pending: Option<PendingQuestion>,
+    /// The idea that the learner typed before the options.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) idea: Option<String>,
     /// The design that the latest answer wrote, unless it includes edits by hand.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) written: Option<String>,
@@ -75,6 +78,7 @@ impl StartedChallenge {
 
     pub(super) fn forget_help(&mut self) {
         (self.hints, self.has_seen_solution, self.has_picked) = (0, false, false);
+        self.idea = None;
     }
 
     fn in_folder(folder: &Path, id: &str, round: u32) -> Self {
@@ -88,6 +92,7 @@ impl StartedChallenge {
             has_seen_solution: false,
             has_picked: false,
             pending: None,
+            idea: None,
             written: None,
             since_ms: SystemClock.now_ms(),
             folder: folder.to_owned(),

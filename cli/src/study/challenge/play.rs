@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_challenges::internal::{
+use kvorum_challenges::{
     ChallengeReply, DesignChallenge, HINT_COUNT, HelpRequest, HintStyle, OpeningDesign,
     PendingQuestion,
 };
@@ -34,6 +34,8 @@ struct Attempt<'a> {
     /// The learner's design.
     text: String,
     pending: Option<PendingQuestion>,
+    /// The idea that the learner typed before the options.
+    idea: Option<String>,
     hints: usize,
     has_picked: bool,
     /// The time of the start or of the last run, in milliseconds since the Unix epoch.
@@ -59,7 +61,7 @@ pub(crate) fn print_hints(
     report::print_hints(&hints, HINT_COUNT - 1, terminal)
 }
 
-/// Plays a main challenge until the learner passes or leaves it. With `is_taught`, an empty line gives the model answer.
+/// Plays a main challenge until the learner passes or leaves it. With `is_taught`, Teach me gives the model answer.
 pub(crate) fn play_on_path(
     id: &str,
     is_taught: bool,
@@ -75,17 +77,18 @@ pub(crate) fn play_on_path(
         challenge,
         db,
         pending: None,
+        idea: None,
         hints: 0,
         has_picked: false,
         since_ms: SystemClock.now_ms(),
     };
     attempt.introduce(&opening, terminal)?;
     let keys = format!(
-        "Type your answer, or press Enter {}.\nh hint   k I know this   s skip   b back   q quit",
+        "Say your idea aloud, or type it. Then press Enter for the options.\nh hint   t {}   k I know this   s skip   b back   q quit",
         if is_taught {
-            "for the model answer"
+            "model answer"
         } else {
-            "to be taught first"
+            "teach me"
         }
     );
     let print_keys = |terminal: &mut Terminal| writeln!(terminal, "{ASIDE}{keys}{ASIDE:#}");
@@ -96,12 +99,13 @@ pub(crate) fn play_on_path(
             "k" | "know" | "i know this" => return Ok(ChallengeEnd::KnowIt),
             "s" | "skip" => return Ok(ChallengeEnd::Skipped),
             "b" | "back" => return Ok(ChallengeEnd::Back),
-            // Enter could mean "yes" here, and Teach me would drop the answer.
-            "" if attempt.pending.is_some() => terminal
-                .print_prose("Type the number of a choice.")
-                .map(|()| false)?,
-            "" | "teach me" if !is_taught => return Ok(ChallengeEnd::TeachMe),
-            "" | "teach me" => {
+            // Enter shows the options, and then leads on to the teaching.
+            "" if attempt.pending.is_none() => {
+                let reply = attempt.challenge.reply(&attempt.text, "", None);
+                attempt.accept(reply, terminal)?
+            }
+            "" | "t" | "teach me" if !is_taught => return Ok(ChallengeEnd::TeachMe),
+            "" | "t" | "teach me" => {
                 return Ok(match attempt.give_model_answer(terminal)? {
                     true => ChallengeEnd::Passed,
                     false => ChallengeEnd::Skipped,
@@ -145,18 +149,19 @@ impl Attempt<'_> {
         terminal.print_item("", 0, TITLE, &challenge.ask())
     }
 
-    /// Shows a reply, and runs the store if it has changed and no question is open. Returns whether that passed.
+    /// Shows a reply, and runs the store if it is a whole try. Returns whether that passed.
     fn accept(&mut self, reply: ChallengeReply, terminal: &mut Terminal) -> Result<bool, Stop> {
-        report::print_reply(&reply, terminal)?;
-        let was_asked = self.pending.is_some() && self.text != self.challenge.opening().text;
-        let is_ready = reply.pending.is_none() && (reply.edit.is_changed || was_asked);
-        (self.text, self.pending) = (reply.edit.text, reply.pending);
-        self.has_picked |= reply.is_picked;
-        if !is_ready {
-            return Ok(false);
+        report::print_remarks(&reply, terminal)?;
+        (self.text, self.pending) = (reply.edit.text.clone(), reply.pending.clone());
+        self.idea = reply.idea.clone().or(self.idea.take());
+        self.has_picked |= reply.counts_as_hint;
+        if reply.is_ready {
+            writeln!(terminal)?;
+            if self.run(terminal)? {
+                return Ok(true);
+            }
         }
-        writeln!(terminal)?;
-        self.run(terminal)
+        report::print_question(&reply, false, terminal).map(|()| false)
     }
 
     fn run(&mut self, terminal: &mut Terminal) -> Result<bool, Stop> {
@@ -178,7 +183,8 @@ impl Attempt<'_> {
         match &verdict.debrief {
             Some(debrief) => {
                 let status = load_progress(self.db, terminal)?.status(&self.challenge.outline.id);
-                report::print_pass(status, debrief, verdict.awaits_search, terminal)?;
+                let idea = self.idea.as_deref();
+                report::print_pass(status, debrief, verdict.awaits_search, idea, terminal)?;
                 report::offer_exercise(&self.challenge.outline.id, terminal)?;
                 searches::resume(self.db)?;
             }
@@ -186,7 +192,7 @@ impl Attempt<'_> {
                 // The challenge reads the tries from the progress log.
                 self.challenge = load_challenge(&self.challenge.outline.id, self.db, terminal)?;
                 terminal.print_prose(
-                    "Not yet. Your next answer replaces this one, unless they work together. Type h for a hint.",
+                    "Not yet. Your next answer replaces this one, unless the fix needs both. Type h for a hint.",
                 )?;
             }
         }

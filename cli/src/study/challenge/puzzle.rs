@@ -4,9 +4,12 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
-use kvorum_quiz::internal::path::{PathProgress, find_puzzle};
-use kvorum_quiz::{Clock as _, SystemClock};
+use kvorum_challenges::{PuzzleRequest, PuzzleStatus, PuzzleView, puzzles};
+use kvorum_quiz::path::{PathProgress, find_puzzle};
+use kvorum_quiz::work::{PLACE_PREFIX, PUZZLE_PLACE_PREFIX, cleared_place, read_rows, update_rows};
+use kvorum_quiz::{Clock as _, Record, RecordError, SystemClock};
+use serde::Deserialize;
+use serde_json::json;
 
 use super::ChallengeEnd;
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};
@@ -65,6 +68,35 @@ pub(crate) trait PuzzleHost {
 struct StudyHost<'a> {
     db: Option<&'a Path>,
     terminal: &'a mut Terminal,
+    saved: PuzzlePlace,
+}
+
+/// How far an unfinished puzzle is. The pages of `kvorum learn` share it.
+#[derive(Clone, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+struct PuzzlePlace {
+    moves: Vec<String>,
+    hints: u32,
+}
+
+impl PuzzlePlace {
+    /// A place that can't be read makes the puzzle start from its beginning.
+    fn load(id: &str, db: Option<&Path>) -> Option<Self> {
+        let record = Record::open_to_read(&record::path(db).ok()?).ok()?;
+        let key = format!("{PLACE_PREFIX}{PUZZLE_PLACE_PREFIX}{id}");
+        Self::deserialize(read_rows(&record, &key).ok()?.get(&key)?).ok()
+    }
+
+    fn save(&self, id: &str, record: &Record) -> Result<(), RecordError> {
+        let name = format!("{PUZZLE_PLACE_PREFIX}{id}");
+        let (key, mut row) = cleared_place(&name, SystemClock.now_ms());
+        if *self != Self::default() {
+            row["anchor"] = json!(name);
+            row["moves"] = json!(self.moves);
+            row["hints"] = json!(self.hints);
+        }
+        update_rows(record, || Ok([(key, row)].into()))
+    }
 }
 
 impl PuzzleHost for StudyHost<'_> {
@@ -82,10 +114,20 @@ impl PuzzleHost for StudyHost<'_> {
 
     fn play(&mut self, request: &PuzzleRequest) -> Result<PuzzleView, Stop> {
         let view = request.play().map_err(Stop::Usage)?;
+        let mut place = PuzzlePlace::default();
         if view.status != PuzzleStatus::Open {
             let record = record::open(self.db, self.terminal)?;
             let saved = view.record(&record, SystemClock.now_ms());
             saved.map_err(database_error)?;
+        } else if view.choices.is_empty() {
+            (place.moves, place.hints) = (view.moves.clone(), view.hints);
+        }
+        // The puzzle goes on even if its place can't be saved.
+        if place != self.saved
+            && let Ok(record) = record::open(self.db, self.terminal)
+            && place.save(&request.id, &record).is_ok()
+        {
+            self.saved = place;
         }
         Ok(view)
     }
@@ -95,17 +137,27 @@ impl PuzzleHost for StudyHost<'_> {
     }
 }
 
-/// Plays a puzzle until the learner finishes or leaves it.
+/// Plays a puzzle from where the learner left it, until they finish or leave it.
 pub(crate) fn play_puzzle(
     id: &str,
     db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<ChallengeEnd, Stop> {
+    let saved = PuzzlePlace::load(id, db).unwrap_or_default();
     let start = PuzzleRequest {
         id: id.to_owned(),
+        moves: saved.moves.clone(),
+        hints: saved.hints,
         ..PuzzleRequest::default()
     };
-    play_hosted_puzzle(&start, &mut StudyHost { db, terminal })
+    play_hosted_puzzle(
+        &start,
+        &mut StudyHost {
+            db,
+            terminal,
+            saved,
+        },
+    )
 }
 
 /// Does the same for any host, and continues after the moves in `start`.

@@ -3,23 +3,22 @@
 use std::io::Write as _;
 
 use anstyle::Style;
-use kvorum_challenges::internal::{
-    AnswerEdit, ChallengeDebrief, ChallengeReply, ChallengeStatus, ChallengeVerdict, ClaimStatus,
+use kvorum_challenges::{
+    ChallengeDebrief, ChallengeReply, ChallengeStatus, ChallengeVerdict, ClaimVerdict,
     DesignChallenge, GoalResult, outline_store, stage_exercise,
 };
-use kvorum_design::internal::format_dollars;
-use kvorum_design_check::internal::{caption_with_wait, counterexample_steps};
-use kvorum_lessons::exercise::find;
+use kvorum_course::exercise::find;
+use kvorum_design::format_dollars;
+use kvorum_design_check::{CheckResult, caption_with_wait};
 
-use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal};
+use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal, printable};
 use crate::exit::Stop;
 
 /// The width of a goal's status, with its margins, in columns.
 const STATUS_COLUMNS: usize = 12;
 const MET_SO_FAR: &str = "OK so far";
 pub(super) const PROVISIONAL_NOTE: &str = "This result is provisional until a longer search for a counterexample has finished. You can go on, and Kvorum will tell you if it finds one.";
-pub(super) const CHOOSE_ADVICE: &str = "Reply with a number, or in words: ";
-pub(super) const CHOOSE_COMMAND: &str = "kvorum challenge answer \"...\"";
+const CHOOSE_COMMAND: &str = "kvorum challenge answer";
 
 fn print_status(
     status: &str,
@@ -63,27 +62,21 @@ pub(super) fn print_steps(
 }
 
 /// Returns the steps of the run that missed a goal, if it has any.
-fn failing_steps(goal: &GoalResult) -> Option<Vec<(Style, String)>> {
+fn failing_steps(result: &CheckResult) -> Option<Vec<(Style, String)>> {
     let style = |kind: &str| if kind == "step" { ASIDE } else { BAD };
-    if let Some(run) = goal
-        .run
-        .as_ref()
-        .filter(|_| goal.status == ClaimStatus::Fell)
+    if let Some(story) = &result.story
+        && result.status == ClaimVerdict::Fails
     {
+        let steps = story.steps.iter();
         return Some(
-            run.steps
-                .iter()
+            steps
                 .map(|it| (style(&it.kind), it.caption.clone()))
                 .collect(),
         );
     }
-    let run = goal.finding.as_ref()?.example.as_ref()?;
-    let steps = counterexample_steps(&run.fault, &run.script)?;
-    Some(
-        (0..steps.len())
-            .map(|at| (style(&steps[at].kind), caption_with_wait(&steps, at)))
-            .collect(),
-    )
+    let steps = &result.steps;
+    let describe = |at: usize| (style(&steps[at].kind), caption_with_wait(steps, at));
+    (!steps.is_empty()).then(|| (0..steps.len()).map(describe).collect())
 }
 
 /// Prints each goal with its result, and the steps of the first counterexample.
@@ -94,28 +87,28 @@ pub(super) fn print_goals(
 ) -> Result<(), Stop> {
     let mut has_steps = false;
     for goal in goals {
-        let (status, style) = match goal.status {
+        let result = &goal.result;
+        let (status, style) = match result.status {
             // A figure has no search.
-            ClaimStatus::Held if awaits_search && goal.finding.is_some() => (MET_SO_FAR, GOOD),
-            ClaimStatus::Held => ("met", GOOD),
-            ClaimStatus::Fell => ("missed", BAD),
-            ClaimStatus::Untested => ("unknown", TITLE),
+            ClaimVerdict::Holds if awaits_search && goal.is_claim => (MET_SO_FAR, GOOD),
+            ClaimVerdict::Holds => ("met", GOOD),
+            ClaimVerdict::Fails => ("missed", BAD),
+            ClaimVerdict::Unknown => ("unknown", TITLE),
         };
         print_status(status, style, &goal.text, terminal)?;
-        if goal.status == ClaimStatus::Held && !goal.is_new {
+        if goal.is_met() && !goal.is_new {
             continue;
         }
-        let steps = failing_steps(goal);
-        let finding = goal.finding.as_ref().filter(|_| goal.run.is_none());
-        let detail = match finding.filter(|_| steps.is_some()) {
-            Some(finding) if has_steps => finding.explanation(),
-            Some(finding) => finding.summary.clone(),
-            None => goal.detail.clone(),
+        let steps = failing_steps(result);
+        let detail = match steps.is_some() && result.story.is_none() {
+            true if has_steps => result.explanation(),
+            true => result.summary(),
+            false => goal.detail.clone(),
         };
         let steps = steps.filter(|_| !has_steps).unwrap_or_default();
         has_steps |= !steps.is_empty();
         // A story ends in the same way as the run that the detail describes.
-        let is_story = goal.run.as_ref().is_some_and(|it| it.story.is_some());
+        let is_story = result.story.as_ref().is_some_and(|it| it.id.is_some());
         if steps
             .last()
             .is_none_or(|it| !is_story && !it.1.contains(&detail))
@@ -144,7 +137,7 @@ pub(super) fn print_new_goals(
 ) -> Result<(), Stop> {
     let (goals, awaits_search) = (&verdict.goals, verdict.awaits_search);
     let met = if awaits_search { MET_SO_FAR } else { "met" };
-    let is_shown = |it: &&GoalResult| it.is_new || it.status != ClaimStatus::Held;
+    let is_shown = |it: &&GoalResult| it.is_new || !it.is_met();
     let shown = Vec::from_iter(goals.iter().filter(is_shown).cloned());
     print_goals(&shown, awaits_search, terminal)?;
     match goals.len() - shown.len() {
@@ -172,22 +165,63 @@ pub(super) fn print_hints(
     Ok(())
 }
 
-pub(super) fn print_reply(reply: &ChallengeReply, terminal: &mut Terminal) -> Result<(), Stop> {
-    terminal.print_prose(&reply.edit.message)?;
-    for (number, choice) in (1..).zip(&reply.choices) {
+pub(super) fn print_choices<'a>(
+    choices: impl IntoIterator<Item = &'a String>,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    for (number, choice) in (1..).zip(choices) {
         terminal.print_item(format!("{number:3}. "), 5, Style::new(), choice)?;
     }
     Ok(())
 }
 
+/// Returns the learner's own words and what the reply says about them, as separate paragraphs.
+fn remarks(reply: &ChallengeReply) -> impl Iterator<Item = String> {
+    let idea = reply.idea.as_ref().map(|it| format!("You said: {it}"));
+    let message = Some(reply.edit.message.clone()).filter(|it| !it.is_empty());
+    idea.into_iter().chain(message)
+}
+
+/// Says how to answer the question of a reply. `is_command` is false at a prompt.
+fn advise(reply: &ChallengeReply, is_command: bool) -> String {
+    let what = match (reply.is_search, reply.choices.is_empty()) {
+        (true, true) => "the first letters of its name",
+        (true, false) => "a number, or with other letters",
+        _ => "a number, \"something else\" or \"hint\"",
+    };
+    match is_command {
+        true => format!("Run `{CHOOSE_COMMAND}` with {what}."),
+        false => format!("Reply with {what}, or press Enter to be taught."),
+    }
+}
+
+pub(super) fn print_remarks(reply: &ChallengeReply, terminal: &mut Terminal) -> Result<(), Stop> {
+    remarks(reply).try_for_each(|it| terminal.print_prose(&it))
+}
+
+/// Prints the question that a reply leaves open, if it does.
+pub(super) fn print_question(
+    reply: &ChallengeReply,
+    is_command: bool,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    if reply.question.is_empty() {
+        return Ok(());
+    }
+    terminal.print_item("", 0, TITLE, &reply.question)?;
+    print_choices(&reply.choices, terminal)?;
+    terminal.print_item("", 0, ASIDE, &advise(reply, is_command))
+}
+
 /// Prints a reply that changed nothing on standard error, since its command fails.
 pub(super) fn note_reply(reply: &ChallengeReply, terminal: &mut Terminal) {
-    terminal.note(&reply.edit.message);
-    for (number, choice) in (1..).zip(&reply.choices) {
-        terminal.print_to_stderr(format_args!("{number:3}. {choice}"));
-    }
-    if !reply.choices.is_empty() {
-        terminal.note(&format!("{CHOOSE_ADVICE}`{CHOOSE_COMMAND}`"));
+    remarks(reply).for_each(|it| terminal.note(&it));
+    if !reply.question.is_empty() {
+        terminal.note(&reply.question);
+        for (number, choice) in (1..).zip(&reply.choices) {
+            terminal.print_to_stderr(format_args!("{number:3}. {}", printable(choice)));
+        }
+        terminal.note(&advise(reply, true));
     }
 }
 
@@ -202,17 +236,6 @@ pub(super) fn print_store(title: &str, text: &str, terminal: &mut Terminal) -> R
         terminal.print_item(&lead, lead.len(), Style::new(), &parts)?;
     }
     Ok(writeln!(terminal)?)
-}
-
-pub(super) fn describe_edit(edit: &AnswerEdit) -> String {
-    match edit.suggestions.is_empty() {
-        true => edit.message.clone(),
-        false => format!(
-            "{} You could try \"{}\".",
-            edit.message,
-            edit.suggestions.join("\" or \"")
-        ),
-    }
 }
 
 /// Prints a list under its title, unless it is empty.
@@ -270,6 +293,7 @@ pub(super) fn print_pass(
     status: ChallengeStatus,
     debrief: &ChallengeDebrief,
     awaits_search: bool,
+    idea: Option<&str>,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let outcome = match status {
@@ -295,6 +319,10 @@ pub(super) fn print_pass(
     print_list("What works", debrief.solutions.iter().cloned(), terminal)?;
     print_list("What doesn't", debrief.mistakes.iter().cloned(), terminal)?;
     writeln!(terminal)?;
+    if let Some(idea) = idea {
+        terminal.title("You said")?;
+        terminal.print_item("  ", 2, Style::new(), idea)?;
+    }
     terminal.title("Say this in the interview")?;
     terminal.print_item("  ", 2, Style::new(), &debrief.say)
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use kvorum_challenges::internal::OpenSearch;
+use kvorum_challenges::OpenSearch;
 use kvorum_quiz::{Record, RecordError};
 
 use super::report;

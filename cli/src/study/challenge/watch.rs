@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_challenges::internal::next_challenge;
+use kvorum_challenges::next_challenge;
 
 use super::folder::{StartedChallenge, is_path};
 use super::work::OpenChallenge;

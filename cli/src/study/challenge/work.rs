@@ -3,12 +3,12 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_challenges::internal::{
+use kvorum_challenges::{
     ChallengeProgress, ChallengeVerdict, DesignChallenge, HelpRequest, HintStyle, next_challenge,
 };
-use kvorum_lessons::exercise::internal::rename_to_backup;
-use kvorum_lessons::internal::work::{ChallengeDraft, challenge_key};
-use kvorum_quiz::internal::challenges::states;
+use kvorum_course::exercise::rename_to_backup;
+use kvorum_course::work::{ChallengeDraft, challenge_key};
+use kvorum_quiz::challenges::states;
 use kvorum_quiz::{Clock as _, Record, SystemClock};
 use serde_json::json;
 
@@ -132,7 +132,8 @@ impl<'a> OpenChallenge<'a> {
         let (text, pending) = (self.started.read_design()?, self.started.pending.take());
         let reply = self.challenge.reply(&text, words, pending.as_ref());
         self.started.pending.clone_from(&reply.pending);
-        self.started.has_picked |= reply.is_picked;
+        self.started.has_picked |= reply.counts_as_hint;
+        self.started.idea = reply.idea.clone().or(self.started.idea.take());
         if reply.edit.is_changed {
             // A try that only answers have made can be had again, unlike a file that the learner has edited.
             let has_own_edits = text != self.challenge.opening().text
@@ -156,18 +157,17 @@ impl<'a> OpenChallenge<'a> {
             terminal.note(&format!("{} {advice}", reply.edit.message));
             return Ok(Exit::Usage);
         }
-        if !reply.edit.is_changed {
+        if !reply.edit.is_changed && !reply.is_ready {
             report::note_reply(&reply, terminal);
             return Ok(Exit::Usage);
         }
-        report::print_reply(&reply, terminal)?;
-        if !reply.choices.is_empty() {
-            terminal.suggest_command(report::CHOOSE_ADVICE, report::CHOOSE_COMMAND)?;
-            return Ok(Exit::Done);
+        report::print_remarks(&reply, terminal)?;
+        if reply.is_ready {
+            writeln!(terminal)?;
+            report::print_store("Your store", &reply.edit.text, terminal)?;
+            terminal.suggest_command("To run it: ", "kvorum challenge check")?;
         }
-        writeln!(terminal)?;
-        report::print_store("Your store", &reply.edit.text, terminal)?;
-        terminal.suggest_command("To run it: ", "kvorum challenge check")?;
+        report::print_question(&reply, true, terminal)?;
         Ok(Exit::Done)
     }
 
@@ -239,6 +239,7 @@ impl<'a> OpenChallenge<'a> {
             progress.status(id),
             debrief,
             verdict.awaits_search,
+            self.started.idea.as_deref(),
             terminal,
         )?;
         report::offer_exercise(id, terminal)?;
@@ -318,7 +319,7 @@ impl<'a> OpenChallenge<'a> {
     pub(super) fn reset(&mut self, terminal: &mut Terminal) -> Result<Exit, Stop> {
         let done = format!("Reset {}.", printable_path(&self.started.path()));
         self.replace_file(&self.challenge.opening().text, &done, terminal)?;
-        self.started.pending = None;
+        (self.started.pending, self.started.idea) = (None, None);
         self.save(terminal, |_| {})?;
         Ok(Exit::Done)
     }

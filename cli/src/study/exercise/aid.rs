@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use kvorum_lessons::exercise::{Exercise, Language, Workshop};
+use kvorum_course::exercise::{Exercise, Language, Workshop};
 
 use super::{InputMode, environment_error};
 use crate::console::terminal::Terminal;

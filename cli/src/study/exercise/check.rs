@@ -5,14 +5,14 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use anstyle::Style;
-use kvorum_lessons::exercise::internal::{Story, take_printed_lines};
-use kvorum_lessons::exercise::{
-    Checked, Exercise, Failure, Happened, Harness, Sheet, Tested, Workshop, check as run,
+use kvorum_course::exercise::{
+    Checked, Exercise, Failure, Happened, Harness, Sheet, Workshop, check as run,
 };
+use kvorum_course::exercise::{Story, take_printed_lines};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::course::{Course, print_next_exercise};
-use super::{InputMode, debug, environment_error, levels};
+use super::{InputMode, debug, environment_error, follow_up, levels};
 use crate::console::name::with_program_name;
 use crate::console::numbers::count_with_noun;
 use crate::console::terminal::{BAD, GOOD, Terminal, printable};
@@ -73,8 +73,15 @@ pub(super) fn save_and_print_result(
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let level = levels::current_level(sheet.exercise, &workshop);
+    let had_passed = levels::has_passed_all(sheet.exercise, &workshop);
     save_result(sheet, checked, &mut workshop, db, terminal)?;
     if levels::show_revealed_levels(sheet, checked, level, &workshop, terminal)? {
+        levels::print_ending_if_out_of_time(
+            sheet.exercise,
+            &workshop,
+            InputMode::ByCommand,
+            terminal,
+        )?;
         // The exercise as a whole hasn't passed yet.
         return Ok(Exit::from_check(false));
     }
@@ -94,12 +101,25 @@ pub(super) fn save_and_print_result(
                     debug::suggest_torture_command(sheet.exercise, terminal)?;
                 }
             }
+            levels::print_ending_if_out_of_time(
+                sheet.exercise,
+                &workshop,
+                InputMode::ByCommand,
+                terminal,
+            )?;
         }
         None => {
-            print_success(sheet.exercise, checked, InputMode::ByCommand, terminal)?;
+            print_success(sheet.exercise, checked, terminal)?;
             levels::print_current_level(sheet.exercise, sheet.language, &workshop, terminal)?;
-            let course = Course::load(&workshop, db, terminal)?;
+            levels::print_times(sheet.exercise, &workshop, terminal)?;
             writeln!(terminal)?;
+            if sheet.exercise.is_round() && !had_passed && terminal.is_interactive() {
+                follow_up::ask_follow_ups(sheet.exercise, db, terminal)?;
+                writeln!(terminal)?;
+            } else {
+                follow_up::offer_follow_ups(sheet.exercise, InputMode::ByCommand, terminal)?;
+            }
+            let course = Course::load(&workshop, db, terminal)?;
             debug::suggest_torture_command(sheet.exercise, terminal)?;
             if Story::for_exercise(sheet.exercise).is_some() {
                 let replay = format!("kvorum exercise replay {}", sheet.exercise.card.number);
@@ -171,47 +191,24 @@ pub(super) fn print_failed_check(
     terminal.print_prose(&format!("{lead}: {}", failure.test))
 }
 
-/// Prints the tests that passed, followed by notes on what a strong answer adds. Interactive watch mode prints only the
-/// number of tests, to save space.
+/// Prints the verdict, and then what a strong answer adds. All of it fits a terminal of 24 rows.
 pub(super) fn print_success(
     exercise: &Exercise,
     checked: &Checked,
-    asking: InputMode,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
     let card = &exercise.card;
-    write!(
+    let cases: u32 = checked.tests.iter().map(|test| test.cases).sum();
+    writeln!(
         terminal,
-        "{GOOD}{} {}: passed{GOOD:#}",
-        card.number, card.title
+        "{GOOD}{} {}: passed{GOOD:#}, {} with {}",
+        card.number,
+        card.title,
+        count_with_noun(checked.tests.len(), "check"),
+        count_with_noun(cases, "case")
     )?;
-    if asking == InputMode::ByKey {
-        let cases: u32 = checked.tests.iter().map(|test| test.cases).sum();
-        let checks = count_with_noun(checked.tests.len(), "check");
-        writeln!(
-            terminal,
-            ", {checks} with {}",
-            count_with_noun(cases, "case")
-        )?;
-    } else {
-        writeln!(terminal, "\n")?;
-        print_passed_tests(&checked.tests, terminal)?;
+    match exercise.is_round() {
+        true => Ok(()),
+        false => follow_up::print_notes(exercise, terminal),
     }
-    for (title, text) in exercise.notes() {
-        writeln!(terminal)?;
-        terminal.print_prose(&format!("{title} {text}"))?;
-    }
-    Ok(())
-}
-
-fn print_passed_tests(tests: &[Tested], terminal: &mut Terminal) -> Result<(), Stop> {
-    for test in tests {
-        let cases = match test.cases {
-            1 => String::new(),
-            cases => format!(" ({})", count_with_noun(cases, "case")),
-        };
-        let text = format!("{}{cases}", test.name);
-        terminal.print_item(format_args!("  {GOOD}ok{GOOD:#}  "), 6, Style::new(), &text)?;
-    }
-    Ok(())
 }

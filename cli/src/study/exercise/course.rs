@@ -5,8 +5,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum_book::exercise_outlines;
-use kvorum_lessons::exercise::internal::{is_in_lesson, store_track};
-use kvorum_lessons::exercise::{Card, Exercise, Language, Workshop, coding_round, exercises};
+use kvorum_course::exercise::{Card, Exercise, Language, Workshop, coding_round, exercises};
+use kvorum_course::exercise::{is_in_lesson, store_track};
 use kvorum_quiz::choose::ExerciseCall;
 use kvorum_quiz::learner::ItemState;
 use kvorum_quiz::plan::Offer;
@@ -163,7 +163,7 @@ impl Course {
 
     /// Recommends the exercise to do after `this`. Started exercises come first, then the rest of the track of `this`,
     /// exercises from weak lessons, and the learner's current track. The others follow in course order, with the hard
-    /// exercises and the coding round last.
+    /// exercises and those beyond the lessons last.
     pub(super) fn recommend_next(&self, this: Option<&Exercise>) -> Option<CourseNext> {
         let (track_name, track) = self.current_track(this);
         let position = |one: &Exercise| track.iter().position(|it| it.card.id == one.card.id);

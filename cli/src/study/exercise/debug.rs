@@ -3,8 +3,8 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::exercise::internal::cluster_program;
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::cluster_program;
+use kvorum_course::exercise::{
     Exercise, ExerciseError, Failure, Happened, Harness, Language, Sheet, Workshop, on_path,
     run_attached,
 };

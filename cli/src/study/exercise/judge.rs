@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::sync::{Arc, Mutex};
 
-use kvorum_lessons::exercise::{Harness, JudgeScope, Language, judge as first_failure};
+use kvorum_course::exercise::{Harness, JudgeScope, Language, judge as first_failure};
 use serde_json::json;
 
 use super::{environment_error, find_exercise};

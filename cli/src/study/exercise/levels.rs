@@ -2,12 +2,13 @@
 
 use std::io::Write as _;
 
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::{
     Checked, Exercise, ExerciseLevels, Language, Sheet, Workshop, exercises,
 };
 use kvorum_quiz::{Clock as _, SystemClock};
 
-use super::{display_path, environment_error};
+use super::follow_up::offer_follow_ups;
+use super::{InputMode, display_path, environment_error};
 use crate::console::terminal::{GOOD, Terminal};
 use crate::exit::{Exit, Stop};
 
@@ -41,7 +42,11 @@ pub(super) fn show_revealed_levels(
     }
     if !revealed.is_empty() {
         let name = sheet.exercise.card.file(sheet.language);
-        terminal.print_prose(&format!("Add the new methods to {name}."))?;
+        // A long task pushes the verdict out of view.
+        let passed = revealed.end - 2;
+        terminal.print_prose(&format!(
+            "Level {passed} has passed. Extend {name} for the next."
+        ))?;
         print_current_level(sheet.exercise, sheet.language, workshop, terminal)?;
     }
     Ok(!revealed.is_empty())
@@ -72,6 +77,71 @@ pub(super) fn print_current_level(
         terminal.print_prose(&sentences.join(" "))?;
     }
     Ok(())
+}
+
+/// Returns whether the exercise has levels, and all of them have passed since its last reset.
+pub(super) fn has_passed_all(exercise: &Exercise, workshop: &Workshop) -> bool {
+    ExerciseLevels::for_exercise(exercise)
+        .is_some_and(|it| it.passed(&workshop.settings) == it.count())
+}
+
+/// Returns whether the clock has run out before the last level passed.
+pub(super) fn is_out_of_time(exercise: &Exercise, workshop: &Workshop) -> bool {
+    let has_ended =
+        |levels: ExerciseLevels<'_>| levels.has_ended(&workshop.settings, SystemClock.now_ms());
+    ExerciseLevels::for_exercise(exercise).is_some_and(has_ended)
+        && !has_passed_all(exercise, workshop)
+}
+
+/// Prints the time that each level took, if the clock was started.
+pub(super) fn print_times(
+    exercise: &Exercise,
+    workshop: &Workshop,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    let levels = ExerciseLevels::for_exercise(exercise);
+    for sentence in levels
+        .iter()
+        .flat_map(|it| it.clock().summary(&workshop.settings))
+    {
+        writeln!(terminal, "  {sentence}")?;
+    }
+    Ok(())
+}
+
+/// Prints the levels' times and offers the follow-ups, if [`is_out_of_time`].
+pub(super) fn print_ending_if_out_of_time(
+    exercise: &Exercise,
+    workshop: &Workshop,
+    asking: InputMode,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    if !is_out_of_time(exercise, workshop) {
+        return Ok(());
+    }
+    writeln!(terminal)?;
+    print_times(exercise, workshop, terminal)?;
+    offer_follow_ups(exercise, asking, terminal)
+}
+
+/// Starts a round's clock, unless the learner has already worked on the file.
+pub(super) fn start_round_clock(
+    exercise: &Exercise,
+    language: Language,
+    workshop: &mut Workshop,
+) -> Result<(), Stop> {
+    let Some(levels) = ExerciseLevels::for_exercise(exercise).filter(|_| exercise.is_round())
+    else {
+        return Ok(());
+    };
+    if levels.passed(&workshop.settings) > 0 || !workshop.has_unchanged_starter(exercise, language)
+    {
+        return Ok(());
+    }
+    levels
+        .clock()
+        .start(&mut workshop.settings, SystemClock.now_ms());
+    workshop.save_settings().map_err(environment_error)
 }
 
 /// Tells the learner about the clock, unless it has been started.
@@ -136,5 +206,9 @@ pub(super) fn start_or_stop_clock(
     };
     workshop.save_settings().map_err(environment_error)?;
     terminal.print_prose(&text)?;
+    if levels.has_ended(&workshop.settings, SystemClock.now_ms()) && !stops {
+        print_times(exercise, &workshop, terminal)?;
+        offer_follow_ups(exercise, InputMode::ByCommand, terminal)?;
+    }
     Ok(Exit::Done)
 }

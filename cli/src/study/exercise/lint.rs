@@ -3,8 +3,8 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::exercise::lint::{LintNews, Report, lint as run};
-use kvorum_lessons::exercise::{Exercise, Language, Layer, exercises, exercises_in};
+use kvorum_course::exercise::lint::{LintNews, Report, lint as run};
+use kvorum_course::exercise::{Exercise, Language, Layer, exercises, exercises_in};
 
 use super::{environment_error, find_exercise};
 use crate::console::numbers::count_with_noun;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::io::Write as _;
 
-use kvorum_lessons::exercise::internal::{is_on_a_track, store_track};
-use kvorum_lessons::exercise::{Card, Exercise, coding_round, exercises, find};
+use kvorum_course::exercise::{Card, Exercise, coding_round, exercises, find};
+use kvorum_course::exercise::{is_on_a_track, store_track};
 use kvorum_quiz::lesson_title;
 use serde_json::json;
 
@@ -227,7 +227,7 @@ fn matches_filter(card: &Card, state: CourseState, track: &str, word: &str) -> b
     if let Ok(lesson) = word.parse::<u8>() {
         return card.lesson() == lesson;
     }
-    let slug = kvorum_lessons::lesson(card.lesson()).map_or("", |lesson| lesson.slug);
+    let slug = kvorum_course::lesson(card.lesson()).map_or("", |lesson| lesson.slug);
     let lesson = lesson_title(card.lesson()).unwrap_or_default();
     let concepts = card.concepts.join(" ");
     let texts = [

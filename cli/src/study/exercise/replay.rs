@@ -5,11 +5,11 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use anstyle::Style;
-use kvorum_lessons::exercise::internal::{
+use kvorum_course::exercise::{Exercise, Harness, Language, Workshop};
+use kvorum_course::exercise::{
     Replay, ReplayChecks, ReplayStep, ReplayStepKind, Story, StoryPart, WHOLE_STORE,
     whole_store_program, written_language,
 };
-use kvorum_lessons::exercise::{Exercise, Harness, Language, Workshop};
 
 use super::check::{print_failed_check, print_failure};
 use super::debug::{mention_cluster_program, mention_program};

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::sync::{Arc, Mutex};
 
 use kvorum::script::Step;
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::{
     ExerciseError, Failure, Happened, Harness, ScriptOutcome, Sheet, Workshop, exercises,
 };
 

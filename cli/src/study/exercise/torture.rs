@@ -4,8 +4,8 @@ use std::io::Write as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use kvorum_lessons::exercise::whole::find_first_failing_seed;
-use kvorum_lessons::exercise::{Exercise, Harness, Language, Sheet, Workshop};
+use kvorum_course::exercise::whole::find_first_failing_seed;
+use kvorum_course::exercise::{Exercise, Harness, Language, Sheet, Workshop};
 
 use super::check;
 use super::{environment_error, find_solution_file};

@@ -11,14 +11,14 @@ mod bench;
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::exercise::{Checked, Exercise, Happened, Language, Sheet, Workshop, exercises};
+use kvorum_course::exercise::{Checked, Exercise, Happened, Language, Sheet, Workshop, exercises};
 
 use self::bench::{CheckUpdate, CheckWorker};
 use super::check::{print_failed_check, print_failure, print_success, progress_line, save_result};
 use super::course::{Course, CourseState, print_next_exercise};
 use super::{
-    InputMode, aid, current_exercise, environment_error, find_solution_file, levels, list,
-    open_workspace, write_starter,
+    InputMode, aid, current_exercise, environment_error, find_solution_file, follow_up, levels,
+    list, open_workspace, write_starter,
 };
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
@@ -33,6 +33,10 @@ struct Watch<'a> {
     course: Course,
     /// The status message shown in the footer, above the key bindings.
     doing: String,
+    /// Whether the learner has been told that their time is up.
+    is_time_up_told: bool,
+    /// Whether the learner left to answer the follow-up questions.
+    wants_follow_ups: bool,
 }
 
 /// Tests an exercise on every save until the learner quits. The default is the current exercise, or the recommended
@@ -51,7 +55,10 @@ pub(super) fn watch_exercise(
         (at_hand, _) => at_hand?,
     };
     let (language, file) = match find_solution_file(&workshop, exercise, language) {
-        Ok(started) => started,
+        Ok((language, file)) => {
+            levels::start_round_clock(exercise, language, &mut workshop)?;
+            (language, file)
+        }
         Err(_) => {
             let language = language.unwrap_or(workshop.settings.language);
             let file = write_starter(exercise, language, &mut workshop, terminal)?;
@@ -65,7 +72,7 @@ pub(super) fn watch_exercise(
         file,
     };
     let bench = CheckWorker::start(language, workshop.internal_dir());
-    let watch = Watch {
+    let mut watch = Watch {
         saves: SaveWatcher::watch(&sheet.file),
         sheet,
         workshop,
@@ -73,12 +80,21 @@ pub(super) fn watch_exercise(
         bench,
         course,
         doing: String::new(),
+        is_time_up_told: false,
+        wants_follow_ups: false,
     };
-    Screen::run(terminal, |screen| watch.run_until_quit(screen))
+    let mut exit = Screen::run(terminal, |screen| watch.run_until_quit(screen))?;
+    if watch.wants_follow_ups {
+        writeln!(terminal)?;
+        exit = follow_up::ask_follow_ups(watch.sheet.exercise, db, terminal)?;
+        writeln!(terminal)?;
+        watch.print_resume_hint(terminal)?;
+    }
+    Ok(exit)
 }
 
 impl Watch<'_> {
-    fn run_until_quit(mut self, mut screen: Screen<'_>) -> Result<Exit, Stop> {
+    fn run_until_quit(&mut self, mut screen: Screen<'_>) -> Result<Exit, Stop> {
         self.set_current_exercise()?;
         self.doing = format!("Starting {} ...", self.sheet.language.title());
         let exit = loop {
@@ -88,9 +104,15 @@ impl Watch<'_> {
             while let Some(news) = self.bench.poll_update() {
                 self.handle_update(news, &mut screen)?;
             }
+            self.announce_time_up(&mut screen)?;
             screen.show_footer(&self.footer_lines(&screen))?;
             match screen.wait_for_key(LOOK_TIME) {
                 Ok(Some('q')) => break Exit::Done,
+                Ok(Some('f')) if self.has_follow_ups() => {
+                    self.wants_follow_ups = true;
+                    screen.clear_footer_for_output()?;
+                    return Ok(Exit::Done);
+                }
                 Ok(Some(key)) => self.handle_key(key, &mut screen)?,
                 Ok(None) => {}
                 Err(Stop::Interrupted) => break Exit::Interrupted,
@@ -99,6 +121,25 @@ impl Watch<'_> {
         };
         self.print_resume_hint(screen.clear_footer_for_output()?)?;
         Ok(exit)
+    }
+
+    fn has_follow_ups(&self) -> bool {
+        let exercise = self.sheet.exercise;
+        self.course.exercise_status(&exercise.card) == CourseState::Passed
+            || levels::is_out_of_time(exercise, &self.workshop)
+    }
+
+    /// Ends the round at the moment when its clock runs out. The checks go on.
+    fn announce_time_up(&mut self, screen: &mut Screen<'_>) -> Result<(), Stop> {
+        let (exercise, asking) = (self.sheet.exercise, screen.input_mode());
+        let is_up = levels::is_out_of_time(exercise, &self.workshop);
+        if std::mem::replace(&mut self.is_time_up_told, is_up) || !is_up {
+            return Ok(());
+        }
+        let terminal = screen.clear_footer_for_output()?;
+        levels::print_current_level(exercise, self.sheet.language, &self.workshop, terminal)?;
+        levels::print_ending_if_out_of_time(exercise, &self.workshop, asking, terminal)?;
+        terminal.finish()
     }
 
     fn print_resume_hint(&self, terminal: &mut Terminal) -> Result<(), Stop> {
@@ -163,15 +204,17 @@ impl Watch<'_> {
                 }
             }
             None => {
-                print_success(exercise, checked, asking, terminal)?;
+                print_success(exercise, checked, terminal)?;
                 levels::print_current_level(
                     exercise,
                     self.sheet.language,
                     &self.workshop,
                     terminal,
                 )?;
+                levels::print_times(exercise, &self.workshop, terminal)?;
                 self.course = Course::load(&self.workshop, self.db, terminal)?;
                 writeln!(terminal)?;
+                follow_up::offer_follow_ups(exercise, asking, terminal)?;
                 print_next_exercise(
                     self.course.recommend_next(Some(exercise)).as_ref(),
                     asking,

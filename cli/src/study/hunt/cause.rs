@@ -3,7 +3,7 @@
 use std::io::Write as _;
 
 use anstyle::Style;
-use kvorum_lessons::hunt::Hunt;
+use kvorum_course::hunt::Hunt;
 
 use crate::console::name::with_program_name;
 use crate::console::terminal::{BAD, COMMAND, GOOD, TITLE, Terminal, wrapped};

@@ -4,8 +4,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
-use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::hunt::{Hunt, Judged, Played, Verdict, judge};
+use kvorum_course::exercise::Workshop;
+use kvorum_course::hunt::{Hunt, Judged, Played, Verdict, judge};
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::{cause, environment_error, list, script_path};

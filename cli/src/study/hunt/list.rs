@@ -3,8 +3,8 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::exercise::Workshop;
-use kvorum_lessons::hunt::{Hunt, hunts};
+use kvorum_course::exercise::Workshop;
+use kvorum_course::hunt::{Hunt, hunts};
 use serde_json::json;
 
 use super::script_path;

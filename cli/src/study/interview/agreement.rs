@@ -4,9 +4,11 @@ use std::io::Write as _;
 use std::path::Path;
 
 use kvorum::live::read_text;
-use kvorum_lessons::interview::internal::ModelExchange;
-use kvorum_lessons::interview::model::agreement::{BUILT_IN, LabelledTranscript, ModelAgreement};
-use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
+use kvorum_course::interview::ModelExchange;
+use kvorum_course::interview::model::agreement::{
+    LabelledTranscript, ModelAgreement, built_in_transcripts,
+};
+use kvorum_course::interview::model::{FAILURES_MAX, ModelTask};
 use kvorum_model_client::ModelClient;
 
 use super::model::ask_consent;
@@ -111,7 +113,7 @@ fn read_transcripts(folder: Option<&Path>) -> Result<Vec<(String, LabelledTransc
     let Some(folder) = folder else {
         let read =
             |(name, text): (&str, &str)| Ok((name.to_owned(), LabelledTranscript::read(text)?));
-        return BUILT_IN
+        return built_in_transcripts()
             .into_iter()
             .map(read)
             .collect::<Result<_, String>>()

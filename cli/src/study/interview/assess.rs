@@ -1,9 +1,10 @@
 //! Self-assessment: shows the candidate's answers next to the model answer, and asks which key points they covered.
 
 use anstyle::Style;
-use kvorum_lessons::interview::model::ModelTask;
-use kvorum_lessons::interview::review::{self, PhaseReview};
+use kvorum_course::interview::model::ModelTask;
+use kvorum_course::interview::review::{self, PhaseReview};
 use kvorum_quiz::Ending;
+use kvorum_quiz::cards::parse_point_numbers;
 
 use super::dialog::{CandidateInput, InterviewDialog, terminal_error};
 use super::model::consult_model;
@@ -17,10 +18,8 @@ impl InterviewDialog<'_> {
         consult_model(self, task)?;
         // After a full interview, the report comes first and offers the self-assessment. A script still gets its prompts.
         let session = &self.session;
-        let is_deferred = self.terminal.is_typed_into()
-            && session.uses_checklists()
-            && !session.is_drill()
-            && !session.has_ended();
+        let is_deferred =
+            self.terminal.is_typed_into() && !session.is_drill() && !session.has_ended();
         let Some(review) = review::review_dimension(session, dimension).filter(|_| !is_deferred)
         else {
             self.apply_action(|session, now_ms| session.assess(now_ms, dimension, None))?;
@@ -131,35 +130,4 @@ impl InterviewDialog<'_> {
         }
         self.write("\n")
     }
-
-    /// Asks whether the candidate volunteered a limitation. This is needed only when it decides the verdict.
-    pub(super) fn ask_about_limitation(&mut self) -> Result<Option<Ending>, Stop> {
-        self.print_interviewer_line("Did you name a real limitation of your design before you were asked for one? Type y or n.")?;
-        let named = match self.read_input("Your answer")? {
-            CandidateInput::Stopped(ending) => return Ok(Some(ending)),
-            CandidateInput::Text(line) => ["y", "yes"].contains(&line.to_lowercase().as_str()),
-            CandidateInput::Next | CandidateInput::Quit | CandidateInput::Exhausted => false,
-        };
-        self.apply_action(|session, now_ms| session.record_limitation_named(now_ms, named))
-            .map(|()| None)
-    }
-}
-
-/// Parses a list of key point numbers, and returns their indexes. A lone `0` means none.
-pub(super) fn parse_point_numbers(line: &str, points: usize) -> Option<Vec<usize>> {
-    if line == "0" {
-        return Some(Vec::new());
-    }
-    let numbers = line
-        .split([' ', ','])
-        .filter(|word| !["", "and"].contains(word));
-    let indexes = numbers.map(|word| {
-        word.parse::<usize>()
-            .ok()?
-            .checked_sub(1)
-            .filter(|at| *at < points)
-    });
-    indexes
-        .collect::<Option<Vec<_>>>()
-        .filter(|indexes| !indexes.is_empty())
 }

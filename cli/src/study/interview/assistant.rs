@@ -3,12 +3,11 @@
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use kvorum::live::text;
-use kvorum_lessons::interview::internal::{PASTED_BYTES_MAX, import_reply};
-use kvorum_lessons::interview::journal::Journal;
-use kvorum_lessons::interview::model;
-use kvorum_lessons::interview::session::Session;
-use kvorum_quiz::read_typed_file;
+use kvorum::live::{read_text, text};
+use kvorum_course::interview::journal::Journal;
+use kvorum_course::interview::model;
+use kvorum_course::interview::session::Session;
+use kvorum_course::interview::{PASTED_BYTES_MAX, import_reply};
 
 use super::dialog::{InterviewDialog, now_ms};
 use super::reopen_interview;
@@ -54,7 +53,7 @@ pub(super) fn import_reply_file(
     let (journal, mut session) = open_named_or_newest(root, args.open.as_deref())?;
     let reply = match path == Path::new(STANDARD) {
         true => text::read(io::stdin().lock(), PASTED_BYTES_MAX),
-        false => read_typed_file(path, PASTED_BYTES_MAX),
+        false => read_text(path, PASTED_BYTES_MAX),
     };
     let reply = reply.map_err(|error| Stop::Usage(format!("{}: {error}", path.display())))?;
     let stored = session.transcript.entries.len();

@@ -5,18 +5,18 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_lessons::interview::actions::InterviewRefusal;
-use kvorum_lessons::interview::internal::{
+use kvorum::live::read_text;
+use kvorum_course::interview::actions::InterviewRefusal;
+use kvorum_course::interview::journal::{DESIGN, Journal};
+use kvorum_course::interview::phase::Length;
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_course::interview::session::Session;
+use kvorum_course::interview::{
     AttemptRequest, announce_assisted_twist, describe_assisted_design, fitting_questions,
     give_assisted_hint, hand_to_assistant, is_held_by_assistant, run_assisted_design,
     submit_assisted_design, summarize_latest_run,
 };
-use kvorum_lessons::interview::journal::{DESIGN, Journal};
-use kvorum_lessons::interview::phase::Length;
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::session::Session;
-use kvorum_quiz::read_typed_file;
+use kvorum_design_check::CheckEffort;
 
 use super::board::DESIGN_BYTES_MAX;
 use super::dialog::now_ms;
@@ -159,13 +159,13 @@ fn with_design<T>(
 ) -> Result<(String, T), Stop> {
     let path = journal.path(DESIGN);
     let invalid = |problem: String| Stop::Usage(format!("{}: {problem}", path.display()));
-    let text = read_typed_file(&path, DESIGN_BYTES_MAX).map_err(|it| invalid(it.to_string()))?;
+    let text = read_text(&path, DESIGN_BYTES_MAX).map_err(|it| invalid(it.to_string()))?;
     let result = work(&text).map_err(|it| invalid(it.message))?;
     Ok((text, result))
 }
 
 fn read(journal: &Journal, session: &Session) -> Result<String, Stop> {
-    let seen = read_typed_file(&journal.path(SEEN_DESIGN), DESIGN_BYTES_MAX).ok();
+    let seen = read_text(&journal.path(SEEN_DESIGN), DESIGN_BYTES_MAX).ok();
     let (text, description) = with_design(journal, |text| {
         describe_assisted_design(session, text, seen.as_deref())
     })?;

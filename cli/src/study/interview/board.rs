@@ -6,18 +6,17 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anstyle::Style;
+use kvorum::live::read_text;
 use kvorum::script::{RunOptions, Session};
-use kvorum_design_check::internal::caption_with_wait;
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::{Design, Problem};
-use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::internal::{NO_FIX, describe_limits, read_submission};
-use kvorum_lessons::interview::journal::DESIGN;
-use kvorum_lessons::interview::measure::{self, RecordedRun};
-use kvorum_lessons::interview::scenario::Scenario;
-use kvorum_lessons::interview::transcript::{Change, Claimed};
-use kvorum_quiz::read_typed_file;
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::{Design, Problem};
+use kvorum_course::interview::drawing;
+use kvorum_course::interview::journal::DESIGN;
+use kvorum_course::interview::measure::{self, RecordedRun};
+use kvorum_course::interview::scenario::Scenario;
+use kvorum_course::interview::transcript::{Change, Claimed};
+use kvorum_course::interview::{NO_FIX, describe_limits, read_submission};
+use kvorum_design_check::caption_with_wait;
 use kvorum_quiz::{Ending, Line};
 
 use super::dialog::{InterviewDialog, now_ms, terminal_error};
@@ -199,7 +198,7 @@ impl InterviewDialog<'_> {
     }
 
     pub(super) fn read_design_file(&self) -> Option<String> {
-        read_typed_file(&self.design_file_path(), DESIGN_BYTES_MAX).ok()
+        read_text(&self.design_file_path(), DESIGN_BYTES_MAX).ok()
     }
 
     /// Replaces the submitted design if its file no longer has the text `before`, or says why it can't be replaced.
@@ -223,7 +222,7 @@ impl InterviewDialog<'_> {
 
     /// Reads and validates the design file, and prints the result. The text is `None` if the file can't be read.
     fn check_design_file(&mut self) -> Result<(Option<String>, ParsedDesign), Stop> {
-        let text = read_typed_file(&self.design_file_path(), DESIGN_BYTES_MAX);
+        let text = read_text(&self.design_file_path(), DESIGN_BYTES_MAX);
         let design = match &text {
             Ok(text) => parse_design(text, Some(self.session.scenario)),
             // Some editors remove the file for a moment while they save it.
@@ -363,7 +362,7 @@ impl InterviewDialog<'_> {
     ) -> Result<(), Stop> {
         // A requirement that held gets one line unless the design claims it, so that the failures stand out.
         let claimed = measure::design_claim_sentences(run);
-        let is_brief = |it: &&Claimed| it.held && !claimed.contains(&it.claim);
+        let is_brief = |it: &&Claimed| it.holds() && !claimed.contains(&it.claim);
         let (brief, explained): (Vec<_>, Vec<_>) = run.claims.iter().partition(is_brief);
         if !brief.is_empty() {
             self.write("\n")?;
@@ -377,11 +376,11 @@ impl InterviewDialog<'_> {
         for (position, claim) in explained.iter().enumerate() {
             let (style, word) = match claim.is_refuted() {
                 true => (BAD, "FAILED"),
-                false => (if claim.held { GOOD } else { ASIDE }, claim.outcome()),
+                false => (if claim.holds() { GOOD } else { ASIDE }, claim.outcome()),
             };
             // Checks that weren't tested for the same reason share it.
             let shares_reason = |other: Option<&&Claimed>| {
-                other.is_some_and(|it| !it.held && !it.is_refuted() && it.why == claim.why)
+                other.is_some_and(|it| !it.holds() && !it.is_refuted() && it.why == claim.why)
             };
             if !shares_reason(position.checked_sub(1).and_then(|it| explained.get(it))) {
                 self.write("\n")?;
@@ -392,13 +391,14 @@ impl InterviewDialog<'_> {
             }
             self.print_with_hanging_indent(INDENT, Style::new(), &claim.why)?;
             fell += usize::from(claim.is_refuted());
-            if let Some(steps) = run.steps(claim) {
+            let steps = &claim.steps;
+            if !steps.is_empty() {
                 for number in 1..=steps.len() {
                     let style = if number == steps.len() { BAD } else { ASIDE };
                     self.print_with_hanging_indent(
                         &format!("{INDENT}{number:2}. "),
                         style,
-                        &caption_with_wait(&steps, number - 1),
+                        &caption_with_wait(steps, number - 1),
                     )?;
                 }
             } else if claim.is_refuted() && run.is_load_model_outcome(claim) {

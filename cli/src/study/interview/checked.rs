@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use anstyle::Style;
-use kvorum_lessons::interview::cost::estimate_questions;
-use kvorum_lessons::interview::estimates::{self, CheckedEstimate};
-use kvorum_lessons::interview::phase::Phase;
+use kvorum_course::interview::cost::estimate_questions;
+use kvorum_course::interview::estimates::{self, CheckedEstimate};
+use kvorum_course::interview::phase::Phase;
 use kvorum_quiz::Ending;
 
 use super::dialog::{CandidateInput, InterviewDialog};

@@ -2,10 +2,9 @@
 
 use std::io::Write as _;
 
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_quiz::internal::interviews::logged_interviews;
+use kvorum_course::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_quiz::interviews::logged_interviews;
 use kvorum_quiz::{Line, Record, Terminal};
 
 use super::LEVEL_USUAL;

@@ -5,21 +5,19 @@ use std::path::Path;
 use std::time::Duration;
 
 use anstyle::Style;
-use kvorum_design_check::internal::caption_with_wait;
-use kvorum_lessons::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
-use kvorum_lessons::interview::internal::{
-    board_question_run, offers_topics, open_puzzle, strong_answers, tick_points,
-};
-use kvorum_lessons::interview::journal::{Journal, REPORT};
-use kvorum_lessons::interview::keep::InterviewProgress;
-use kvorum_lessons::interview::model::ModelTask;
-use kvorum_lessons::interview::phase::Phase;
-use kvorum_lessons::interview::session::{Session, Step};
-use kvorum_lessons::interview::transcript::Event;
-use kvorum_lessons::interview::{facts, report};
-use kvorum_quiz::{Clock as _, Ending, Line, Record, SystemClock, Terminal};
+use kvorum_course::interview::actions::{InterviewRefusal, TEXT_BYTES_MAX};
+use kvorum_course::interview::journal::{Journal, REPORT};
+use kvorum_course::interview::keep::InterviewProgress;
+use kvorum_course::interview::model::ModelTask;
+use kvorum_course::interview::phase::Phase;
+use kvorum_course::interview::session::{Session, Step};
+use kvorum_course::interview::transcript::Event;
+use kvorum_course::interview::{board_question_run, open_puzzle, strong_answers, tick_points};
+use kvorum_course::interview::{facts, report};
+use kvorum_design_check::caption_with_wait;
+use kvorum_quiz::cards::{parse_point_numbers, render_strong_answer};
+use kvorum_quiz::{Clock as _, Ending, Line, Record, SessionOptions, SystemClock, Terminal};
 
-use super::assess::parse_point_numbers;
 use super::draft::{AnswerDraft, unsent_answer};
 use super::editor::run_editor;
 use super::model::{AgreedModel, consult_model};
@@ -137,19 +135,28 @@ impl InterviewDialog<'_> {
         let Some(answer) = all.iter().find(|it| it.entry == index) else {
             return Ok(());
         };
-        self.write("\n")?;
         let title = match answer.text {
             Some(_) => "One strong answer, with its own design and numbers",
             None => "One strong answer",
         };
-        self.print_styled(TITLE, title)?;
-        for paragraph in answer.text.iter().flat_map(|it| it.split("\n\n")) {
-            self.print_with_hanging_indent("  ", Style::new(), paragraph)?;
-            self.write("\n")?;
-        }
-        for (number, point) in (1..).zip(&answer.points) {
-            self.print_with_hanging_indent(&format!("  {number}. "), Style::new(), point)?;
-        }
+        let options = SessionOptions {
+            colour: true,
+            width: self.columns,
+            plain: self.is_plain,
+            ..SessionOptions::default()
+        };
+        // A learner's own scenario may have control characters.
+        let clean = |text: &str| printable(&with_program_name(text)).to_string();
+        let whole = answer
+            .text
+            .map(|it| Vec::from_iter(it.lines().map(clean)).join("\n"));
+        let points = Vec::from_iter(answer.points.iter().map(|it| clean(it)));
+        self.write(&render_strong_answer(
+            &options,
+            title,
+            whole.as_deref(),
+            &points,
+        ))?;
         if all[0].entry == index {
             let how = "To have the report list what you missed, tick the points that you made, as in /tick 1 3.";
             self.print_styled(ASIDE, how)?;
@@ -217,7 +224,7 @@ impl InterviewDialog<'_> {
             Event::ModelSaid { model, say, .. } => {
                 self.print_interviewer_line(&format!("{say} ({model})"))
             }
-            _ if offers_topics(event) => self.print_styled(
+            Event::Offered { .. } => self.print_styled(
                 ASIDE,
                 match self.session.unanswered_question() {
                     Some(_) => "Type a number to choose a topic, or go on with your answer.",

@@ -3,11 +3,12 @@
 
 use std::path::PathBuf;
 
-use kvorum_lessons::interview::journal::Journal;
-use kvorum_lessons::interview::session::Session;
-use kvorum_lessons::interview::transcript::Event;
-use kvorum_quiz::internal::work::{read_rows, update_rows};
-use kvorum_quiz::{Record, RecordError, read_typed_file};
+use kvorum::live::read_text;
+use kvorum_course::interview::journal::Journal;
+use kvorum_course::interview::session::Session;
+use kvorum_course::interview::transcript::Event;
+use kvorum_quiz::work::{read_rows, update_rows};
+use kvorum_quiz::{Record, RecordError};
 use serde_json::Value;
 
 use crate::console::terminal::{COLUMNS_MAX, wrapped};
@@ -69,7 +70,7 @@ impl AnswerDraft {
 
     /// Returns everything but the heading. A line of the heading that the candidate has changed is kept.
     pub(super) fn read(&self) -> Result<String, Stop> {
-        let text = read_typed_file(&self.path, DRAFT_BYTES_MAX);
+        let text = read_text(&self.path, DRAFT_BYTES_MAX);
         let text =
             text.map_err(|error| Stop::Environment(format!("{}: {error}", self.path.display())))?;
         let mut lines = Vec::from_iter(text.lines());

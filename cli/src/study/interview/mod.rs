@@ -26,18 +26,16 @@ mod show_me;
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::interview::internal::{
-    AttemptRequest, check_design_file_version, check_journal_version, is_held_by_assistant,
-    is_practice, turn_on_practice,
+use kvorum::live::read_text;
+use kvorum_course::interview::journal::{DESIGN, FOLDER, Journal};
+use kvorum_course::interview::model::ModelTask;
+use kvorum_course::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_course::interview::session::{Session, Step};
+use kvorum_course::interview::{
+    AttemptRequest, check_design_file_version, is_held_by_assistant, is_practice, turn_on_practice,
 };
-use kvorum_lessons::interview::journal::{DESIGN, FOLDER, Journal};
-use kvorum_lessons::interview::model::ModelTask;
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::score::{ScoreSource, score_dimension};
-use kvorum_lessons::interview::session::{Session, Step};
 use kvorum_quiz::Ending;
-use kvorum_quiz::read_typed_file;
 
 use crate::args::InterviewArgs;
 use crate::console::terminal::{ASIDE, TITLE, Terminal};
@@ -163,6 +161,7 @@ pub fn interview(
             }
         };
         check_design_file_version(&journal).map_err(Stop::Environment)?;
+        journal.store_conversion();
         if let Some((_, text)) = &design {
             write_file(&journal.path(DESIGN), text)?;
         }
@@ -208,7 +207,7 @@ fn print_report_json(root: &Path, id: Option<&str>, terminal: &mut Terminal) -> 
             "this interview is unfinished, so it has no report yet; to continue it, run: kvorum interview --open {id}"
         )));
     }
-    terminal.print_json(&kvorum_lessons::interview::internal::report_json(&session))?;
+    terminal.print_json(&kvorum_course::interview::report_json(&session))?;
     Ok(Exit::Done)
 }
 
@@ -216,12 +215,11 @@ fn reopen_interview(root: &Path, id: &str) -> Result<(Journal, Session), Stop> {
     let found = Journal::stored(root)
         .into_iter()
         .find(|(journal, _)| journal.id() == id);
-    if let Some((_, entries)) = &found {
-        check_journal_version(id, entries).map_err(Stop::Environment)?;
-        super::scenario_folder::check_scenario_is_loaded(id, entries)?;
+    if let Some((_, stored)) = &found {
+        stored.check_version().map_err(Stop::Environment)?;
+        super::scenario_folder::check_scenario_is_loaded(id, &stored.entries)?;
     }
-    let found =
-        found.and_then(|(journal, entries)| Some((journal, Session::from_entries(entries)?)));
+    let found = found.and_then(|(journal, stored)| Some((journal, stored.into_session()?)));
     found.ok_or_else(|| {
         Stop::Usage(format!(
             "no interview '{id}'; to list them, run: kvorum interview --review"
@@ -254,8 +252,7 @@ fn load_design_file(
 ) -> Result<(&'static Scenario, String), Stop> {
     let shown = path.display();
     let refused = |error: String| Stop::Usage(format!("{shown}: {error}"));
-    let text =
-        read_typed_file(path, DESIGN_BYTES_MAX).map_err(|error| refused(error.to_string()))?;
+    let text = read_text(path, DESIGN_BYTES_MAX).map_err(|error| refused(error.to_string()))?;
     match parse_design(&text, named) {
         Ok(design) => Ok((design.scenario, text)),
         Err(problems) => {
@@ -321,7 +318,8 @@ impl InterviewDialog<'_> {
     fn run_interview(&mut self) -> Result<Ending, Stop> {
         let was_over = self.session.has_ended();
         let stopped = if was_over {
-            self.offer_skipped_assessments()?
+            self.ask_model_for_missing_scores()?;
+            None
         } else {
             self.run_steps()?
         };
@@ -357,7 +355,6 @@ impl InterviewDialog<'_> {
                 Step::Run => self.test_design()?,
                 Step::Mend => self.offer_revision()?,
                 Step::Mark(dimension) => self.assess_dimension(dimension)?,
-                Step::OwnLimit => self.ask_about_limitation()?,
                 Step::Over => return Ok(None),
             };
             if stopped.is_some() {
@@ -366,31 +363,11 @@ impl InterviewDialog<'_> {
         }
     }
 
-    /// Offers the self-assessments that a finished interview still lacks.
-    fn offer_skipped_assessments(&mut self) -> Result<Option<Ending>, Stop> {
-        // A report is complete without scores, so only --score asks for the candidate's own.
-        let takes_readers =
-            kvorum_lessons::interview::internal::report_outline(&self.session).takes_readers;
-        // A model also adds to a checked score, for which no self-assessment is due.
+    /// A report is complete without scores, so only `--score` asks for the candidate's own.
+    fn ask_model_for_missing_scores(&mut self) -> Result<(), Stop> {
         for dimension in self.session.dimensions() {
-            if takes_readers
-                || score_dimension(&self.session, dimension).source == Some(ScoreSource::Checked)
-            {
-                model::consult_model(self, ModelTask::scoring(&self.session, &dimension.id))?;
-            }
+            model::consult_model(self, ModelTask::scoring(&self.session, &dimension.id))?;
         }
-        let report = kvorum_lessons::interview::report::build(&self.session);
-        let skipped = report
-            .reviews
-            .iter()
-            .filter(|review| review.score.is_none() && !report.legacy && !takes_readers);
-        for review in skipped {
-            match self.assess_dimension(review.dimension)? {
-                None => {}
-                Some(Ending::Interrupted) => return Ok(Some(Ending::Interrupted)),
-                Some(_) => break,
-            }
-        }
-        Ok(None)
+        Ok(())
     }
 }

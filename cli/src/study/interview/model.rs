@@ -7,11 +7,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use kvorum_lessons::interview::internal::{
+use kvorum_course::interview::model::chat::{ChatRequest, ModelEndpoint, ModelFailure};
+use kvorum_course::interview::model::{FAILURES_MAX, ModelTask};
+use kvorum_course::interview::{
     ContextWindow, ModelExchange, connection_test_request, explain_connection_test, model_providers,
 };
-use kvorum_lessons::interview::model::chat::{ChatRequest, ModelEndpoint, ModelFailure};
-use kvorum_lessons::interview::model::{FAILURES_MAX, ModelTask};
 use kvorum_model_client::{
     MODEL_VARIABLE, ModelClient, URL_VARIABLE, environment_key, nonblank_env_var,
 };

@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 use std::io::Write as _;
 
-use kvorum_design_scenarios::internal::requirements::{reference_design, scenario_twists};
-use kvorum_lessons::interview::internal::WorkedInterview;
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::probe::main_questions;
-use kvorum_lessons::interview::rubric::rubric;
-use kvorum_lessons::interview::scenario::Scenario;
-use kvorum_lessons::interview::{estimates, facts, model_answer, talk};
+use kvorum_course::interview::WorkedInterview;
+use kvorum_course::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::probe::main_questions;
+use kvorum_course::interview::rubric::rubric;
+use kvorum_course::interview::scenario::Scenario;
+use kvorum_course::interview::{estimates, facts, model_answer, talk};
+use kvorum_design_scenarios::requirements::{reference_design, scenario_twists};
 
 use crate::console::terminal::{ASIDE, Terminal, wrapped};
 use crate::exit::{Exit, Stop};
@@ -105,7 +105,8 @@ fn partner_questions(
     {
         questions.push(beat.ask.clone());
         if phase == Phase::DeepDive && level > Level::Junior {
-            questions.extend(beat.probes.iter().filter_map(|it| it.ask.clone()));
+            let asked = beat.probes.iter().filter(|it| !it.is_volunteered);
+            questions.extend(asked.map(|it| it.ask.clone()));
         }
     }
     if questions.is_empty() {

@@ -1,12 +1,10 @@
 //! `kvorum interview --open ID --score READER`: takes the scores of a friend or of the candidate.
 
 use anstyle::Style;
-use kvorum_lessons::interview::internal::{
-    InterviewReader, ReaderScore, record_reader_scores, report_outline,
-};
-use kvorum_lessons::interview::journal::REPORT;
-use kvorum_lessons::interview::review::review_dimension;
-use kvorum_lessons::interview::rubric::MARKS;
+use kvorum_course::interview::journal::REPORT;
+use kvorum_course::interview::review::review_dimension;
+use kvorum_course::interview::rubric::MARKS;
+use kvorum_course::interview::{InterviewReader, ReaderScore, record_reader_scores};
 use kvorum_quiz::Ending;
 
 use super::dialog::{CandidateInput, InterviewDialog};
@@ -16,13 +14,11 @@ use crate::exit::Stop;
 impl InterviewDialog<'_> {
     /// Asks a reader for scores, and then prints the report.
     pub(super) fn take_scores(&mut self, reader: InterviewReader) -> Result<Ending, Stop> {
-        if !self.session.has_ended() || !report_outline(&self.session).takes_readers {
-            let why = match self.session.has_ended() {
-                true => "an earlier version scored this interview, so it takes no other reader",
-                false => "this interview has no report yet",
-            };
+        if !self.session.has_ended() {
             let open = format!("kvorum interview --open {}", self.journal.id());
-            return Err(Stop::Usage(format!("{why}; to open it, run: {open}")));
+            return Err(Stop::Usage(format!(
+                "this interview has no report yet; to open it, run: {open}"
+            )));
         }
         let has_checklists = self.session.transcript.phase().is_some();
         let stopped = match reader {

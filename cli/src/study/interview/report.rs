@@ -1,12 +1,11 @@
 //! Prints the report of a finished interview.
 
 use anstyle::Style;
-use kvorum_lessons::interview::internal::{
+use kvorum_course::interview::journal::REPORT;
+use kvorum_course::interview::score::ScoreSource;
+use kvorum_course::interview::{
     NextFix, ReportOutline, ReportSection, ScoreSheet, SheetScore, report_outline,
 };
-use kvorum_lessons::interview::journal::REPORT;
-use kvorum_lessons::interview::report;
-use kvorum_lessons::interview::score::ScoreSource;
 
 use super::dialog::InterviewDialog;
 use crate::console::name::name;
@@ -170,35 +169,24 @@ impl InterviewDialog<'_> {
         if self.session.transcript.phase().is_none() {
             return Ok(());
         }
-        let (id, report) = (self.journal.id(), report::build(&self.session));
+        let id = self.journal.id();
         let open = format!("kvorum interview --open {id}");
-        let mut offers = vec![(
-            "Get feedback from any chat assistant, and add its reply to this report",
-            vec![
-                format!("kvorum interview --export-prompt {id}"),
-                format!("{open} --import-reply reply.txt"),
-            ],
-        )];
-        if outline.takes_readers {
-            offers.push((
+        let offers = [
+            (
+                "Get feedback from any chat assistant, and add its reply to this report",
+                vec![
+                    format!("kvorum interview --export-prompt {id}"),
+                    format!("{open} --import-reply reply.txt"),
+                ],
+            ),
+            (
                 "Add a friend's scores, or score yourself against the model answers",
                 vec![
                     format!("{open} --score friend"),
                     format!("{open} --score me"),
                 ],
-            ));
-        } else {
-            if !report.legacy && report.reviews.iter().any(|it| it.score.is_none()) {
-                offers.push(("Assess what you skipped", vec![open]));
-            }
-            let (scenario, phase) = (&self.session.scenario.id, report.replay.name());
-            offers.push((
-                "Repeat one phase",
-                vec![format!(
-                    "kvorum interview --scenario {scenario} --phase {phase}"
-                )],
-            ));
-        }
+            ),
+        ];
         for (title, commands) in offers {
             self.print_heading(title)?;
             commands

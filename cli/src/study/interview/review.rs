@@ -3,16 +3,14 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use kvorum_lessons::interview::internal::{
-    InterviewReader, check_journal_version, describe_outcome, report_outline,
-};
-use kvorum_lessons::interview::journal::Journal;
-use kvorum_lessons::interview::phase::Length;
-use kvorum_lessons::interview::rubric::rubric;
-use kvorum_lessons::interview::scenario;
-use kvorum_lessons::interview::score::{self, ScoreSource};
-use kvorum_lessons::interview::session::Session;
-use kvorum_quiz::internal::interviews::{LoggedInterview, logged_interviews};
+use kvorum_course::interview::journal::Journal;
+use kvorum_course::interview::phase::Length;
+use kvorum_course::interview::rubric::rubric;
+use kvorum_course::interview::scenario;
+use kvorum_course::interview::score::{self, ScoreSource};
+use kvorum_course::interview::session::Session;
+use kvorum_course::interview::{InterviewReader, describe_outcome, report_outline};
+use kvorum_quiz::interviews::{LoggedInterview, logged_interviews};
 use kvorum_quiz::plan::day_text;
 use serde_json::{Value, json};
 
@@ -50,7 +48,7 @@ impl ListedInterview {
         let outcome = match card.verdict {
             _ if !session.has_ended() => ": unfinished".to_owned(),
             _ if let Some(outcome) = describe_outcome(session) => format!(": {outcome}"),
-            Some(verdict) if session.is_legacy() => format!(": {verdict} (by keywords)"),
+            Some(verdict) if card.rests_on_keywords() => format!(": {verdict} (by keywords)"),
             Some(verdict) => format!(": {verdict}"),
             None if session.is_drill() => String::new(),
             None => ": no verdict".to_owned(),
@@ -150,8 +148,8 @@ pub(super) fn print_past_interviews(
         terminal.print_json(&json!({ "interviews": interviews }))?;
         return Ok(Exit::Done);
     }
-    for (journal, entries) in Journal::stored(root) {
-        if let Err(why) = check_journal_version(&journal.id(), &entries) {
+    for (_, stored) in Journal::stored(root) {
+        if let Err(why) = stored.check_version() {
             print_side_note(&format!("The {why}."), terminal)?;
         }
     }

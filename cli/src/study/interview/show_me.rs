@@ -1,9 +1,9 @@
 //! Hosts the terminal's player for a "Show me" puzzle. The interviewer judges the moves, and the journal keeps them.
 
 use anstyle::Style;
-use kvorum_challenges::internal::{PuzzleRequest, PuzzleView};
-use kvorum_lessons::interview::internal::play_open_puzzle;
-use kvorum_lessons::interview::session::Session;
+use kvorum_challenges::{PuzzleRequest, PuzzleView};
+use kvorum_course::interview::play_open_puzzle;
+use kvorum_course::interview::session::Session;
 use kvorum_quiz::Ending;
 
 use super::dialog::{CandidateInput, InterviewDialog, now_ms};

@@ -6,9 +6,9 @@
 use std::path::PathBuf;
 
 use kvorum::live::read_text;
-use kvorum_lessons::internal::moved_steps;
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitStep, find_unit};
-use kvorum_quiz::internal::work::{PLACE_PREFIX, WorkItems, read_rows, update_rows};
+use kvorum_course::moved_steps;
+use kvorum_quiz::path::{PathProgress, Unit, UnitStep, find_unit};
+use kvorum_quiz::work::{PLACE_PREFIX, WorkItems, cleared_place, read_rows, update_rows};
 use kvorum_quiz::{Clock as _, Record, RecordError, SystemClock};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -34,7 +34,7 @@ pub(super) struct Bookmark {
     at_ms: i64,
 }
 
-/// A place as it is stored. `book/modules/core/served/progress.js` has the same type, and names steps by the same anchors.
+/// A place as it is stored. `book/modules/core/places.js` has the same type, and names steps by the same anchors.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 struct StoredPlace {
@@ -50,11 +50,10 @@ fn anchors(unit: &Unit, taught: &[String]) -> Vec<String> {
         .into_iter()
         .map(|step| match step {
             UnitStep::Challenge { id, .. } => format!("{CHALLENGE_ANCHOR}{id}"),
-            UnitStep::Section { id } => id.clone(),
+            UnitStep::Section { id } | UnitStep::Card { id, .. } => id.clone(),
             UnitStep::Question { id } => format!("ask-{id}"),
             UnitStep::Puzzle { id } => format!("puzzle-{id}"),
             UnitStep::Summary => format!("summary-{}", unit.id),
-            UnitStep::Drill => format!("drill-{}", unit.id),
         });
     steps.chain([format!("follow-up-{}", unit.id)]).collect()
 }
@@ -171,10 +170,7 @@ impl Bookmarks {
 
     /// Forgets the place in a finished unit, so that the browser opens it at its first step.
     pub(super) fn remove(&mut self, record: &Record, unit: &Unit) {
-        self.write(
-            record,
-            Some((format!("{PLACE_PREFIX}{}", unit.id), Value::Null)),
-        );
+        self.write(record, Some(cleared_place(&unit.id, SystemClock.now_ms())));
         self.places.retain(|place| place.unit != unit.id);
     }
 

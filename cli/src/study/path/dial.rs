@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use kvorum_book::internal::{Dial, Gauge};
+use kvorum_book::{Dial, Gauge};
 
 use super::input::{Reply, print_keys, read_reply};
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};

@@ -1,19 +1,18 @@
-//! The end of a unit: what the store gained, the sentence to say, and the commands for optional work.
+//! The end of a unit: what the store gained, the learner's progress, and the commands for optional work.
 
 use std::io::Write as _;
 use std::path::Path;
 
 use anstyle::Style;
 use kvorum_book::exercise_outlines;
-use kvorum_book::internal::solve_unit_puzzle;
-use kvorum_challenges::internal::{ChallengeProgress, ClaimStatus};
+use kvorum_book::solve_unit_puzzle;
+use kvorum_challenges::ChallengeProgress;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{Unit, UnitState};
+use kvorum_quiz::path::{Unit, UnitState};
 use kvorum_quiz::{Bank, Clock as _, Record, SystemClock};
 
 use super::Standing;
 use super::dial::print_position;
-use super::input::{Reply, read_reply};
 use super::picture::print_rule;
 use super::route::is_reading;
 use crate::console::name::name;
@@ -26,7 +25,7 @@ use crate::study::record::database_error;
 /// The width of the kind of optional work, with its margins, in columns.
 const KIND_COLUMNS: usize = 14;
 
-/// Shows what the store gained, or else the dial or the puzzle at its goal, and asks for the sentence.
+/// Shows what the store gained, or else the dial or the puzzle at its goal.
 pub(super) fn print_outcome(
     unit: &Unit,
     record: &Record,
@@ -35,10 +34,9 @@ pub(super) fn print_outcome(
 ) -> Result<(), Stop> {
     print_rule(&format!("Unit {} · End", unit.number), terminal)?;
     match unit.challenges().next() {
-        Some(_) => print_store(unit, record, terminal)?,
-        None => print_control(unit, bank, terminal)?,
+        Some(_) => print_store(unit, record, terminal),
+        None => print_control(unit, bank, terminal),
     }
-    terminal.title("How would you sum up the whole unit in an interview?")
 }
 
 /// Shows the unit's dial or puzzle, if it has one.
@@ -72,8 +70,7 @@ fn print_store(unit: &Unit, record: &Record, terminal: &mut Terminal) -> Result<
         let solution = challenge.solution();
         terminal.print_prose(&challenge.changes(&solution).join(" "))?;
         let goals = challenge.judge_without_search(&solution).goals;
-        let is_met = |status| status == ClaimStatus::Held;
-        for goal in goals.iter().filter(|it| it.is_new && is_met(it.status)) {
+        for goal in goals.iter().filter(|it| it.is_new && it.is_met()) {
             terminal.print_item("  ✓ ", 4, GOOD, &goal.text)?;
         }
         writeln!(terminal)?;
@@ -81,20 +78,14 @@ fn print_store(unit: &Unit, record: &Record, terminal: &mut Terminal) -> Result<
     Ok(())
 }
 
-/// Lets the learner try their own sentence first. Returns false if they quit.
-pub(super) fn wait_for_attempt(terminal: &mut Terminal) -> Result<bool, Stop> {
-    Ok(read_reply(&["Enter show the sentence", "q quit"], terminal)? != Reply::Quit)
-}
-
-pub(super) fn print_sentence(
+pub(super) fn print_standing(
     unit: &Unit,
     standing: &Standing,
     terminal: &mut Terminal,
 ) -> Result<(), Stop> {
-    writeln!(terminal)?;
-    terminal.title("In the interview, say")?;
-    terminal.print_item("  ", 2, Style::new(), &format!("\"{}\"", unit.say))?;
-    writeln!(terminal)?;
+    if standing.figure.answers > 0 {
+        terminal.title(standing.figure.can_say_line())?;
+    }
     terminal.print_prose(&standing.figure.to_string())?;
     match standing.progress.state(unit) {
         UnitState::Learned => Ok(()),

@@ -3,8 +3,8 @@
 use std::io::Write as _;
 
 use anstyle::{AnsiColor, Style};
-use kvorum_quiz::internal::path::{PathProgress, Unit, UnitState, units};
 use kvorum_quiz::lesson_title;
+use kvorum_quiz::path::{PathProgress, Unit, UnitState, units};
 
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};
 use crate::exit::Stop;

@@ -1,17 +1,19 @@
-//! Plays one unit: its steps, one at a time, and then the interviewer's follow-up.
+//! Plays one unit: its steps, one at a time, and then the interviewer's follow-up and the unit's card.
 
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use kvorum_quiz::cards::find_card;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{
-    PathProgress, Unit, UnitStep, ask_follow_ups, ask_step_question, find_unit, units,
+use kvorum_quiz::path::{
+    PathProgress, Unit, UnitStep, ask_follow_up, ask_step_question, find_unit, units,
 };
 use kvorum_quiz::{
     Bank, Clock as _, Ending, Record, SessionOptions, SystemClock, lesson_title, prediction_matches,
 };
 
 use super::bookmarks::{Bookmark, Bookmarks};
+use super::cards::{offer_probes, play_card, probes_after};
 use super::dial::play_dial;
 use super::input::{Reply, read_reply};
 use super::picture::print_rule;
@@ -19,9 +21,7 @@ use super::refuted::offer_refuted_challenge;
 use super::route::{count_explaining_steps, is_reading, order_steps};
 use crate::console::terminal::{ASIDE, GOOD, TITLE, Terminal};
 use crate::exit::Stop;
-use crate::study::challenge::{
-    ChallengeEnd, drill_on_path, play_on_path, play_puzzle, print_hints,
-};
+use crate::study::challenge::{ChallengeEnd, play_on_path, play_puzzle, print_hints};
 use crate::study::quiz::run_quiz_session;
 use crate::study::read::step_pages;
 use crate::study::record::database_error;
@@ -31,8 +31,8 @@ const ROWS_BESIDE: usize = 5;
 
 const STEP_KEYS: &[&str] = &["Enter next", "b back", "k I know this", "q quit"];
 const MORE_KEYS: &[&str] = &["Enter more", "b back", "k I know this", "q quit"];
+const END_KEYS: &[&str] = &["Enter next", "q quit"];
 const QUESTION_KEYS: &str = "Type ? for a hint, n if you don't know, or q to quit.";
-const TURN_KEYS: &[&str] = &["Your turn. Answer aloud, and then press Enter to compare."];
 const LAB_KEYS: &[&str] = &["Type your prediction, or press Enter to see the result."];
 
 /// How the learner left a unit.
@@ -42,7 +42,6 @@ pub(super) enum UnitEnd {
     /// They went back from its first step.
     Left,
     Quit,
-    QuitInFollowUp,
 }
 
 /// Where to go after a step.
@@ -105,9 +104,9 @@ impl<'a> UnitPlayer<'a> {
                 if self.load_progress()?.is_done(self.unit) {
                     self.bookmarks.remove(self.record, self.unit);
                 }
-                return Ok(match is_finished {
+                return Ok(match is_finished && self.play_closing_card(terminal)? {
                     true => UnitEnd::Finished,
-                    false => UnitEnd::QuitInFollowUp,
+                    false => UnitEnd::Quit,
                 });
             };
             self.place.step = match self.play_step(step, terminal)? {
@@ -125,6 +124,32 @@ impl<'a> UnitPlayer<'a> {
                 }
             };
         }
+    }
+
+    /// Returns false if the learner quits. The unit is already done, so a card that they leave waits in Review.
+    fn play_closing_card(&self, terminal: &mut Terminal) -> Result<bool, Stop> {
+        let Some(card) = self.unit.closing_card() else {
+            return Ok(true);
+        };
+        print_rule(&self.label("Say it"), terminal)?;
+        let mut reply = play_card(self.unit, card, self.record, terminal)?;
+        while reply == Reply::Back {
+            terminal
+                .print_prose("The unit's steps are over. To go on without this card, type s.")?;
+            reply = play_card(self.unit, card, self.record, terminal)?;
+        }
+        if reply == Reply::Enter {
+            let probes = probes_after(self.unit, None);
+            reply = offer_probes(self.unit, probes, END_KEYS, self.record, terminal)?;
+        }
+        Ok(reply != Reply::Quit)
+    }
+
+    /// Waits after a step, and offers the follow-ups that belong to it.
+    fn pause_after(&self, step: &UnitStep, terminal: &mut Terminal) -> Result<Move, Stop> {
+        let probes = probes_after(self.unit, Some(step));
+        let reply = offer_probes(self.unit, probes, STEP_KEYS, self.record, terminal)?;
+        Ok(to_move(&reply).unwrap_or(Move::Forward))
     }
 
     fn print_heading(&self, previous: Option<&Unit>, terminal: &mut Terminal) -> Result<(), Stop> {
@@ -202,12 +227,17 @@ impl<'a> UnitPlayer<'a> {
             UnitStep::Puzzle { id } => {
                 print_rule(&self.label("Show me"), terminal)?;
                 let end = play_puzzle(id, self.db, terminal)?;
-                self.move_after(end, terminal)
+                Self::move_after(end, terminal)
             }
-            UnitStep::Drill => {
-                print_rule(&self.label("Draw it from memory"), terminal)?;
-                let end = drill_on_path(self.db, terminal)?;
-                self.move_after(end, terminal)
+            UnitStep::Card { card, .. } => {
+                let Some(card) = find_card(card) else {
+                    return Ok(Move::Forward);
+                };
+                print_rule(&self.label("Say it"), terminal)?;
+                match play_card(self.unit, card, self.record, terminal)? {
+                    Reply::Enter => self.pause_after(step, terminal),
+                    reply => Ok(to_move(&reply).unwrap_or(Move::Forward)),
+                }
             }
             UnitStep::Section { .. } | UnitStep::Summary => self.read(step, terminal),
         }
@@ -218,7 +248,7 @@ impl<'a> UnitPlayer<'a> {
         let is_taught = self.place.taught.iter().any(|it| it == id);
         let end = play_on_path(id, is_taught, self.db, terminal)?;
         if end != ChallengeEnd::TeachMe {
-            return self.move_after(end, terminal);
+            return Self::move_after(end, terminal);
         }
         self.place.taught.push(id.to_owned());
         if count_explaining_steps(self.unit, id) > 0 {
@@ -240,15 +270,9 @@ impl<'a> UnitPlayer<'a> {
         })
     }
 
-    fn move_after(&mut self, end: ChallengeEnd, terminal: &mut Terminal) -> Result<Move, Stop> {
+    fn move_after(end: ChallengeEnd, terminal: &mut Terminal) -> Result<Move, Stop> {
         Ok(match end {
-            ChallengeEnd::Passed => {
-                // A drawing is never settled, so a learner who quits here must resume behind it.
-                let mut next = self.place.clone();
-                next.step += 1;
-                self.bookmarks.save(self.record, &next);
-                pause(STEP_KEYS, terminal)?
-            }
+            ChallengeEnd::Passed => pause(STEP_KEYS, terminal)?,
             ChallengeEnd::TeachMe | ChallengeEnd::Skipped => Move::Forward,
             ChallengeEnd::KnowIt => Move::ToFollowUp,
             ChallengeEnd::Back => Move::Back,
@@ -285,13 +309,7 @@ impl<'a> UnitPlayer<'a> {
             }
             if moved == Move::Forward && at + 1 < pages.len() {
                 writeln!(terminal)?;
-                let keys = if page.is_learners_turn {
-                    TURN_KEYS
-                } else {
-                    LAB_KEYS
-                };
-                match read_reply(keys, terminal)? {
-                    Reply::Other(_) if page.is_learners_turn => {}
+                match read_reply(LAB_KEYS, terminal)? {
                     Reply::Other(words) => prediction = Some(words),
                     reply => moved = to_move(&reply).unwrap_or(Move::Forward),
                 }
@@ -306,24 +324,24 @@ impl<'a> UnitPlayer<'a> {
                 let reply = play_dial(dial, STEP_KEYS, terminal)?;
                 Ok(to_move(&reply).unwrap_or(Move::Forward))
             }
-            None => pause(STEP_KEYS, terminal),
+            None => self.pause_after(step, terminal),
         }
     }
 
-    /// Asks an inserted question, or without an `id`, the follow-ups. Returns false if the learner quits.
+    /// Asks an inserted question, or without an `id`, the follow-up. Returns false if the learner quits.
     fn ask(&self, id: Option<&str>, terminal: &mut Terminal) -> Result<bool, Stop> {
         terminal.print_item("", 0, ASIDE, QUESTION_KEYS)?;
         let options = SessionOptions {
             seed: SystemClock.now_ms().unsigned_abs(),
             colour: terminal.is_coloured(),
             width: terminal.columns(),
-            paragraph: &kvorum_lessons::paragraph,
+            paragraph: &kvorum_course::paragraph,
             ..SessionOptions::default()
         };
         let (bank, record) = (self.bank, self.record);
         let ending = run_quiz_session(terminal, true, |typist| match id {
             Some(id) => ask_step_question(typist, &SystemClock, bank, record, &options, id),
-            None => ask_follow_ups(typist, &SystemClock, bank, record, &options, self.unit),
+            None => ask_follow_up(typist, &SystemClock, bank, record, &options, self.unit),
         })?;
         match ending {
             Ending::Interrupted => Err(Stop::Interrupted),

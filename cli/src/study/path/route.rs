@@ -1,6 +1,6 @@
 //! The order of a unit's steps. Teach me moves a challenge behind the steps that explain it.
 
-use kvorum_quiz::internal::path::{Unit, UnitStep};
+use kvorum_quiz::path::{Unit, UnitStep};
 
 /// Returns whether the step is a text to read.
 pub(super) fn is_reading(step: &UnitStep) -> bool {
@@ -21,9 +21,7 @@ pub(super) fn count_explaining_steps(unit: &Unit, challenge: &str) -> usize {
     let Some(UnitStep::Challenge { until, .. }) = steps.next() else {
         return 0;
     };
-    let later = Vec::from_iter(
-        steps.take_while(|it| !matches!(it, UnitStep::Challenge { .. } | UnitStep::Drill)),
-    );
+    let later = Vec::from_iter(steps.take_while(|it| !matches!(it, UnitStep::Challenge { .. })));
     let is_last =
         |it: &&UnitStep| matches!(it, UnitStep::Section { id } if Some(id) == until.as_ref());
     later

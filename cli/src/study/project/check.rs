@@ -6,8 +6,8 @@ use std::path::Path;
 use kvorum_project::check::{Failure, StageChecker};
 use kvorum_project::cost::CostComparison;
 use kvorum_project::error::ProjectError;
-use kvorum_project::internal::{node_to_replay, summary_lines};
 use kvorum_project::stages::{ProjectStage, STAGES};
+use kvorum_project::{node_to_replay, summary_lines};
 use serde_json::json;
 
 use super::progress::{record_check, record_working_time};

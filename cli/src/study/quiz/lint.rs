@@ -2,9 +2,10 @@
 
 use std::io::Write as _;
 
-use kvorum_lessons::anchor_exists;
+use kvorum_course::anchor_exists;
+use kvorum_quiz::Bank;
+use kvorum_quiz::cards::{Card, cards};
 use kvorum_quiz::lint::{lint_prompts, lint_with_progress};
-use kvorum_quiz::{Bank, Prompt};
 
 use crate::args::LintArgs;
 use crate::console::terminal::{Terminal, printable};
@@ -17,9 +18,9 @@ use crate::exit::{Exit, Stop};
 pub fn lint(args: &LintArgs, terminal: &mut Terminal) -> Result<Exit, Stop> {
     let read = match &args.bank {
         Some(folder) => {
-            Bank::from_folder(folder).and_then(|bank| Ok((bank, Prompt::from_folder(folder)?)))
+            Bank::from_folder(folder).and_then(|bank| Ok((bank, Card::from_folder(folder)?)))
         }
-        None => Bank::embedded().and_then(|bank| Ok((bank, Prompt::embedded()?))),
+        None => Bank::embedded().map(|bank| (bank, cards().to_vec())),
     };
     let (bank, prompts) = read.map_err(|error| Stop::Usage(error.to_string()))?;
     let bar = terminal.bar("{pos}/{len} runs");

@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use indicatif::ProgressBar;
 use kvorum_quiz::Bank;
-use kvorum_quiz::internal::{Recall, ScheduleComparison, compare_schedules};
 use kvorum_quiz::simulate::{Law, SimulationOptions};
+use kvorum_quiz::{Recall, ScheduleComparison, compare_schedules};
 
 use crate::args::SimulateArgs;
 use crate::console::terminal::Terminal;

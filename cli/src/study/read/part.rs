@@ -2,13 +2,13 @@
 
 use kvorum::draw::{SpacetimeOptions, spacetime_text};
 use kvorum::script::{Report, RunOptions, Step, run};
-use kvorum_book::internal::Dial;
+use kvorum_book::Dial;
 use kvorum_book::{
     Arguments, Directive, WhiteboardDiagram, directive_on, exercise_outlines, source_lines,
 };
-use kvorum_lessons::exercise::overview;
-use kvorum_lessons::internal::split_probe;
-use kvorum_lessons::{expand_measured_directives, files};
+use kvorum_course::exercise::overview;
+use kvorum_course::{expand_measured_directives, files, follow_up_cards};
+use kvorum_quiz::cards::find_card;
 use kvorum_quiz::design_challenges::challenge_outlines;
 use kvorum_quiz::{Bank, PollRound, STAFF_CHAPTER};
 
@@ -135,6 +135,15 @@ fn render_staff_practice() -> String {
         .collect()
 }
 
+/// Lists a lesson's follow-up questions, as Markdown.
+fn render_follow_ups(lesson: u8) -> String {
+    let items = follow_up_cards(lesson).map(|card| format!("- {}\n", card.ask));
+    format!(
+        "{}\nTo answer them and see a strong answer's points, run `kvorum speak --lesson {lesson}`.",
+        String::from_iter(items)
+    )
+}
+
 /// Returns the title of the challenge with this ID and the command that starts it, as Markdown.
 fn render_challenge(id: &str) -> Option<String> {
     let title = &challenge_outlines().iter().find(|it| it.id == id)?.title;
@@ -152,8 +161,6 @@ pub(crate) struct Page {
     pub outcome: Option<String>,
     /// The dial to play after the text.
     pub dial: Option<Dial>,
-    /// Whether it ends with an interviewer's question, which the learner answers aloud.
-    pub is_learners_turn: bool,
 }
 
 impl From<String> for Page {
@@ -180,28 +187,16 @@ impl Reader<'_> {
                 let Some(Directive { name, rest }) = directive_on(line) else {
                     return String::new();
                 };
-                if name == "probe" {
-                    let (title, strong) = split_probe(rest);
-                    return render(&format!("**{title}**\n\n> {strong}"), self.columns);
-                }
                 let arguments = Arguments::parse(rest).unwrap_or_default();
                 self.render_directive(name, &arguments)
             }
         }
     }
 
-    /// Renders `markdown` as terminal text. A lab's result and a strong answer start a new page, so that the reader can
-    /// answer first. The worked interview's further exchanges are left to `kvorum read`.
+    /// Renders `markdown` as terminal text. A lab's result starts a new page, so that the reader can predict it first.
     pub(super) fn render_pages(&self, markdown: &str) -> Vec<Page> {
         let (mut pages, mut page) = (Vec::new(), Page::default());
         for part in split_into_parts(markdown) {
-            if part.arguments_of("your-turn").is_some() {
-                page.is_learners_turn = true;
-                pages.push(std::mem::take(&mut page));
-            }
-            if part.arguments_of("probe").is_some() {
-                continue;
-            }
             let dial = part.arguments_of("dial");
             if let Some(Ok(dial)) = dial.map(|it| Dial::load(&it, read_lesson_file)) {
                 page.dial = Some(dial);
@@ -239,6 +234,10 @@ impl Reader<'_> {
             }
             "puzzle" => (arguments.words.first())
                 .map(|id| format!("Puzzle: `kvorum challenge puzzle {id}`")),
+            "card" | "probe" => (arguments.words.first())
+                .and_then(|name| find_card(name))
+                .map(|card| format!("**Interviewer:** {}\n\n> {}", card.ask, card.strong)),
+            "cards" => Some(render_follow_ups(lesson)),
             "diagram" => Some(diagram(arguments)),
             "dial" => {
                 let dial = Dial::load(arguments, read_lesson_file);

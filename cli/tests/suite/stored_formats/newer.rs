@@ -7,10 +7,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use kvorum_cli::internal::answer_design_call;
-use kvorum_lessons::interview::calls::{self, StoredJournal};
-use kvorum_lessons::interview::design::board;
-use kvorum_lessons::interview::journal::Journal;
+use kvorum_cli::answer_design_call;
+use kvorum_course::interview::calls;
+use kvorum_course::interview::design::board;
+use kvorum_course::interview::journal::Journal;
 use serde_json::json;
 
 use super::{GRAPH_LEARNER, LEARNER, run, unpack};
@@ -63,6 +63,13 @@ fn assert_rejected(place: &Place, reason: &str, lines: &[&str]) {
     }
 }
 
+/// Unpacks a learner's files for a command that opens the database, which would migrate it and so change its file.
+fn unpack_and_migrate(archive: &str) -> Place {
+    let place = unpack(archive);
+    run(&place, "progress").ends_with(0);
+    place
+}
+
 #[test]
 fn a_cluster_folder_is_rejected_whatever_its_other_settings_are() {
     for (archive, format) in [
@@ -109,8 +116,8 @@ fn an_unfinished_restore_is_not_discarded() {
 #[test]
 fn a_backup_is_rejected() {
     let place = unpack(RAFT);
-    replace(&place, "cluster.backup", "KVORUMBK\x01", "KVORUMBK\x03");
-    assert_rejected(&place, "version 3", &["restore cluster.backup --data copy"]);
+    replace(&place, "cluster.backup", "KVORUMBK\x01", "KVORUMBK\x04");
+    assert_rejected(&place, "version 4", &["restore cluster.backup --data copy"]);
 }
 
 #[test]
@@ -143,7 +150,7 @@ fn a_progress_database_is_rejected_even_if_sqlite_cannot_parse_its_schema() {
 #[test]
 fn no_line_of_an_export_is_imported() {
     for newer in [r#"{"badge":{"#, r#"{"reset":{"badge":1,"#] {
-        let place = unpack(LEARNER);
+        let place = unpack_and_migrate(LEARNER);
         // This makes the answers before the unknown line new to the database.
         replace(&place, "export.jsonl", r#""item":""#, r#""item":"new-"#);
         replace(&place, "export.jsonl", r#"{"reset":{"#, newer);
@@ -210,16 +217,17 @@ fn a_design_is_neither_run_nor_edited() {
         &["design drawn.toml", "interview --design drawn.toml"],
     );
     let text = place.read("drawn.toml");
-    let opened = board::call(&json!({ "sandbox": "edit", "text": text })).unwrap();
+    let opened = board::call("edit", &json!({ "text": text })).unwrap();
     assert_eq!(opened["text"], text);
     assert!(opened["problems"].to_string().contains(ADVICE));
-    let edited = board::call(&json!({ "sandbox": "edit", "text": text, "set": { "nodes": "6" } }));
+    let blank = board::call("edit", &json!({})).unwrap();
+    let edited = board::call("edit", &json!({ "text": text, "sketch": blank["sketch"] }));
     assert!(edited.unwrap_err().contains(ADVICE));
 }
 
 #[test]
 fn a_graph_file_is_neither_run_nor_converted_nor_replaced() {
-    let place = unpack(GRAPH_LEARNER);
+    let place = unpack_and_migrate(GRAPH_LEARNER);
     let text = "version = 3\n[parts]\napi = 'lambda'\n";
     for file in [
         "graph.toml",
@@ -250,13 +258,12 @@ fn a_graph_file_is_neither_run_nor_converted_nor_replaced() {
     run(&place, "challenge start double-charge").says("version 3");
     assert_eq!(place.read("kvorum-challenges/double-charge.toml"), text);
 
-    let blank = board::call(&json!({ "action": "edit" })).unwrap();
-    let opened = board::call(&json!({ "action": "edit", "text": text })).unwrap();
+    let blank = board::call("edit", &json!({})).unwrap();
+    let opened = board::call("edit", &json!({ "text": text })).unwrap();
     assert!(opened["text"] == text && opened["sketch"].is_null());
     assert!(opened["problems"].to_string().contains(ADVICE));
     for action in ["edit", "check", "mermaid"] {
-        let reply =
-            board::call(&json!({ "action": action, "text": text, "sketch": blank["sketch"] }));
+        let reply = board::call(action, &json!({ "text": text, "sketch": blank["sketch"] }));
         assert!(reply.unwrap_err().contains(ADVICE), "{action}");
     }
     for call in ["parse", "edit", "mermaid", "run_load", "check_claims"] {
@@ -285,10 +292,7 @@ fn an_interview_is_never_resumed_and_the_others_still_open() {
     );
 
     let stored = Journal::stored(&place.path("interviews")).into_iter();
-    let stored = Vec::from_iter(stored.map(|(journal, entries)| StoredJournal {
-        id: journal.id(),
-        entries,
-    }));
+    let stored = Vec::from_iter(stored.map(|it| it.1));
     let call = |name, sent| calls::call(name, &sent, stored.clone(), &|| 0);
     let rejected = call("say", json!({ "id": "locks-1", "text": "Hello." }));
     assert!(rejected.unwrap_err().message.contains(ADVICE));

@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use kvorum_challenges::internal::{ChallengeProgress, store_sheets};
-use kvorum_cli::internal::answer_design_call;
-use kvorum_lessons::interview::design::{Design, board};
-use kvorum_lessons::interview::journal::Journal;
+use kvorum_challenges::{ChallengeProgress, store_sheets};
+use kvorum_cli::answer_design_call;
+use kvorum_course::interview::design::{Design, board};
+use kvorum_course::interview::journal::Journal;
 use kvorum_quiz::Record;
-use kvorum_quiz::internal::designs;
-use kvorum_quiz::internal::drills::DrillHistory;
+use kvorum_quiz::designs;
+use kvorum_quiz::drills::DrillHistory;
 use serde_json::{Value, json};
 
-use super::{GRAPH_LEARNER, LEARNER, PARTS_LEARNER, PATH_LEARNER, run, unpack};
+use super::interviews::assert_every_line_is_kept;
+use super::{GRAPH_LEARNER, LEARNER, PARTS_LEARNER, PATH_LEARNER, SPOKEN_LEARNER, run, unpack};
 use crate::command::Place;
 
 pub(super) fn parse(text: &str) -> Value {
@@ -66,9 +67,9 @@ fn interviews_keep_every_entry_and_their_scores_and_can_be_resumed() {
         let place = unpack(archive);
         let journals = Journal::stored(&place.path("interviews"));
         assert_eq!(journals.len(), interviews);
-        for (journal, entries) in journals {
+        for (journal, stored) in journals {
             let text = place.read(&format!("interviews/{}/answers.jsonl", journal.id()));
-            assert_eq!(json!(entries), Value::from_iter(text.lines().map(parse)));
+            assert_every_line_is_kept(&text, &stored.entries);
         }
         let scores = |report: &str| {
             let report = parse(report);
@@ -110,16 +111,29 @@ fn design_files_keep_their_claims_and_drawing() {
         );
     }
     let text = place.read("drawn.toml");
-    let opened = board::call(&json!({ "sandbox": "edit", "text": text })).unwrap();
-    assert_eq!(opened["problems"], json!([]));
-    assert_eq!(opened["board"]["boxes"].as_array().unwrap().len(), 10);
-    let saved = board::call(&json!({ "sandbox": "edit", "text": text, "board": opened["board"] }));
-    assert_eq!(saved.unwrap()["text"], text);
+    let opened = board::call("edit", &json!({ "text": text })).unwrap();
+    assert_eq!(
+        (&opened["text"], &opened["problems"]),
+        (&json!(text), &json!([]))
+    );
+    let boxes = opened["sketch"]["boxes"].as_array().unwrap().iter();
+    assert_eq!(
+        Vec::from_iter(boxes.map(|it| &it["id"])),
+        ["client", "balancer", "cache", "store"]
+    );
+    let saved = board::call("edit", &json!({ "text": text, "sketch": opened["sketch"] }));
+    assert_eq!(saved.unwrap()["sketch"], opened["sketch"]);
 }
 
 #[test]
 fn exercises_and_hunts_keep_their_solutions_hints_and_levels() {
-    for archive in [LEARNER, GRAPH_LEARNER, PARTS_LEARNER, PATH_LEARNER] {
+    for archive in [
+        LEARNER,
+        GRAPH_LEARNER,
+        PARTS_LEARNER,
+        PATH_LEARNER,
+        SPOKEN_LEARNER,
+    ] {
         let place = unpack(archive);
         run(&place, "exercise list")
             .says("2.2  passed")
@@ -153,7 +167,13 @@ fn an_exercise_folder_of_53f1c7c_keeps_its_solutions_and_hints() {
 
 #[test]
 fn a_project_keeps_its_stages_hints_and_last_failure_and_still_passes() {
-    for archive in [LEARNER, GRAPH_LEARNER, PARTS_LEARNER, PATH_LEARNER] {
+    for archive in [
+        LEARNER,
+        GRAPH_LEARNER,
+        PARTS_LEARNER,
+        PATH_LEARNER,
+        SPOKEN_LEARNER,
+    ] {
         let place = unpack(archive);
         let list = parse(&run(&place, "project list --json").out);
         assert_eq!(
@@ -180,9 +200,9 @@ fn a_project_keeps_its_stages_hints_and_last_failure_and_still_passes() {
 
 #[test]
 fn graph_files_keep_their_drawing_and_can_run() {
-    for archive in [GRAPH_LEARNER, PARTS_LEARNER, PATH_LEARNER] {
+    for archive in [GRAPH_LEARNER, PARTS_LEARNER, PATH_LEARNER, SPOKEN_LEARNER] {
         let place = unpack(archive);
-        let open = |text: &Value| board::call(&json!({ "action": "edit", "text": text })).unwrap();
+        let open = |text: &Value| board::call("edit", &json!({ "text": text })).unwrap();
         for (file, sketch) in parse(&place.read("sketches.json")).as_object().unwrap() {
             let mut opened = open(&place.read(file).into());
             // These fields are newer than the first releases.
@@ -208,7 +228,7 @@ fn an_edit_keeps_a_stated_version_and_adds_none() {
     for entry in ["", "version = 1\n"] {
         let text = format!("{entry}{released}");
         let fix = json!([{ "key": "boxes.db.nodes", "value": "77" }]);
-        let drawn = board::call(&json!({ "action": "edit", "text": text, "fix": fix })).unwrap();
+        let drawn = board::call("edit", &json!({ "text": text, "fix": fix })).unwrap();
         assert_eq!(drawn["problems"], json!([]));
         let request = json!({ "call": "edit", "text": text, "edit": "box", "id": "db", "settings": { "nodes": "77" } });
         let coded = parse(&answer_design_call(&request.to_string(), &Arc::default()));

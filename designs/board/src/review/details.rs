@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AUTO_NODES, BehaviorKind, BoxIndex, DataRole, DrawnArrow, WrittenSettings, capitalize,
     part_table,
 };
-use kvorum_design_check::internal::{DesignChoice, design_choices, running_value};
+use kvorum_design_check::{DesignChoice, design_choices, running_value};
 
 use super::draft::ReviewDraft;
 use super::goals::list_goals;
@@ -194,12 +194,9 @@ impl ReviewDraft<'_> {
         Ok(())
     }
 
-    /// Asks about the choices that matter to the goals, unless the checklist of `parts` covers them.
-    pub(super) fn ask_choices(
-        &mut self,
-        parts: &[AnswerField],
-    ) -> Result<Vec<AnswerField>, String> {
-        let Ok(mut subject) = self.subject() else {
+    /// Asks about the choices that matter to the goals, unless the fields that were `asked` cover them.
+    pub(super) fn ask_choices(&self, asked: &[&AnswerField]) -> Result<Vec<AnswerField>, String> {
+        let Ok(subject) = self.subject() else {
             return Ok(Vec::new());
         };
         let (goals, used, mut fields) = (
@@ -215,7 +212,7 @@ impl ReviewDraft<'_> {
             }));
             let is_listed = related
                 .iter()
-                .any(|part| parts.iter().any(|it| it.name == part_key(&part.name)));
+                .any(|part| asked.iter().any(|it| it.name == part_key(&part.name)));
             let is_given = |index: BoxIndex| {
                 self.applied
                     .get(&index)
@@ -233,16 +230,10 @@ impl ReviewDraft<'_> {
             };
             let key = format!("{}.{setting}", subject.graph.boxes[index].id);
             if fields.len() == ASKED_SETTINGS_MAX
-                || fields.iter().any(|it| it.name == key)
+                || (fields.iter().chain(asked.iter().copied())).any(|it| it.name == key)
                 || !goals.iter().any(|it| subject.suspects(choice, it.harm()))
             {
                 continue;
-            }
-            let is_written = subject.graph.drawing.boxes[index]
-                .settings
-                .contains_key(setting);
-            if !is_written && related.iter().any(|it| self.affirms(&it.name)) {
-                subject.suggest(index, &one_setting(setting, &choice.safe[setting]));
             }
             let each = &subject.graph.boxes[index];
             let value = running_value(each, setting);
@@ -271,7 +262,6 @@ impl ReviewDraft<'_> {
                 ));
             }
         }
-        self.document.drawing = subject.drawing;
         Ok(fields)
     }
 

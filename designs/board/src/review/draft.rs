@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
-    BoxIndex, DesignDocument, DesignDrawing, DrawingFormat, ImportedDesign, SettingsByName, Stance,
-    WrittenSettings, import_diagram, mentioned_parts, mentioned_phrase,
+use kvorum_design::{
+    BoxIndex, DesignDocument, DesignDrawing, DrawingFormat, DrawnGroup, ImportedDesign,
+    SettingsByName, WrittenSettings, import_diagram,
 };
 use kvorum_estimator::Catalog;
 
@@ -12,11 +12,12 @@ use super::records::{AnswerChoice, AnswerField, ReviewAnswers};
 use super::rules::{OTHER_PROBLEM, problem_rule};
 use super::store::{UNKNOWN, part_key};
 use super::subject::{
-    ALTERED, ASSUMED, PROBLEM, ReviewSubject, SOURCE, is_assumed, mark_value, problem_of,
+    ALTERED, ASSUMED, PROBLEM, ReviewSubject, SOURCE, UNANSWERED, is_assumed, mark_value,
+    problem_of,
 };
 use crate::design::add_operations;
+use crate::file::open_text;
 use crate::scenario;
-use crate::{BoardMode, convert};
 
 /// The number of boxes that describe a diagram in the list of choices.
 const NAMED_BOXES_MAX: usize = 4;
@@ -37,8 +38,10 @@ pub(super) struct ReviewDraft<'a> {
     /// The answers that no question has taken yet.
     pub(super) answers: ReviewAnswers,
     pub(super) catalog: &'a Catalog,
-    /// Whether the notes affirm each part that they mention, by its name. A planned part isn't there yet.
-    pub(super) noted_parts: BTreeMap<String, bool>,
+    /// The names of the parts that a saved review assumes to be absent.
+    pub(super) lacking_parts: Vec<String>,
+    /// The names of the required answers that the design file was saved without.
+    unanswered: Vec<String>,
     /// The answers that have been applied as settings.
     pub(super) applied: BTreeMap<BoxIndex, WrittenSettings>,
 }
@@ -76,8 +79,30 @@ impl AnswerField {
             value: value.to_owned(),
             text,
             is_stated,
+            is_required: false,
+            quotes: Vec::new(),
             choices,
         }
+    }
+
+    /// Returns a field that decides the verdicts, and so has no suggestion.
+    pub(super) fn required(
+        name: &str,
+        label: &str,
+        answer: Option<&String>,
+        choices: Vec<AnswerChoice>,
+    ) -> Self {
+        let value = answer.map_or("", |it| it);
+        Self {
+            is_required: true,
+            ..Self::new(name, label, value, answer.is_some(), choices)
+        }
+    }
+
+    /// Returns whether the review can't run for lack of this answer.
+    #[must_use]
+    pub fn is_missing(&self) -> bool {
+        self.is_required && !self.is_stated
     }
 }
 
@@ -155,25 +180,14 @@ fn ask_diagram(
 }
 
 /// Converts the older entries of `[review]`, and returns the parts that they list as lacking.
-fn convert_older_entries(drawing: &mut DesignDrawing) -> BTreeMap<String, bool> {
+fn convert_older_entries(drawing: &mut DesignDrawing) -> Vec<String> {
     let review = drawing.review.clone();
     let list = |entry: &str| review.get(entry).into_iter().flat_map(|it| it.split(", "));
     drawing
         .review
         .retain(|name, _| !OLDER_ENTRIES.contains(&name.as_str()));
     list("unmentioned").for_each(|it| mark_value(drawing, &part_key(it), UNKNOWN, false));
-    list("lacking").map(|it| (it.to_owned(), false)).collect()
-}
-
-/// Returns the problem whose ID or title is in the first line of the notes. The longest name wins.
-fn find_named_problem(notes: &str) -> Option<&'static str> {
-    let line = notes.lines().find(|it| !it.trim().is_empty())?;
-    let names = scenario::all().iter().flat_map(|it| {
-        [it.id.as_str(), it.title.trim_start_matches("Distributed ")]
-            .map(|name| (name, it.id.as_str()))
-    });
-    let named = names.filter(|(name, _)| mentioned_phrase(line, &[name]) == Some(Stance::Affirmed));
-    named.max_by_key(|(name, _)| name.len()).map(|(_, id)| id)
+    list("lacking").map(str::to_owned).collect()
 }
 
 impl<'a> ReviewDraft<'a> {
@@ -188,16 +202,17 @@ impl<'a> ReviewDraft<'a> {
             let (imported, fields) = ask_diagram(text, answers.remove("diagram"))?;
             (imported.document.clone(), Some(imported), fields)
         } else {
-            let file = convert::to_graph_file(text, BoardMode::Sandbox)?;
+            let file = open_text(text)?;
             (
                 DesignDocument::parse(&file).map_err(|it| it.message)?,
                 None,
                 Vec::new(),
             )
         };
-        let mut noted_parts = convert_older_entries(&mut document.drawing);
+        let lacking_parts = convert_older_entries(&mut document.drawing);
         let is_known = |name: &str| {
-            [ALTERED, SOURCE, PROBLEM, "diagram"].contains(&name) || name.starts_with(ASSUMED)
+            [ALTERED, SOURCE, PROBLEM, UNANSWERED, "diagram"].contains(&name)
+                || name.starts_with(ASSUMED)
         };
         if let Some(name) = document.drawing.review.keys().find(|it| !is_known(it)) {
             return Err(format!("review: there is no entry {name:?}; remove it"));
@@ -208,25 +223,19 @@ impl<'a> ReviewDraft<'a> {
             document.drawing.review.set("diagram", value);
         }
         if let Some(sketch) = imported.as_ref().filter(|it| !it.guesses.is_empty()) {
-            let review = &mut document.drawing.review;
-            review.set(SOURCE, sketch.format.name().to_owned());
-            let mentions = mentioned_parts(&sketch.author_text).into_iter();
-            noted_parts
-                .extend(mentions.map(|it| (it.part.name.clone(), it.stance == Stance::Affirmed)));
-            // Every store has last write wins, so choosing it means going without the alternative.
-            if noted_parts.get("last write wins") == Some(&true) {
-                noted_parts
-                    .entry("version vectors".to_owned())
-                    .or_insert(false);
-            }
+            (document.drawing.review).set(SOURCE, sketch.format.name().to_owned());
         }
+        let unanswered = document.drawing.review.remove(UNANSWERED);
+        let unanswered = unanswered.iter().flat_map(|it| it.split(", "));
+        let unanswered = unanswered.map(str::to_owned).collect();
         Ok((
             Self {
                 document,
                 imported,
                 answers,
                 catalog,
-                noted_parts,
+                lacking_parts,
+                unanswered,
                 applied: BTreeMap::new(),
             },
             fields,
@@ -242,8 +251,18 @@ impl<'a> ReviewDraft<'a> {
         ReviewSubject::new(self.document.drawing.clone(), self.catalog)
     }
 
-    pub(super) fn affirms(&self, part: &str) -> bool {
-        self.noted_parts.get(part) == Some(&true)
+    pub(super) fn groups(&self) -> &[DrawnGroup] {
+        self.sketch().map_or(&[], |it| &it.groups)
+    }
+
+    /// Returns whether the text itself lacks any of the required answers.
+    pub(super) fn is_undecided(&self) -> bool {
+        self.sketch().is_some() || !self.unanswered.is_empty()
+    }
+
+    /// Returns whether the text itself lacks this required answer.
+    pub(super) fn is_open(&self, name: &str) -> bool {
+        self.sketch().is_some() || self.unanswered.iter().any(|it| it == name)
     }
 
     /// Takes the answer to a question with fixed choices, each of which is a value and its label.
@@ -281,11 +300,7 @@ impl<'a> ReviewDraft<'a> {
         }
         let is_known = is_fixed || drawing.review.contains_key(PROBLEM);
         let is_stated = given.is_some() || is_known && !is_assumed(drawing, PROBLEM, &earlier);
-        let sketch = self
-            .sketch()
-            .filter(|_| !is_known && drawing.claims.is_empty());
-        let named = sketch.and_then(|it| find_named_problem(&it.author_text));
-        let problem = given.unwrap_or_else(|| named.unwrap_or(&earlier).to_owned());
+        let (is_required, problem) = (self.is_open(PROBLEM), given.unwrap_or(earlier.clone()));
         let ids = Vec::from_iter(
             scenario::all()
                 .iter()
@@ -316,9 +331,11 @@ impl<'a> ReviewDraft<'a> {
             .iter()
             .map(|it| AnswerChoice::new(it, &problem_title(it)))
             .collect();
-        Ok(vec![AnswerField::new(
-            PROBLEM, "Problem", &problem, is_stated, choices,
-        )])
+        let answer = is_stated.then_some(&problem);
+        Ok(vec![match is_required {
+            true => AnswerField::required(PROBLEM, "Problem", answer, choices),
+            false => AnswerField::new(PROBLEM, "Problem", &problem, is_stated, choices),
+        }])
     }
 }
 

@@ -3,16 +3,16 @@
 //! A failure rests on a design choice if its counterexample passes once that choice is undone. The finding then starts
 //! with "If", unless the author has confirmed the choice.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxIndex, DesignDocument, GraphBox, SystemGuarantee, capitalize, format_bytes,
     format_count, to_settings,
 };
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held};
-use kvorum_design_check::internal::{
+use kvorum_design_check::ClaimVerdict::{Fails, Holds};
+use kvorum_design_check::{
     CheckEffort, CheckResult, DesignChoice, DesignHarm, EditableDesign, FoundCause,
     LOAD_FAULT_PREFIX, SYSTEM_FAULT_PREFIX, find_cause, find_cause_of_run, find_fix, join_with_and,
 };
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use super::goals::{FailingDesign, ReviewGoal};
 use super::records::ReviewFinding;
@@ -75,7 +75,7 @@ impl<'a> GoalOutcome<'a> {
             subject: subject.clone(),
             cause: None,
         };
-        if outcome.result.status == Fell {
+        if outcome.result.status == Fails {
             outcome.cause = (outcome.find_shape()).or_else(|| outcome.find_choice(progress));
         }
         outcome
@@ -138,7 +138,7 @@ impl<'a> GoalOutcome<'a> {
             Some(busiest) => find_cause(subject, &is_suspect, &mut |it| {
                 goal.check(it, CheckEffort::WithoutRandomRuns, progress)
                     .status
-                    != Fell
+                    != Fails
                     || bottleneck(goal, it) != busiest
             }),
             None => find_cause_of_run(subject, result, &is_suspect, &mut |it, effort| {
@@ -199,12 +199,12 @@ impl<'a> GoalOutcome<'a> {
         self.goal
             .check(&changed, CheckEffort::WithoutRandomRuns, &mut || {})
             .status
-            == Fell
+            == Fails
     }
 
     fn is_due_to_skew(&self) -> bool {
         matches!(self.goal, ReviewGoal::Peak)
-            && self.result.status == Fell
+            && self.result.status == Fails
             && !self.fails_with(&[("skew", "0")])
     }
 
@@ -264,7 +264,7 @@ impl<'a> GoalOutcome<'a> {
                     .then(|| "the boxes have their assumed settings".to_owned()),
             ),
         }
-        (self.result.status == Fell && !clauses.is_empty()).then(|| join_with_and(&clauses))
+        (self.result.status == Fails && !clauses.is_empty()).then(|| join_with_and(&clauses))
     }
 
     /// Returns whether a sketch fails because of how its clients behave, which is the same for every drawing.
@@ -276,7 +276,7 @@ impl<'a> GoalOutcome<'a> {
     /// Returns whether a sketch's failure may be due only to the review's own guesses. It is then a question, not a finding.
     pub(super) fn is_doubtful(&self) -> bool {
         let subject = &self.subject;
-        if self.result.status != Fell
+        if self.result.status != Fails
             || !subject.is_sketch()
             || matches!(self.goal, ReviewGoal::Claimed(_))
         {
@@ -398,7 +398,7 @@ impl<'a> GoalOutcome<'a> {
             };
             advice.extend((!advice.contains(&own)).then_some(own));
             let next = Self::new(&undone, self.goal.clone(), progress);
-            if next.result.status == Held {
+            if next.result.status == Holds {
                 return Some(TestedFix {
                     advice,
                     design: *undone,
@@ -425,7 +425,7 @@ impl<'a> GoalOutcome<'a> {
             .into_iter()
             .filter_map(|it| self.subject.edited(&it))
         {
-            let mut passes = |effort| self.goal.check(&repaired, effort, progress).status == Held;
+            let mut passes = |effort| self.goal.check(&repaired, effort, progress).status == Holds;
             if passes(CheckEffort::default()) {
                 return Some(fix(repaired, true));
             }
@@ -471,7 +471,7 @@ impl<'a> GoalOutcome<'a> {
         let broken = others.find(|it| {
             it.check(fixed, CheckEffort::WithoutRandomRuns, progress)
                 .status
-                == Fell
+                == Fails
         });
         sentences.extend(
             broken.map(|it| format!("The price is that \"{}\" then fails.", it.name(fixed))),

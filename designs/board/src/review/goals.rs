@@ -1,16 +1,15 @@
 //! Lists what a reviewed design has to do, and passes each goal to the judge.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, ClaimScope, DesignDrawing, DesignGraph, SettingsByName, StoreClaim, SystemClaim,
     SystemGuarantee, format_count, part_table,
 };
-use kvorum_design_check::internal::{
+use kvorum_design_check::{
     CheckContext, CheckEffort, CheckResult, DesignHarm, DrawingEdits, EditableDesign, FaultClass,
     FixableDesign, LoadDemand, check, judge_load_run, running_value,
 };
-use kvorum_design_scenarios::internal::methods::*;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::size_primaries;
+use kvorum_load_model::size_primaries;
 
 use super::rules::{HotKey, rules};
 use super::subject::{ReviewSubject, problem_of};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, DesignDrawing, DrawnBox, NO_OPERATIONS, SettingsByName, StorePart, capitalize,
     find_preset,
 };

@@ -3,13 +3,14 @@
 //! A path lists boxes in the order in which a request reaches them. Each is called by the nearest earlier box that has an
 //! arrow to it, so "api, cache, db" can mean a cache beside the API or in front of the database, as it is drawn.
 
-use kvorum_design::internal::BehaviorKind::{Cache, Client, Limiter, Queue, Store};
-use kvorum_design::internal::{
+use kvorum_design::BehaviorKind::{Cache, Client, Limiter, Queue, Store};
+use kvorum_design::{
     BoxIndex, DataRole, DesignDrawing, DesignGraph, DrawnArrow, DrawnBox, FlowStep, HOLDS_SETTING,
     NO_OPERATIONS, SettingsByName, StorePart, arrows_of_steps, find_preset,
 };
 
 use super::draft::{ReviewDraft, main_operations};
+use super::holders::OTHER_DATA;
 use super::records::{AnswerChoice, AnswerField};
 use super::subject::{ALTERED, is_assumed, mark_value, problem_of};
 use crate::scenario;
@@ -161,11 +162,11 @@ impl PathReader<'_> {
             })
     }
 
-    fn preset(&self, id: &str) -> Option<&'static kvorum_design::internal::BoxPreset> {
+    fn preset(&self, id: &str) -> Option<&'static kvorum_design::BoxPreset> {
         find_preset(&self.drawing.boxes[self.drawing.box_index(id)?].kind)
     }
 
-    fn kind(&self, id: &str) -> kvorum_design::internal::BehaviorKind {
+    fn kind(&self, id: &str) -> kvorum_design::BehaviorKind {
         self.preset(id).map_or(Client, |it| it.behavior)
     }
 
@@ -345,8 +346,9 @@ impl PathReader<'_> {
         Ok(calls)
     }
 
-    /// Returns the drawing in which each arrow carries exactly the operations that make its call.
-    fn pin_calls(&self, paths: &[(&str, Vec<PathCall>)]) -> DesignDrawing {
+    /// Returns the drawing in which each arrow carries exactly the operations that make its call. With
+    /// `keeps_holds`, an answer has said which stores have the values, so a path doesn't overrule that.
+    fn pin_calls(&self, paths: &[(&str, Vec<PathCall>)], keeps_holds: bool) -> DesignDrawing {
         let mut drawing = self.drawing.clone();
         let calls = Vec::from_iter(paths.iter().flat_map(|it| &it.1));
         let makes = |arrow: &DrawnArrow, [from, to]: &PathCall| {
@@ -423,9 +425,10 @@ impl PathReader<'_> {
                         it[0] == *from && it[1] != *to && self.kind(&it[1]).holds_values()
                     })
             });
-            drawn
-                .settings
-                .retain(|name, value| has_rules || name != HOLDS_SETTING || value != "other");
+            let is_kept = keeps_holds && self.kind(&drawn.id) == Store;
+            if !has_rules && !is_kept {
+                (drawn.settings).retain(|name, value| name != HOLDS_SETTING || value != OTHER_DATA);
+            }
             if self
                 .preset(&drawn.id)
                 .is_some_and(|it| it.settings.contains_key("operations"))
@@ -495,7 +498,7 @@ impl ReviewDraft<'_> {
             ));
         }
         if is_changed {
-            self.document.drawing = reader.pin_calls(&paths);
+            self.document.drawing = reader.pin_calls(&paths, self.is_undecided());
             settle_homes(&mut self.document.drawing);
             let has_data = |calls: &[PathCall]| calls.iter().any(|it| reader.carries_data(it));
             if !paths.iter().all(|it| has_data(&it.1)) {

@@ -1,9 +1,9 @@
 //! What a review asks and reports. The types of the page, Python and Java are generated from these, so their names,
 //! fields and comments are public.
 
-use kvorum_design::internal::WrittenSettings;
-use kvorum_design_check::internal::CounterexampleStep;
-use serde::{Deserialize, Serialize};
+use kvorum_design::WrittenSettings;
+use kvorum_design_check::{ClaimVerdict, CounterexampleStep};
+use serde::Serialize;
 
 /// The questions about a drawing, and the design that the answers so far give.
 #[derive(Clone, Debug, Serialize)]
@@ -19,7 +19,7 @@ pub struct ReviewQuestions {
 /// One question about a drawing.
 #[derive(Clone, Debug, Serialize)]
 pub struct DrawingQuestion {
-    /// `diagram`, `problem`, `kinds`, `replication`, `paths`, `waits`, `traffic`, `parts` or `details`.
+    /// `diagram`, `problem`, `kinds`, `values`, `replication`, `copies`, `quorums`, `paths`, `waits`, `traffic`, `parts` or `details`.
     pub id: &'static str,
     /// The question.
     pub text: &'static str,
@@ -30,16 +30,20 @@ pub struct DrawingQuestion {
 /// One value that a question asks for.
 #[derive(Clone, Debug, Serialize)]
 pub struct AnswerField {
-    /// The answer's name, such as `problem`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`.
+    /// The answer's name, such as `problem`, `values`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`.
     pub name: String,
     /// What the value means.
     pub label: String,
-    /// The given answer, or else the suggested one. A path is a list of box IDs with commas, or `none`.
+    /// The given answer, or else the suggested one, or else empty. A path and `values` are lists of box IDs with commas.
     pub value: String,
     /// That answer in words.
     pub text: String,
-    /// Whether an answer or a design file gave the value. A drawing and its notes only suggest one.
+    /// Whether an answer or a design file gave the value. A drawing only suggests one.
     pub is_stated: bool,
+    /// Whether the review checks nothing until this value is stated.
+    pub is_required: bool,
+    /// The drawing's labels that state the value. If they disagree, nothing is suggested.
+    pub quotes: Vec<String>,
     /// The possible answers. For traffic these are only offers, and for a path they are the boxes.
     pub choices: Vec<AnswerChoice>,
 }
@@ -74,7 +78,7 @@ pub struct DesignReview {
     pub description: String,
     /// The questions that an interviewer asks about any design for this problem.
     pub standard_questions: Vec<String>,
-    /// Whether the problem, the kinds, the replication, the rate and the data are confirmed. A design file confirms them.
+    /// Whether the required answers, the kinds, the rate and the data are confirmed. A design file confirms them.
     pub is_confirmed: bool,
 }
 
@@ -114,18 +118,6 @@ pub struct ReviewCheck {
     pub assumption: Option<String>,
     /// The extent of the search, the cause of the failure, or the reason why the verdict is unknown.
     pub summary: String,
-}
-
-/// The outcome of a check.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum ClaimVerdict {
-    /// No run contradicted the claim. This is evidence, not proof.
-    Holds,
-    /// A run contradicted the claim.
-    Fails,
-    /// The runs couldn't test the claim. This never passes.
-    Unknown,
 }
 
 /// A value that a review uses.

@@ -1,8 +1,8 @@
 //! Proposes the fixes that the judge's search lacks, because they add a box or change its kind. The caller tests each one before it offers it.
 
-use kvorum_design::internal::BehaviorKind::{Client, Service, Worker};
-use kvorum_design::internal::{BoxIndex, find_preset};
-use kvorum_design_check::internal::{DrawingEdits, EditableDesign, EditedPlace};
+use kvorum_design::BehaviorKind::{Client, Service, Worker};
+use kvorum_design::{BoxIndex, find_preset};
+use kvorum_design_check::{DrawingEdits, EditableDesign, EditedPlace};
 
 use super::shapes::PathShape;
 use super::subject::ReviewSubject;

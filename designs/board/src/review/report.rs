@@ -1,34 +1,22 @@
 //! Builds the one report that the page, the command, Python and Java show.
 
-use kvorum_design::internal::{
-    BehaviorKind, DesignDocument, PartSpec, SystemGuarantee, arrows_of_steps,
-};
-use kvorum_design_check::internal::ClaimStatus::{self, Fell, Held};
-use kvorum_design_check::internal::{CheckResult, DesignHarm, design_choices, join_with_and};
+use kvorum_design::{BehaviorKind, DesignDocument, PartSpec, SystemGuarantee, arrows_of_steps};
+use kvorum_design_check::ClaimVerdict::{self, Fails, Holds};
+use kvorum_design_check::{CheckResult, DesignHarm, design_choices, join_with_and};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use super::findings::GoalOutcome;
 use super::goals::{ReviewGoal, list_goals};
 use super::paths::{describe_path, is_reordered};
-use super::records::{ClaimVerdict, DesignReview, ReviewCheck};
+use super::records::{DesignReview, ReviewCheck};
 use super::shapes::PathShape;
 use super::store::UNKNOWN;
-use super::subject::{ALTERED, ASSUMED, ReviewSubject, box_name};
-use super::text::{ReportLine, describe_outcome};
+use super::subject::{ALTERED, ASSUMED, ReviewSubject, UNANSWERED, box_name};
+use super::text::describe_outcome;
 use super::values::{describe_capacity, is_at_size_limit, list_values};
 
 const FINDINGS_MAX: usize = 3;
-
-impl From<ClaimStatus> for ClaimVerdict {
-    fn from(status: ClaimStatus) -> Self {
-        match status {
-            Held => Self::Holds,
-            Fell => Self::Fails,
-            ClaimStatus::Untested => Self::Unknown,
-        }
-    }
-}
 
 /// Reviews the design file that the questions gave, and calls `progress` after each run.
 ///
@@ -41,12 +29,15 @@ pub fn review_design(
 ) -> Result<DesignReview, String> {
     let document = DesignDocument::parse(design).map_err(|it| it.message)?;
     let subject = ReviewSubject::new(document.drawing.clone(), catalog)?;
+    if let Some(names) = subject.drawing.review.get(UNANSWERED) {
+        return review_unanswered(&subject, design, names);
+    }
     let load =
         run_or_reuse(&ReviewGoal::Peak.loaded_graph(&subject), catalog).map_err(|it| it.message)?;
     let goals = list_goals(&subject)?.into_iter();
     let mut outcomes = Vec::from_iter(goals.map(|it| GoalOutcome::new(&subject, it, progress)));
     let is_peak_failure =
-        |it: &GoalOutcome<'_>| matches!(it.goal, ReviewGoal::Peak) && it.result.status == Fell;
+        |it: &GoalOutcome<'_>| matches!(it.goal, ReviewGoal::Peak) && it.result.status == Fails;
     let is_overloaded = outcomes.iter().any(is_peak_failure);
     let busiest = subject.graph.find_box(&load.bottleneck.id);
     let is_too_large = busiest.is_some_and(|it| is_at_size_limit(&load, &subject.graph.boxes[it]));
@@ -77,8 +68,8 @@ pub fn review_design(
     outcomes.sort_by_cached_key(GoalOutcome::severity);
     let with_status = |status| outcomes.iter().filter(move |it| it.result.status == status);
     let (held, failed) = (
-        Vec::from_iter(with_status(Held).map(|it| &it.goal)),
-        Vec::from_iter(with_status(Fell)),
+        Vec::from_iter(with_status(Holds).map(|it| &it.goal)),
+        Vec::from_iter(with_status(Fails)),
     );
     let mut findings = Vec::new();
     for (position, each) in failed.iter().enumerate() {
@@ -115,7 +106,7 @@ pub fn review_design(
             it.verdict != ClaimVerdict::Holds,
         )
     });
-    let mut review = DesignReview {
+    let review = DesignReview {
         headline: describe_outcome(findings.len(), &checks),
         findings,
         checks,
@@ -127,12 +118,37 @@ pub fn review_design(
         standard_questions,
         is_confirmed: subject.list_unconfirmed().is_empty(),
     };
-    let lines = review.lines().into_iter().map(|line| match line {
-        ReportLine::Title(title) => format!("\n{title}"),
-        ReportLine::Item(lead, text, _) => lead + &text,
+    Ok(review.with_description())
+}
+
+/// Runs nothing, because any verdict would rest on a guess about what the drawing means.
+fn review_unanswered(
+    subject: &ReviewSubject<'_>,
+    design: &str,
+    names: &str,
+) -> Result<DesignReview, String> {
+    let checks = list_goals(subject)?.into_iter().map(|goal| ReviewCheck {
+        claim: goal.name(subject),
+        verdict: ClaimVerdict::Unknown,
+        assumption: None,
+        summary: "It didn't run, because a required answer is missing.".to_owned(),
     });
-    review.description = Vec::from_iter(lines).join("\n");
-    Ok(review)
+    let review = DesignReview {
+        headline: "Kvorum checked nothing, because it needs more answers about this drawing."
+            .to_owned(),
+        findings: Vec::new(),
+        warnings: Vec::new(),
+        checks: checks.collect(),
+        capacity: vec![format!(
+            "There are no findings and no bill without these answers: {names}."
+        )],
+        values: Vec::new(),
+        design: design.to_owned(),
+        description: String::new(),
+        standard_questions: Vec::new(),
+        is_confirmed: false,
+    };
+    Ok(review.with_description())
 }
 
 fn name_parts<'a>(parts: impl Iterator<Item = &'a PartSpec>) -> Option<String> {
@@ -197,11 +213,11 @@ impl GoalOutcome<'_> {
     fn to_check(&self) -> ReviewCheck {
         let mut check = ReviewCheck {
             claim: self.goal.name(&self.subject),
-            verdict: self.result.status.into(),
+            verdict: self.result.status,
             assumption: self.assumption(),
             summary: self.result.summary(),
         };
-        if self.result.status == Held {
+        if self.result.status == Holds {
             let open = self.list_open_premises();
             if !open.is_empty() || !self.subject.list_unconfirmed().is_empty() {
                 check.verdict = ClaimVerdict::Unknown;

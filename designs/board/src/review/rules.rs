@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::WrittenSettings;
-use kvorum_design_check::internal::DesignHarm;
+use kvorum_design::WrittenSettings;
+use kvorum_design_check::DesignHarm;
 use serde::Deserialize;
 
 use super::shapes::PathShape;
-use crate::data::{BOARD_DATA, REVIEW_RULES};
 
 /// The ID of the problem that has no scenario.
 pub(super) const OTHER_PROBLEM: &str = "other";
@@ -75,7 +74,8 @@ pub(super) struct ShapeRule {
 
 pub(super) fn rules() -> &'static ReviewRules {
     static RULES: LazyLock<ReviewRules> = LazyLock::new(|| {
-        toml::from_str(BOARD_DATA.text(REVIEW_RULES)).expect("review.toml must be valid")
+        toml::from_str(kvorum_data_files::text("designs/board/review.toml"))
+            .expect("review.toml must be valid")
     });
     &RULES
 }

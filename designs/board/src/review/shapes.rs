@@ -1,8 +1,8 @@
 //! Recognizes the arrangements of arrows that explain a failure which no single setting does.
 
-use kvorum_design::internal::BehaviorKind::{Cache, Queue};
-use kvorum_design::internal::{BoxIndex, DataRole, DesignGraph, FlowStep, OperationEffect};
-use kvorum_design_check::internal::waits_for;
+use kvorum_design::BehaviorKind::{Cache, Queue};
+use kvorum_design::{BoxIndex, DataRole, DesignGraph, FlowStep, OperationEffect};
+use kvorum_design_check::waits_for;
 use serde::Deserialize;
 
 /// The place of a box on the paths.

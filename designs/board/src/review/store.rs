@@ -1,27 +1,15 @@
-//! Asks how a store replicates, and which parts it has.
+//! Asks which parts a store has.
 
-use kvorum_design::internal::{
-    AUTO_NODES, BoxIndex, DesignDrawing, GraphBox, PartSpec, SettingsByName, StoreArchitecture,
-    WrittenSettings, capitalize, part_table,
+use kvorum_design::{
+    AUTO_NODES, BoxIndex, DesignDrawing, PartSpec, SettingsByName, StoreArchitecture,
+    WrittenSettings, part_table,
 };
-use kvorum_design_check::internal::running_value;
+use kvorum_design_check::running_value;
 
 use super::draft::ReviewDraft;
-use super::records::{AnswerChoice, AnswerField};
-use super::shapes::PathShape;
-use super::subject::{ASSUMED, ReviewSubject, box_name, mark_value, one_setting};
-
-const ARCHITECTURE: &str = "architecture";
-const ARCHITECTURES: [[&str; 2]; 3] = [
-    [
-        "primary",
-        "By a primary, which streams its writes to the replicas",
-    ],
-    ["raft", "By consensus, such as Raft or Paxos"],
-    ["leaderless", "Without a leader, as in Dynamo"],
-];
-/// Notes with one of these parts mean a key's first replica when they say "primary".
-const LEADERLESS_PARTS: [&str; 3] = ["hinted handoff", "read repair", "version vectors"];
+use super::literals::{ARCHITECTURE, REPLICATION, WRITE};
+use super::records::AnswerField;
+use super::subject::{ASSUMED, ReviewSubject, mark_value};
 
 const PRESENT: &str = "present";
 const ABSENT: &str = "absent";
@@ -31,14 +19,6 @@ pub(super) const UNKNOWN: &str = "unknown";
 /// Returns the name of the answer about a part.
 pub(super) fn part_key(name: &str) -> String {
     format!("part.{}", name.replace(' ', "-"))
-}
-
-/// Returns whether the drawing leaves open how a box replicates. The name of a product settles that.
-pub(super) fn has_open_replication(each: &GraphBox) -> bool {
-    each.preset.name == "store"
-        && !each.is_open()
-        && each.managed_product().is_none()
-        && each.as_store().is_some_and(|it| it.replication > 1)
 }
 
 impl ReviewSubject<'_> {
@@ -116,111 +96,7 @@ impl ReviewSubject<'_> {
 }
 
 impl ReviewDraft<'_> {
-    fn suggest_architecture(&self, subject: &ReviewSubject<'_>, each: &GraphBox) -> String {
-        let is_written = subject
-            .members(each)
-            .any(|it| it.settings.contains_key(ARCHITECTURE));
-        let has_primary = each.drawn_nodes.iter().any(|it| it.leads)
-            || self.affirms("primary") && !LEADERLESS_PARTS.iter().any(|it| self.affirms(it));
-        match self.sketch() {
-            Some(_) if !is_written && self.affirms("raft") => "raft".to_owned(),
-            Some(_) if !is_written && has_primary => "primary".to_owned(),
-            _ => running_value(each, ARCHITECTURE),
-        }
-    }
-
-    /// Asks whether a cache that is the whole design has replicas. If so, it runs as a store in memory.
-    fn ask_cache_replicas(
-        &mut self,
-        subject: &ReviewSubject<'_>,
-        cache: BoxIndex,
-    ) -> Result<AnswerField, String> {
-        let each = &subject.graph.boxes[cache];
-        let choices = [
-            ["no", "It keeps one copy of each key"],
-            ["yes", "Each node is a primary with a replica"],
-        ];
-        let suggested = if self.affirms("replication") {
-            "yes"
-        } else {
-            "no"
-        };
-        let field = self.take_choice(
-            &format!("{}.replicates", each.id),
-            &capitalize(&box_name(each)),
-            suggested,
-            &choices,
-        )?;
-        if field.value == "yes" {
-            let mut drawings = subject
-                .repair_shape(PathShape::OnlyCache, cache)
-                .into_iter();
-            match drawings.find(|it| it.drawing().read().is_ok()) {
-                Some(edits) => self.document.drawing = edits.drawing().clone(),
-                None if field.is_stated => {
-                    return Err(format!(
-                        "{}: this cache can't run with replicas; answer no",
-                        field.name
-                    ));
-                }
-                None => {}
-            }
-        }
-        Ok(field)
-    }
-
-    pub(super) fn ask_replication(&mut self) -> Result<Vec<AnswerField>, String> {
-        let (Ok(mut subject), mut fields) = (self.subject(), Vec::new()) else {
-            return Ok(Vec::new());
-        };
-        let used = subject.used_boxes();
-        if let Some(&cache) = used
-            .iter()
-            .find(|&&it| PathShape::OnlyCache.fits(&subject.graph, it))
-        {
-            return Ok(Vec::from_iter(
-                self.sketch()
-                    .is_some()
-                    .then(|| self.ask_cache_replicas(&subject, cache))
-                    .transpose()?,
-            ));
-        }
-        for index in used {
-            let each = subject.graph.boxes[index].clone();
-            let given = self
-                .given_settings(&subject)
-                .remove(&index)
-                .unwrap_or_default();
-            if !has_open_replication(&each) || given.contains_key("parts") {
-                continue;
-            }
-            // The answer decides where reads go, so it has to apply before the paths. `apply_settings` reports its errors.
-            let (suggested, answer) = (
-                self.suggest_architecture(&subject, &each),
-                given.get(ARCHITECTURE),
-            );
-            let value = answer.unwrap_or(&suggested);
-            let is_stated =
-                answer.is_some() || self.sketch().is_none() && subject.states(index, ARCHITECTURE);
-            if *value != running_value(&each, ARCHITECTURE)
-                && let Ok(changed) =
-                    subject.with_settings(index, &one_setting(ARCHITECTURE, value), is_stated)
-            {
-                subject = changed;
-            }
-            fields.push(AnswerField::new(
-                &format!("{}.{ARCHITECTURE}", each.id),
-                &capitalize(&box_name(&each)),
-                answer.unwrap_or(&running_value(&subject.graph.boxes[index], ARCHITECTURE)),
-                is_stated,
-                AnswerChoice::list(&ARCHITECTURES),
-            ));
-        }
-        self.document.drawing = subject.drawing;
-        Ok(fields)
-    }
-
-    /// Lists the usual parts of such a store, and any other that its author mentions.
+    /// Lists the usual parts of such a store, and any other that has its own box.
     pub(super) fn ask_parts(&mut self) -> Result<Vec<AnswerField>, String> {
         let Some((store, mut subject)) = self
             .subject()
@@ -238,35 +114,39 @@ impl ReviewDraft<'_> {
         plain.add_box("store", "store", &[(ARCHITECTURE, &architecture)]);
         let usual = plain.list_parts("store").unwrap_or_default();
         // A primary's quorum is a question of its own, about asynchronous replication.
+        let is_undecided = self.is_undecided();
         let is_listed = |part: &&PartSpec| {
-            !part.is_built_in
+            let is_asked = [REPLICATION, WRITE]
+                .iter()
+                .any(|it| part.sets.contains_key(*it));
+            let is_covered = part.is_built_in || is_undecided && is_asked;
+            !is_covered
                 && !part.sets.contains_key(ARCHITECTURE)
-                && (!part.sets.contains_key("write")
+                && (!part.sets.contains_key(WRITE)
                     || architecture == StoreArchitecture::Leaderless.word())
         };
         for part in part_table().parts.iter().filter(is_listed) {
             let (key, runs) = (part_key(&part.name), subject.runs_part(store, part));
-            let (running, noted) = (
-                if runs { PRESENT } else { ABSENT },
-                self.noted_parts.get(&part.name),
-            );
+            let running = if runs { PRESENT } else { ABSENT };
+            let drawn = self.sketch().and(subject.drawing.find_part_box(part));
+            let quotes = Vec::from_iter(drawn.map(|it| it.name().to_owned()));
+            let shown = match self.lacking_parts.contains(&part.name) {
+                true => Some(ABSENT),
+                false => drawn.map(|_| PRESENT),
+            };
             let assumed = subject.assumed_answer(part);
             let is_known =
-                runs || noted.is_some() || assumed.is_some() || self.answers.contains_key(&key);
+                runs || shown.is_some() || assumed.is_some() || self.answers.contains_key(&key);
             if !is_known && usual.iter().all(|it| it.part != part) {
                 continue;
             }
-            let written = &subject.graph.drawing.boxes[store].settings;
-            let (suggested, is_stated) = match (noted, assumed) {
+            let (suggested, is_stated) = match (shown, assumed) {
                 _ if subject.states_part(store, part) => (running, true),
-                (Some(true), _) => (PRESENT, false),
-                (Some(false), _) => (ABSENT, false),
+                (Some(value), _) => (value, false),
                 (_, Some(UNKNOWN)) if runs => (UNKNOWN, false),
                 _ if self.sketch().is_none() => (running, assumed.is_none()),
-                _ if runs && part.sets.keys().all(|it| !written.contains_key(it)) => {
-                    (UNKNOWN, false)
-                }
-                _ => (running, false),
+                _ if runs => (UNKNOWN, false),
+                _ => (ABSENT, false),
             };
             let choices = [
                 [PRESENT, "Present"],
@@ -275,6 +155,7 @@ impl ReviewDraft<'_> {
             ];
             let mut field = self.take_choice(&key, &part.title, suggested, &choices)?;
             field.is_stated = (field.is_stated || is_stated) && field.value != UNKNOWN;
+            field.quotes = quotes;
             let changed = match field.value.as_str() {
                 PRESENT if !runs => subject.with_part(store, part, field.is_stated),
                 ABSENT if runs => match subject.without_part(store, part, field.is_stated) {

@@ -1,15 +1,15 @@
 //! A design under review, which knows whether each of its values is stated or assumed.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignDrawing, DesignGraph, DrawnBox, GraphBox,
     WrittenSettings, part_table,
 };
-use kvorum_design_check::internal::{DesignChoice, DesignHarm, DrawingEdits, EditableDesign};
+use kvorum_design_check::{DesignChoice, DesignHarm, DrawingEdits, EditableDesign};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::validate_graph;
+use kvorum_load_model::validate_graph;
 
+use super::replicas::has_open_replication;
 use super::rules::{OTHER_PROBLEM, ProblemRule, problem_rule};
-use super::store::has_open_replication;
 use crate::RunnableDesign;
 
 /// The entries of `[review]`. The last starts the name of each value that was assumed.
@@ -17,6 +17,8 @@ pub(super) const PROBLEM: &str = "problem";
 pub(super) const ALTERED: &str = "altered";
 pub(super) const SOURCE: &str = "source";
 pub(super) const ASSUMED: &str = "assumed.";
+/// The entry of `[review]` that names the required answers which are missing.
+pub const UNANSWERED: &str = "unanswered";
 
 #[derive(Clone)]
 pub(super) struct ReviewSubject<'a> {

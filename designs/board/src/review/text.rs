@@ -1,9 +1,10 @@
 //! Lays out a review as text.
 
-use kvorum_design::internal::count_with_noun;
-use kvorum_design_check::internal::caption_with_wait;
+use kvorum_design::count_with_noun;
+use kvorum_design_check::caption_with_wait;
 
-use super::records::{ClaimVerdict, DesignReview, ReviewCheck};
+use super::records::{DesignReview, ReviewCheck};
+use kvorum_design_check::ClaimVerdict;
 
 /// One paragraph of a report.
 #[derive(Clone, Debug)]
@@ -77,6 +78,15 @@ fn list_checks(checks: &[ReviewCheck]) -> Vec<ReportLine> {
 }
 
 impl DesignReview {
+    pub(super) fn with_description(mut self) -> Self {
+        let lines = self.lines().into_iter().map(|line| match line {
+            ReportLine::Title(title) => format!("\n{title}"),
+            ReportLine::Item(lead, text, _) => lead + &text,
+        });
+        self.description = Vec::from_iter(lines).join("\n");
+        self
+    }
+
     /// Returns the report's paragraphs, with the findings, verdicts and warnings first.
     #[must_use]
     pub fn lines(&self) -> Vec<ReportLine> {

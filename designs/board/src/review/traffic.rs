@@ -1,7 +1,7 @@
 //! Asks how much traffic and data there is. The review assumes the problem's typical figures until the user answers.
 
 use kvorum::base::internal::units::parse_size;
-use kvorum_design::internal::{
+use kvorum_design::{
     SettingsByName, WorkloadOptions, WrittenSettings, format_bytes, format_percent, round_to_digits,
 };
 

@@ -1,12 +1,12 @@
 //! Lists the values that a review rests on, and the bill that follows from them.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxIndex, GraphBox, ReplicaLevel, SettingsByName, format_bytes, format_count,
     format_dollars, format_percent,
 };
-use kvorum_design_check::internal::{design_choices, join_with_and, running_value};
+use kvorum_design_check::{design_choices, join_with_and, running_value};
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::choose_hardware;
+use kvorum_load_model::choose_hardware;
 
 use super::draft::problem_title;
 use super::paths::describe_path;

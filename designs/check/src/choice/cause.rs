@@ -1,12 +1,12 @@
 //! Finds the choice behind a failure by experiment: the failure goes away when some choices are undone, and stays if
 //! this one isn't among them.
 
-use kvorum_design::internal::BoxIndex;
+use kvorum_design::BoxIndex;
 use serde::{Deserialize, Serialize};
 
 use super::{DesignChoice, DesignHarm, design_choices};
 use crate::effort::CheckEffort;
-use crate::finding::ClaimStatus::{Fell, Held};
+use crate::finding::ClaimVerdict::{Fails, Holds};
 use crate::fix::EditableDesign;
 use crate::verdict::CheckResult;
 
@@ -87,7 +87,7 @@ pub fn name_cause_of_run<D: EditableDesign>(
             let mut result = check(changed, effort)?;
             let own = result.account.violation.as_ref();
             if own.is_some_and(|it| DesignHarm::of_anomaly(&it.anomaly) != seen) {
-                result.status = Held;
+                result.status = Holds;
             }
             Some(result)
         });
@@ -109,7 +109,7 @@ pub(crate) fn name_cause_among<D: EditableDesign>(
     let mut decides_run = |&(choice, index): &BoxChoice| {
         let changed = choice.undone(design, index).zip(shown.replay());
         let result = changed.and_then(|(changed, replay)| check(&changed, replay));
-        result.is_some_and(|it| it.status != Fell)
+        result.is_some_and(|it| it.status != Fails)
     };
     let first = (needed.len() > 1).then(|| needed.iter().position(&mut decides_run));
     let (choice, _) = needed.remove(first.flatten().unwrap_or(0));
@@ -185,8 +185,8 @@ pub fn find_cause_of_run<D: EditableDesign>(
 ) -> Option<FoundCause<D>> {
     let replay = shown.replay()?;
     let avoids_fault = |result: CheckResult| match result.status {
-        Fell => !result.resembles(shown),
-        status => status == Held,
+        Fails => !result.resembles(shown),
+        status => status == Holds,
     };
     // The sweep can miss what a random run found, and every edit would then seem to help.
     let effort = match check(design, CheckEffort::WithoutRandomRuns).is_some_and(avoids_fault) {
@@ -195,7 +195,7 @@ pub fn find_cause_of_run<D: EditableDesign>(
     };
     // An edit can get past the run by luck, as when it moves a replica. The same fault then breaks the claim elsewhere.
     find_cause(design, is_suspect, &mut |changed| {
-        check(changed, replay.clone()).is_some_and(|it| it.status != Fell)
+        check(changed, replay.clone()).is_some_and(|it| it.status != Fails)
             && check(changed, effort.clone()).is_some_and(avoids_fault)
     })
 }

@@ -5,7 +5,7 @@ mod cause;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignGraph, GraphBox, PartRule, PartSpec, ReplicaLevel,
     SystemClaim, SystemGuarantee, WrittenSettings, part_table,
 };
@@ -114,7 +114,8 @@ struct ChoiceTable {
 
 static TABLE: LazyLock<ChoiceTable> = LazyLock::new(|| {
     let mut table: ChoiceTable =
-        toml::from_str(include_str!("../../choices.toml")).expect("choices.toml must be valid");
+        toml::from_str(kvorum_data_files::text("designs/check/choices.toml"))
+            .expect("choices.toml must be valid");
     let has_row = |name: &String| table.choice.iter().any(|it| it.setting == *name);
     let parts = part_table().parts.iter();
     let others = parts.filter(|it| !it.sets.is_empty() && !it.sets.keys().any(has_row));

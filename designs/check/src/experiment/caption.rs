@@ -2,7 +2,7 @@
 
 use kvorum::blocking::internal::Narration;
 use kvorum::{Code, NodeId};
-use kvorum_design::internal::join_with_and;
+use kvorum_design::join_with_and;
 
 use super::moves::{MoveKind, StoreMove};
 use super::names::describe_holdings;

@@ -19,7 +19,7 @@ use kvorum::node::full_key;
 use kvorum::script::{RunOptions, Session, StepResult};
 use kvorum::sim::trace::TraceKeep;
 use kvorum::{Code, NodeId};
-use kvorum_scene::internal::{SceneFrame, SceneRecorder};
+use kvorum_scene::{SceneFrame, SceneRecorder};
 use serde::Serialize;
 
 pub use self::moves::{FIRST_KEY, FIRST_VALUE, MoveKind, StoreMove};

@@ -6,7 +6,7 @@ use kvorum::NodeId;
 use kvorum::blocking::Cluster;
 use kvorum::blocking::internal::Narrator;
 use kvorum::node::{Edit, full_key};
-use kvorum_design::internal::join_with_and;
+use kvorum_design::join_with_and;
 
 /// What one replica has of a key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

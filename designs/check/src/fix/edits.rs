@@ -2,8 +2,8 @@
 
 use core::ops::RangeInclusive;
 
-use kvorum_design::internal::BehaviorKind::{self, Cache, Client, Queue, Service, Store, Worker};
-use kvorum_design::internal::{
+use kvorum_design::BehaviorKind::{self, Cache, Client, Queue, Service, Store, Worker};
+use kvorum_design::{
     AvailableTo, DesignDrawing, DesignGraph, DrawnBox, GraphBox, OperationEffect, PartChange,
     PartSpec, ServiceClaim, StoreArchitecture, StoreClaim, SystemClaim, SystemGuarantee,
     WrittenSettings, find_preset, part_table,
@@ -20,8 +20,7 @@ const ARROW_SIZE: u32 = 5;
 const LAST_RESORT_SIZE: u32 = 50;
 
 /// The settings that don't carry over to another architecture.
-const PROTOCOL_SETTINGS: &str =
-    "conflict sloppy minreplicas read write vnodes placement purge grace writers leasereads";
+const PROTOCOL_SETTINGS: &str = "conflict sloppy minreplicas read write vnodes placement purge grace writers leasereads fsync evenzones failfast";
 /// The `route` with which a choice takes its own box off the paths.
 const AROUND_CACHE: &str = "around-cache";
 /// The `route` with which a choice sends its own box's misses to the main store.

@@ -6,11 +6,11 @@
 
 use core::fmt;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     DesignDrawing, DrawnArrow, DrawnBox, GraphBox, PartChange, PartSpec, SettingsByName,
     WrittenSettings, to_settings,
 };
-use kvorum_design_search::internal::join_with_and;
+use kvorum_design_search::join_with_and;
 
 use super::record::{DrawingEdits, PARTS, PlaceEdits};
 use crate::choice::running_value;

@@ -11,7 +11,7 @@ mod record;
 
 use core::cmp::Reverse;
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
+use kvorum_design::{DesignDrawing, DesignGraph, PartSpec, SystemClaim, WrittenSettings};
 
 pub(crate) use edits::apply_edit;
 pub use record::{DrawingEdits, EditedPlace};
@@ -20,7 +20,7 @@ use crate::choice::{
     DesignChoice, DesignHarm, design_choices, name_cause_among, name_cause_of_run,
 };
 use crate::effort::{CheckEffort, is_canceled};
-use crate::finding::ClaimStatus::{Fell, Held};
+use crate::finding::ClaimVerdict::{Fails, Holds};
 use crate::verdict::{CheckResult, RefutingRun};
 
 /// The most edits in one fix.
@@ -128,7 +128,7 @@ pub trait FixableDesign: EditableDesign {
     /// Returns whether a goal passes a check without random runs.
     fn seems_met(&self, goal: usize, progress: &mut dyn FnMut()) -> bool {
         let result = self.check_goal(goal, CheckEffort::WithoutRandomRuns, progress);
-        result.status == Held
+        result.status == Holds
     }
 }
 
@@ -175,7 +175,7 @@ pub fn find_shared_fix<D: FixableDesign>(
     };
     // Only the last design is shown, so the others need no random runs, unless it turns out to break a requirement.
     let (fixed, costly) = build(&CheckEffort::WithoutRandomRuns);
-    let holds = |it: &D, goal| it.check_goal(goal, effort.clone(), &mut || {}).status == Held;
+    let holds = |it: &D, goal| it.check_goal(goal, effort.clone(), &mut || {}).status == Holds;
     let breaks_requirement = fixed.as_ref().is_some_and(|fixed| {
         let others = (0..design.goal_count()).filter(|it| !failed.contains(it));
         let mut required = others.filter(|&it| design.priority(it) == GoalPriority::Required);
@@ -212,7 +212,7 @@ fn search_fix<D: FixableDesign>(
         return None;
     };
     let first = design.check_goal(goal, effort.clone(), progress);
-    if first.status != Fell {
+    if first.status != Fails {
         return None;
     }
     let mut required = Vec::from_iter(0..design.goal_count());
@@ -233,28 +233,6 @@ fn search_fix<D: FixableDesign>(
     };
     search.queue_edits(design, goal, first, 0, 1);
     search.find_smallest()
-}
-
-/// Returns a design that also meets the `required` goals, if it doesn't yet and one of the `hints` achieves that.
-pub fn complete_fix<D: FixableDesign>(
-    design: &D,
-    required: &[usize],
-    hints: &[WrittenSettings],
-    progress: &mut dyn FnMut(),
-) -> Option<D> {
-    let mut meets = |design: &D, effort: CheckEffort| {
-        required
-            .iter()
-            .all(|&it| design.check_goal(it, effort.clone(), progress).status == Held)
-    };
-    if hints.is_empty() || meets(design, CheckEffort::WithoutRandomRuns) {
-        return None;
-    }
-    let drawings = edits::candidates(&design.edits(), design.graph(), None, hints, true);
-    drawings
-        .iter()
-        .filter_map(|it| design.edited(&it.1))
-        .find(|it| meets(it, CheckEffort::WithoutRandomRuns) && meets(it, CheckEffort::default()))
 }
 
 /// Undoes every combination of the choices that can fail a load run, and returns each design with the size of its edits.
@@ -359,13 +337,13 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             || self
                 .check(&candidate, candidate.refuted_goal, replay)
                 .status
-                == Fell
+                == Fails
         {
             return;
         }
         self.known.push(candidate.design.drawing().clone());
         let result = self.check(&candidate, self.goal, CheckEffort::WithoutRandomRuns);
-        if result.status != Held {
+        if result.status != Holds {
             return self.queue_further_edits(&candidate, self.goal, result);
         }
         if !self.keeps_requirements(&candidate, &CheckEffort::WithoutRandomRuns) {
@@ -389,7 +367,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
         let mut runs = 0;
         for effort in self.verification.clone() {
             let result = self.check(candidate, self.goal, effort);
-            if result.status != Held {
+            if result.status != Holds {
                 self.queue_further_edits(candidate, self.goal, result);
                 return None;
             }
@@ -405,7 +383,7 @@ impl<D: FixableDesign> FixSearch<'_, D> {
             let goal = self.required[position];
             let mut check = |design: &D| design.check_goal(goal, effort.clone(), self.progress);
             let result = check(&candidate.design);
-            if result.status != Held && check(self.original).status == Held {
+            if result.status != Holds && check(self.original).status == Holds {
                 self.required[..=position].rotate_right(1);
                 self.budgets[usize::from(candidate.has_other_architecture)].rejections += 1;
                 self.queue_further_edits(candidate, goal, result);

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use kvorum_design::internal::{
-    DesignDrawing, DrawingError, PartChange, SettingsByName, WrittenSettings,
-};
+use kvorum_design::{DesignDrawing, DrawingError, PartChange, SettingsByName, WrittenSettings};
 
 pub(super) const PARTS: &str = "parts";
 

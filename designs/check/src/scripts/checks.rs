@@ -5,10 +5,8 @@ use core::time::Duration;
 use kvorum::base::limits::RUN_SECONDS_MAX;
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{
-    AvailableTo, GraphOperation, OperationEffect, SystemClaim, SystemGuarantee,
-};
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{AvailableTo, GraphOperation, OperationEffect, SystemClaim, SystemGuarantee};
 
 use super::fault::InterviewFault;
 use super::fixture::DesignFixture;

@@ -3,7 +3,7 @@
 
 use kvorum::Error;
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::answer::{is_success, items, store_was_available};
 use super::fixture::{Client, DesignFixture, key_for_value, key_prefix};

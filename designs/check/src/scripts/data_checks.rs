@@ -5,7 +5,7 @@ use core::time::Duration;
 use kvorum::Code;
 use kvorum::base::time::Mono;
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::answer::{counter_total, has_item, is_success, items};
 use super::checks::RunOutput;

@@ -4,34 +4,39 @@ use core::time::Duration;
 use std::sync::LazyLock;
 
 use kvorum::base::internal::units;
-use kvorum_data_files::internal::DataFiles;
 
 /// A run that waits longer than this is simulated with slower timers.
 pub(crate) const LONG_WAIT: Duration = Duration::from_secs(120);
 
-macro_rules! fault_files {
-    ($($id:literal)*) => {
-        const BUILT_IN: &[&str] = &[$($id),*];
-        const FILES: DataFiles = DataFiles::new(&[$((
-            concat!("lessons/10-mock-interview/interview/faults/", $id, ".kv"),
-            include_bytes!(concat!("../../../../10-mock-interview/interview/faults/", $id, ".kv")),
-        )),*]);
-    };
-}
-
-// These faults are available without being listed in a scenario.
-fault_files! {
-    "quiet" "zone" "cut" "divide" "disk-loss" "power" "leader-crash"
-    "leader-cut" "leader-lag" "split-brain" "node" "node-returns" "zone-destroyed" "isolated-zone-destroyed"
-    "clock" "clock-cut" "two-weeks" "region-loss" "region-cut"
-}
+/// These faults are available without being listed in a scenario.
+const BUILT_IN: &[&str] = &[
+    "quiet",
+    "zone",
+    "cut",
+    "divide",
+    "disk-loss",
+    "power",
+    "leader-crash",
+    "leader-cut",
+    "leader-lag",
+    "split-brain",
+    "node",
+    "node-returns",
+    "zone-destroyed",
+    "isolated-zone-destroyed",
+    "clock",
+    "clock-cut",
+    "two-weeks",
+    "region-loss",
+    "region-cut",
+];
 
 /// Finds a fault that is available in every scenario.
 #[must_use]
 pub fn find_built_in(id: &str) -> Option<&'static InterviewFault> {
     static FAULTS: LazyLock<Vec<InterviewFault>> = LazyLock::new(|| {
         let path = |id| format!("lessons/10-mock-interview/interview/faults/{id}.kv");
-        let read = |id: &&'static str| parse_fault(id, FILES.text(&path(*id)));
+        let read = |id: &&'static str| parse_fault(id, kvorum_data_files::text(&path(*id)));
         BUILT_IN.iter().map(read).collect()
     });
     FAULTS.iter().find(|fault| fault.id == id)

@@ -4,7 +4,7 @@ use kvorum::NodeId;
 use kvorum::blocking::Cluster;
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::fault::{InterviewFault, built_in_fault};
 use super::injection::Injection;
@@ -135,11 +135,18 @@ impl<'a> DesignFixture<'a> {
         if design.merge_style() != MergeStyle::Agreed {
             self.play
                 .run_request(&format!("{request} write=all{via}"))?;
-            return Ok(());
+        } else {
+            self.play.run_request(&format!("{request}{via}"))?;
+            // The write may not wait for every replica, so give the other replicas time to catch up.
+            self.wait_for_delivery()?;
         }
-        self.play.run_request(&format!("{request}{via}"))?;
-        // The write may not wait for every replica, so give the other replicas time to catch up.
-        self.wait_for_delivery()
+        // The value stands for old data, which a crash can't take before a periodic fsync.
+        let interval = design.options.fsync_interval;
+        if interval > 0.0 {
+            let wait = super::format_seconds(interval.ceil() + 1.0);
+            self.play.run_action(&format!("run {wait}"))?;
+        }
+        Ok(())
     }
 }
 

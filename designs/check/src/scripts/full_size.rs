@@ -6,10 +6,8 @@ use core::time::Duration;
 use kvorum::base::limits::NODES_MAX;
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
-use kvorum_design::internal::SystemGuarantee::Available;
-use kvorum_design::internal::{
-    AvailableTo, BehaviorKind, DesignGraph, GraphOperation, SystemClaim,
-};
+use kvorum_design::SystemGuarantee::Available;
+use kvorum_design::{AvailableTo, BehaviorKind, DesignGraph, GraphOperation, SystemClaim};
 
 use super::answer::store_was_available;
 use super::placeholders::{in_zone_of, select};
@@ -21,7 +19,7 @@ use super::{
 };
 use crate::account::{MeasuredOutages, ResultAccount};
 use crate::check::CheckContext;
-use crate::finding::ClaimStatus::Held;
+use crate::finding::ClaimVerdict::Holds;
 use crate::finding::{ExampleRun, FaultFootprint};
 use crate::verdict::{CheckResult, RefutingRun};
 
@@ -97,7 +95,7 @@ pub(crate) fn test_at_full_size(
         }
     }
     (runs > 0).then(|| CheckResult {
-        status: Held,
+        status: Holds,
         runs,
         account,
         ..CheckResult::untested("")
@@ -208,10 +206,10 @@ impl FullSizeRun<'_> {
 
 #[cfg(test)]
 mod tests {
-    use kvorum_design::internal::{DesignDrawing, SystemClaim};
+    use kvorum_design::{DesignDrawing, SystemClaim};
 
     use super::{CheckContext, test_at_full_size};
-    use crate::finding::ClaimStatus::Fell;
+    use crate::finding::ClaimVerdict::Fails;
 
     #[test]
     fn requests_that_fail_for_a_minute_fail_the_claim_and_replay() {
@@ -220,7 +218,7 @@ mod tests {
         let claim = SystemClaim::parse("no put is refused", &graph).unwrap();
         let result =
             test_at_full_size(&graph, &claim, &CheckContext::default(), &mut || {}).unwrap();
-        assert_eq!(result.status, Fell);
+        assert_eq!(result.status, Fails);
         let run = result.example.unwrap();
         assert_eq!(run.fault, "cut");
         let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::answer::{counter_total, is_success, sibling_count};
 use super::checks::RunOutput;

@@ -35,12 +35,12 @@ mod written_script;
 use kvorum::blocking::internal::NodeNames;
 use kvorum::script::ScriptError;
 use kvorum::script::internal::narrate_steps;
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{
     BehaviorKind, BoxIndex, ClaimScope, DataRole, DesignGraph, FlowStep, ModelRun, ServiceClaim,
     StoreOptions, SystemClaim,
 };
-use kvorum_design_search::internal::FaultClass;
+use kvorum_design_search::FaultClass;
 
 pub use checks::{RunOutput, RunResult, ScriptCheck, run_check};
 pub use fault::{
@@ -50,7 +50,7 @@ pub use fault::{
 pub use fixture::{Client, DesignFixture};
 pub(crate) use full_size::test_at_full_size;
 pub use requirements::{
-    OpeningScript, RequirementResult, RequirementStep, SCALE_NOTE, StoreFigure, StoreRequirement,
+    OpeningScript, RequirementStep, SCALE_NOTE, StoreFigure, StoreRequirement, StoreStory,
     check_requirement, measure_figure, opening_script, retell_with_story, search_requirement,
     store_figures, store_figures_with_seed, store_requirements,
 };

@@ -4,7 +4,7 @@ use core::cmp::Reverse;
 
 use kvorum::blocking::Cluster;
 use kvorum::{NodeId, Zone};
-use kvorum_design::internal::join_with_and;
+use kvorum_design::join_with_and;
 
 /// What each placeholder stands for.
 #[derive(Debug)]

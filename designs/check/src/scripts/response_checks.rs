@@ -6,7 +6,7 @@ use kvorum::Code;
 use kvorum::base::time::Pretty;
 use kvorum::check::CheckVerdict;
 use kvorum::script::ScriptError;
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::answer::{is_success, store_was_available};
 use super::checks::RunOutput;

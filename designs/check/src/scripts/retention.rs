@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use kvorum::base::limits::RUN_SECONDS_MAX;
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{GraphOperation, OperationEffect};
+use kvorum_design::{GraphOperation, OperationEffect};
 
 use super::answer::{counter_total, has_item, is_success};
 use super::checks::RunOutput;

@@ -5,7 +5,7 @@ use core::time::Duration;
 use kvorum::Code;
 use kvorum::check::CheckVerdict;
 use kvorum::script::{ScriptError, StepResult};
-use kvorum_design::internal::{ServiceClaim, StoreOptions};
+use kvorum_design::{ServiceClaim, StoreOptions};
 
 use super::answer::is_success;
 use super::checks::{RunOutput, RunResult, run_check};

@@ -3,8 +3,8 @@
 use core::time::Duration;
 
 use kvorum::script::{self, ScriptError};
-use kvorum_design::internal::StoreArchitecture;
-use kvorum_design_search::internal::mechanism_settings;
+use kvorum_design::StoreArchitecture;
+use kvorum_design_search::mechanism_settings;
 
 use super::fault::{InterviewFault, LONG_WAIT, format_duration, format_seconds, parse_duration};
 use super::run_spec::RunSpec;
@@ -118,8 +118,8 @@ impl<'a> ClusterLine<'a> {
         for (name, reads) in [("read", true), ("write", false)] {
             if let Some(operation) = design.usual_operation(reads) {
                 let level = design.level(&operation.name);
-                let is_default = matches!(level, "2" | "quorum")
-                    && design.replicas_needed_for_operation(operation) == 2;
+                let is_default =
+                    level == "quorum" || level.parse() == Ok(options.replication / 2 + 1);
                 if !is_default && !design.uses_leaderless_consensus() {
                     self.set(name, level);
                 }
@@ -185,8 +185,7 @@ impl<'a> ClusterLine<'a> {
     /// Turns off the mechanisms that the store lacks, whatever the run has set, and returns the line.
     pub(super) fn finish(mut self) -> String {
         let uses_paxos = self.design.uses_leaderless_consensus();
-        for (name, value) in mechanism_settings(&self.design.options, self.design.zones, uses_paxos)
-        {
+        for (name, value) in mechanism_settings(&self.design.options, uses_paxos) {
             self.set(name, value);
         }
         let word = |(name, value)| format!(" {name}={value}");
@@ -221,9 +220,10 @@ impl SmallCluster {
         let nodes = size.scale_down(wanted.next_multiple_of(size.zones)).len();
         let mut design = design.clone();
         let hint_lifetime = HINT_WINDOW.max(Duration::from_secs_f64(design.options.grace));
-        if !needs.is_brief && fault.total_wait_time() > hint_lifetime {
-            // The hints would expire during the fault anyway. Turning them off saves checking them every simulated
-            // second.
+        let needs_fallback = design.options.sloppy && size.write_quorum == size.options.replication;
+        if !needs.is_brief && !needs_fallback && fault.total_wait_time() > hint_lifetime {
+            // The hints would expire during the fault anyway, or a write after the window would get none. Turning them
+            // off saves checking them every simulated second.
             design.options.has_hints = false;
         }
         let mut line = ClusterLine::new(&design, nodes, needs.partitions);

@@ -3,11 +3,11 @@
 use core::time::Duration;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxIndex, DesignGraph, GraphOperation, OperationEffect, ReplicaLevel,
     SettingsByName, StoreArchitecture, StoreOptions,
 };
-use kvorum_design_search::internal::StoreSize;
+use kvorum_design_search::StoreSize;
 use serde::Deserialize;
 
 use super::fault::parse_duration;

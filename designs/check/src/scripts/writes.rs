@@ -1,6 +1,6 @@
 //! Writes a request in the form that a store's conflict resolution needs. The clients of faults and of stories share these forms.
 
-use kvorum_design::internal::{GraphOperation, OperationEffect, StoreArchitecture};
+use kvorum_design::{GraphOperation, OperationEffect, StoreArchitecture};
 
 use super::store::ScriptedStore;
 

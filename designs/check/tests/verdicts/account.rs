@@ -1,11 +1,11 @@
 //! A result says how the design that ran differs from the drawn one, and a row says only what limits a pass.
 
-use kvorum_design_check::internal::{CheckContext, CheckEffort, ClaimStatus, FaultClass};
+use kvorum_design_check::{CheckContext, CheckEffort, ClaimVerdict, FaultClass};
 
 use crate::fixes::diagnose;
 use crate::{design, search_in};
 
-fn store(settings: &str) -> kvorum_design::internal::DesignGraph {
+fn store(settings: &str) -> kvorum_design::DesignGraph {
     design(
         "users -> db",
         &format!("db = {{ kind = 'store', {settings} }}"),
@@ -41,7 +41,7 @@ fn a_row_shows_a_waiver_and_how_long_requests_failed() {
     context.rules.waived = vec![FaultClass::Cut];
     let graph = store("architecture = 'raft', nodes = 9");
     let result = search_in(&graph, "highly available", &context);
-    assert_eq!(result.status, ClaimStatus::Held, "{}", result.summary());
+    assert_eq!(result.status, ClaimVerdict::Holds, "{}", result.summary());
     let limits = result.account.limits().unwrap_or_default();
     assert!(limits.starts_with("Requests failed for about"), "{limits}");
     assert!(limits.ends_with(FaultClass::Cut.row().description));

@@ -1,7 +1,7 @@
 //! Goes through the combinations of settings for caches, queues, limiters, placement and regions. No claim may hold if a
 //! rule shows that it's false.
 
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design_check::ClaimVerdict;
 
 use crate::sample::OneIn as _;
 use crate::{design_with, search};
@@ -27,7 +27,7 @@ fn no_claim_holds_against_a_rule() {
     let missed = Vec::from_iter(cases.filter(|case| {
         let lines: Vec<&str> = case.lines().collect();
         let graph = design_with(lines[2], lines[3], &lines[4..].join("\n"));
-        !matches!(search(&graph, lines[1]).status, ClaimStatus::Fell)
+        !matches!(search(&graph, lines[1]).status, ClaimVerdict::Fails)
     }));
     let missed = Vec::from_iter(missed.iter().map(|it| it.replace('\n', " / ")));
     assert!(missed.is_empty(), "{}", missed.join("\n"));

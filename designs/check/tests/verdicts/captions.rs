@@ -1,7 +1,7 @@
 //! A replay has to make sense to the author of the drawing.
 
-use kvorum_design::internal::DesignGraph;
-use kvorum_design_check::internal::{CheckContext, CheckResult, Experiment, MoveKind, StoreMove};
+use kvorum_design::DesignGraph;
+use kvorum_design_check::{CheckContext, CheckResult, Experiment, MoveKind, StoreMove};
 use kvorum_estimator::Catalog;
 
 use crate::{design, design_with, explain, search, search_in};
@@ -131,7 +131,7 @@ fn an_operation_without_errors_gets_no_percentage() {
 /// Returns the captions of some moves, each on the node at a position among the key's replicas.
 fn play(settings: &str, moves: &[(MoveKind, usize)]) -> Vec<String> {
     let script = format!(
-        "cluster nodes=6 zones=3 repair=off hintwindow=10m hintfrom=outage {settings}\nput cart milk as $c\nrun 1s"
+        "cluster nodes=6 zones=3 repair=off hintwindow=10m {settings}\nput cart milk as $c\nrun 1s"
     );
     let mut experiment = Experiment::start(&script, ["put", ""]).expect(settings);
     let replicas = experiment.cluster().owners(b"cart");
@@ -158,7 +158,7 @@ fn an_experiment_tells_what_became_of_a_hint_and_who_served_a_read() {
         assert!(early[2].contains("keeps a hint"), "{early:?}");
         assert_eq!(early[3].contains("expires"), expires, "{early:?}");
     }
-    let read = play("sloppy=on sloppyreads=on", &[(Zone, 0), (Get, 0)]);
+    let read = play("sloppy=on", &[(Zone, 0), (Get, 0)]);
     assert!(read[1].contains("and the fallback node"), "{read:?}");
 }
 

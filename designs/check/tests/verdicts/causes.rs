@@ -1,6 +1,6 @@
 //! A cause says what happened in the run that is shown, and names no setting that had no part in it.
 
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design_check::ClaimVerdict;
 
 use crate::fixes::diagnose;
 use crate::{design, explain, search};
@@ -21,7 +21,7 @@ fn assert_causes(cases: &[(&str, &str, &str, &str)]) {
             .steps
             .iter()
             .filter_map(|it| it.caption.split(". ").next());
-        if result.status != ClaimStatus::Fell
+        if result.status != ClaimVerdict::Fails
             || !summary.contains(cause)
             || moves
                 .chain([summary.as_str()])
@@ -173,7 +173,7 @@ fn a_replica_that_stays_behind_names_the_missing_repair() {
         "parts = ['wal', 'replication', 'zones']",
         "a replica that missed a delete never undoes it",
     );
-    let short_grace = "parts = ['Cassandra'], purge = 'grace', grace = '3s'";
+    let short_grace = "parts = ['Cassandra', 'merkle trees'], grace = '3s'";
     assert_causes(&[
         (
             "eventually consistent",
@@ -212,6 +212,6 @@ fn a_sloppy_store_accepts_a_delete_wherever_it_accepts_a_put() {
         "no delete is refused by the majority",
     ] {
         let result = search(&graph, claim);
-        assert_eq!(result.status, ClaimStatus::Held, "{}", explain(&result));
+        assert_eq!(result.status, ClaimVerdict::Holds, "{}", explain(&result));
     }
 }

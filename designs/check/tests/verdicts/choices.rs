@@ -1,8 +1,8 @@
 //! A choice is named as a cause only if undoing it removes the failure.
 
-use kvorum_design::internal::{BehaviorKind, DesignGraph, SystemClaim, part_table};
-use kvorum_design_check::internal::{
-    CheckContext, ClaimStatus, DesignHarm, FoundCause, design_choices, find_cause,
+use kvorum_design::{BehaviorKind, DesignGraph, SystemClaim, part_table};
+use kvorum_design_check::{
+    CheckContext, ClaimVerdict, DesignHarm, FoundCause, design_choices, find_cause,
     find_cause_of_run,
 };
 
@@ -76,7 +76,7 @@ fn a_failure_with_two_causes_gets_the_more_basic_one_and_a_design_without_either
     let cause = find_cause(
         &store("read = 1, write = 1"),
         &|it, _| it.is_named_cause_of(DesignHarm::Stale),
-        &mut |it| search(it, claim).status == ClaimStatus::Held,
+        &mut |it| search(it, claim).status == ClaimVerdict::Holds,
     );
     let cause = cause.expect("overlapping quorums must pass");
     assert_eq!(cause.choice.setting, "write");

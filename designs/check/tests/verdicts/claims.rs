@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use kvorum_design::internal::{CLAIM_WORDINGS, ClaimScope, SystemClaim, SystemGuarantee};
-use kvorum_design_check::internal::{CheckContext, ClaimStatus, check, run_cancelable};
+use kvorum_design::{CLAIM_WORDINGS, ClaimScope, SystemClaim, SystemGuarantee};
+use kvorum_design_check::{CheckContext, ClaimVerdict, check, run_cancelable};
 
 use crate::{design, search};
 
@@ -49,7 +49,7 @@ fn no_claim_about_writes_holds_in_a_design_without_any() {
         );
         assert_eq!(
             search(&graph, &claim).status,
-            ClaimStatus::Untested,
+            ClaimVerdict::Unknown,
             "{claim}"
         );
     }
@@ -59,7 +59,7 @@ fn no_claim_about_writes_holds_in_a_design_without_any() {
 fn a_design_that_stores_nothing_isnt_durable() {
     assert!(matches!(
         search(&design("users -> api", ""), "durable").status,
-        ClaimStatus::Fell
+        ClaimVerdict::Fails
     ));
 }
 
@@ -69,7 +69,7 @@ fn an_unknown_box_matters_only_on_the_path() {
         &design("users -> magic -> raft", "magic = 'box'"),
         "highly available",
     );
-    assert_eq!(finding.status, ClaimStatus::Untested);
+    assert_eq!(finding.status, ClaimVerdict::Unknown);
     assert!(finding.summary().contains("magic"));
     assert_eq!(
         search(
@@ -77,7 +77,7 @@ fn an_unknown_box_matters_only_on_the_path() {
             "highly available"
         )
         .status,
-        ClaimStatus::Held
+        ClaimVerdict::Holds
     );
 }
 
@@ -95,7 +95,7 @@ fn a_canceled_search_is_unknown() {
                 flag.store(runs >= 3, Ordering::Relaxed);
             },
         );
-        assert_eq!((finding.status, finding.runs), (ClaimStatus::Untested, 3));
+        assert_eq!((finding.status, finding.runs), (ClaimVerdict::Unknown, 3));
     });
 }
 
@@ -118,7 +118,7 @@ fn a_read_that_the_claim_doesnt_name_matters_only_if_it_shares_the_cache() {
             &drawing.read().unwrap(),
             "checkout has no stale reads, without failures",
         );
-        assert_eq!(finding.status == ClaimStatus::Held, holds, "{finding:?}");
+        assert_eq!(finding.status == ClaimVerdict::Holds, holds, "{finding:?}");
     }
 }
 
@@ -128,5 +128,5 @@ fn a_client_that_bypasses_the_limiter_breaks_the_limit() {
         &design("users -> limiter -> api; browser -> api", ""),
         "rate limited",
     );
-    assert!(matches!(finding.status, ClaimStatus::Fell));
+    assert!(matches!(finding.status, ClaimVerdict::Fails));
 }

@@ -1,7 +1,7 @@
 //! Every verdict that is known to have been false is now right, at the usual budget.
 
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held, Untested};
-use kvorum_design_check::internal::{CheckContext, CheckEffort, RANDOM_RUNS};
+use kvorum_design_check::ClaimVerdict::{Fails, Holds, Unknown};
+use kvorum_design_check::{CheckContext, CheckEffort, RANDOM_RUNS};
 
 use crate::generator::generate;
 use crate::{design_with, explain, search_in};
@@ -22,9 +22,9 @@ fn each_known_false_verdict_is_corrected() {
         let graph = design_with(lines[2], lines[3], &lines[4..].join("\n"));
         let result = search_in(&graph, lines[1], &with_runs(RANDOM_RUNS));
         let status = match verdict {
-            "holds" => Held,
-            "not tested" => Untested,
-            _ => Fell,
+            "holds" => Holds,
+            "not tested" => Unknown,
+            _ => Fails,
         };
         if result.status != status || !explain(&result).contains(words) {
             wrong.push(format!("{case}\n{}", explain(&result)));
@@ -39,5 +39,5 @@ fn a_retry_at_a_replica_that_missed_the_first_attempt_loses_nothing() {
     let (graph, ..) = generate(49);
     let claim = "durable, even with a zone down";
     let result = search_in(&graph, claim, &with_runs(6 * RANDOM_RUNS));
-    assert_eq!(result.status, Held, "{}", explain(&result));
+    assert_eq!(result.status, Holds, "{}", explain(&result));
 }

@@ -2,9 +2,9 @@
 
 use core::cell::Cell;
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, SystemClaim};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, CheckResult, ClaimStatus, DrawingEdits, EditableDesign,
+use kvorum_design::{DesignDrawing, DesignGraph, SystemClaim};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, CheckResult, ClaimVerdict, DrawingEdits, EditableDesign,
     FixableDesign, check, find_fix,
 };
 
@@ -96,7 +96,7 @@ fn assert_fixes(cases: &[(&str, &str, &str)]) {
         let saved = || DesignDrawing::parse(&fixed.to_toml()).and_then(|it| it.read());
         if advice != expected
             || search(&saved().expect("the test data must be valid"), claim).status
-                != ClaimStatus::Held
+                != ClaimVerdict::Holds
         {
             wrong.push(format!("{claim} / {settings}: {advice}"));
         }
@@ -285,7 +285,11 @@ fn a_sloppy_store_with_uneven_quorums_gets_strict_majorities_and_not_raft() {
     let options = graph.boxes[1].as_store().unwrap();
     assert_eq!(options.architecture.word(), "leaderless", "{advice}");
     for claim in claims {
-        assert_eq!(search(&graph, claim).status, ClaimStatus::Held, "{advice}");
+        assert_eq!(
+            search(&graph, claim).status,
+            ClaimVerdict::Holds,
+            "{advice}"
+        );
     }
 }
 

@@ -1,6 +1,6 @@
 //! Availability also runs at a store's real size, and its result says how long requests failed.
 
-use kvorum_design_check::internal::ClaimStatus::Held;
+use kvorum_design_check::ClaimVerdict::Holds;
 
 use crate::requirements::store;
 use crate::{explain, search};
@@ -15,7 +15,7 @@ fn a_pass_names_the_size_that_ran_and_the_length_of_the_outage() {
     ];
     for (settings, claim, words) in cases {
         let result = search(&store(settings), claim);
-        assert_eq!(result.status, Held, "{}", explain(&result));
+        assert_eq!(result.status, Holds, "{}", explain(&result));
         assert!(result.summary().contains(words), "{}", result.summary());
         assert!(result.summary().contains("for up to a minute"));
     }

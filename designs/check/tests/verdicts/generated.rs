@@ -1,8 +1,8 @@
 //! Checks relations between verdicts on generated designs, for which nobody has written down the answers.
 
-use kvorum_design::internal::{CLAIM_WORDINGS, SystemClaim};
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held, Untested};
-use kvorum_design_check::internal::{CheckContext, CheckEffort, RANDOM_RUNS};
+use kvorum_design::{CLAIM_WORDINGS, SystemClaim};
+use kvorum_design_check::ClaimVerdict::{Fails, Holds, Unknown};
+use kvorum_design_check::{CheckContext, CheckEffort, RANDOM_RUNS};
 
 use crate::generator::{generate, seeds};
 use crate::{explain, search, search_in};
@@ -15,8 +15,8 @@ fn a_stronger_claim_never_holds_where_a_weaker_one_fails() {
         for (index, result) in results.iter().enumerate() {
             println!("{name} / {}: {}", result.claim, explain(result));
             crate::store_scripts::check_store_scripts(result);
-            if result.status == Untested
-                || result.status == Fell && results[..index].iter().any(|it| it.status == Held)
+            if result.status == Unknown
+                || result.status == Fails && results[..index].iter().any(|it| it.status == Holds)
             {
                 wrong.push(format!("{name} / {}", result.claim));
             }
@@ -66,10 +66,10 @@ fn a_larger_budget_changes_few_verdicts() {
     for (graph, chain, name) in seeds().into_iter().map(generate) {
         if let Some(claim) = chain
             .iter()
-            .find(|it| search_in(&graph, it, &with(RANDOM_RUNS, 0)).status == Held)
+            .find(|it| search_in(&graph, it, &with(RANDOM_RUNS, 0)).status == Holds)
         {
             let again = search_in(&graph, claim, &with(10 * RANDOM_RUNS, 7));
-            (held, changed) = (held + 1, changed + usize::from(again.status != Held));
+            (held, changed) = (held + 1, changed + usize::from(again.status != Holds));
             println!(
                 "{changed} of {held} changed. {name} / {claim}: {}",
                 explain(&again)
@@ -90,16 +90,16 @@ fn rare_runs_are_judged_and_replay() {
         ..CheckContext::default()
     };
     for (seed, claim, status) in [
-        (17, "no stale reads", Fell),
-        (147, "no stale reads, even with a zone down", Fell),
-        (51, "durable", Held),
-        (57, "monotonic reads, without failures", Fell),
-        (75, "at most 2m stale, even with a zone down", Fell),
-        (112, "ordered", Held),
-        (63, "at most 2m stale, even with a zone down", Fell),
-        (72, "durable, even with a zone down", Fell),
-        (43, "ordered, without failures", Fell),
-        (103, "a deleted item stays deleted, without failures", Fell),
+        (17, "no stale reads", Fails),
+        (147, "no stale reads, even with a zone down", Fails),
+        (51, "durable", Holds),
+        (57, "monotonic reads, without failures", Fails),
+        (75, "at most 2m stale, even with a zone down", Fails),
+        (112, "ordered", Holds),
+        (63, "at most 2m stale, even with a zone down", Fails),
+        (72, "durable, even with a zone down", Fails),
+        (43, "ordered, without failures", Fails),
+        (103, "a deleted item stays deleted, without failures", Fails),
     ] {
         // Cassandra's blocking read repair would prevent the anomaly of two simultaneous reads.
         let mut drawing = generate(seed).0.drawing;

@@ -1,7 +1,7 @@
 //! Builds designs for tests, from a short notation or from a seed. `FULL=1` gives 200 seeds, and `SEED=` chooses them.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{DesignDrawing, DesignGraph};
+use kvorum_design::{DesignDrawing, DesignGraph};
 
 /// In each of these, a claim implies the next one.
 const CHAINS: &[&[&str]] = &[

@@ -1,7 +1,7 @@
 //! Someone who edits their file exactly as a fix says gets the store that was verified.
 
-use kvorum_design::internal::{DesignDrawing, SettingsByName, part_table};
-use kvorum_design_check::internal::{DrawingEdits, EditedPlace};
+use kvorum_design::{DesignDrawing, SettingsByName, part_table};
+use kvorum_design_check::{DrawingEdits, EditedPlace};
 
 use crate::sample::OneIn as _;
 

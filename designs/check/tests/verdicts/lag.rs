@@ -1,7 +1,7 @@
 //! Slow replication and slow links are separate faults, and an asynchronous failover loses a write under either.
 
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held};
-use kvorum_design_check::internal::{CheckContext, CheckEffort, CheckResult, FaultClass};
+use kvorum_design_check::ClaimVerdict::{Fails, Holds};
+use kvorum_design_check::{CheckContext, CheckEffort, CheckResult, FaultClass};
 
 use crate::requirements::store;
 use crate::{explain, search_in};
@@ -25,7 +25,7 @@ fn a_waiver_of_slow_links_hides_no_quorums_that_do_not_overlap() {
                 "nodes = 12, sloppy = true, replication = {copies}, read = {read}, write = {write}"
             );
             let result = sweep(&settings, "no stale reads, without failures", "slow-links");
-            let expected = if extra == 0 { Fell } else { Held };
+            let expected = if extra == 0 { Fails } else { Holds };
             assert_eq!(result.status, expected, "{settings}: {}", explain(&result));
         }
     }
@@ -35,10 +35,10 @@ fn a_waiver_of_slow_links_hides_no_quorums_that_do_not_overlap() {
 fn lag_still_waives_both_faults() {
     let (settings, claim) = ("write = 1, read = 2", "no stale reads, without failures");
     let result = sweep(settings, claim, "lag");
-    assert_eq!(result.status, Held, "{}", explain(&result));
+    assert_eq!(result.status, Holds, "{}", explain(&result));
     assert!(result.summary().ends_with("slow-replication, slow-links."));
     for waived in ["slow-links", "slow-replication"] {
-        assert_eq!(sweep(settings, claim, waived).status, Fell, "{waived}");
+        assert_eq!(sweep(settings, claim, waived).status, Fails, "{waived}");
     }
 }
 
@@ -57,7 +57,7 @@ fn a_failover_loses_a_write_unless_it_waited_for_every_replica() {
             context.rules.waived =
                 vec![FaultClass::ZoneDestroyed, FaultClass::IsolatedZoneDestroyed];
             let result = search_in(&store(&settings), "durable", &context);
-            let expected = if write < copies { Fell } else { Held };
+            let expected = if write < copies { Fails } else { Holds };
             assert_eq!(result.status, expected, "{settings}: {}", explain(&result));
         }
     }
@@ -69,5 +69,5 @@ fn one_crash_is_enough_to_lose_a_write_that_waited_for_no_replica() {
     let result = sweep("architecture = 'primary'", claim, "slow-links");
     let story = explain(&result);
     assert!(story.contains("became the primary without v2"), "{story}");
-    assert_eq!(sweep("architecture = 'raft'", claim, "").status, Held);
+    assert_eq!(sweep("architecture = 'raft'", claim, "").status, Holds);
 }

@@ -1,5 +1,7 @@
 //! Tests of the judge, on whole designs.
 
+use kvorum_lessons as _;
+
 mod account;
 mod box_rules;
 mod captions;
@@ -18,12 +20,13 @@ mod named_data;
 mod pairs;
 mod part_removals;
 mod predictions;
+mod products;
 mod quorum_grid;
 mod random_parts;
 mod real_systems;
 mod reference;
 mod requirements;
-#[path = "../../../../../tests/runner/sample.rs"]
+#[path = "../../../../tests/runner/sample.rs"]
 mod sample;
 mod settings;
 mod store_rules;
@@ -32,8 +35,8 @@ mod unrun_parts;
 
 use generator::design_with;
 use kvorum_allocator as _;
-use kvorum_design::internal::{DesignGraph, SystemClaim};
-use kvorum_design_check::internal::{CheckContext, CheckResult, check};
+use kvorum_design::{DesignGraph, SystemClaim};
+use kvorum_design_check::{CheckContext, CheckResult, check};
 
 /// Returns a design of one store, whose clients also delete.
 fn store_with_deletes(settings: &str) -> DesignGraph {

@@ -1,7 +1,7 @@
 //! The classic mistakes. The search has to find each from the drawing alone, tell its story, and confirm its usual cure.
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph};
-use kvorum_design_check::internal::{CheckContext, ClaimStatus, FaultClass};
+use kvorum_design::{DesignDrawing, DesignGraph};
+use kvorum_design_check::{CheckContext, ClaimVerdict, FaultClass};
 
 use crate::fixes::{diagnose, fix_for};
 use crate::{design, explain, search, search_in};
@@ -13,7 +13,7 @@ fn assert_found_and_cured(graph: &DesignGraph, claim: &str, story: &[&str], cure
 fn assert_drawing_is_cured(written: &DesignDrawing, claim: &str, story: &[&str], cure: &str) {
     let graph = &written.read().expect("the drawing must be valid");
     let run = diagnose(graph, claim);
-    assert_eq!(run.status, ClaimStatus::Fell, "{claim}");
+    assert_eq!(run.status, ClaimVerdict::Fails, "{claim}");
     println!("{}", explain(&run));
     assert!(
         run.account.cause.is_some() || run.summary().contains("It is possible because"),
@@ -38,7 +38,7 @@ fn assert_drawing_is_cured(written: &DesignDrawing, claim: &str, story: &[&str],
     let cured = DesignDrawing::parse(&fixed.to_toml()).and_then(|it| it.read());
     assert_eq!(
         search(&cured.expect("a cure must be a valid file"), claim).status,
-        ClaimStatus::Held
+        ClaimVerdict::Holds
     );
 }
 
@@ -195,7 +195,7 @@ fn a_split_key_has_no_order_and_no_lock() {
         "hotsplit",
     );
     for claim in ["no stale reads, without failures", "highly available"] {
-        assert_eq!(search(&graph, claim).status, ClaimStatus::Held, "{claim}");
+        assert_eq!(search(&graph, claim).status, ClaimVerdict::Holds, "{claim}");
     }
 }
 
@@ -211,8 +211,8 @@ fn a_removal_from_an_or_set_needs_no_quorum() {
         )
         .status
     };
-    assert_eq!(verdict("orset"), ClaimStatus::Held);
-    assert!(matches!(verdict("siblings"), ClaimStatus::Fell));
+    assert_eq!(verdict("orset"), ClaimVerdict::Holds);
+    assert!(matches!(verdict("siblings"), ClaimVerdict::Fails));
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_store_that_uses_paxos_accepts_plain_writes() {
     let graph = design("users -> db", "db = { kind = 'store', conflict = 'cas' }");
     for claim in ["highly available", "a deleted item stays deleted"] {
         let finding = search(&graph, claim);
-        assert_eq!(finding.status, ClaimStatus::Held, "{}", finding.summary());
+        assert_eq!(finding.status, ClaimVerdict::Holds, "{}", finding.summary());
     }
 }
 

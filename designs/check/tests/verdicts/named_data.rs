@@ -1,7 +1,7 @@
 //! A claim is about one kind of data at a time, and an event that a read emits is data too.
 
-use kvorum_design_check::internal::CheckContext;
-use kvorum_design_check::internal::ClaimStatus::{self, Fell, Held, Untested};
+use kvorum_design_check::CheckContext;
+use kvorum_design_check::ClaimVerdict::{self, Fails, Holds, Unknown};
 use kvorum_estimator::Catalog;
 
 use crate::{design_with, explain, search, search_in};
@@ -9,7 +9,7 @@ use crate::{design_with, explain, search, search_in};
 const LINKS: &str = "operations = { redirect = { reads = 'link', emits = 'click' }, shorten = { writes = 'link', kind = 'take' } }";
 
 #[track_caller]
-fn assert_verdicts(arrows: &str, boxes: &str, operations: &str, verdicts: &[(&str, ClaimStatus)]) {
+fn assert_verdicts(arrows: &str, boxes: &str, operations: &str, verdicts: &[(&str, ClaimVerdict)]) {
     let graph = design_with(arrows, boxes, operations);
     for &(claim, expected) in verdicts {
         let result = search(&graph, claim);
@@ -19,26 +19,26 @@ fn assert_verdicts(arrows: &str, boxes: &str, operations: &str, verdicts: &[(&st
 
 #[test]
 fn other_data_is_no_backup() {
-    let arrows = "users -> api -> sql; api -> kafka -> worker -> stats";
-    assert_verdicts(arrows, "stats = 'raft'", "", &[("durable", Fell)]);
+    let arrows = "users -> api -> sql; api -> queue -> worker -> stats";
+    assert_verdicts(arrows, "stats = 'raft'", "", &[("durable", Fails)]);
     assert_verdicts(
         arrows,
         "stats = { kind = 'raft', holds = 'all' }",
         "",
-        &[("durable", Held)],
+        &[("durable", Holds)],
     );
     assert_verdicts(
         arrows,
         "stats = 'raft'",
         LINKS,
-        &[("links are durable", Fell), ("clicks are durable", Held)],
+        &[("links are durable", Fails), ("clicks are durable", Holds)],
     );
     let emitting = "operations.buy = { writes = 'order', emits = 'receipt' }";
     assert_verdicts(
         arrows,
         "stats = 'raft'",
         emitting,
-        &[("durable", Fell), ("receipts are durable", Held)],
+        &[("durable", Fails), ("receipts are durable", Holds)],
     );
 }
 
@@ -49,17 +49,17 @@ fn the_store_of_a_key_generator_protects_no_link() {
         arrows,
         "keygen = 'service'",
         LINKS,
-        &[("durable", Fell), ("mutual exclusion", Fell)],
+        &[("durable", Fails), ("mutual exclusion", Fails)],
     );
 }
 
 #[test]
 fn each_way_to_lose_an_event_is_found() {
     for (arrow, boxes, expected) in [
-        ("->", "", Held),
-        ("~>", "", Fell),
-        ("->", "queue.durability = 'memory'", Fell),
-        ("->", "worker.ack = 'before'", Fell),
+        ("->", "", Holds),
+        ("~>", "", Fails),
+        ("->", "queue.durability = 'memory'", Fails),
+        ("->", "worker.ack = 'before'", Fails),
     ] {
         let arrows =
             format!("users -> api -> raft; api {arrow} queue: get; queue -> worker -> etcd");
@@ -77,7 +77,7 @@ fn an_event_that_is_not_always_sent_is_not_confirmed() {
             arrows,
             "clicks = 'raft'",
             LINKS,
-            &[("clicks are durable", Untested)],
+            &[("clicks are durable", Unknown)],
         );
     }
 }
@@ -87,10 +87,10 @@ fn a_report_reads_the_events() {
     let operations = LINKS.replace("shorten", "report.reads = 'click', shorten");
     let arrows = "users -> api -> raft; api -> queue -> worker -> clicks; api -> clicks";
     let verdicts = [
-        ("no stale reads", Fell),
-        ("links are never stale", Held),
-        ("report shows every acknowledged click", Fell),
-        ("each click counts once", Fell),
+        ("no stale reads", Fails),
+        ("links are never stale", Holds),
+        ("report shows every acknowledged click", Fails),
+        ("each click counts once", Fails),
     ];
     assert_verdicts(arrows, "clicks = 'raft'", &operations, &verdicts);
 }
@@ -104,7 +104,7 @@ fn a_backlog_of_events_delays_only_their_readers() {
         catalog: Some(Catalog::built_in()),
         ..CheckContext::default()
     };
-    for (read, expected) in [("report", Fell), ("redirect", Held)] {
+    for (read, expected) in [("report", Fails), ("redirect", Holds)] {
         let result = search_in(
             &graph,
             &format!("{read} is at most 1m stale, without failures"),
@@ -119,9 +119,9 @@ fn two_kinds_of_data_in_one_store_have_separate_keys() {
     let operations = "operations = { browse.reads = 'product', stock.writes = 'product', track.reads = 'order', buy.writes = 'order' }";
     let arrows = "users -> api; api -> raft: browse, stock, track; api -> queue: buy; queue -> worker -> raft";
     let verdicts = [
-        ("browse is never stale", Held),
-        ("track is never stale", Fell),
-        ("never stale", Fell),
+        ("browse is never stale", Holds),
+        ("track is never stale", Fails),
+        ("never stale", Fails),
     ];
     assert_verdicts(arrows, "", operations, &verdicts);
 }
@@ -133,9 +133,9 @@ fn each_kind_of_data_has_to_be_kept() {
     let arrows = "users -> api -> products; api -> orders";
     let boxes = "products = 'raft', orders = { kind = 'sql', ttl = '1m' }";
     let verdicts = [
-        ("a value is kept for 1h", Fell),
-        ("durable", Fell),
-        ("products are durable", Held),
+        ("a value is kept for 1h", Fails),
+        ("durable", Fails),
+        ("products are durable", Holds),
     ];
     assert_verdicts(arrows, boxes, operations, &verdicts);
 }
@@ -147,13 +147,13 @@ fn a_worker_that_records_its_status_can_still_skip_or_repeat_a_job() {
         arrows,
         "",
         "",
-        &[("at least once", Held), ("exactly once", Fell)],
+        &[("at least once", Holds), ("exactly once", Fails)],
     );
     assert_verdicts(
         arrows,
         "worker.ack = 'before'",
         "",
-        &[("at least once", Fell)],
+        &[("at least once", Fails)],
     );
 }
 
@@ -167,12 +167,12 @@ fn assert_clicks_are_lost(path: &str, boxes: &str, reason: &str) {
         catalog: Some(Catalog::built_in()),
         ..CheckContext::default()
     };
-    for (read, expected) in [("report", Fell), ("redirect", Held)] {
+    for (read, expected) in [("report", Fails), ("redirect", Holds)] {
         let claim = format!("{read} is eventually consistent, without failures");
         let result = search_in(&graph, &claim, &context);
         assert_eq!(result.status, expected, "{}", explain(&result));
         let why = result.example.map(|it| it.why).unwrap_or_default();
-        assert_eq!(why.contains(reason), expected == Fell, "{why}");
+        assert_eq!(why.contains(reason), expected == Fails, "{why}");
     }
 }
 
@@ -205,11 +205,11 @@ fn expired_messages_refute_only_the_claims_that_depend_on_them() {
     let clicks = "users -> api -> raft; api -> queue -> worker -> clicks";
     let puts = "operations.put = 'put'";
     for (arrows, operations, claim, expected) in [
-        (queued, puts, "durable", Fell),
-        (queued, puts, "at least once", Fell),
-        (beside, puts, "durable", Held),
-        (clicks, LINKS, "clicks are durable", Fell),
-        (clicks, LINKS, "links are durable", Held),
+        (queued, puts, "durable", Fails),
+        (queued, puts, "at least once", Fails),
+        (beside, puts, "durable", Holds),
+        (clicks, LINKS, "clicks are durable", Fails),
+        (clicks, LINKS, "links are durable", Holds),
     ] {
         let last = arrows.rsplit(' ').next().unwrap();
         let boxes = format!("{last} = 'raft', worker.nodes = 1, queue.retention = '2s'");
@@ -217,7 +217,7 @@ fn expired_messages_refute_only_the_claims_that_depend_on_them() {
         let result = search_in(&graph, &format!("{claim}, without failures"), &context);
         assert_eq!(result.status, expected, "{claim}: {}", explain(&result));
         let why = result.example.map(|it| it.why).unwrap_or_default();
-        assert_eq!(why.contains("loses messages"), expected == Fell, "{why}");
+        assert_eq!(why.contains("loses messages"), expected == Fails, "{why}");
     }
 }
 
@@ -242,17 +242,17 @@ fn a_global_index_lags_and_its_base_table_does_not() {
         "db = { kind = 'dynamodb', read = 'leader' }",
         &orders(""),
         &[
-            (FRESH_LIST, Fell),
+            (FRESH_LIST, Fails),
             (
                 "track shows every acknowledged place, without failures",
-                Held,
+                Holds,
             ),
             (
                 "list shows every acknowledged place within 5s, without failures",
-                Held,
+                Holds,
             ),
-            ("monotonic reads", Fell),
-            ("stores agree", Held),
+            ("monotonic reads", Fails),
+            ("stores agree", Holds),
         ],
     );
 }
@@ -260,14 +260,14 @@ fn a_global_index_lags_and_its_base_table_does_not() {
 #[test]
 fn an_index_is_fresh_in_one_partition_or_in_a_transaction() {
     for (store, index) in [("db = 'sql'", ""), ("db = 'raft'", ", updates = 'atomic'")] {
-        assert_verdicts("users -> db", store, &orders(index), &[(FRESH_LIST, Held)]);
+        assert_verdicts("users -> db", store, &orders(index), &[(FRESH_LIST, Holds)]);
     }
 }
 
 #[test]
 fn two_separate_writes_can_leave_the_tables_different() {
     let tables = orders(", updates = 'separate'");
-    let verdicts = [(FRESH_LIST, Held), ("stores agree", Fell)];
+    let verdicts = [(FRESH_LIST, Holds), ("stores agree", Fails)];
     assert_verdicts("users -> api -> db", "db = 'raft'", &tables, &verdicts);
 }
 
@@ -277,15 +277,15 @@ fn each_region_keeps_its_own_index_in_step() {
         "users -> db",
         "db = { kind = 'dynamodb', layout = 'active-active' }",
         &(orders("") + "\nregions.count = 2"),
-        &[("stores agree, without failures", Held)],
+        &[("stores agree, without failures", Holds)],
     );
 }
 
 #[test]
 fn a_conditional_write_guards_only_its_own_primary_key() {
     for (key, expected) in [
-        ("partition = 'code'", Held),
-        ("partition = 'owner', sort = 'code'", Untested),
+        ("partition = 'code'", Holds),
+        ("partition = 'owner', sort = 'code'", Unknown),
     ] {
         let data = format!(
             "attributes = {{ code = {{}}, owner = {{}} }}
@@ -304,9 +304,9 @@ fn a_conditional_write_guards_only_its_own_primary_key() {
 #[test]
 fn an_index_whose_keys_may_repeat_guards_nothing() {
     for (store, index, expected) in [
-        ("postgres", "partition = 'show', sort = 'seat'", Held),
-        ("postgres", "partition = 'show'", Untested),
-        ("dynamodb", "partition = 'show', sort = 'seat'", Untested),
+        ("postgres", "partition = 'show', sort = 'seat'", Holds),
+        ("postgres", "partition = 'show'", Unknown),
+        ("dynamodb", "partition = 'show', sort = 'seat'", Unknown),
     ] {
         let data = format!(
             "attributes = {{ show = {{}}, seat.values = 500, booking.grows = true }}
@@ -321,7 +321,7 @@ fn an_index_whose_keys_may_repeat_guards_nothing() {
 
 #[test]
 fn a_sort_key_keeps_concurrent_adds_apart() {
-    for (sort, expected) in [("", Fell), (", sort = 'product'", Held)] {
+    for (sort, expected) in [("", Fails), (", sort = 'product'", Holds)] {
         let data = format!(
             "attributes = {{ customer = {{}}, product = {{}} }}
             operations.add = {{ writes = 'cart', kind = 'add', by = 'customer' }}
@@ -338,7 +338,7 @@ fn a_sort_key_keeps_concurrent_adds_apart() {
 
 #[test]
 fn an_index_of_events_lags_too() {
-    for (updates, expected) in [("async", Fell), ("atomic", Held)] {
+    for (updates, expected) in [("async", Fails), ("atomic", Holds)] {
         let data = orders(&format!(", updates = '{updates}'"))
             .replace("writes = 'order'", "writes = 'payment', emits = 'order'")
             + "\ntables.payments = { holds = 'payment', store = 'db', partition = 'id' }";

@@ -1,10 +1,8 @@
 //! Each design in `pairs.txt` fails its claim, and holds after one change.
 
-use kvorum_design::internal::{DesignGraph, SystemClaim};
-use kvorum_design_check::internal::{
-    CheckContext, ClaimStatus, DesignHarm, RANDOM_RUNS, name_cause_of_run,
-};
-use kvorum_design_search::internal::{SearchStage, search_system};
+use kvorum_design::{DesignGraph, SystemClaim};
+use kvorum_design_check::{CheckContext, ClaimVerdict, DesignHarm, RANDOM_RUNS, name_cause_of_run};
+use kvorum_design_search::{SearchStage, search_system};
 use kvorum_estimator::Catalog;
 
 use crate::{design_with, explain, search_in};
@@ -57,7 +55,7 @@ fn a_flaw_is_explained_and_one_change_removes_it() {
                 explain(&result),
                 result.example.as_ref().map_or("", |it| &it.why)
             );
-            if (result.status == ClaimStatus::Held) != (side == 1)
+            if (result.status == ClaimVerdict::Holds) != (side == 1)
                 || side == 0 && !text.contains(&words)
             {
                 wrong.push(format!("{words} / {claim} / side {side}: {text}"));

@@ -10,15 +10,15 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
-use kvorum_design::internal::{DesignGraph, PartSpec, StoreArchitecture};
-use kvorum_design_check::internal::{
-    CheckEffort, ClaimStatus, RANDOM_RUNS, StoreFigure, StoreRequirement, check_requirement,
+use kvorum_design::{DesignGraph, PartSpec, StoreArchitecture};
+use kvorum_design_check::{
+    CheckEffort, ClaimVerdict, RANDOM_RUNS, StoreFigure, StoreRequirement, check_requirement,
     store_figures_with_seed, store_requirements,
 };
 
 use crate::requirements::store;
 
-const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../book/text/parts.md");
+const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../book/text/parts.md");
 const SEEDS: u64 = 20;
 /// A figure counts as worse if its mean is this many times as high, and it is higher on nine of ten seeds.
 const WORSE_RATIO_MIN: f64 = 1.2;
@@ -102,11 +102,11 @@ impl Bench {
             let result = check_requirement(graph, 0, requirement, effort);
             assert_ne!(
                 result.status,
-                ClaimStatus::Untested,
+                ClaimVerdict::Unknown,
                 "{key}: {}",
-                result.summary
+                result.summary()
             );
-            result.status == ClaimStatus::Held
+            result.status == ClaimVerdict::Holds
         })
     }
 

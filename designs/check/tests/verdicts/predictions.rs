@@ -1,8 +1,8 @@
 //! Compares the search with theory. The designs in `predictions.txt` were written from the manual alone, without sight of
 //! the checks, and their expected results are model-labelled.
 
-use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design::DesignDrawing;
+use kvorum_design_check::ClaimVerdict;
 
 fn assert_predictions(expected: &str) {
     let designs: Vec<&str> = include_str!("predictions.txt")
@@ -18,9 +18,9 @@ fn assert_predictions(expected: &str) {
         let finding = crate::search(&graph, &graph.drawing.claims[0]);
         replayed += crate::store_scripts::check_store_scripts(&finding);
         let actual = match finding.status {
-            ClaimStatus::Held => "# holds",
-            ClaimStatus::Fell => "# fails",
-            ClaimStatus::Untested => "# unknown",
+            ClaimVerdict::Holds => "# holds",
+            ClaimVerdict::Fails => "# fails",
+            ClaimVerdict::Unknown => "# unknown",
         };
         (actual != expected).then(|| format!("{text}\n{}", crate::explain(&finding)))
     };

@@ -2,8 +2,8 @@
 //! store, and otherwise `SEED=` chooses a sample.
 
 use kvorum::base::rng::Rng;
-use kvorum_design_check::internal::ClaimStatus::{Held, Untested};
-use kvorum_design_check::internal::store_requirements;
+use kvorum_design_check::ClaimVerdict::{Holds, Unknown};
+use kvorum_design_check::store_requirements;
 
 use crate::requirements::store;
 use crate::{explain, search};
@@ -121,8 +121,8 @@ fn requirements_agree_with_their_claims_and_with_quorum_arithmetic() {
         ] {
             let requirement = store_requirements().iter().find(|it| it.id == id).unwrap();
             let [own, general] = [requirement.claim.as_str(), general].map(|it| search(&graph, it));
-            let [holds, holds_in_general] = [&own, &general].map(|it| it.status == Held);
-            if own.status == Untested || each.predict(id).is_some_and(|it| it != holds) {
+            let [holds, holds_in_general] = [&own, &general].map(|it| it.status == Holds);
+            if own.status == Unknown || each.predict(id).is_some_and(|it| it != holds) {
                 wrong.push(format!("{settings} / {id}: {}", explain(&own)));
             } else if holds != holds_in_general && (is_equal || holds_in_general) {
                 let both = [&own, &general].map(explain);
@@ -135,7 +135,7 @@ fn requirements_agree_with_their_claims_and_with_quorum_arithmetic() {
             .find(|it| it.id == "fresh")
             .unwrap();
         let story = fresh.run_with_seed(&graph, 0, 1);
-        if each.architecture == Leaderless && each.predict("fresh") != Some(story.status == Held) {
+        if each.architecture == Leaderless && each.predict("fresh") != Some(story.status == Holds) {
             wrong.push(format!("{settings} / the story: {}", story.summary));
         }
         println!("{settings}: {} wrong so far", wrong.len());

@@ -3,12 +3,12 @@
 //! `FULL=1` tries 500 sets, and `SEED=` replays one.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, part_table};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, ClaimStatus, check_requirement, store_requirements,
+use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, part_table};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, ClaimVerdict, check_requirement, store_requirements,
 };
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_graph;
+use kvorum_load_model::run_graph;
 
 use crate::search_in;
 
@@ -115,19 +115,19 @@ fn a_random_set_of_parts_runs_or_is_explained() {
             .iter()
             .all(|it| parts.contains(it));
         assert!(
-            is_safe || durable.status == ClaimStatus::Fell,
+            is_safe || durable.status == ClaimVerdict::Fails,
             "{}",
             durable.summary()
         );
         let results = store_requirements().iter().map(|it| {
             let result = check_requirement(&graph, STORE, it, &context.effort);
-            (it.claim.as_str(), result.status, result.summary)
+            (it.claim.as_str(), result.status, result.summary())
         });
         for (claim, status, summary) in
             results.chain([("durable", durable.status, durable.summary())])
         {
             untested.extend(
-                (status == ClaimStatus::Untested)
+                (status == ClaimVerdict::Unknown)
                     .then(|| format!("SEED={seed}, {claim}: {summary}")),
             );
         }

@@ -1,6 +1,6 @@
 //! Real systems get no false verdict. With `--nocapture`, these tests print how many checks are not tested.
 
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held, Untested};
+use kvorum_design_check::ClaimVerdict::{Fails, Holds, Unknown};
 use serde::Deserialize;
 
 use crate::{design, explain, search};
@@ -33,13 +33,13 @@ fn check_labels(describe: fn(&RealSystem) -> String) -> f64 {
         let arrow = format!("{{ from = 'users', to = 'db'{separator}{} }}", system.arrow);
         let store = format!("nodes = {}, {}", system.nodes, describe(&system));
         let graph = design(&arrow, &format!("db = {{ kind = 'store', {store} }}"));
-        let holds = system.holds.iter().map(|it| (it, Held));
-        for (claim, label) in holds.chain(system.fails.iter().map(|it| (it, Fell))) {
+        let holds = system.holds.iter().map(|it| (it, Holds));
+        for (claim, label) in holds.chain(system.fails.iter().map(|it| (it, Fails))) {
             let result = search(&graph, claim);
             println!("{} / {claim}: {:?}", system.name, result.status);
             checks += 1;
-            untested += u32::from(result.status == Untested);
-            if ![label, Untested].contains(&result.status) {
+            untested += u32::from(result.status == Unknown);
+            if ![label, Unknown].contains(&result.status) {
                 wrong.push(format!("{} / {claim}: {}", system.name, explain(&result)));
             }
         }

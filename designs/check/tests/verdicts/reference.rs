@@ -4,12 +4,12 @@
     reason = "the page is a file in the repository"
 )]
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowOptions, AttributeOptions, BehaviorKind, CLAIM_WORDINGS, CallOptions, ClaimScope,
     ClaimWording, CommonOptions, MachineOptions, ModelRun, OperationOptions, OptionRange,
     OptionSpec, PatternOptions, RegionOptions, TableOptions, WorkloadOptions, presets,
 };
-use kvorum_design_check::internal::{FAULT_TABLE, FaultClass};
+use kvorum_design_check::{FAULT_TABLE, FaultClass};
 
 /// The switches that are named after a part, which the page about parts already describes.
 const PART_SWITCHES: [&str; 9] = [
@@ -109,10 +109,7 @@ fn reference_page() -> String {
                 .iter()
                 .filter(|it| {
                     fault.threatens(it.guarantee)
-                        && !matches!(
-                            it.guarantee,
-                            kvorum_design::internal::SystemGuarantee::Service(_)
-                        )
+                        && !matches!(it.guarantee, kvorum_design::SystemGuarantee::Service(_))
                 })
                 .map(|it| it.sentences[0]),
         )
@@ -180,7 +177,7 @@ fn reference_page() -> String {
 fn the_reference_page_is_current() {
     let path = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../../../book/text/design-reference.md"
+        "/../../book/text/design-reference.md"
     );
     if std::env::var_os("BLESS").is_some() {
         std::fs::write(path, reference_page()).unwrap();

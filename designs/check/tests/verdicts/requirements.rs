@@ -3,13 +3,11 @@
 use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{
-    CLAIM_WORDINGS, DesignGraph, SystemClaim, SystemGuarantee, part_table,
-};
-use kvorum_design_check::internal::ClaimStatus::{Fell, Held, Untested};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, RequirementResult, built_in_fault, check_requirement,
-    opening_script, store_requirements,
+use kvorum_design::{CLAIM_WORDINGS, DesignGraph, SystemClaim, SystemGuarantee, part_table};
+use kvorum_design_check::ClaimVerdict::{Fails, Holds, Unknown};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, StoreStory, built_in_fault, check_requirement, opening_script,
+    store_requirements,
 };
 use serde::Deserialize;
 
@@ -23,7 +21,7 @@ pub(crate) fn store(settings: &str) -> DesignGraph {
     )
 }
 
-fn check_story(result: &RequirementResult) {
+fn check_story(result: &StoreStory) {
     let report =
         kvorum::script::run("", &result.script, &Default::default()).expect(&result.script);
     assert_eq!(
@@ -43,7 +41,7 @@ fn check_story(result: &RequirementResult) {
     let last = result.steps.last().expect("a story has steps");
     assert_eq!(
         (last.kind == "violation", last.last_line),
-        (result.status == Fell, result.script.lines().count())
+        (result.status == Fails, result.script.lines().count())
     );
 }
 
@@ -61,7 +59,8 @@ struct Prediction {
 
 #[test]
 fn each_store_fails_exactly_the_requirements_that_theory_predicts() {
-    let file: Predictions = toml::from_str(include_str!("../../../requirements.toml")).unwrap();
+    let file: Predictions =
+        toml::from_str(include_str!("../../../../lessons/requirements.toml")).unwrap();
     for name in file.requirement.iter().flat_map(|it| &it.fails_in) {
         assert!(file.samples.contains_key(name), "no sample '{name}'");
     }
@@ -75,13 +74,14 @@ fn each_store_fails_exactly_the_requirements_that_theory_predicts() {
         let (graph, mut failed) = (store(settings), Vec::new());
         for requirement in store_requirements() {
             let result = check_requirement(&graph, 0, requirement, &CheckEffort::WithoutRandomRuns);
+            let result = result.story.unwrap();
             let story =
                 Vec::from_iter(result.steps.iter().map(|it| it.caption.as_str())).join(" | ");
             println!(
                 "{settings} / {}: {:?}: {story}",
                 requirement.id, result.status
             );
-            if result.status == Untested {
+            if result.status == Unknown {
                 wrong.push(format!(
                     "{settings} / {}: {}",
                     requirement.id, result.summary
@@ -89,7 +89,7 @@ fn each_store_fails_exactly_the_requirements_that_theory_predicts() {
                 continue;
             }
             check_story(&result);
-            failed.extend((result.status == Fell).then_some(requirement.id.as_str()));
+            failed.extend((result.status == Fails).then_some(requirement.id.as_str()));
         }
         wrong.extend(
             (failed.join(" ") != predicted)
@@ -136,7 +136,7 @@ fn each_part_that_is_added_to_a_hash_map_meets_the_next_requirement() {
         let requirement = store_requirements().iter().find(|it| it.id == id).unwrap();
         let before = drawing.read().unwrap();
         drawing.add_part("db", part).unwrap();
-        for (graph, status) in [(before, Fell), (drawing.read().unwrap(), Held)] {
+        for (graph, status) in [(before, Fails), (drawing.read().unwrap(), Holds)] {
             for seed in seeds.clone() {
                 let result = requirement.run_with_seed(&graph, 0, seed);
                 wrong.extend(
@@ -198,7 +198,7 @@ fn no_random_store_passes_without_a_part_that_could_explain_it() {
                 _ => continue,
             };
             if needs.split(", ").all(|it| !running.contains(&it))
-                && requirement.run_with_seed(&graph, 0, seed).status != Fell
+                && requirement.run_with_seed(&graph, 0, seed).status != Fails
             {
                 wrong.push(format!(
                     "{}: SEED={seed}: {}",
@@ -223,7 +223,7 @@ fn a_fault_that_another_requirement_covers_doesnt_fail_a_full_check() {
         let result = search(&store(settings), &requirement.claim);
         assert_eq!(
             result.status,
-            Held,
+            Holds,
             "{settings} / {id}: {}",
             explain(&result)
         );
@@ -268,7 +268,7 @@ fn a_general_claim_fails_without_the_mechanism_that_it_needs() {
         let result = search(&store(settings), claim);
         assert_eq!(
             result.status,
-            Fell,
+            Fails,
             "{settings} / {claim}: {}",
             explain(&result)
         );
@@ -281,7 +281,7 @@ fn a_crash_can_undo_a_delete_only_if_the_old_value_is_on_disk() {
         faults: core::slice::from_ref(built_in_fault("power")),
         ..CheckContext::default()
     };
-    for (settings, status) in [("parts = []", Held), ("wal = false", Untested)] {
+    for (settings, status) in [("parts = []", Holds), ("wal = false", Unknown)] {
         let result = search_in(&store(settings), "a deleted item stays deleted", &context);
         assert_eq!(result.status, status, "{settings}: {}", explain(&result));
     }
@@ -297,9 +297,9 @@ fn a_full_check_also_searches_for_harder_runs() {
         .unwrap();
     let [quick, full] = [CheckEffort::WithoutRandomRuns, CheckEffort::default()]
         .map(|it| check_requirement(&graph, 0, failover, &it));
-    assert_eq!((quick.status, full.status), (Held, Fell));
-    assert_eq!(search(&graph, &failover.claim).status, Fell);
-    check_story(&full);
+    assert_eq!((quick.status, full.status), (Holds, Fails));
+    assert_eq!(search(&graph, &failover.claim).status, Fails);
+    check_story(&full.story.unwrap());
 }
 
 #[test]
@@ -313,27 +313,27 @@ fn five_replicas_are_spread_evenly_in_every_run() {
             "the store serves requests with a zone down",
         ] {
             let result = search(&graph, claim);
-            assert_eq!(result.status, Held, "{placement}: {}", result.summary());
+            assert_eq!(result.status, Holds, "{placement}: {}", result.summary());
             assert!(!result.summary().contains("spread"), "{}", result.summary());
         }
     }
 }
 
 #[test]
-fn a_cluster_line_names_a_real_rule_only_where_it_can_matter() {
-    for (settings, expected) in [
-        ("nodes = 9", "hintfrom=outage"),
-        ("sloppy = true", "sloppyreads=on hintfrom=outage"),
-        ("replication = 5, hints = false", "evenzones=on"),
-        ("replication = 4, hints = false", ""),
-        ("replication = 5, architecture = 'raft'", ""),
-        ("parts = []", ""),
+fn a_design_runs_with_the_defaults_of_a_script() {
+    for (settings, script) in [
+        ("nodes = 9", "replication=3"),
+        ("sloppy = true", "sloppy=on"),
+        ("replication = 5", "replication=5"),
     ] {
-        let opening = kvorum_design_check::internal::opening_script(&store(settings), 0);
-        let mut words = Vec::from_iter(opening.lines[0].split(' '));
-        let names = ["sloppyreads=", "hintfrom=", "evenzones="];
-        words.retain(|word| names.iter().any(|it| word.starts_with(it)));
-        assert_eq!(words.join(" "), expected, "{settings}");
+        let opening = kvorum_design_check::opening_script(&store(settings), 0);
+        let [drawn, plain] = [opening.lines[0].clone(), format!("cluster {script}")].map(|line| {
+            let report = kvorum::script::run("", &line, &Default::default()).unwrap();
+            let it = report.cluster.config();
+            let rules = (it.sloppy_reads, it.hints_from_outage, it.even_zones);
+            (it.replication, it.read, it.write, it.quorum, rules)
+        });
+        assert_eq!(drawn, plain, "{settings}");
     }
 }
 
@@ -353,6 +353,6 @@ fn hints_alone_never_cover_a_long_outage() {
     ] {
         let graph = store(&format!("antientropy = false, {settings}"));
         let result = check_requirement(&graph, 0, day, &CheckEffort::WithoutRandomRuns);
-        assert_eq!(result.status, Fell, "{settings}");
+        assert_eq!(result.status, Fails, "{settings}");
     }
 }

@@ -1,15 +1,15 @@
 //! Each setting declares the runs that model it. The cases in `settings.txt` show that it has an effect in each of them.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowOptions, BehaviorKind, CallOptions, DesignDrawing, DesignGraph, ModelRun,
     OperationOptions, OptionSpec, RegionOptions, SystemClaim, WorkloadOptions, find_preset,
 };
-use kvorum_design_check::internal::{
+use kvorum_design_check::{
     CheckContext, CheckEffort, FaultRules, parse_fault, store_figures, store_requirements,
 };
-use kvorum_design_search::internal::{SearchStage, search_system};
+use kvorum_design_search::{SearchStage, search_system};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use crate::{design, search_in};
 

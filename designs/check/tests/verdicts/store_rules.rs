@@ -1,6 +1,6 @@
 //! Goes through the combinations of one store's settings. No claim may hold if counting replicas shows that it's false.
 
-use kvorum_design_check::internal::ClaimStatus;
+use kvorum_design_check::ClaimVerdict;
 
 use crate::sample::OneIn as _;
 use crate::{design, search};
@@ -78,7 +78,7 @@ fn false_claims() -> Vec<(String, &'static str)> {
 
 fn fails(store: &str, claim: &str) -> bool {
     let graph = design("users -> db", &format!("db = {{ {store} }}"));
-    matches!(search(&graph, claim).status, ClaimStatus::Fell)
+    matches!(search(&graph, claim).status, ClaimVerdict::Fails)
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn a_copy_behind_the_change_stream_adds_no_durability() {
             &format!("db = {{ {store} }}"),
         );
         assert!(
-            matches!(search(&graph, "durable").status, ClaimStatus::Fell),
+            matches!(search(&graph, "durable").status, ClaimVerdict::Fails),
             "{store}"
         );
     }
@@ -167,7 +167,7 @@ fn a_flaw_stays_when_boxes_are_added_around_the_store() {
         .flat_map(|arrows| flaws.map(|flaw| (arrows, flaw)));
     let missed = Vec::from_iter(pairs.one_in(stride).filter(|(arrows, (store, claim))| {
         let graph = design(arrows, &format!("db = {{ {store} }}"));
-        !matches!(search(&graph, claim).status, ClaimStatus::Fell)
+        !matches!(search(&graph, claim).status, ClaimVerdict::Fails)
     }));
     assert!(missed.is_empty(), "{missed:#?}");
 }

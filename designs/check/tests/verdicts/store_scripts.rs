@@ -1,7 +1,7 @@
 //! The player's script for a store has to show the same run as the story.
 
 use kvorum::script::RunOptions;
-use kvorum_design_check::internal::CheckResult;
+use kvorum_design_check::CheckResult;
 
 /// Runs each store's script, expecting every read and write to end as its caption says. Returns how many there were.
 pub(crate) fn check_store_scripts(run: &CheckResult) -> usize {

@@ -1,9 +1,9 @@
 //! A verdict is about the store that the user meant, or else it is "not tested".
 
-use kvorum_design::internal::DesignGraph;
-use kvorum_design_check::internal::ClaimStatus::{self, Fell, Held, Untested};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, RequirementResult, check_requirement, measure_figure, store_figures,
+use kvorum_design::DesignGraph;
+use kvorum_design_check::ClaimVerdict::{self, Fails, Holds, Unknown};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, StoreStory, check_requirement, measure_figure, store_figures,
     store_requirements,
 };
 use kvorum_estimator::Catalog;
@@ -13,7 +13,7 @@ use crate::{design, design_with, search_in};
 
 const DYNAMODB: &str = "nodes = 9, parts = ['Multi-Paxos', 'B-trees', 'write-ahead log', 'partition map', 'three zones', 'leases', 'splitting']";
 
-fn story(graph: &DesignGraph, id: &str) -> RequirementResult {
+fn story(graph: &DesignGraph, id: &str) -> StoreStory {
     let requirement = store_requirements().iter().find(|it| it.id == id);
     check_requirement(
         graph,
@@ -21,10 +21,12 @@ fn story(graph: &DesignGraph, id: &str) -> RequirementResult {
         requirement.expect(id),
         &CheckEffort::WithoutRandomRuns,
     )
+    .story
+    .expect(id)
 }
 
 /// Lists the requirements that have this status.
-fn with_status(graph: &DesignGraph, status: ClaimStatus) -> String {
+fn with_status(graph: &DesignGraph, status: ClaimVerdict) -> String {
     let ids = store_requirements().iter().map(|it| it.id.as_str());
     Vec::from_iter(ids.filter(|it| story(graph, it).status == status)).join(" ")
 }
@@ -41,7 +43,7 @@ fn provisional() -> CheckContext<'static> {
 fn an_equivalent_runs_and_the_verdict_says_so() {
     let graph = store(DYNAMODB);
     assert_eq!(
-        [Fell, Untested].map(|it| with_status(&graph, it)),
+        [Fails, Unknown].map(|it| with_status(&graph, it)),
         ["writable retry", ""]
     );
     for (id, expected) in [
@@ -62,7 +64,7 @@ fn an_equivalent_runs_and_the_verdict_says_so() {
         let graph = store(&format!("parts = ['{engine}']"));
         assert_eq!(
             ["power", "memory", "overwrites", "disk"].map(|it| story(&graph, it).status),
-            [Held, Held, Held, Fell]
+            [Holds, Holds, Holds, Fails]
         );
     }
 }
@@ -78,9 +80,9 @@ fn a_figure_of_another_store_is_not_shown() {
     assert_eq!(other, ["searches", "disk-writes", "filter-memory"]);
     let figures = store_figures(&store("parts = ['LSM tree', 'CRAQ']"), 0);
     assert!(figures.iter().all(|it| it.value.is_none()));
-    let (_, result) = measure_figure(&store("parts = ['B-tree']"), 0, "searches", 1.0)
+    let result = measure_figure(&store("parts = ['B-tree']"), 0, "searches", 1.0)
         .expect("the figure exists");
-    assert_eq!(result.status, Untested);
+    assert_eq!(result.status, Unknown);
 }
 
 #[test]
@@ -98,7 +100,7 @@ fn without_an_equivalent_only_the_affected_checks_are_not_tested() {
             "",
         ),
         // Cassandra uses Paxos only for conditional writes, so this isn't a Raft store.
-        ("'Cassandra', 'Paxos'", replicated, ""),
+        ("'Cassandra', 'Paxos'", replicated, "power"),
         ("'Cassandra', 'Raft'", replicated, ""),
         (
             "'LSM tree', 'replica set', 'primary', 'Raft'",
@@ -113,17 +115,17 @@ fn without_an_equivalent_only_the_affected_checks_are_not_tested() {
         (
             "'Cassandra', 'lightweight transactions'",
             "edits clock retry",
-            "writable",
+            "power writable day",
         ),
         (
             "'Cassandra', 'rebalancing', 'timeouts', 'snapshots'",
             "",
-            "writable edits clock retry",
+            "power writable edits clock day retry",
         ),
     ] {
         let graph = store(&format!("nodes = 9, parts = [{parts}]"));
         assert_eq!(
-            [Untested, Fell].map(|it| with_status(&graph, it)),
+            [Unknown, Fails].map(|it| with_status(&graph, it)),
             [untested, failed],
             "{parts}"
         );
@@ -137,7 +139,7 @@ fn an_unknown_word_leaves_every_check_of_its_store_untested() {
         for requirement in store_requirements() {
             let result = story(&graph, &requirement.id);
             assert!(
-                result.status == Untested
+                result.status == Unknown
                     && result.summary.contains(entry)
                     && result.script.is_empty(),
                 "{result:?}"
@@ -147,7 +149,7 @@ fn an_unknown_word_leaves_every_check_of_its_store_untested() {
             let result = search_in(&graph, claim, &provisional());
             assert_eq!(
                 (result.status, result.example, result.claim.as_str()),
-                (Untested, None, claim)
+                (Unknown, None, claim)
             );
         }
     }
@@ -164,7 +166,7 @@ fn a_log_that_is_synced_later_leaves_the_power_failure_untested() {
     };
     assert_eq!(
         ["fsync", "periodic fsync", "commit log in the background"].map(power),
-        [Held, Untested, Untested]
+        [Holds, Unknown, Unknown]
     );
 }
 
@@ -188,7 +190,7 @@ fn a_claim_that_never_reaches_the_store_gets_its_verdict() {
     let status = |claim| search_in(&graph, claim, &provisional()).status;
     assert_eq!(
         ["save is durable", "note is durable"].map(status),
-        [Fell, Untested]
+        [Fails, Unknown]
     );
 }
 
@@ -201,7 +203,7 @@ fn an_entry_that_could_only_help_withdraws_only_a_failure() {
     let status = |claim| search_in(&graph, claim, &provisional()).status;
     assert_eq!(
         ["p99 under 1s", "p99 under 1us"].map(status),
-        [Held, Untested]
+        [Holds, Unknown]
     );
 }
 
@@ -215,8 +217,8 @@ fn hash_mod_n_with_leaders_fails_only_the_join() {
         };
         let (modulo, fixed) = (with("hash mod N", ""), with("fixed partitions", ""));
         assert_eq!(
-            with_status(&modulo, Fell),
-            format!("join {}", with_status(&fixed, Fell))
+            with_status(&modulo, Fails),
+            format!("join {}", with_status(&fixed, Fails))
         );
         // A key stays if both remainders are equal, and one in ten goes to the new shard. That leaves 8 in 10.
         let caption = story(&modulo, "join")
@@ -231,11 +233,11 @@ fn hash_mod_n_with_leaders_fails_only_the_join() {
         );
         assert_eq!(
             story(&with("hash mod N", ", partitions = 4"), "join").status,
-            Fell
+            Fails
         );
         assert_eq!(
             story(&with("hash mod N", ", partitions = 256"), "join").status,
-            Held
+            Holds
         );
     }
 }
@@ -251,7 +253,7 @@ fn a_leaderless_store_cannot_outgrow_its_fixed_partitions() {
         )
         .status
     };
-    assert_eq!([64, 4].map(join), [Held, Fell]);
+    assert_eq!([64, 4].map(join), [Holds, Fails]);
 }
 
 #[test]
@@ -259,7 +261,7 @@ fn cassandra_without_quorums_has_stale_reads() {
     let fresh = |levels| story(&store(&format!("parts = ['Cassandra'], {levels}")), "fresh").status;
     assert_eq!(
         ["read = 1, write = 1", "read = 1, write = 3"].map(fresh),
-        [Fell, Held]
+        [Fails, Holds]
     );
 }
 
@@ -269,14 +271,14 @@ fn only_a_session_guarantee_of_zookeeper_is_excused() {
         let graph = design("users -> db", &format!("db = {{ {settings} }}"));
         search_in(&graph, claim, &CheckContext::default()).status
     };
-    assert_eq!(status("kind = 'zookeeper'", "no stale reads"), Fell);
+    assert_eq!(status("kind = 'zookeeper'", "no stale reads"), Fails);
     assert_eq!(
         status("kind = 'zookeeper', read = 'leader'", "monotonic reads"),
-        Held
+        Holds
     );
     assert_eq!(
         status("kind = 'etcd', read = 'replica'", "monotonic reads"),
-        Fell
+        Fails
     );
 }
 

@@ -1,18 +1,22 @@
-//! Applies the readings of an answer to one store of a drawing, and says what changed.
+//! Applies edits to one store of a drawing, and says what changed.
 
-use super::wording::{
-    StoreEdit, companion_notes, readings, readings_on_topic, unused_number_note, with_substitutes,
-};
-use super::{ANSWER_CHARS_MAX, CourseWords};
+use serde::Serialize;
+
+use super::exact::StoreEdit;
 use crate::drawing::{DesignDrawing, DrawingError, WrittenSettings};
 use crate::format::join_with_and;
 use crate::graph::{BoxIndex, DesignGraph};
 use crate::options::BehaviorKind;
-use crate::part::{PARTS_SETTING, PartChange, PartLookup, PartSpec, find_parts, look_up_part};
-use crate::text::{Stance, mentioned_parts};
+use crate::part::{PARTS_SETTING, PartChange, PartSpec};
 
-/// An entry of a list may only comment on the others, so one word such as "node" doesn't give it a challenge's topic.
-const ENTRY_SHARED_WORDS_MIN: usize = 2;
+const ONE_COPY: &str = "There is only one copy of each key, so W and R have nothing to count yet.";
+
+/// A question whose choices are the values of one setting. Each choice is exact text.
+#[derive(Clone, Debug, Serialize)]
+pub struct ChoiceRow {
+    pub ask: String,
+    pub choices: Vec<String>,
+}
 
 /// Says that a store's setting has changed, in the words of its help.
 fn describe_setting(name: &str, value: &str) -> String {
@@ -140,10 +144,12 @@ impl EditedStore {
     }
 
     /// Makes the edits that are possible. Returns notes on their side effects, and on those that aren't.
-    pub fn apply(&mut self, edits: &[StoreEdit], with_needs: bool) -> Vec<String> {
+    pub fn apply(&mut self, edits: &[StoreEdit]) -> Vec<String> {
         let (id, mut edits, mut notes) = (self.id().to_owned(), edits.to_vec(), Vec::new());
         let (original, mut settings) = (self.clone(), Vec::<(&str, &str)>::new());
         edits.sort_by_cached_key(StoreEdit::rank);
+        let sets_copies =
+            |it: &StoreEdit| matches!(it, StoreEdit::Set(name, _) if name == "replication");
         let mut passing = Vec::new();
         for edit in &edits {
             passing.extend(self.idle_reasons());
@@ -155,29 +161,37 @@ impl EditedStore {
                         notes.extend(self.edit(&|it| it.remove_part(&id, wording)));
                     }
                 }
-                StoreEdit::Reset(name) => notes.extend(self.edit(&|drawing| {
-                    drawing
-                        .box_index(&id)
-                        .and_then(|it| drawing.boxes[it].settings.remove(name));
-                    Ok(PartChange::default())
-                })),
-                StoreEdit::Add(wording) if find_parts(wording).is_some() => {
-                    let add = |it: &mut DesignDrawing| match with_needs {
-                        true => it.add_part_with_needs(&id, wording),
-                        false => it.add_part(&id, wording),
-                    };
+                StoreEdit::Add(wording) => {
+                    let add = |it: &mut DesignDrawing| it.add_part(&id, wording);
                     // A mention of what the store had already mustn't undo the rest of the answer.
                     let mut alone = original.clone();
                     if !alone.edit(&add).is_empty() || !alone.changes_since(&original).is_empty() {
                         notes.extend(self.edit(&add));
                     }
                 }
-                StoreEdit::Set(name, value) if settings.iter().all(|it| it.0 != name) => {
-                    settings.push((name, value))
+                // The setting would bring replication with it.
+                _ if edit.sets_quorum()
+                    && self.replication() == 1
+                    && !edits.iter().any(sets_copies) =>
+                {
+                    notes.push(ONE_COPY.to_owned());
                 }
-                StoreEdit::Reply(reply) => notes.push(reply.clone()),
-                _ => {}
+                StoreEdit::Set(name, value) => settings.push((name, value)),
             }
+        }
+        notes.extend(self.set(settings));
+        // A later edit can give an idle part something to do, as Raft's replicas do for zones.
+        let lasting = self.idle_reasons();
+        passing.retain(|it| !lasting.contains(it));
+        notes.retain(|note| !passing.iter().any(|it| note.ends_with(it)));
+        notes.dedup();
+        notes
+    }
+
+    /// Changes settings, and adds the parts that they imply. Returns notes on that.
+    pub fn set(&mut self, mut settings: Vec<(&str, &str)>) -> Vec<String> {
+        if settings.is_empty() {
+            return Vec::new();
         }
         // Setting one of W and R turns quorums on, which must not change the other.
         if settings.iter().any(|it| ["write", "read"].contains(&it.0))
@@ -194,15 +208,32 @@ impl EditedStore {
                 .filter(|it| it.1.parse() == Ok(count / 2 + 1));
             majorities.for_each(|it| it.1 = "default");
         }
-        if !settings.is_empty() {
-            notes.extend(self.edit(&|it| it.set_store_settings(&id, &settings)));
+        let id = self.id().to_owned();
+        self.edit(&|it| it.set_store_settings(&id, &settings))
+    }
+
+    /// Asks for W and R if the `edits` have left sloppy quorums in a store that waits for only one replica. Their name
+    /// suggests a quorum, so the user may not expect that.
+    #[must_use]
+    pub fn ask_for_quorums(&self, earlier: &Self, edits: &[StoreEdit]) -> Vec<ChoiceRow> {
+        let is_open = |it: &Self| {
+            it.has("sloppy quorums")
+                && matches!(it.quorum_sizes(), Some([count, 1, 1]) if count > 1)
+        };
+        let is_stated = edits
+            .iter()
+            .any(|it| it.sets_quorum() || matches!(it, StoreEdit::Remove(_)));
+        if !is_open(self) || is_open(earlier) || is_stated {
+            return Vec::new();
         }
-        // A later edit can give an idle part something to do, as Raft's replicas do for zones.
-        let lasting = self.idle_reasons();
-        passing.retain(|it| !lasting.contains(it));
-        notes.retain(|note| !passing.iter().any(|it| note.ends_with(it)));
-        notes.dedup();
-        notes
+        Vec::from(
+            [("write", "W"), ("read", "R")].map(|(request, letter)| ChoiceRow {
+                ask: format!("How many replicas should a {request} ({letter}) wait for?"),
+                choices: Vec::from_iter(
+                    (1..=self.replication()).map(|it| format!("{letter} = {it}")),
+                ),
+            }),
+        )
     }
 
     fn idle_reasons(&self) -> Vec<String> {
@@ -225,128 +256,5 @@ impl EditedStore {
                 error.message_inside(self.id())
             )],
         }
-    }
-
-    /// Reads a sentence or a list outside of a challenge. Unless that changes nothing, it returns the changed store, the
-    /// sentences that describe the change, and the entries that mean nothing.
-    pub fn after_description<'a>(
-        &self,
-        phrases: &'a [String],
-        course: &CourseWords,
-    ) -> Option<(Self, Vec<String>, Vec<&'a str>)> {
-        let words = phrases.join(", ");
-        if words.chars().count() > ANSWER_CHARS_MAX {
-            return None;
-        }
-        let whole = self.after_answer(&words, course, 0);
-        let (mut edited, notes) = whole.unwrap_or_else(|| (self.clone(), Vec::new()));
-        let unread = edited.add_entries(self, phrases, course);
-        let changes = Some(edited.changes_since(self)).filter(|it| !it.is_empty())?;
-        Some((edited, [changes, notes].concat(), unread))
-    }
-
-    /// Returns whether some words ask only for parts that the store has.
-    pub fn has_described_parts(&self, words: &str, course: &CourseWords) -> bool {
-        if words.chars().count() > ANSWER_CHARS_MAX {
-            return false;
-        }
-        let mut all = readings(words, "", self.replication(), course).into_iter();
-        let edits = all.find(|it| !it.is_empty()).unwrap_or_default();
-        let parts = Vec::from_iter(edits.iter().flat_map(StoreEdit::added_parts));
-        !parts.is_empty() && parts.iter().all(|it| self.has(&it.name))
-    }
-
-    /// Returns the store and the notes after the first reading that has an effect, if that reading changes it.
-    fn after_answer(
-        &self,
-        words: &str,
-        course: &CourseWords,
-        shared_words_min: usize,
-    ) -> Option<(Self, Vec<String>)> {
-        let mut readings =
-            readings_on_topic(words, "", self.replication(), course, shared_words_min);
-        // A sound idea isn't guessed at from the words around it.
-        if readings[0].iter().any(|it| matches!(it, StoreEdit::Add(it) if matches!(look_up_part(it), PartLookup::NotRun { .. }))) {
-            readings.pop();
-        }
-        for edits in &readings {
-            let (mut edited, (edits, mut notes)) = (self.clone(), with_substitutes(edits, ""));
-            notes.extend(edited.apply(&edits, false));
-            if !edited.changes_since(self).is_empty() {
-                let added = edited.parts_beyond(self);
-                notes.extend(companion_notes(&added, words));
-                notes.extend(unused_number_note(&added, &edits, words));
-                return Some((edited, notes));
-            } else if !notes.is_empty() {
-                break;
-            }
-        }
-        None
-    }
-
-    /// A sentence counts only for its most explicit part, but each entry of a list counts. Adds the entries that the whole
-    /// answer left out of this store, and returns those that mean nothing.
-    pub fn add_entries<'a>(
-        &mut self,
-        before: &Self,
-        phrases: &'a [String],
-        course: &CourseWords,
-    ) -> Vec<&'a str> {
-        let shared_words_min = if phrases.len() > 1 {
-            ENTRY_SHARED_WORDS_MIN
-        } else {
-            0
-        };
-        let read =
-            |store: &Self, entry| Some(store.after_answer(entry, course, shared_words_min)?.0);
-        let keeps = |new: &Self, old: &Self| {
-            old.graph
-                .store_parts(old.index)
-                .iter()
-                .all(|it| it.part.is_built_in || new.has(&it.part.name))
-        };
-        let (mut unread, mut unexplained) = (Vec::new(), self.parts_beyond(before));
-        let mut denied = mentioned_parts(&phrases.join(","));
-        denied.retain(|it| it.stance == Stance::Denied);
-        for phrase in phrases {
-            // The words after "no X and" or "so that X and" aren't entries.
-            for entry in phrase
-                .trim()
-                .trim_start_matches("and ")
-                .split(" and ")
-                .map(str::trim)
-            {
-                let first = entry.split_whitespace().next().map(str::to_lowercase);
-                if first.is_none_or(|it| course.asides.contains(&it)) {
-                    break;
-                }
-                let Some(alone) = read(before, entry) else {
-                    // In "reads and writes wait for two", the first word isn't an entry.
-                    let is_request =
-                        ["read", "write"].contains(&entry.to_lowercase().trim_end_matches('s'));
-                    if is_request || find_parts(entry).is_some() {
-                        continue;
-                    }
-                    unread.push(phrase[phrase.find(entry).unwrap_or(0)..].trim());
-                    break;
-                };
-                unexplained.retain(|it| !alone.has(&it.name));
-                let mut added = alone.graph.store_parts(alone.index);
-                added.retain(|it| !it.part.is_built_in && !before.has(&it.part.name));
-                if added.iter().any(|it| !self.has(&it.part.name))
-                    && added
-                        .iter()
-                        .all(|own| denied.iter().all(|it| it.part != own.part))
-                    && let Some(more) = read(self, entry).filter(|it| keeps(it, self))
-                {
-                    *self = more;
-                }
-            }
-        }
-        // Entries that mean nothing alone can describe a part together.
-        if !unexplained.is_empty() {
-            unread.clear();
-        }
-        unread
     }
 }

@@ -31,7 +31,8 @@ pub(super) fn side_topics() -> &'static [SideTopic] {
         topic: Vec<SideTopic>,
     }
     static FILE: LazyLock<TopicFile> = LazyLock::new(|| {
-        toml::from_str(include_str!("../../side-data.toml")).expect("the topics must be valid")
+        toml::from_str(kvorum_data_files::text("designs/design/side-data.toml"))
+            .expect("the topics must be valid")
     });
     &FILE.topic
 }

@@ -31,7 +31,15 @@ pub(crate) fn check_homes_are_reached(graph: &DesignGraph) -> Result<(), Drawing
     if graph.tables.is_empty() && graph.boxes.iter().all(|it| it.common.holds == "auto") {
         return Ok(());
     }
+    // A design that names no data can leave out an operation's path, as it can without `holds`.
+    let names_data = !graph.tables.is_empty()
+        || (graph.boxes.iter())
+            .any(|it| !matches!(it.common.holds.as_str(), "auto" | "all" | "other"));
+    let is_optional = !names_data && graph.operations.iter().any(|it| !it.clients.is_empty());
     for (index, operation) in graph.operations.iter().enumerate() {
+        if is_optional && operation.clients.is_empty() {
+            continue;
+        }
         let (Some(data), name) = (&operation.pattern.data, &operation.name) else {
             continue;
         };

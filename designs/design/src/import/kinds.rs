@@ -5,7 +5,8 @@ use super::store_inside::find_store_parts;
 use super::words::WORDS;
 use crate::guess::{deciding_keyword, guess_kind, mentions, split_words};
 use crate::options::BehaviorKind::{self, Cache, Client, Limiter, Service, Store};
-use crate::preset::{BoxPreset, StorePart};
+use crate::preset::{BoxPreset, StorePart, find_preset};
+use crate::product::is_other_product;
 use crate::text::is_misspelling;
 use crate::zookeeper::{ENSEMBLE_KIND, can_hold_data, names_zookeeper};
 
@@ -99,8 +100,13 @@ impl Sketch {
             let is_vague = keyword.is_weak
                 && !is_numbered_node
                 && !matches!(keyword.preset.behavior, Client | Service);
+            // "Riak" is only a label, which brings none of Dynamo's rules.
+            let preset = match keyword.preset.is_product() && is_other_product(keyword.text) {
+                true => find_preset(Store.word())?,
+                false => keyword.preset,
+            };
             Some((
-                keyword.preset,
+                preset,
                 reason,
                 is_own && !is_vague && !keyword.preset.is_opaque,
             ))

@@ -8,9 +8,8 @@ use crate::homes::{HOLDS_SETTING, suggests_data};
 use crate::options::BehaviorKind::{
     Balancer, Cache, Client, Limiter, Queue, Service, Store, Worker,
 };
-use crate::part::PartSpec;
+use crate::part::{PartSpec, part_table};
 use crate::preset::{BoxPreset, StorePart, find_preset};
-use crate::text::{Stance, mentioned_parts};
 
 /// A larger count of machines in a label is more likely a port or a rate.
 const STATED_NODES_MAX: u16 = 999;
@@ -52,8 +51,8 @@ struct LabelReader<'a> {
     presets: Vec<&'static BoxPreset>,
     /// The boxes at the two ends of each arrow.
     ends: Vec<(usize, usize)>,
-    /// The parts that the author's text affirms.
-    affirmed: Vec<&'static PartSpec>,
+    /// The parts that have a box of their own.
+    drawn_parts: Vec<&'static PartSpec>,
 }
 
 impl DrawnArrow {
@@ -62,6 +61,16 @@ impl DrawnArrow {
     pub fn is_labeled_async(&self) -> bool {
         let label = arrow_label(self);
         WORDS.does_not_wait.is_in(label) || WORDS.write_behind.is_in(label)
+    }
+}
+
+impl DesignDrawing {
+    /// Returns the first box whose whole label is the name of a part.
+    #[must_use]
+    pub fn find_part_box(&self, part: &PartSpec) -> Option<&DrawnBox> {
+        let names = || [&part.name, &part.title].into_iter().chain(&part.terms);
+        let mut boxes = self.boxes.iter();
+        boxes.find(|each| names().any(|it| crate::answer::is_same_text(it, each.name())))
     }
 }
 
@@ -77,7 +86,7 @@ impl DrawnBox {
 }
 
 /// Returns a remark for each arrow that was added.
-pub(super) fn apply_labels(drawing: &mut DesignDrawing, author_text: &str) -> Vec<String> {
+pub(super) fn apply_labels(drawing: &mut DesignDrawing) -> Vec<String> {
     let presets = drawing.boxes.iter().map(|it| it.preset().ok()).collect();
     let ends = drawing
         .arrows
@@ -87,13 +96,15 @@ pub(super) fn apply_labels(drawing: &mut DesignDrawing, author_text: &str) -> Ve
     let (Some(presets), Some(ends)) = (presets, ends) else {
         return Vec::new();
     };
-    let mut mentions = mentioned_parts(author_text);
-    mentions.retain(|it| it.stance == Stance::Affirmed);
+    let parts = part_table().parts.iter();
+    let drawn_parts = parts
+        .filter(|it| drawing.find_part_box(it).is_some())
+        .collect();
     let mut reader = LabelReader {
         drawing,
         presets,
         ends,
-        affirmed: mentions.iter().map(|it| it.part).collect(),
+        drawn_parts,
     };
     for index in 0..reader.presets.len() {
         reader.read_box(index);
@@ -159,7 +170,7 @@ impl LabelReader<'_> {
             .all(|it| !it.settings.contains_key("architecture"));
         let has_rules = self.has_limiter_rules(index);
         let count = stated_count(self.name(index));
-        let affirms = |name: &str| self.affirmed.iter().any(|it| it.name == name);
+        let is_drawn = |name: &str| self.drawn_parts.iter().any(|it| it.name == name);
         let is_leader = preset.part == Some(StorePart::Leader);
         if is_leader && is_undecided && named.behavior == Cache {
             self.drawing.boxes[index].make_cache_primary();
@@ -169,7 +180,7 @@ impl LabelReader<'_> {
         if is_leader
             && is_undecided
             && (named.part == Some(StorePart::Shard) || named.name == Store.word())
-            && !affirms("raft")
+            && !is_drawn("raft")
         {
             settings.set("architecture", "primary");
         }
@@ -184,7 +195,7 @@ impl LabelReader<'_> {
             settings.set(HOLDS_SETTING, "other");
         }
         if named.name == Store.word() && WORDS.in_memory.is_among(&words) {
-            match affirms("write-ahead log") {
+            match is_drawn("write-ahead log") {
                 true => settings.set("sstables", "off"),
                 false => settings.set("durability", "memory"),
             }
@@ -193,7 +204,7 @@ impl LabelReader<'_> {
             };
             if is_alone
                 && !WORDS.distribution.is_among(&words)
-                && !self.affirmed.iter().any(spans_nodes)
+                && !self.drawn_parts.iter().any(spans_nodes)
             {
                 settings.set("nodes", "1");
             }

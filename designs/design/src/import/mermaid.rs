@@ -282,10 +282,7 @@ impl<'a> FlowchartParser<'a> {
                     self.record += &format!("{}\n", line.strip_prefix(' ').unwrap_or(line))
                 }
                 None if comment.starts_with("%%{") => self.omit("styles"),
-                None => {
-                    self.sketch.comments.extend([comment, "\n"]);
-                    self.omit("comments");
-                }
+                None => self.omit("comments"),
             }
             self.rest = rest;
             return Ok(Some(()));

@@ -38,8 +38,6 @@ pub use unreadable::unreadable_format;
 pub const IMPORT_BYTES_MAX: usize = 8 << 20;
 /// The maximum number of diagrams in a file.
 const DIAGRAMS_MAX: usize = 256;
-/// How much of the author's text is searched for parts.
-const AUTHOR_TEXT_BYTES_MAX: usize = 1 << 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DrawingFormat {
@@ -62,8 +60,15 @@ pub struct ImportedDesign {
     pub diagrams: Vec<DiagramChoice>,
     /// The position of the imported one among them.
     pub diagram: usize,
-    /// All the words in the file, including those of its other diagrams.
-    pub author_text: String,
+    pub groups: Vec<DrawnGroup>,
+}
+
+/// A subgraph or a frame around some boxes. A design file has no groups.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DrawnGroup {
+    pub title: String,
+    /// The IDs of the boxes inside it, at any depth.
+    pub boxes: Vec<String>,
 }
 
 /// The kind that a box was given, and why.
@@ -191,7 +196,7 @@ pub fn import_diagram(text: &str, diagram: Option<usize>) -> Result<ImportedDesi
             "this is neither a Mermaid flowchart nor an Excalidraw drawing; start a flowchart with \"flowchart LR\", or use an .excalidraw file",
         )));
     }
-    let (mut candidates, author_text) = parse_diagrams(&text, &sources)?;
+    let mut candidates = parse_diagrams(&sources)?;
     let total = candidates.len().max(sources.len());
     if candidates.iter().any(|it| !it.choice.boxes.is_empty()) {
         candidates.retain(|it| !it.choice.boxes.is_empty());
@@ -224,7 +229,7 @@ pub fn import_diagram(text: &str, diagram: Option<usize>) -> Result<ImportedDesi
             choice.title
         ));
     }
-    let guesses = sketch.build_document(&author_text)?;
+    let guesses = sketch.build_document()?;
     Ok(ImportedDesign {
         format,
         problem: sketch.find_problem(),
@@ -233,7 +238,7 @@ pub fn import_diagram(text: &str, diagram: Option<usize>) -> Result<ImportedDesi
         remarks: sketch.remarks,
         diagrams,
         diagram,
-        author_text,
+        groups: sketch.groups,
     })
 }
 
@@ -246,16 +251,12 @@ struct Candidate {
     completeness: Option<i64>,
 }
 
-/// Returns the readable diagrams, and the file's text with each of them replaced by its words.
-fn parse_diagrams(
-    text: &str,
-    sources: &[DiagramSource<'_>],
-) -> Result<(Vec<Candidate>, String), DrawingError> {
+/// Returns the readable diagrams.
+fn parse_diagrams(sources: &[DiagramSource<'_>]) -> Result<Vec<Candidate>, DrawingError> {
     if sources.len() > DIAGRAMS_MAX {
         return Err(too_large(DIAGRAMS_MAX, "diagrams"));
     }
-    let (mut candidates, mut failures, mut words, mut rest) =
-        (Vec::new(), Vec::new(), String::new(), text);
+    let (mut candidates, mut failures) = (Vec::new(), Vec::new());
     for source in sources {
         let (format, line) = (source.format, source.lines_before + 1);
         let parsed = match format {
@@ -271,9 +272,6 @@ fn parse_diagrams(
                 continue;
             }
         };
-        let (before, after) = rest.split_once(source.text).unwrap_or(("", rest));
-        words.extend([before, &whole.all_text(), "\n"]);
-        rest = after;
         let parts = if format == DrawingFormat::Excalidraw {
             whole.separate_sketches()
         } else {
@@ -311,9 +309,7 @@ fn parse_diagrams(
             ));
         }
     }
-    words += rest;
-    words.truncate(words.floor_char_boundary(AUTHOR_TEXT_BYTES_MAX));
-    Ok((candidates, words.replace('\u{a0}', " ")))
+    Ok(candidates)
 }
 
 fn too_large(limit: usize, unit: &str) -> DrawingError {

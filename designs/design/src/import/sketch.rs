@@ -3,7 +3,7 @@
 use super::box_names::bracket_description;
 use super::kinds::{KindGuess, unsure_guess};
 use super::labels::apply_labels;
-use super::{BoxGuess, too_large};
+use super::{BoxGuess, DrawnGroup, too_large};
 use crate::document::{DesignDocument, DrawnNote};
 use crate::drawing::{
     ARROWS_MAX, BOXES_MAX, DrawingError, DrawnArrow, DrawnBox, NAME_CHARACTERS_MAX, SettingsByName,
@@ -29,8 +29,8 @@ pub(super) struct Sketch {
     /// The parts of the result that are already known, such as its title and notes. It has no boxes or arrows yet.
     pub(super) document: DesignDocument,
     pub(super) remarks: Vec<String>,
-    /// The comments of a flowchart.
-    pub(super) comments: String,
+    /// The groups, once their boxes have IDs.
+    pub(super) groups: Vec<DrawnGroup>,
 }
 
 /// A box, or a group if other shapes are inside it.
@@ -148,28 +148,8 @@ impl Sketch {
             .collect();
     }
 
-    /// Returns the title, the notes, the comments and every label, as paragraphs.
-    pub(super) fn all_text(&self) -> String {
-        let notes = self.document.notes.iter().map(|it| it.text.clone());
-        let shapes = self.shapes.iter().map(|it| it.text.clone());
-        let links = self.links.iter().map(|it| to_one_line(&it.text));
-        let texts = self
-            .document
-            .title
-            .clone()
-            .into_iter()
-            .chain(notes)
-            .chain([self.comments.clone()])
-            .chain(shapes)
-            .chain(links);
-        Vec::from_iter(texts.filter(|it| !it.is_empty())).join("\n\n")
-    }
-
     /// Adds the boxes and arrows to the document, and returns the guesses that this took.
-    pub(super) fn build_document(
-        &mut self,
-        author_text: &str,
-    ) -> Result<Vec<BoxGuess>, DrawingError> {
+    pub(super) fn build_document(&mut self) -> Result<Vec<BoxGuess>, DrawingError> {
         let is_export = self.shapes.iter().any(|it| it.stated.is_some());
         if !is_export {
             self.close_nodes();
@@ -218,7 +198,7 @@ impl Sketch {
         }
         if !is_export {
             self.remarks
-                .extend(apply_labels(&mut self.document.drawing, author_text));
+                .extend(apply_labels(&mut self.document.drawing));
             self.set_odd_arrows_aside();
         }
         if self.document.notes.len() > NOTES_MAX {
@@ -397,6 +377,10 @@ impl Sketch {
                 }
                 _ => text.clone(),
             };
+            self.groups.push(DrawnGroup {
+                title: format!("{:.NAME_CHARACTERS_MAX$}", to_one_line(text)),
+                boxes: names,
+            });
             self.add_note(&note, self.shapes[group].at);
         }
         if !groups.is_empty() {

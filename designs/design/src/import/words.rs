@@ -69,5 +69,6 @@ pub(super) struct DrawingWords {
 }
 
 pub(super) static WORDS: LazyLock<DrawingWords> = LazyLock::new(|| {
-    toml::from_str(include_str!("../../drawing-words.toml")).expect("the word lists must be valid")
+    toml::from_str(kvorum_data_files::text("designs/design/drawing-words.toml"))
+        .expect("the word lists must be valid")
 });

@@ -30,11 +30,8 @@ pub use list::ListedPart;
 pub(crate) use list::split_list;
 pub use table::{PartBundle, PartPlace, PartRule, PartSpec, PartTable, find_part, part_table};
 pub use unrun::{CheckSubject, UnrunPart, find_equivalent};
-pub(crate) use wording::find_whole_name;
-pub use wording::{
-    PartLookup, PartName, find_name, find_node_count, find_parts, is_filler, look_up_part,
-    phrase_key,
-};
+pub use wording::{PartLookup, find_node_count, find_parts, look_up_part};
+pub(crate) use wording::{find_name, is_filler};
 
 /// The setting of a store that lists its parts, separated by commas.
 pub const PARTS_SETTING: &str = "parts";

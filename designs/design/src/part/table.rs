@@ -8,8 +8,6 @@ use serde::Deserialize;
 use super::unrun::CheckSubject;
 use crate::drawing::WrittenSettings;
 
-const PART_FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
-
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PartTable {
@@ -58,10 +56,12 @@ pub struct PartSpec {
     pub name: String,
     pub order: u32,
     pub title: String,
+    /// What people can type for it, besides its name and its title.
+    pub terms: Vec<String>,
     pub names: Vec<String>,
     pub(super) incidental: Vec<String>,
     pub(super) loose_names: Vec<String>,
-    pub(super) vague_names: Vec<String>,
+    pub(crate) vague_names: Vec<String>,
     pub group: String,
     pub place: PartPlace,
     pub message: Option<String>,
@@ -143,10 +143,10 @@ pub struct PartBundle {
     pub name: String,
     pub title: String,
     pub parts: Vec<String>,
-    pub(super) names: Vec<String>,
+    pub(crate) names: Vec<String>,
     pub(super) incidental: Vec<String>,
     #[serde(rename = "product")]
-    pub(super) is_product: bool,
+    pub is_product: bool,
     #[serde(rename = "any_part")]
     pub(super) is_any_part: bool,
     pub(super) sets: WrittenSettings,
@@ -188,11 +188,11 @@ pub(super) struct SettingScope {
 #[must_use]
 pub fn part_table() -> &'static PartTable {
     static TABLE: LazyLock<PartTable> = LazyLock::new(|| {
-        let mut table: PartTable =
-            toml::from_str(include_str!("../../parts.toml")).expect("parts.toml must be valid");
-        for (path, bytes) in PART_FILES {
-            let part: PartSpec = toml::from_str(&String::from_utf8_lossy(bytes))
-                .unwrap_or_else(|error| panic!("{path}: {error}"));
+        let mut table: PartTable = toml::from_str(kvorum_data_files::text("lessons/parts.toml"))
+            .expect("parts.toml must be valid");
+        for (path, text) in kvorum_data_files::texts_in("lessons/parts/") {
+            let part: PartSpec =
+                toml::from_str(text).unwrap_or_else(|error| panic!("{path}: {error}"));
             table.bare.extend(part.bare.clone());
             table.parts.push(part);
         }

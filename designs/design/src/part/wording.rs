@@ -10,7 +10,7 @@ use kvorum::script::nearest;
 use super::list::PartList;
 use super::table::{PartBundle, PartSpec, SoundIdea, named_parts, part_table, quote_choices};
 use crate::drawing::NAME_CHARACTERS_MAX;
-use crate::text::{Stance, Tokenizer};
+use crate::text::Tokenizer;
 
 /// The length of the longest name, in words.
 const NAME_WORDS_MAX: usize = 7;
@@ -60,8 +60,7 @@ impl Meaning {
 }
 
 /// Returns whether a name may have this word beside it, as it may have "per".
-#[must_use]
-pub fn is_filler(word: &str) -> bool {
+pub(crate) fn is_filler(word: &str) -> bool {
     static FILLERS: LazyLock<BTreeSet<&str>> =
         LazyLock::new(|| part_table().fillers.iter().map(String::as_str).collect());
     FILLERS.contains(word)
@@ -138,12 +137,6 @@ static MEANINGS: LazyLock<BTreeMap<String, Meaning>> = LazyLock::new(|| {
     all
 });
 
-/// Returns what all spellings of a phrase have in common, if `text` is exactly one known phrase.
-#[must_use]
-pub fn phrase_key(text: &str) -> Option<String> {
-    Some(to_key(&split_words(text))).filter(|it| MEANINGS.contains_key(it))
-}
-
 /// Returns what each phrase in `text` means, if it consists of known phrases. The longest first phrase wins.
 pub(super) fn find_meanings(text: &str) -> Option<Vec<Meaning>> {
     if text.chars().count() > NAME_CHARACTERS_MAX {
@@ -196,26 +189,18 @@ fn longest_phrases(words: &[String]) -> Vec<Meaning> {
 
 /// A name in a sentence.
 #[derive(Clone, Copy, Debug)]
-pub struct PartName {
+pub(crate) struct PartName {
     /// The number of its words.
-    pub length: usize,
+    pub(crate) length: usize,
     /// Whether a sentence often uses it in passing, as it does "log".
-    pub is_incidental: bool,
+    pub(crate) is_incidental: bool,
     meaning: Meaning,
 }
 
 impl PartName {
-    /// Returns whether it also fits an alternative to its part.
-    pub(crate) fn is_vague(self) -> bool {
-        matches!(self.meaning, Meaning::Loose(_) | Meaning::Vague(_))
-    }
-
-    /// Returns the parts that a stance on this name applies to. A store without an LSM tree can still have a log.
-    pub(crate) fn parts(self, stance: Stance) -> Vec<&'static PartSpec> {
+    pub(crate) fn parts(self) -> Vec<&'static PartSpec> {
         match self.meaning {
-            Meaning::Bundle(bundle, _) if bundle.is_any_part != (stance == Stance::Denied) => {
-                Vec::new()
-            }
+            Meaning::Bundle(bundle, _) if bundle.is_any_part => Vec::new(),
             Meaning::Idea(_) => Vec::new(),
             meaning => meaning.parts(),
         }
@@ -223,8 +208,7 @@ impl PartName {
 }
 
 /// Returns the longest name at the start of some words, without fillers around it. The name of a whole store isn't one.
-#[must_use]
-pub fn find_name(words: &[String]) -> Option<PartName> {
+pub(crate) fn find_name(words: &[String]) -> Option<PartName> {
     if starts_with_ratio(words) {
         return None;
     }
@@ -259,11 +243,6 @@ pub fn find_name(words: &[String]) -> Option<PartName> {
         });
     }
     found
-}
-
-/// Returns the name that some words are, if only fillers follow it.
-pub(crate) fn find_whole_name(words: &[String]) -> Option<PartName> {
-    find_name(words).filter(|name| words[name.length..].iter().all(|it| is_filler(it)))
 }
 
 /// Returns the key of each word on its own.

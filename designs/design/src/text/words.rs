@@ -114,31 +114,17 @@ pub fn stem(word: &str) -> String {
     }
 }
 
-/// A single typing error.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Typo {
-    SwappedLetters,
-    OneLetter,
-}
-
-/// Returns the typing error after the first letter that turns `known` into `typed`, if a single one does.
-pub(super) fn find_typo(typed: &str, known: &str) -> Option<Typo> {
-    let pairs = typed.bytes().zip(known.bytes());
-    let same = pairs.take_while(|(one, other)| one == other).count();
-    let letters_min = match (&typed.as_bytes()[same..], &known.as_bytes()[same..]) {
-        _ if same == 0 => return None,
-        ([a, b, rest @ ..], [c, d, others @ ..]) if (a, b, rest) == (d, c, others) => {
-            return Some(Typo::SwappedLetters);
-        }
-        ([_, rest @ ..], others) | (rest, [_, others @ ..]) if rest == others => TYPO_LETTERS_MIN,
-        ([_, rest @ ..], [_, others @ ..]) if rest == others => WRONG_LETTER_LETTERS_MIN,
-        _ => return None,
-    };
-    (known.len() >= letters_min).then_some(Typo::OneLetter)
-}
-
 /// Returns whether a single typing error after the first letter turns `known` into `typed`.
 #[must_use]
 pub fn is_misspelling(typed: &str, known: &str) -> bool {
-    find_typo(typed, known).is_some()
+    let pairs = typed.bytes().zip(known.bytes());
+    let same = pairs.take_while(|(one, other)| one == other).count();
+    let letters_min = match (&typed.as_bytes()[same..], &known.as_bytes()[same..]) {
+        _ if same == 0 => return false,
+        ([a, b, rest @ ..], [c, d, others @ ..]) if (a, b, rest) == (d, c, others) => return true,
+        ([_, rest @ ..], others) | (rest, [_, others @ ..]) if rest == others => TYPO_LETTERS_MIN,
+        ([_, rest @ ..], [_, others @ ..]) if rest == others => WRONG_LETTER_LETTERS_MIN,
+        _ => return false,
+    };
+    known.len() >= letters_min
 }

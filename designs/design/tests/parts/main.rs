@@ -1,14 +1,16 @@
 //! A list of parts converts to a store's settings and back, and edits keep the two consistent.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 mod meant_store;
 mod published_answers;
-#[path = "../../../../../engine/tests/suite/seeded/mod.rs"]
+#[path = "../../../../engine/tests/suite/seeded/mod.rs"]
 mod seeded;
 
 use std::path::Path;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, DesignDocument, DesignDrawing, ManagedStore, PartLookup, import_drawing,
     look_up_part, part_table, presets,
 };
@@ -53,7 +55,7 @@ fn assert_says(text: &str, expected: &str) {
 
 #[test]
 fn each_part_has_its_texts_settings_and_links() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let specs = BehaviorKind::Store.tables().concat();
     for part in &part_table().parts {
         let name = &part.name;
@@ -181,12 +183,12 @@ fn everyday_words_name_parts() {
 #[test]
 fn known_stores_open_into_their_parts() {
     let ring = format!("{LSM}, tombstones, hash ring, virtual nodes, replication, zones, quorums");
-    let repair = "gossip, hinted handoff, read repair, merkle trees";
+    let repair = "gossip, hinted handoff, read repair";
     for (kind, parts) in [
         ("cassandra", format!("{ring}, {repair}")),
         (
             "dynamo",
-            format!("{ring}, sloppy quorums, version vectors, {repair}"),
+            format!("{ring}, sloppy quorums, version vectors, {repair}, merkle trees"),
         ),
         (
             "raft",
@@ -504,20 +506,17 @@ fn parts_survive_saving_in_a_file_that_states_version_2() {
 #[test]
 #[allow(clippy::disallowed_methods, reason = "BLESS=1 rewrites the manual")]
 fn the_manual_lists_the_parts() {
-    const HEADER: &str = "| Part | What it does | Price | Settings |\n|---|---|---|---|\n";
+    const HEADER: &str = "| Part | What it does | Settings |\n|---|---|---|\n";
     let path = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../../../book/text/store-parts.md"
+        "/../../book/text/store-parts.md"
     );
     let page = std::fs::read_to_string(path).unwrap();
     let (before, rest) = page.split_once(HEADER).unwrap();
     let rows = part_table().parts.iter().map(|it| {
         let settings = Vec::from_iter(it.settings.iter().map(|it| format!("`{it}`"))).join(", ");
         let link = it.lesson.replace(".html", ".md");
-        format!(
-            "| [{}]({link}) | {} | {} | {settings} |\n",
-            it.title, it.purpose, it.price
-        )
+        format!("| [{}]({link}) | {} | {settings} |\n", it.title, it.purpose)
     });
     let current = format!(
         "{before}{HEADER}{}\n{}",

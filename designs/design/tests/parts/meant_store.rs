@@ -1,11 +1,12 @@
 //! An ordinary description of a store runs as that store, or its notes say what doesn't.
 
-use kvorum_design::internal::{DesignDrawing, PartChange};
+use kvorum_design::{DesignDrawing, PartChange};
 
 use crate::{assert_says, behavior, drawing, names, notes};
 
-const RING: &str =
-    "'LSM tree', 'ring', 'vnodes', 'replicas', 'gossip', 'hints', 'read repair', 'merkle trees'";
+const RING: &str = "'LSM tree', 'ring', 'vnodes', 'replicas', 'gossip', 'hints', 'read repair'";
+const CASSANDRA_RULES: &str = "conflict = 'lww-wall', readrepair = 'blocking', fsync = '10s', purge = 'grace', grace = '10d', \
+    evenzones = false, failfast = true";
 
 fn list(design: &DesignDrawing) -> &str {
     &design.boxes[1].settings["parts"]
@@ -13,9 +14,7 @@ fn list(design: &DesignDrawing) -> &str {
 
 #[test]
 fn ordinary_descriptions_run_as_the_store_that_they_describe() {
-    let cassandra = |parts| {
-        format!("parts = [{RING}, {parts}], conflict = 'lww-wall', readrepair = 'blocking'")
-    };
+    let cassandra = |parts| format!("parts = [{RING}, {parts}], {CASSANDRA_RULES}");
     for (described, plain) in [
         (
             "parts = ['Cassandra'], read = 1, write = 1",
@@ -30,7 +29,7 @@ fn ordinary_descriptions_run_as_the_store_that_they_describe() {
             &(cassandra("'quorums'") + ", zones = 1"),
         ),
         (
-            "parts = ['Riak'], conflict = 'lww-wall', sloppy = false, readrepair = 'blocking'",
+            &*format!("parts = ['Riak'], sloppy = false, antientropy = false, {CASSANDRA_RULES}"),
             "parts = ['Cassandra']",
         ),
         (
@@ -207,9 +206,7 @@ fn a_store_with_one_copy_names_the_parts_that_need_replicas() {
         let text = format!(
             "arrows = ['users -> db']\n[boxes]\nusers = {{ kind = 'client' }}\ndb = {{ kind = 'store', parts = [{parts}] }}"
         );
-        let drawing = kvorum_design::internal::DesignDocument::parse(&text)
-            .unwrap()
-            .drawing;
+        let drawing = kvorum_design::DesignDocument::parse(&text).unwrap().drawing;
         drawing.read().unwrap().unrun_notes().join(" ")
     };
     let lone = notes("'hash ring', 'hinted handoff', 'Merkle trees', 'W = 2'");

@@ -1,6 +1,6 @@
 //! Published answers to the interview question can be built from their own words.
 
-use kvorum_design::internal::{PartLookup, look_up_part};
+use kvorum_design::{PartLookup, look_up_part};
 use serde::Deserialize;
 
 use crate::{drawing, names};

@@ -1,6 +1,6 @@
 //! An import finds the diagram and the settings that its author meant.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     DesignGraph, ImportedDesign, import_diagram, import_drawing, unreadable_format,
 };
 

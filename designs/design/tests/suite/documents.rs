@@ -1,6 +1,6 @@
 //! A file's version, title, notes and layout are kept, and have no effect on the drawing.
 
-use kvorum_design::internal::{DesignDocument, DesignDrawing, import_drawing};
+use kvorum_design::{DesignDocument, DesignDrawing, import_drawing};
 
 const DRAWING: &str = "arrows = ['users -> db']\nboxes = { users = {}, db = {} }\n";
 

@@ -1,6 +1,6 @@
 //! A drawn node, replica or shard is that machine.
 
-use kvorum_design::internal::{BehaviorKind, DesignGraph, import_drawing};
+use kvorum_design::{BehaviorKind, DesignGraph, import_drawing};
 
 use crate::read;
 

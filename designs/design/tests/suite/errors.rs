@@ -1,6 +1,6 @@
 //! A drawing without a sensible reading gets an error that names the box and says what to do.
 
-use kvorum_design::internal::{BOXES_MAX, DEPTH_MAX, DesignDrawing};
+use kvorum_design::{BOXES_MAX, DEPTH_MAX, DesignDrawing};
 
 use crate::read;
 

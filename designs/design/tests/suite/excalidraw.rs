@@ -1,6 +1,6 @@
 //! An Excalidraw scene imports as a person would read the picture.
 
-use kvorum_design::internal::{ImportedDesign, import_diagram, import_drawing};
+use kvorum_design::{ImportedDesign, import_diagram, import_drawing};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -236,7 +236,6 @@ fn separate_sketches_are_separate_diagrams() {
         arrows(&design),
         ["browser -> lb", "lb -> web", "web -> cassandra"]
     );
-    assert!(design.author_text.contains("10k QPS"));
     assert_eq!(
         notes(&import_diagram(&canvas, Some(0)).unwrap()),
         ["10k QPS\nat first"]

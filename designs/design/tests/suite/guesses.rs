@@ -1,6 +1,6 @@
 //! A label suggests the kind that an interviewer would assume.
 
-use kvorum_design::internal::{guess_kind, presets};
+use kvorum_design::{guess_kind, presets};
 
 #[test]
 fn labels_suggest_their_kinds() {

@@ -1,6 +1,6 @@
 //! An operation goes only where its data is.
 
-use kvorum_design::internal::{DesignDrawing, DesignGraph, DrawingError, guess_kind};
+use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, guess_kind};
 
 const LINKS: &str = "operations = { redirect = { reads = 'link', emits = 'click' }, shorten = { writes = 'link', kind = 'take' }, disable.writes = 'link' }";
 const SHOP: &str =

@@ -1,6 +1,8 @@
 //! Tests of how a drawing is imported and read.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+use kvorum_lessons as _;
+
 mod authors_meaning;
 mod documents;
 mod drawn_nodes;
@@ -12,10 +14,10 @@ mod mermaid;
 mod products;
 mod random;
 mod readings;
-#[path = "../../../../../engine/tests/suite/seeded/mod.rs"]
+#[path = "../../../../engine/tests/suite/seeded/mod.rs"]
 mod seeded;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     DesignDocument, DesignDrawing, DesignGraph, DrawingError, DrawnArrow, ImportedDesign,
     import_drawing,
 };

@@ -1,7 +1,7 @@
 //! Mermaid flowcharts import as they are drawn, and an export imports back to the same design.
 
-use kvorum_design::internal::{
-    DesignDocument, DrawingFormat, DrawnNote, GALLERY, IMPORT_BYTES_MAX, ImportedDesign,
+use kvorum_design::{
+    DesignDocument, DrawingFormat, DrawnNote, IMPORT_BYTES_MAX, ImportedDesign, gallery,
     import_drawing, presets,
 };
 use proptest::collection::vec;
@@ -227,7 +227,7 @@ fn a_refusal_names_the_limit_or_the_cause() {
 
 #[test]
 fn the_gallery_survives_an_export() {
-    for design in GALLERY {
+    for design in gallery() {
         let document = DesignDocument::parse(design.text).unwrap();
         let back = import_drawing(&document.to_mermaid()).unwrap();
         assert_eq!(
@@ -239,7 +239,9 @@ fn the_gallery_survives_an_export() {
 
 #[test]
 fn no_break_spaces_from_a_web_page_change_nothing() {
-    let export = DesignDocument::parse(GALLERY[0].text).unwrap().to_mermaid();
+    let export = DesignDocument::parse(gallery()[0].text)
+        .unwrap()
+        .to_mermaid();
     for text in [
         export.as_str(),
         "graph LR\nsubgraph g [A B]\na[My API] --> b\nend",

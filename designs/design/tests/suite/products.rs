@@ -1,7 +1,8 @@
 //! A product's name runs that product's behavior, and the files that named it before still open.
 
-use kvorum_design::internal::{
-    BehaviorKind, DesignGraph, StoreOptions, StoreReadRepair, import_drawing,
+use kvorum::blocking::RealStore;
+use kvorum_design::{
+    BehaviorKind, DesignGraph, StoreOptions, StoreReadRepair, import_drawing, presets,
 };
 
 use crate::{arrows, assert_valid, boxes, read};
@@ -19,8 +20,23 @@ fn store(settings: &str) -> StoreOptions {
 
 #[test]
 fn a_product_has_the_same_protocol_as_a_kind_and_as_a_list_of_parts() {
-    let protocol = |it: StoreOptions| (it.architecture, it.sloppy, it.read_repair, it.replication);
-    for name in ["dynamo", "riak", "cassandra", "scylladb"] {
+    let protocol = |it: StoreOptions| {
+        let replication = (
+            it.architecture,
+            it.sloppy,
+            it.replication,
+            it.has_even_zones,
+            it.fails_fast,
+        );
+        let repair = (
+            it.read_repair,
+            it.has_anti_entropy,
+            it.purges_by_age,
+            it.grace,
+        );
+        (replication, repair, it.is_in_memory, it.fsync_interval)
+    };
+    for name in ["dynamo", "riak", "cassandra", "scylladb", "redis cluster"] {
         assert_eq!(
             protocol(store(&format!("kind = '{name}'"))),
             protocol(store(&format!("kind = 'store', parts = ['{name}']"))),
@@ -32,6 +48,64 @@ fn a_product_has_the_same_protocol_as_a_kind_and_as_a_list_of_parts() {
         store("kind = 'cassandra'").read_repair,
         StoreReadRepair::Blocking
     );
+}
+
+#[test]
+fn each_real_store_has_one_preset_with_its_rules() {
+    for real in RealStore::ALL {
+        let named = presets().iter().filter(|it| it.like == Some(real));
+        let [preset] = Vec::from_iter(named)[..] else {
+            panic!("{real} needs exactly one preset");
+        };
+        let (own, row) = (store(&format!("kind = '{}'", preset.name)), real.config());
+        assert_eq!(own.replication, row.replication, "{real}");
+        assert_eq!(
+            own.fsync_interval,
+            row.switches.fsync_every.as_secs_f64(),
+            "{real}"
+        );
+        assert_eq!(own.has_wal, row.switches.has_wal, "{real}");
+    }
+    let cassandra = store("kind = 'cassandra'");
+    assert!(!cassandra.has_anti_entropy && !cassandra.has_even_zones && cassandra.purges_by_age);
+    assert_eq!(store("kind = 'dynamodb'").read_level, "replica");
+    for other in ["architecture = 'raft'", "wal = false", "fsync = 0"] {
+        assert_eq!(
+            store(&format!("kind = 'cassandra', {other}")).fsync_interval,
+            0.0,
+            "{other}"
+        );
+    }
+}
+
+#[test]
+fn every_node_of_etcd_votes_unless_the_design_says_otherwise() {
+    for (settings, voters) in [
+        ("nodes = 5", 5),
+        ("nodes = 5, parts = ['raft', 'replication']", 5),
+        ("nodes = 5, replication = 3", 3),
+        ("nodes = 6, partitions = 8", 3),
+    ] {
+        let etcd = store(&format!("kind = 'etcd', {settings}"));
+        assert_eq!(etcd.replication, voters, "{settings}");
+    }
+}
+
+#[test]
+fn a_label_brings_only_the_rules_of_a_real_store() {
+    for (label, kind) in [
+        ("Cassandra", "cassandra"),
+        ("etcd", "etcd"),
+        ("Amazon Aurora", "store"),
+        ("HBase", "store"),
+        ("Riak", "store"),
+        ("ScyllaDB", "store"),
+        ("Consul", "store"),
+        ("MongoDB", "store"),
+    ] {
+        let imported = import_drawing(&format!("graph LR\nUsers --> db[{label}]")).unwrap();
+        assert_eq!(boxes(&imported)[1], format!("db: {kind}"));
+    }
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Any drawing survives being saved, and gets either an error or flows that only lead forward, apart from write-backs.
 
-use kvorum_design::internal::{DesignDrawing, arrows_of_steps, presets};
+use kvorum_design::{DesignDrawing, arrows_of_steps, presets};
 use proptest::collection::vec;
 use proptest::prelude::*;
 

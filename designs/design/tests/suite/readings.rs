@@ -5,7 +5,7 @@
     reason = "the readings are a file in the repository"
 )]
 
-use kvorum_design::internal::{DesignDrawing, find_preset, presets};
+use kvorum_design::{DesignDrawing, find_preset, presets};
 
 use crate::read;
 

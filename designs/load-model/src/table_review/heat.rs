@@ -1,6 +1,6 @@
 //! The load on a table's busiest partitions.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AccessKind, BehaviorKind, ManagedStore, ReplicaLevel, StoreOptions, TableAccess,
 };
 use kvorum_estimator::Catalog;

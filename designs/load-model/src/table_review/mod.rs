@@ -3,13 +3,13 @@
 
 #![allow(
     missing_docs,
-    reason = "every item is internal, and many names need no comment"
+    reason = "only Kvorum uses this crate, and many names need no comment"
 )]
 
 mod heat;
 mod rows;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AccessKind, AttributeIndex, DesignGraph, GraphTable, ManagedStore, StoreArchitecture,
     TableAccess, count_with_noun, format_bytes, format_count, round_to_digits,
 };

@@ -1,6 +1,6 @@
 //! Makes up a few rows that show how a table's keys group and order its items.
 
-use kvorum_design::internal::{DesignGraph, GraphTable};
+use kvorum_design::{DesignGraph, GraphTable};
 use serde::Serialize;
 
 /// The number of items to make up. Those with the same primary key become one row.

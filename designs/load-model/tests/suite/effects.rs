@@ -104,7 +104,7 @@ fn a_zone_outage_overloads_the_other_zones_unless_they_have_headroom() {
 
 #[test]
 fn fan_out_exposes_rare_pauses_and_hedging_to_another_replica_hides_them() {
-    let pauses = format!("{READS} levels.get=replica nodes=100 workload.rate=5k store.paused=0.5%");
+    let pauses = format!("{READS} read=replica nodes=100 workload.rate=5k store.paused=0.5%");
     let latency = |more| p99(&run(&format!("{pauses} {more}")));
     assert!(latency("") < 5.0);
     assert!(latency("workload.fanout=100") > 80.0);
@@ -146,7 +146,7 @@ fn two_zones_cannot_keep_every_majority() {
 fn region_designs_trade_latency_for_lost_writes() {
     let regions = |layout| {
         run(&format!(
-            "architecture=raft workload.rate=30k regions.count=3 regions.design={layout}; 20s: fail region 1"
+            "architecture=raft workload.rate=30k regions.count=3 layout={layout}; 20s: fail region 1"
         ))
     };
     let [standby, consensus, active] = ["standby", "consensus", "active-active"].map(regions);

@@ -8,7 +8,7 @@ use kvorum::script::{self, RunOptions};
 use kvorum::sim::trace::EventKind;
 use kvorum_estimator::Catalog;
 
-use crate::{assert_within, design};
+use crate::{assert_within, run_with_catalog};
 
 /// With this many requests, the standard error of the mean latency is about 3%.
 const REQUESTS: u32 = 600;
@@ -89,22 +89,13 @@ fn messages_and_unloaded_latency_match_the_engine() {
     let mut rng = Rng::from_seed(1);
     for (engine, model) in [
         ("repair=off", "architecture=leaderless"),
-        (
-            "repair=off read=all write=all",
-            "levels.get=all levels.put=all",
-        ),
+        ("repair=off read=all write=all", "read=all write=all"),
         ("mode=raft", "architecture=raft"),
         ("mode=raft leasereads=on", "architecture=raft leasereads=on"),
-        (
-            "mode=raft leasereads=on",
-            "architecture=raft levels.get=lease",
-        ),
+        ("mode=raft leasereads=on", "architecture=raft read=lease"),
         ("mode=primary", "architecture=primary"),
-        ("mode=primary wait=1", "architecture=primary levels.put=2"),
-        (
-            "repair=off conflict=cas",
-            "levels.get=serial levels.put=serial",
-        ),
+        ("mode=primary wait=1", "architecture=primary write=2"),
+        ("repair=off conflict=cas", "read=serial write=serial"),
     ] {
         for size in [
             "nodes=3 zones=3",
@@ -121,9 +112,10 @@ fn messages_and_unloaded_latency_match_the_engine() {
             for reads in 0..=1 {
                 let (latency, messages) = measure(&mut cluster, reads == 1, &mut rng).unwrap();
                 let text = format!("{size} {model} workload.reads={reads}");
-                let result = design(&format!("{text} workload.rate=10 workload.duration=20s"))
-                    .run(&simulator_catalog())
-                    .unwrap();
+                let result = run_with_catalog(
+                    &format!("{text} workload.rate=10 workload.duration=20s"),
+                    &simulator_catalog(),
+                );
                 assert_within(
                     0.15,
                     result.overall.mean_ms.unwrap(),
@@ -159,9 +151,9 @@ fn failover_time_matches_the_engine() {
             };
             let engine = (0..40).map(failover).sum::<f64>() / 40.0;
             let text = format!(
-                "{settings} architecture={mode} coordinator.nodes=3 client.timeout=20s workload.rate=10; 5s: fail node 1"
+                "{settings} architecture={mode} coordinator.nodes=3 client.timeout=20s coordinator.timeout=20s workload.rate=10; 5s: fail node 1"
             );
-            let timeline = design(&text).run(&simulator_catalog()).unwrap().timeline;
+            let timeline = run_with_catalog(&text, &simulator_catalog()).timeline;
             let model = timeline
                 .iter()
                 .filter_map(|window| window.p99_ms)

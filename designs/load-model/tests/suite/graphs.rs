@@ -2,7 +2,7 @@
 
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::validate_graph;
+use kvorum_load_model::validate_graph;
 
 use crate::{assert_within, at, box_load, cost_of, drawing, run_drawn};
 

@@ -1,5 +1,7 @@
 //! Tests of the load model against queueing theory, the real engine and well-known failure patterns.
 
+use kvorum_lessons as _;
+
 mod effects;
 mod engine;
 mod graphs;
@@ -15,30 +17,64 @@ mod table_review;
 mod table_rules;
 mod theory;
 
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::{DesignDrawing, SettingsByName};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_graph;
-use kvorum_load_model::{BoxLoad, LoadMetrics, LoadResult, SystemDesign};
+use kvorum_load_model::run_graph;
+use kvorum_load_model::{BoxLoad, LoadMetrics, LoadResult};
 
-/// Builds a design from text such as `nodes=3 cache.ttl=1s; 10s: restart cache`. A later setting overrides an earlier one.
-fn design(text: &str) -> SystemDesign {
-    let mut design = SystemDesign::default();
-    for part in text.split(';') {
-        if part.contains(':') {
-            design.add_event(part).expect(part);
-        }
-        for (name, value) in part
-            .split_whitespace()
-            .filter_map(|word| word.split_once('='))
-        {
-            design.set(name, value).expect(name);
+/// Draws a client and a store from text such as `nodes=3 cache.ttl=1s; 10s: restart cache`. A setting of a balancer, a
+/// metadata service, a coordinator or a cache adds that box. Every box gets the `zones`, and any other setting without
+/// a box is the store's. A later setting overrides an earlier one.
+fn design(text: &str) -> DesignDrawing {
+    let mut drawing = DesignDrawing::default();
+    let (events, parts): (Vec<&str>, Vec<&str>) = text.split(';').partition(|it| it.contains(':'));
+    drawing.events = events.into_iter().map(str::to_owned).collect();
+    let has = |id: &&str| matches!(*id, "client" | "store") || text.contains(&format!("{id}."));
+    for id in [
+        "client",
+        "balancer",
+        "metadata",
+        "coordinator",
+        "cache",
+        "store",
+    ]
+    .into_iter()
+    .filter(has)
+    {
+        drawing.add_box(id, id, &[]);
+    }
+    let path = Vec::from_iter(
+        ["client", "balancer", "coordinator", "store"]
+            .into_iter()
+            .filter(has),
+    );
+    path.windows(2)
+        .for_each(|it| drawing.add_arrow(it[0], it[1], &[]));
+    let caller = Some("coordinator").filter(has).unwrap_or("client");
+    for id in ["metadata", "cache"].into_iter().filter(has) {
+        drawing.add_arrow(caller, id, &[]);
+    }
+    for word in parts.into_iter().flat_map(str::split_whitespace) {
+        let (name, value) = word.split_once('=').expect(word);
+        let (id, key) = name.split_once('.').unwrap_or(("", name));
+        match (id, drawing.box_index(id)) {
+            ("workload", _) => drawing.workload.set(key, value),
+            ("regions", _) => drawing.regions.set(key, value),
+            (_, Some(index)) => drawing.boxes[index].settings.set(key, value),
+            _ => (drawing.boxes.iter_mut())
+                .filter(|it| it.id == "store" || name == "zones")
+                .for_each(|it| it.settings.set(name, value)),
         }
     }
-    design
+    drawing
+}
+
+fn run_with_catalog(text: &str, catalog: &Catalog) -> LoadResult {
+    run_graph(&design(text).read().expect(text), catalog).expect(text)
 }
 
 fn run(text: &str) -> LoadResult {
-    let result = design(text).run(Catalog::built_in()).expect(text);
+    let result = run_with_catalog(text, Catalog::built_in());
     println!("{text}\n    {}", result.summary().join("\n    "));
     result
 }

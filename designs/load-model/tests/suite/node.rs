@@ -1,8 +1,8 @@
 //! A node's processors, memory, disk and network all count, and the estimator plans for the same node.
 
 use kvorum::base::rng::Rng;
-use kvorum_estimator::internal::{UTILIZATION_TARGET, fit_miss_rate_to_memory};
 use kvorum_estimator::{Catalog, Inputs, estimate_on_hardware};
+use kvorum_estimator::{UTILIZATION_TARGET, fit_miss_rate_to_memory};
 use kvorum_load_model::LoadResult;
 
 use crate::{assert_within, box_load, cost_of, run, run_drawn, seeds};
@@ -39,8 +39,13 @@ fn an_estimated_cluster_stays_below_the_target_with_a_zone_down() {
         let inputs =
             fit_miss_rate_to_memory(inputs.with_hardware(hardware), hardware, 0.0).unwrap();
         let nodes = estimate_on_hardware(&inputs, hardware).unwrap().nodes;
+        // The estimator plans for a store in memory on this hardware.
+        let in_memory = match hardware.name == "cache" {
+            true => "durability=memory",
+            false => "",
+        };
         let result = run(&format!(
-            "nodes={nodes} store.hardware={} balancer.healthcheck=10ms workload.rate={users} workload.reads={} workload.keys={items} \
+            "nodes={nodes} {in_memory} store.hardware={} balancer.healthcheck=10ms workload.rate={users} workload.reads={} workload.keys={items} \
              workload.size={item_bytes}B workload.skew=0 workload.duration=5s; 0s: fail zone 1",
             hardware.name,
             1.0 - write_share
@@ -183,7 +188,7 @@ fn a_lone_replica_takes_over_but_cannot_satisfy_minreplicas() {
 #[test]
 fn a_failed_regions_users_spread_over_the_others() {
     let result = run(
-        "regions.count=5 regions.design=active-active regions.failover=1s workload.duration=5s; 0s: fail region 1",
+        "regions.count=5 layout=active-active regions.failover=1s workload.duration=5s; 0s: fail region 1",
     );
     for region in result
         .boxes

@@ -1,10 +1,10 @@
 //! Tables under load, and a comparison of their hot partitions with a simulation of every request.
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::DesignDrawing;
+use kvorum_design::DesignDrawing;
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::run_graph;
+use kvorum_load_model::run_graph;
 
 use crate::{assert_within, cost_of, run_drawn, seeds};
 

@@ -4,10 +4,10 @@ use core::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{DesignDrawing, OptionRange, find_preset};
+use kvorum_design::{DesignDrawing, OptionRange, find_preset};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::run_graph;
+use kvorum_load_model::run_graph;
 
 use crate::{assert_within, box_load, drawing, seeds};
 

@@ -65,10 +65,10 @@ fn services_take_space_and_money_and_need_raft() {
         );
         assert!(
             design(service)
-                .validate()
+                .read()
                 .unwrap_err()
                 .message
-                .contains("only on Raft")
+                .contains("architecture = \"raft\"")
         );
     }
 }

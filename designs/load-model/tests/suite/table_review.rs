@@ -1,11 +1,9 @@
 //! Tests of tables: how they are read, and what the review says about their keys.
 
-use kvorum_design::internal::{
-    AccessKind, DesignDocument, DesignDrawing, DesignGraph, import_drawing,
-};
+use kvorum_design::{AccessKind, DesignDocument, DesignDrawing, DesignGraph, import_drawing};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::TableProblemKind::{self, Filter, Hot, Large, Scan};
-use kvorum_load_model::internal::{TableReview, review_tables, run_graph};
+use kvorum_load_model::TableProblemKind::{self, Filter, Hot, Large, Scan};
+use kvorum_load_model::{TableReview, review_tables, run_graph};
 use serde::Deserialize;
 
 const PARTITION: &str = "partition = [\"chat\"]";

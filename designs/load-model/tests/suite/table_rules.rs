@@ -1,10 +1,10 @@
 //! Tests of the rules that real stores have for tables: which keys may repeat, and what a partition can take.
 
-use kvorum_design::internal::{AccessKind, DesignDrawing, DesignGraph};
+use kvorum_design::{AccessKind, DesignDrawing, DesignGraph};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::TableProblemKind::{self, Filter, Hot, Large, Split};
-use kvorum_load_model::internal::{TableProblem, review_tables, run_graph};
+use kvorum_load_model::TableProblemKind::{self, Filter, Hot, Large, Split};
+use kvorum_load_model::{TableProblem, review_tables, run_graph};
 
 use crate::assert_within;
 

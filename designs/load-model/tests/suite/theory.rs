@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use kvorum::base::rng::Rng;
 use kvorum_estimator::Catalog;
 
-use crate::{assert_within, at, design, run};
+use crate::{assert_within, at, run, run_with_catalog};
 
 /// Finds where an increasing function reaches `target`.
 fn solve(target: f64, mut high: f64, function: impl Fn(f64) -> f64) -> f64 {
@@ -41,10 +41,10 @@ fn latency_matches_mm1_and_mmc_queues() {
                 |t: f64| (-t).exp() + waits * ((-t).exp() - (-drain * t).exp()) / (drain - 1.0);
 
             let text = format!(
-                "nodes=1 zones=1 replication=1 store.hardware=cache workload.size=1B workload.rate={}",
+                "nodes=1 zones=1 replication=1 store.hardware=cache durability=memory workload.size=1B workload.rate={}",
                 (load * 1000.0).round()
             );
-            let model = design(&text).run(&catalog).unwrap().overall;
+            let model = run_with_catalog(&text, &catalog).overall;
             let name = format!("M/M/{servers} at {utilization}");
             assert_within(
                 0.05,
@@ -138,7 +138,7 @@ fn an_overloaded_cluster_completes_exactly_its_capacity() {
     // Six nodes handle 100,000 requests per second each, and a write counts on all three replicas.
     for architecture in ["leaderless", "raft", "primary"] {
         let result = run(&format!(
-            "architecture={architecture} nodes=6 store.hardware=cache store.queue=20ms workload.reads=0% workload.skew=0 workload.rate=500k"
+            "architecture={architecture} nodes=6 store.hardware=cache durability=memory store.queue=20ms workload.reads=0% workload.skew=0 workload.rate=500k"
         ));
         assert_within(0.02, result.overall.throughput, 200e3, architecture);
     }

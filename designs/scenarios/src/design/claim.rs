@@ -1,54 +1,16 @@
-//! The released type for a claim about one of a scenario's operations, and its conversion to and from the one grammar.
+//! The standard sentences for claims about a scenario's operations. Its requirements and its template use these.
 
-use core::fmt;
+use core::mem::discriminant;
 use core::time::Duration;
 
 use kvorum::script::nearest;
-use kvorum_design::internal::{
-    AvailableTo, CLAIM_WORDINGS, ClaimError, ClaimScope, DesignDrawing, SystemClaim,
-    SystemGuarantee,
+use kvorum_design::{
+    AvailableTo, CLAIM_WORDINGS, ClaimError, ClaimScope, DesignDrawing, GraphOperation,
+    SystemClaim, SystemGuarantee,
 };
-use kvorum_design_check::internal::format_duration;
+use kvorum_design_check::format_duration;
 
 use crate::scenario::{ClientOperation, OperationKind, Scenario};
-
-/// A guarantee that a design claims to provide. The string fields are operation names.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Claim {
-    /// Every acknowledged write of this operation survives a fault.
-    Kept(String),
-    /// The operation stays available to all clients during a fault.
-    Answered(String),
-    /// The operation stays available to clients on the majority side of a fault.
-    MajorityServed(String),
-    /// A successful read sees every write that was acknowledged at least `within` earlier.
-    Shows {
-        /// The name of the read operation.
-        read: String,
-        /// The name of the write operation.
-        write: String,
-        /// The maximum staleness. Zero means that writes are visible immediately.
-        within: Duration,
-    },
-    /// A deleted item never reappears.
-    StaysDeleted,
-    /// Clients on the minority side of a network partition get an error.
-    MinorityRefuses(String),
-    /// If two clients compete for the same resource, at most one succeeds.
-    OneWins(String),
-    /// An operation that is retried after a lost response is applied only once.
-    CountsOnce(String),
-    /// The operation's latency is below this duration.
-    Fast(String, Duration),
-    /// A value expires within this duration after it is written.
-    Ends(Duration),
-    /// The busiest node handles at most this multiple of the average load from a hot item.
-    EvenLoad(f64),
-    /// A rate limiter admits at most this multiple of its limit.
-    LimitHolds(f64),
-    /// A read returns at most this many siblings while bots write the item 500 times per second.
-    FewVersions(String, f64),
-}
 
 /// A sentence template for one kind of claim.
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +21,7 @@ struct ClaimTemplate {
     about: &'static str,
 }
 
-/// The sentences that a [`Claim`] can stand for.
+/// Each of these is one of the grammar's sentences, with placeholders that say which operations fit.
 const FORMS: &[ClaimTemplate] = &[
     ClaimTemplate {
         sentence: "no acknowledged {write} is lost",
@@ -143,156 +105,111 @@ impl ClaimTemplate {
             _ => true,
         }
     }
-}
 
-impl Claim {
-    /// Parses a claim from its sentence.
-    ///
-    /// # Errors
-    /// Returns a message that describes the problem and suggests the closest valid claim.
-    pub fn read(scenario: &Scenario, text: &str) -> Result<Self, String> {
-        parse_for_scenario(scenario, text)?
-            .1
-            .ok_or_else(|| unknown_claim_message(scenario, text))
-    }
-
-    /// Returns whether this claim is `other`, or the same guarantee with a tighter bound.
-    #[must_use]
-    pub fn implies(&self, other: &Self) -> bool {
-        match (self, other) {
-            (
-                Self::Shows {
-                    read,
-                    write,
-                    within,
-                },
-                Self::Shows {
-                    read: other_read,
-                    write: other_write,
-                    within: bound,
-                },
-            ) => read == other_read && write == other_write && within <= bound,
-            (Self::Fast(name, under), Self::Fast(other_name, bound)) => {
-                name == other_name && under <= bound
+    /// Returns the claim in this template's words, if it has this wording and names an operation for each placeholder.
+    fn spell(&self, scenario: &Scenario, claim: &SystemClaim, wording: &str) -> Option<String> {
+        let (own, typed) = (self.sentence.split(' '), wording.split(' '));
+        (own.clone().count() == typed.clone().count()).then_some(())?;
+        let mut named = claim.operations.iter().map(|&it| &scenario.operations[it]);
+        let words = own.zip(typed).map(|(own, typed)| match (own, typed) {
+            ("{time}", "TIME") => Some(format_duration(Duration::from_secs_f64(bound(
+                claim.guarantee,
+            )?))),
+            ("{number}", "NUMBER") => Some(bound(claim.guarantee)?.to_string()),
+            (_, "OP") => {
+                let fitting = named
+                    .next()
+                    .filter(|it| kinds_for_placeholder(own).contains(&it.kind));
+                Some(fitting?.name.clone())
             }
-            (Self::Ends(within), Self::Ends(bound)) => within <= bound,
-            (Self::EvenLoad(times), Self::EvenLoad(bound))
-            | (Self::LimitHolds(times), Self::LimitHolds(bound)) => times <= bound,
-            (Self::FewVersions(read, most), Self::FewVersions(other_read, bound)) => {
-                read == other_read && most <= bound
-            }
-            _ => self == other,
-        }
+            _ => (own == typed).then(|| own.to_owned()),
+        });
+        let words = words.collect::<Option<Vec<_>>>()?;
+        named.next().is_none().then(|| words.join(" "))
     }
 }
 
-/// The internal methods of [`Claim`].
-pub trait ClaimMethods: Sized {
-    fn to_system_claim(&self, scenario: &Scenario) -> SystemClaim;
-}
-
-impl ClaimMethods for Claim {
-    fn to_system_claim(&self, scenario: &Scenario) -> SystemClaim {
-        use SystemGuarantee::*;
-        let (guarantee, names) = match self {
-            Self::Kept(name) => (Durable, vec![name]),
-            Self::Answered(name) => (Available(AvailableTo::BothSides), vec![name]),
-            Self::MajorityServed(name) => (Available(AvailableTo::Majority), vec![name]),
-            Self::Shows {
-                read,
-                write,
-                within,
-            } => (Fresh(within.as_secs_f64()), vec![read, write]),
-            Self::StaysDeleted => (StaysDeleted, vec![]),
-            Self::MinorityRefuses(name) => (MinorityRejects, vec![name]),
-            Self::OneWins(name) => (OneWinner, vec![name]),
-            Self::CountsOnce(name) => (ExactlyOnce, vec![name]),
-            Self::Fast(name, limit) => (Latency(limit.as_secs_f64()), vec![name]),
-            Self::Ends(within) => (Expires(within.as_secs_f64()), vec![]),
-            Self::EvenLoad(times) => (EvenLoad(*times), vec![]),
-            Self::LimitHolds(times) => (Limited(*times), vec![]),
-            Self::FewVersions(name, most) => (FewVersions(*most), vec![name]),
-        };
-        let operations = names
-            .into_iter()
-            .filter_map(|it| scenario.operation_index(it))
-            .collect();
-        SystemClaim {
-            operations,
-            ..SystemClaim::new(&self.to_string(), guarantee)
+/// Returns the time in seconds or the number that a guarantee stays below, if it has one.
+fn bound(guarantee: SystemGuarantee) -> Option<f64> {
+    use SystemGuarantee::{EvenLoad, Expires, FewVersions, Fresh, Latency, Limited};
+    match guarantee {
+        Fresh(it) | Latency(it) | Expires(it) | EvenLoad(it) | Limited(it) | FewVersions(it) => {
+            Some(it)
         }
+        _ => None,
     }
 }
 
-fn graph_operations(scenario: &Scenario) -> Vec<kvorum_design::internal::GraphOperation> {
+fn graph_operations(scenario: &Scenario) -> Vec<GraphOperation> {
     let mut drawing = DesignDrawing::default();
     crate::design::add_operations(&mut drawing, scenario);
     drawing.read_operations().unwrap_or_default()
 }
 
-/// Parses a claim. If it has one of the [`FORMS`], it also becomes a [`Claim`], and gets that one's spelling.
-pub(crate) fn parse_for_scenario(
-    scenario: &Scenario,
-    text: &str,
-) -> Result<(SystemClaim, Option<Claim>), String> {
-    let operations = graph_operations(scenario);
-    let (claim, wording) =
-        SystemClaim::parse_wording(text, &operations).map_err(|error| match error {
-            ClaimError::UnknownWording => unknown_claim_message(scenario, text),
-            ClaimError::InvalidValue(advice) => advice,
-        })?;
-    let is_same = |it: &Claim| {
-        let parsed = SystemClaim::parse_wording(&it.to_string(), &operations);
-        claim.scope == ClaimScope::Always
-            && parsed.is_ok_and(|it| it.1 == wording && it.0.operations == claim.operations)
-    };
-    Ok(match released_claims(scenario, &claim).into_iter().next() {
-        Some(first) if is_same(&first) => (first.to_system_claim(scenario), Some(first)),
-        _ => (claim, None),
+/// Parses a claim about a scenario's operations. A standard sentence gets its standard spelling, because a report
+/// matches claims with requirements by their text.
+pub fn parse_claim(scenario: &Scenario, text: &str) -> Result<SystemClaim, String> {
+    let (claim, standard) = parse_and_spell(scenario, text)?;
+    Ok(SystemClaim {
+        text: standard.unwrap_or(claim.text),
+        ..claim
     })
 }
 
-/// Returns the claims about single operations that a claim includes, within its scope.
-pub fn released_claims(scenario: &Scenario, claim: &SystemClaim) -> Vec<Claim> {
-    use SystemGuarantee::*;
-    let (operations, time) = (graph_operations(scenario), Duration::from_secs_f64);
-    let each = |place, make: &dyn Fn(String) -> Vec<Claim>| {
-        let fitting = scenario.operations.iter().zip(0..operations.len());
-        let fitting = fitting.filter(|(it, index)| {
-            kinds_for_placeholder(place).contains(&it.kind) && claim.is_about(&operations, *index)
-        });
-        Vec::from_iter(fitting.flat_map(|it| make(it.0.name.clone())))
-    };
-    let shows = |within| {
-        each("{read}", &|read| {
-            each("{write}", &|write| {
-                vec![Claim::Shows {
-                    read: read.clone(),
-                    write,
-                    within,
-                }]
-            })
-        })
-    };
-    match claim.guarantee {
-        Durable => each("{write}", &|it| vec![Claim::Kept(it)]),
-        Available(AvailableTo::BothSides) => each("{operation}", &|it| vec![Claim::Answered(it)]),
-        Available(_) => each("{operation}", &|it| vec![Claim::MajorityServed(it)]),
-        Fresh(seconds) => shows(time(seconds)),
-        Linearizable => shows(Duration::ZERO),
-        StaysDeleted if scenario.operation_of_kind(OperationKind::Delete).is_some() => {
-            vec![Claim::StaysDeleted]
+/// Parses a claim that a scenario can require, which has to be one of the standard sentences.
+pub fn parse_required_claim(scenario: &Scenario, text: &str) -> Result<SystemClaim, String> {
+    let (claim, standard) = parse_and_spell(scenario, text)?;
+    Ok(SystemClaim {
+        text: standard.ok_or_else(|| unknown_claim_message(scenario, text))?,
+        ..claim
+    })
+}
+
+fn parse_and_spell(
+    scenario: &Scenario,
+    text: &str,
+) -> Result<(SystemClaim, Option<String>), String> {
+    let (claim, wording) = SystemClaim::parse_wording(text, &graph_operations(scenario)).map_err(
+        |error| match error {
+            ClaimError::UnknownWording => unknown_claim_message(scenario, text),
+            ClaimError::InvalidValue(advice) => advice,
+        },
+    )?;
+    let standard = (FORMS.iter())
+        .filter(|it| claim.scope == ClaimScope::Always && it.applies_to(scenario))
+        .find_map(|it| it.spell(scenario, &claim, wording));
+    Ok((claim, standard))
+}
+
+/// Returns whether `made` includes a required claim, under every fault. A tighter bound includes a looser one.
+#[must_use]
+pub fn includes_claim(scenario: &Scenario, made: &SystemClaim, required: &SystemClaim) -> bool {
+    use SystemGuarantee::{Available, Fresh, Linearizable};
+    // Two spellings of one time can differ in the last bit.
+    let billionths = |guarantee| bound(guarantee).map(|it| (it * 1e9).round());
+    let is_as_strong = match (made.guarantee, required.guarantee) {
+        (Linearizable, Fresh(_))
+        | (Available(AvailableTo::MajorityAndConsumers), Available(AvailableTo::Majority)) => true,
+        (own, other) if bound(own).is_some() => {
+            discriminant(&own) == discriminant(&other) && billionths(own) <= billionths(other)
         }
-        MinorityRejects => each("{write}", &|it| vec![Claim::MinorityRefuses(it)]),
-        OneWinner => each("{take}", &|it| vec![Claim::OneWins(it)]),
-        ExactlyOnce => each("{count}", &|it| vec![Claim::CountsOnce(it)]),
-        Latency(limit) => each("{operation}", &|it| vec![Claim::Fast(it, time(limit))]),
-        Expires(within) => vec![Claim::Ends(time(within))],
-        EvenLoad(times) => vec![Claim::EvenLoad(times)],
-        Limited(times) if scenario.data.limit.is_some() => vec![Claim::LimitHolds(times)],
-        FewVersions(most) => each("{read}", &|it| vec![Claim::FewVersions(it, most)]),
-        _ => Vec::new(),
-    }
+        (own, other) => own == other,
+    };
+    let covered = covered_operations(scenario, made);
+    made.scope == ClaimScope::Always
+        && is_as_strong
+        && (required.operations.iter()).all(|&it| covered.contains(&&scenario.operations[it]))
+}
+
+/// Returns the operations that a claim is about.
+#[must_use]
+pub fn covered_operations<'a>(
+    scenario: &'a Scenario,
+    claim: &SystemClaim,
+) -> Vec<&'a ClientOperation> {
+    let operations = graph_operations(scenario);
+    let covered = (0..operations.len()).filter(|&it| claim.is_about(&operations, it));
+    covered.map(|it| &scenario.operations[it]).collect()
 }
 
 fn unknown_claim_message(scenario: &Scenario, text: &str) -> String {
@@ -356,41 +273,5 @@ fn expand_word<'a>(scenario: &'a Scenario, word: &'a str) -> Vec<&'a str> {
         "{number}" => vec!["2"],
         _ if word.starts_with('{') => fitting.map(|known| known.name.as_str()).collect(),
         _ => vec![word],
-    }
-}
-
-impl fmt::Display for Claim {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Kept(write) => write!(f, "no acknowledged {write} is lost"),
-            Self::Answered(operation) => write!(f, "no {operation} is refused"),
-            Self::MajorityServed(operation) => {
-                write!(f, "no {operation} is refused by the majority")
-            }
-            Self::Shows {
-                read,
-                write,
-                within,
-            } => {
-                write!(f, "{read} shows every acknowledged {write}")?;
-                match within.is_zero() {
-                    true => Ok(()),
-                    false => write!(f, " within {}", format_duration(*within)),
-                }
-            }
-            Self::StaysDeleted => f.write_str("a deleted item stays deleted"),
-            Self::MinorityRefuses(write) => write!(f, "the minority refuses every {write}"),
-            Self::OneWins(take) => write!(f, "two clients cannot both {take}"),
-            Self::CountsOnce(count) => write!(f, "each {count} counts once"),
-            Self::Fast(operation, under) => {
-                write!(f, "p99 {operation} under {}", format_duration(*under))
-            }
-            Self::Ends(within) => write!(f, "a value ends within {}", format_duration(*within)),
-            Self::EvenLoad(times) => {
-                write!(f, "no node does more than {times} times its share")
-            }
-            Self::LimitHolds(times) => write!(f, "at most {times} times the limit gets through"),
-            Self::FewVersions(read, most) => write!(f, "{read} finds at most {most} versions"),
-        }
     }
 }

@@ -1,7 +1,7 @@
 //! The claims and settings of the data services: transactions, the change stream, an index, large values and a migration.
 
-use kvorum_design::internal::{CLAIM_WORDINGS, ServiceClaim, SystemClaim, SystemGuarantee};
-use kvorum_design_check::internal::format_seconds;
+use kvorum_design::{CLAIM_WORDINGS, ServiceClaim, SystemClaim, SystemGuarantee};
+use kvorum_design_check::format_seconds;
 
 /// The settings that describe the demand on a service. Requirements are checked with their defaults, so that a design
 /// can't pass by describing a lighter load.

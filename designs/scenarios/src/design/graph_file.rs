@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{
-    BehaviorKind, DesignDrawing, DrawingError, DrawnBox, SettingsByName, find_preset,
+use kvorum_design::{
+    BehaviorKind, DesignDrawing, DrawingError, DrawnBox, SettingsByName, SystemClaim, find_preset,
 };
-use kvorum_estimator::Catalog;
+use kvorum_estimator::{Catalog, Inputs};
 
-use super::graph::DesignMethods as _;
+use super::graph::complete_drawing;
 use super::store_check::check_store;
-use super::{Design, DesignStore};
+use super::{Design, DesignStore, scenario_workload};
+use crate::scenario::Scenario;
 
 /// A scenario's data has to be in a store. If a drawing has none, its last cache is one that keeps a single copy in memory.
 fn use_cache_as_store(drawing: &mut DesignDrawing) {
@@ -31,8 +32,12 @@ fn use_cache_as_store(drawing: &mut DesignDrawing) {
 }
 
 impl Design {
-    /// Gives a design the boxes and arrows of a graph file.
-    pub(super) fn with_graph_file(self, mut drawing: DesignDrawing) -> Result<Self, DrawingError> {
+    /// Builds a design from the boxes and arrows of its file.
+    pub(super) fn from_file(
+        scenario: &'static Scenario,
+        claims: Vec<SystemClaim>,
+        mut drawing: DesignDrawing,
+    ) -> Result<Self, DrawingError> {
         for (name, own) in [
             ("operations", &drawing.operations),
             ("attributes", &drawing.attributes),
@@ -46,15 +51,17 @@ impl Design {
         }
         (drawing.scenario, drawing.claims) = (None, Vec::new());
         use_cache_as_store(&mut drawing);
-        self.with_checked_drawing(drawing)
+        Self::new(scenario, claims, scenario_workload(scenario), drawing)
     }
 
-    pub(super) fn with_checked_drawing(
-        mut self,
+    pub(super) fn new(
+        scenario: &'static Scenario,
+        claims: Vec<SystemClaim>,
+        load: Inputs,
         drawing: DesignDrawing,
     ) -> Result<Self, DrawingError> {
-        self.drawing = Ok(drawing);
-        let graph = &self.to_graph(Catalog::built_in())?;
+        let graph =
+            &complete_drawing(scenario, load, drawing.clone(), Catalog::built_in())?.read()?;
         let main = graph.main_store().ok_or_else(|| {
             DrawingError::new("the scenario's writes reach no store; draw an arrow to one")
         })?;
@@ -69,20 +76,22 @@ impl Design {
         }
         for store in graph.boxes_of_kind(BehaviorKind::Store) {
             if graph.is_reached(store) {
-                let drawn = DesignStore::new(graph, store, self.scenario);
-                check_store(self.scenario, &drawn)
+                let drawn = DesignStore::new(graph, store, scenario);
+                check_store(scenario, &drawn)
                     .map_err(|message| DrawingError::at_box(&graph.boxes[store].id, &message))?;
             }
         }
         let boxes = graph.boxes.iter().enumerate();
         let free_form = boxes.filter(|(index, it)| it.preset.is_opaque && graph.is_reached(*index));
         Ok(Self {
-            store: Some(Box::new(DesignStore::new(graph, main, self.scenario))),
+            store: Box::new(DesignStore::new(graph, main, scenario)),
             free_form: free_form
                 .map(|(_, it)| format!("the box \"{}\"", it.name()))
                 .collect(),
-            older: Default::default(),
-            ..self
+            scenario,
+            claims,
+            load,
+            drawing,
         })
     }
 

@@ -4,7 +4,6 @@ use kvorum::base::internal::units;
 use kvorum_estimator::{Catalog, Hardware, HardwareRole, Inputs};
 
 use super::Design;
-use crate::internal::methods::*;
 use crate::scenario::Scenario;
 
 pub const SECONDS_PER_DAY: f64 = 86_400.0;

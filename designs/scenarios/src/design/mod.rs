@@ -1,36 +1,39 @@
 //! A design that answers a scenario: a drawing, and the guarantees that it claims.
 
-mod any_claim;
 mod architecture;
-pub mod claim;
+mod claim;
 pub mod data_services;
 pub mod graph;
 mod graph_file;
 pub mod load;
-pub(crate) mod read;
+mod older;
+mod read;
 mod store;
-pub(crate) mod store_check;
+mod store_check;
 mod template;
 
 use core::fmt;
 
-use kvorum_design::internal::{DesignDrawing, DrawingError, SystemClaim};
-pub use kvorum_design_check::internal::{SettingEdit, format_duration};
+use kvorum_design::{DesignDrawing, SystemClaim};
+pub use kvorum_design_check::{SettingEdit, format_duration};
 use kvorum_estimator::Inputs;
 
-pub use any_claim::{includes_claim, parse_claim};
 pub use architecture::DesignArchitecture;
-pub use claim::{Claim, claim_choices, sentences};
+pub use claim::{
+    claim_choices, covered_operations, includes_claim, parse_claim, parse_required_claim, sentences,
+};
 pub use data_services::{DECIDING_SETTINGS, service_claim, service_examples};
 pub use graph::add_operations;
 pub use load::scenario_workload;
-pub use read::{check_version, find_setting_line_number};
+pub use read::{
+    advice_before_fixes, check_version, extract_comments, find_setting_line_number,
+    open_design_file,
+};
 pub use store::DesignStore;
 pub(crate) use store::{SETTING_NAMES, count_replicas_needed};
 pub use store_check::compatible_conflict_policies;
 pub use template::{template, toml_value};
 
-use crate::compat::OlderFormat;
 use crate::scenario::Scenario;
 
 /// A parsed design file. See [`template`] for the format.
@@ -38,20 +41,16 @@ use crate::scenario::Scenario;
 pub struct Design {
     /// The interview scenario that the design addresses.
     pub scenario: &'static Scenario,
-    /// The guarantees that the design claims for its store. [`Design::claim_sentences`] also has those for its services.
-    pub claims: Vec<Claim>,
+    /// The guarantees that the design claims, in the order of its file.
+    pub claims: Vec<SystemClaim>,
     /// The workload that the design must handle.
     pub load: Inputs,
-    other_claims: Vec<SystemClaim>,
-    /// The boxes and arrows, without what the scenario supplies. Only an older file's conversion can have failed.
-    pub(crate) drawing: Result<DesignDrawing, DrawingError>,
+    /// The boxes and arrows, without what the scenario supplies.
+    pub(crate) drawing: DesignDrawing,
     /// The main store, which predictions, follow-ups and estimates are about.
-    pub(crate) store: Option<Box<DesignStore>>,
+    pub(crate) store: Box<DesignStore>,
     /// A description of each free-form box on a request's path.
     pub(crate) free_form: Vec<String>,
-    /// Whether the design describes machines. If it describes only a protocol, its claims get no load run.
-    pub(crate) has_machines: bool,
-    pub(crate) older: OlderFormat,
 }
 
 /// An error in a design file.
@@ -85,5 +84,11 @@ impl Design {
     /// Returns the same errors as [`Design::read`].
     pub fn read_for(scenario: &'static Scenario, text: &str) -> Result<Self, Vec<Problem>> {
         read::parse_design(text, Some(scenario))
+    }
+
+    /// Returns the text of every claim.
+    #[must_use]
+    pub fn claim_sentences(&self) -> Vec<String> {
+        self.claims.iter().map(|claim| claim.text.clone()).collect()
     }
 }

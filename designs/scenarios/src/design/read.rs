@@ -1,21 +1,38 @@
 //! Parses a design file and reports all of its errors at once, each with its line number.
 
 use core::ops::Range;
+use std::borrow::Cow;
 
 use kvorum::base::internal::toml_advice::syntax_advice;
 use kvorum::script::nearest;
-use kvorum_design::internal::{DesignDrawing, check_graph_version, line_number_at};
+use kvorum_design::{DesignDrawing, SystemClaim, check_graph_version, line_number_at};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
+use toml_parser::lexer::TokenKind;
 
-use super::{Design, OlderFormat, Problem, load};
+use super::{Design, Problem, older, parse_claim};
 use crate::scenario::{self, Scenario};
 
-pub(crate) type Value<'a> = Spanned<DeValue<'a>>;
+pub(super) type Value<'a> = Spanned<DeValue<'a>>;
 
-pub(crate) struct DesignReader<'a> {
-    pub(crate) text: &'a str,
-    pub(crate) problems: Vec<Problem>,
+pub(super) struct DesignReader<'a> {
+    pub(super) text: &'a str,
+    pub(super) problems: Vec<Problem>,
+}
+
+/// Returns the text of a design file with boxes and arrows, as this release writes it. Whatever parses a design's text
+/// itself, and not through [`Design::read`], calls this first.
+///
+/// # Errors
+/// Returns the problems of a file that an earlier release stored, if they keep it from being converted.
+pub fn open_design_file(text: &str) -> Result<Cow<'_, str>, Vec<Problem>> {
+    Ok(older::convert(text, None)?.map_or(Cow::Borrowed(text), Cow::Owned))
+}
+
+/// Returns what the author of a file has to do before the fixes for it apply to its text, if anything.
+#[must_use]
+pub fn advice_before_fixes(text: &str) -> Option<&'static str> {
+    older::convert(text, None).ok()?.map(|_| older::FIX_ADVICE)
 }
 
 /// Parses a design for `scenario`, or for the scenario that the file names if it is `None`.
@@ -24,10 +41,7 @@ pub(super) fn parse_design(
     scenario: Option<&'static Scenario>,
 ) -> Result<Design, Vec<Problem>> {
     check_version(text).map_err(|problem| vec![problem])?;
-    let mut reader = DesignReader {
-        text,
-        problems: Vec::new(),
-    };
+    let mut reader = DesignReader::new(text);
     let (table, errors) = DeTable::parse_recoverable(text);
     for error in errors {
         let span = error.span().unwrap_or_default();
@@ -38,56 +52,47 @@ pub(super) fn parse_design(
     let table = table.into_inner();
     // Stop after TOML syntax errors, because the rest of the file may have been parsed incorrectly.
     let design = match reader.problems.is_empty() {
-        true if DesignDrawing::is_graph_file(text) => reader.read_graph_file(&table, scenario),
-        true => OlderFormat::open(&mut reader, &table, scenario),
+        true => reader.read_design(&table, scenario),
         false => None,
     };
-    match design {
-        Some(design) if reader.problems.is_empty() => Ok(design),
-        _ => {
-            reader.problems.sort_by_key(|problem| problem.line);
-            Err(reader.problems)
-        }
-    }
+    reader.finish(design)
 }
 
-impl DesignReader<'_> {
-    pub(crate) fn add_problem(&mut self, span: Range<usize>, message: impl Into<String>) {
+impl<'a> DesignReader<'a> {
+    pub(super) fn new(text: &'a str) -> Self {
+        Self {
+            text,
+            problems: Vec::new(),
+        }
+    }
+
+    /// Returns what was read, or else the problems, sorted by line.
+    pub(super) fn finish<T>(mut self, read: Option<T>) -> Result<T, Vec<Problem>> {
+        self.problems.sort_by_key(|problem| problem.line);
+        read.filter(|_| self.problems.is_empty())
+            .ok_or(self.problems)
+    }
+
+    pub(super) fn add_problem(&mut self, span: Range<usize>, message: impl Into<String>) {
         let (line, message) = (line_number_at(self.text, span.start), message.into());
         self.problems.push(Problem { line, message });
     }
 
-    /// Returns a design without a drawing, with its scenario and its claims.
-    pub(crate) fn read_outline(
+    fn read_design(
         &mut self,
         table: &DeTable<'_>,
         scenario: Option<&'static Scenario>,
     ) -> Option<Design> {
         let scenario = scenario.or_else(|| self.read_scenario(table))?;
-        let mut design = Design {
-            scenario,
-            claims: Vec::new(),
-            other_claims: Vec::new(),
-            load: load::scenario_workload(scenario),
-            drawing: Ok(DesignDrawing::default()),
-            store: None,
-            free_form: Vec::new(),
-            has_machines: true,
-            older: OlderFormat::default(),
+        let claims = match table.get("claims") {
+            Some(list) => self.read_claims(scenario, list)?,
+            None => Vec::new(),
         };
-        if let Some(claims) = table.get("claims") {
-            self.read_claims(&mut design, claims);
-        }
-        Some(design)
-    }
-
-    fn read_graph_file(
-        &mut self,
-        table: &DeTable<'_>,
-        scenario: Option<&'static Scenario>,
-    ) -> Option<Design> {
-        let design = self.read_outline(table, scenario)?;
-        let read = DesignDrawing::parse(self.text).and_then(|it| design.with_graph_file(it));
+        let converted = older::convert(self.text, Some(scenario))
+            .map_err(|problems| self.problems.extend(problems))
+            .ok()?;
+        let read = DesignDrawing::parse(converted.as_deref().unwrap_or(self.text))
+            .and_then(|it| Design::from_file(scenario, claims, it));
         read.map_err(|error| {
             let line = error.box_id.and_then(|id| {
                 // The message starts with the box, and then names the setting.
@@ -105,7 +110,7 @@ impl DesignReader<'_> {
         .ok()
     }
 
-    fn read_scenario(&mut self, table: &DeTable<'_>) -> Option<&'static Scenario> {
+    pub(super) fn read_scenario(&mut self, table: &DeTable<'_>) -> Option<&'static Scenario> {
         let ids = Vec::from_iter(scenario::all().iter().map(|it| it.id.as_str()));
         let Some(value) = table.get("scenario") else {
             let message = format!(
@@ -125,28 +130,29 @@ impl DesignReader<'_> {
         found
     }
 
-    fn read_claims(&mut self, design: &mut Design, value: &Value<'_>) {
+    /// Returns `None` unless the claims are a list of texts, because the drawing's reader would report that again.
+    fn read_claims(&mut self, scenario: &Scenario, value: &Value<'_>) -> Option<Vec<SystemClaim>> {
         let DeValue::Array(claims) = value.get_ref() else {
-            return self.add_problem(
+            self.add_problem(
                 value.span(),
                 "claims must be a list: claims = [\"...\", \"...\"]",
             );
+            return None;
         };
-        for claim in claims.iter() {
-            let Some(text) = claim.get_ref().as_str() else {
-                self.add_problem(claim.span(), "each claim must be a sentence in quotes");
-                continue;
-            };
-            if let Err(message) = design.add_claim(text) {
-                self.add_problem(claim.span(), message);
-            }
-        }
+        let read = claims.iter().filter_map(|claim| {
+            let text = claim.get_ref().as_str();
+            text.ok_or_else(|| "each claim must be a sentence in quotes".to_owned())
+                .and_then(|it| parse_claim(scenario, it))
+                .map_err(|message| self.add_problem(claim.span(), message))
+                .ok()
+        });
+        Some(read.collect()).filter(|_| claims.iter().all(|it| it.get_ref().is_str()))
     }
 }
 
 /// Converts a TOML scalar to the syntax of scenario scripts. Returns `None` for other values, such as arrays and
 /// tables.
-pub(crate) fn scalar_to_text(value: &DeValue<'_>) -> Option<String> {
+pub(super) fn scalar_to_text(value: &DeValue<'_>) -> Option<String> {
     Some(match value {
         DeValue::String(text) => text.to_string(),
         DeValue::Integer(number) => number.to_string(),
@@ -157,7 +163,7 @@ pub(crate) fn scalar_to_text(value: &DeValue<'_>) -> Option<String> {
     })
 }
 
-pub(crate) fn unknown_name_message(what: &str, word: &str, known: &[&str]) -> String {
+pub(super) fn unknown_name_message(what: &str, word: &str, known: &[&str]) -> String {
     match nearest(word, known.iter().copied()) {
         Some(near) => format!("there is no {what} '{word}'; did you mean '{near}'?"),
         None => format!(
@@ -186,4 +192,12 @@ pub fn find_setting_line_number(text: &str, name: &str) -> Option<usize> {
         let (section, inner) = rest.split_once('.')?;
         (table, rest) = (table.get(section)?.get_ref().as_table()?, inner);
     }
+}
+
+/// Returns the comments of a TOML file, in their order.
+pub fn extract_comments(text: &str) -> Vec<String> {
+    let tokens = toml_parser::Source::new(text).lex();
+    let comments = tokens.filter(|token| token.kind() == TokenKind::Comment);
+    let spans = comments.filter_map(|token| text.get(token.span().start()..token.span().end()));
+    spans.map(|comment| comment.trim_end().to_owned()).collect()
 }

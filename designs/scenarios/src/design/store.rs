@@ -2,10 +2,8 @@
 
 use kvorum::blocking::owners_needed;
 use kvorum::node::Level;
-use kvorum_design::internal::{
-    BoxIndex, DesignGraph, StoreArchitecture, StoreOptions, WrittenSettings,
-};
-use kvorum_design_check::internal::{ScriptedStore, format_seconds};
+use kvorum_design::{BoxIndex, DesignGraph, StoreArchitecture, StoreOptions, WrittenSettings};
+use kvorum_design_check::{ScriptedStore, format_seconds};
 
 use super::DesignArchitecture;
 use crate::scenario::{ClientOperation, OperationKind, Scenario};

@@ -1,7 +1,7 @@
 //! Checks that a store suits its scenario, and that the simulator can run it.
 
 use kvorum::script::{self, nearest};
-use kvorum_design_check::internal::parse_duration;
+use kvorum_design_check::parse_duration;
 use kvorum_load_model::SERVICE_SECTIONS;
 
 use super::{DesignArchitecture, DesignStore, SETTING_NAMES, toml_value};

@@ -1,6 +1,6 @@
 //! Generates the design file that a candidate fills in.
 
-use kvorum_design::internal::{BehaviorKind, OptionRange};
+use kvorum_design::{BehaviorKind, OptionRange};
 
 use super::{SETTING_NAMES, claim_choices, compatible_conflict_policies, service_examples};
 use crate::scenario::Scenario;

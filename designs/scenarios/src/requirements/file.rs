@@ -2,9 +2,9 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::SystemGuarantee::{Expires, Fresh, Latency};
-use kvorum_design::internal::{ClaimScope, SystemClaim};
-use kvorum_design_check::internal::{FaultClass, parse_duration};
+use kvorum_design::SystemGuarantee::{Expires, Fresh, Latency};
+use kvorum_design::{ClaimScope, SystemClaim};
+use kvorum_design_check::{FaultClass, parse_duration};
 use serde::Deserialize;
 
 use super::twists::RequirementTwist;

@@ -2,20 +2,17 @@
 //!
 //! The workload always comes from the scenario, so a design can't pass by describing a lighter one.
 
-use kvorum_design::internal::{
-    BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox,
-};
-use kvorum_design_check::internal::{
-    CheckResult, ClaimStatus, FaultClass, LoadDemand, LoadVerdict, RunDifference, fill_ratio_max,
+use kvorum_design::{BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox};
+use kvorum_design_check::{
+    CheckResult, ClaimVerdict, FaultClass, LoadDemand, LoadVerdict, RunDifference, fill_ratio_max,
     judge_availability, judge_background_work, judge_budget, judge_latency, judge_load_run,
 };
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 use kvorum_load_model::{LoadResult, SERVICE_SECTIONS};
 
 use crate::design::{Design, load};
 use crate::figures::format_count;
-use crate::internal::methods::*;
 use crate::scenario::Scenario;
 
 /// The traffic that a design must carry, in requests per second.
@@ -244,7 +241,7 @@ fn run_load_case(
     let mut result = judge_load_run(&graph, Catalog::built_in(), [id, title], &|it| {
         judge(&graph, it)
     });
-    if result.status == ClaimStatus::Fell && graph.find_box(HEALTH_CHECKS_ID).is_some() {
+    if result.status == ClaimVerdict::Fails && graph.find_box(HEALTH_CHECKS_ID).is_some() {
         let added = RunDifference::AddedBalancer(HEALTH_CHECKS_ID.to_owned());
         result.account.differences.push(added);
     }
@@ -254,7 +251,7 @@ fn run_load_case(
             .any(|it| each.settings.contains_key(*it))
     });
     if has_services
-        && (case == LoadCase::Peak || result.status == ClaimStatus::Fell)
+        && (case == LoadCase::Peak || result.status == ClaimVerdict::Fails)
         && let Ok(run) = run_or_reuse(&graph, Catalog::built_in())
     {
         result.account.caveats.extend(run.notes);
@@ -292,7 +289,7 @@ pub(super) fn test_latency(
             // A p99 describes the steady state, and not the moment of a failover.
             (Some(it), _) => judge_latency(name, &it.settled, " after the failover", limit),
         });
-        if finding.status != ClaimStatus::Held {
+        if finding.status != ClaimVerdict::Holds {
             break;
         }
     }
@@ -324,7 +321,7 @@ pub(super) fn find_rejections(
             }
         })
     });
-    results.find(|it| it.status == ClaimStatus::Fell)
+    results.find(|it| it.status == ClaimVerdict::Fails)
 }
 
 pub(super) fn test_background_work(design: &Design, target: LoadTarget, name: &str) -> CheckResult {

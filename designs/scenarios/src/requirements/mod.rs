@@ -11,10 +11,10 @@ mod file;
 mod load;
 mod twists;
 
-use kvorum_design::internal::SystemGuarantee::*;
-use kvorum_design::internal::{AvailableTo, ClaimScope, DesignGraph, SystemClaim};
-pub use kvorum_design_check::internal::LOAD_FAULT_PREFIX;
-use kvorum_design_check::internal::{
+use kvorum_design::SystemGuarantee::*;
+use kvorum_design::{AvailableTo, ClaimScope, DesignGraph, SystemClaim};
+pub use kvorum_design_check::LOAD_FAULT_PREFIX;
+use kvorum_design_check::{
     CheckContext, CheckEffort, CheckResult, FaultClass, WaivedFault, check, format_seconds,
     stores_with_service,
 };
@@ -24,14 +24,12 @@ pub(crate) use file::RequirementFile;
 pub use load::LoadCase;
 use load::LoadTarget;
 pub use load::{format_request_rate, with_health_checks};
-pub use twists::{RequirementTwist, TwistMethods, reference_design, scenario_twists};
+pub use twists::{RequirementTwist, reference_design, scenario_twists};
 
-use crate::design::graph::DesignMethods as _;
 use crate::design::{DECIDING_SETTINGS, Design, service_claim};
 use crate::scenario::Scenario;
 use crate::trial::{
-    ClaimFinding, ClaimStatus, DesignGoal, DesignUnderTest, SearchProgress, count_runs,
-    scenario_context,
+    ClaimVerdict, DesignGoal, DesignUnderTest, SearchProgress, count_runs, scenario_context,
 };
 
 /// What a scenario with `may_evict` excuses.
@@ -151,16 +149,9 @@ impl Requirements {
     pub fn checks(&self) -> &[RequirementCheck] {
         &self.checks
     }
-}
 
-/// The internal methods of [`Requirements`].
-pub trait RequirementsMethods: Sized {
     /// Returns the required peak, in requests per second.
-    fn peak_rate(&self) -> f64;
-}
-
-impl RequirementsMethods for Requirements {
-    fn peak_rate(&self) -> f64 {
+    pub fn peak_rate(&self) -> f64 {
         self.checks.first().map_or(1.0, |it| it.terms.target.rate)
     }
 }
@@ -191,32 +182,8 @@ impl RequirementCheck {
         &self.topic
     }
 
-    /// Tests a design. The finding has no cure, and `progress` is called after each run of the simulator.
-    pub fn run(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> ClaimFinding {
-        self.explain(design, progress).into()
-    }
-}
-
-/// The internal methods of [`RequirementCheck`].
-pub trait CheckMethods: Sized {
     /// Returns the check's name after its standard term, as in "durable (no acknowledged put is lost)".
-    fn title(&self) -> String;
-    /// Makes the full check, and finds the cause of a failure.
-    fn explain(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult;
-    fn claim(&self) -> Option<&SystemClaim>;
-    fn test(&self) -> &RequirementTest;
-    /// Returns the same check, with another test.
-    fn with_test(&self, test: RequirementTest) -> Self;
-    fn check(
-        &self,
-        design: &Design,
-        effort: CheckEffort,
-        progress: &mut dyn FnMut(),
-    ) -> CheckResult;
-}
-
-impl CheckMethods for RequirementCheck {
-    fn title(&self) -> String {
+    pub fn title(&self) -> String {
         let term = match self.claim().map(|it| (it.guarantee, it.scope)) {
             Some((Available(AvailableTo::BothSides), ClaimScope::Always)) => {
                 "available on both sides of a partition"
@@ -239,7 +206,8 @@ impl CheckMethods for RequirementCheck {
         }
     }
 
-    fn explain(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult {
+    /// Makes the full check, and finds the cause of a failure but no fix. It calls `progress` after each run.
+    pub fn run(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult {
         let goals = [DesignGoal::Required(self)];
         match DesignUnderTest::new(design, &goals) {
             Ok(subject) => subject.test(0, progress),
@@ -251,7 +219,7 @@ impl CheckMethods for RequirementCheck {
         }
     }
 
-    fn claim(&self) -> Option<&SystemClaim> {
+    pub fn claim(&self) -> Option<&SystemClaim> {
         if let RequirementTest::Claim(claim) = &self.test {
             Some(claim)
         } else {
@@ -259,18 +227,19 @@ impl CheckMethods for RequirementCheck {
         }
     }
 
-    fn test(&self) -> &RequirementTest {
+    pub fn test(&self) -> &RequirementTest {
         &self.test
     }
 
-    fn with_test(&self, test: RequirementTest) -> Self {
+    /// Returns the same check, with another test.
+    pub fn with_test(&self, test: RequirementTest) -> Self {
         Self {
             test,
             ..self.clone()
         }
     }
 
-    fn check(
+    pub fn check(
         &self,
         design: &Design,
         effort: CheckEffort,
@@ -287,13 +256,13 @@ impl CheckMethods for RequirementCheck {
         if let Some(claim) = self.claim().filter(|it| {
             self.is_for_some_callers
                 && it.guarantee.is_read_consistency()
-                && result.status == ClaimStatus::Fell
+                && result.status == ClaimVerdict::Fails
         }) {
             let mut each = design
                 .with_each_reader_alone()
                 .into_iter()
                 .map(|(name, alone)| (name, self.check_claim(&alone, claim, &effort, progress)));
-            if let Some((name, held)) = each.find(|it| it.1.status == ClaimStatus::Held) {
+            if let Some((name, held)) = each.find(|it| it.1.status == ClaimVerdict::Holds) {
                 result = held.with_reason(&format!(
                     "This holds for the reads of {name}, so a caller that needs it has to read as they do."
                 ));
@@ -302,9 +271,7 @@ impl CheckMethods for RequirementCheck {
         result.claim.clone_from(&self.name);
         result.unless_doubtful(design.free_form_untested_reason())
     }
-}
 
-impl RequirementCheck {
     fn context<'a>(&self, scenario: &'a Scenario) -> CheckContext<'a> {
         let mut context = scenario_context(scenario);
         context.rules.waived.extend(&self.waived);
@@ -350,7 +317,7 @@ impl RequirementCheck {
         context.rules.loses_only_region =
             self.terms.survives_region && matches!(claim.guarantee, Durable | Available(_));
         let result = check(&graph, claim, &context, progress);
-        if result.status == ClaimStatus::Fell {
+        if result.status == ClaimVerdict::Fails {
             return result;
         }
         // The other runs have no load, so the scenario's load cases have the last word.
@@ -362,7 +329,7 @@ impl RequirementCheck {
                 let loaded = operations
                     .map(|it| load::test_latency(design, target, &cases, it, limit))
                     .reduce(CheckResult::and);
-                let doubt = (result.status == ClaimStatus::Untested && result.runs > 0)
+                let doubt = (result.status == ClaimVerdict::Unknown && result.runs > 0)
                     .then(|| result.summary());
                 loaded.unwrap_or(result).unless_doubtful(doubt)
             }
@@ -377,7 +344,7 @@ impl RequirementCheck {
                     None => result,
                 }
             }
-            _ if is_eviction_waived && result.status == ClaimStatus::Held => {
+            _ if is_eviction_waived && result.status == ClaimVerdict::Holds => {
                 let mut result = result;
                 result.account.waivers.push(WaivedFault {
                     id: "eviction".to_owned(),

@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::{ClaimScope, ServiceClaim, StoreOptions};
+use kvorum_design::{ClaimScope, ServiceClaim, StoreOptions};
 use serde::Deserialize;
 
 use super::file::{RequirementEntry, format_spoken_duration};
@@ -138,19 +138,9 @@ impl RequirementTwist {
     pub fn strong_answer(&self) -> &str {
         &self.strong
     }
-}
 
-/// The internal methods of [`RequirementTwist`].
-pub trait TwistMethods: Sized {
     /// Returns the name of the twist's table in `twist-facts.toml`.
-    fn kind(&self) -> &'static str;
-    /// Returns the guarantee that the twist adds, if it needs a data service.
-    fn service_claim(&self) -> Option<ServiceClaim>;
-    fn outdates(&self) -> &[String];
-}
-
-impl TwistMethods for RequirementTwist {
-    fn kind(&self) -> &'static str {
+    pub fn kind(&self) -> &'static str {
         match self.change {
             TwistChange::TenTimesTheLoad => "ten-times-the-load",
             TwistChange::LoseARegion => "lose-a-region",
@@ -165,7 +155,8 @@ impl TwistMethods for RequirementTwist {
         }
     }
 
-    fn service_claim(&self) -> Option<ServiceClaim> {
+    /// Returns the guarantee that the twist adds, if it needs a data service.
+    pub fn service_claim(&self) -> Option<ServiceClaim> {
         Some(match self.change {
             TwistChange::AtomicUpdate => ServiceClaim::Atomic,
             TwistChange::DownstreamFeed(hours) => {
@@ -178,7 +169,7 @@ impl TwistMethods for RequirementTwist {
         })
     }
 
-    fn outdates(&self) -> &[String] {
+    pub fn outdates(&self) -> &[String] {
         &self.outdates
     }
 }

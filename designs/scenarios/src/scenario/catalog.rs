@@ -3,19 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, Mutex, PoisonError, RwLock};
 
-use kvorum_data_files::internal::DataFiles;
-
 use super::Scenario;
 use super::edition::EDITION_SEPARATOR;
 
-/// The folder of each built-in scenario, and the faults that they share.
-pub const SCENARIO_DATA: DataFiles =
-    DataFiles::new(include!(concat!(env!("OUT_DIR"), "/files.rs")));
+/// The folder of each built-in scenario, and of the files that they share.
 pub const SCENARIOS_FOLDER: &str = "lessons/10-mock-interview/interview/";
 
 /// The path and contents of every file of the built-in scenarios, and of those that they share.
 static FILES: LazyLock<Vec<(&str, &str)>> =
-    LazyLock::new(|| SCENARIO_DATA.texts_in(SCENARIOS_FOLDER).collect());
+    LazyLock::new(|| kvorum_data_files::texts_in(SCENARIOS_FOLDER).collect());
 /// The whole catalog, once the user has added to it.
 static EXTENDED: RwLock<Option<&'static [Scenario]>> = RwLock::new(None);
 

@@ -13,7 +13,7 @@ use toml::{Table, Value};
 use super::{PerScenario, Scenario};
 use crate::design::scenario_workload;
 use crate::figures::{format_count, round_to_two_significant_digits};
-use crate::requirements::{Requirements, RequirementsMethods as _};
+use crate::requirements::Requirements;
 
 /// What separates a scenario's id from its edition in a name.
 pub(super) const EDITION_SEPARATOR: char = '.';
@@ -192,39 +192,26 @@ impl Scenario {
                 Ok(text.replace(phrase, &scaled))
             })
     }
-}
 
-/// The internal methods for a scenario's editions.
-pub trait EditionMethods: Sized {
-    fn attempts(&self) -> &AttemptsFile;
-    fn edition(&self) -> Edition;
-    /// Returns whether the task is to build a store, as opposed to a system that uses one.
-    fn designs_store(&self) -> bool;
-    fn variant_requirement(&self) -> Option<&str>;
-    /// Returns every edition of a scenario that is as it was written.
-    fn editions(&self) -> impl Iterator<Item = Edition>;
-    /// Returns an edition of a scenario that is as it was written.
-    fn with_edition(&'static self, edition: Edition) -> Result<&'static Self, String>;
-}
-
-impl EditionMethods for Scenario {
-    fn attempts(&self) -> &AttemptsFile {
+    pub fn attempts(&self) -> &AttemptsFile {
         &self.attempts
     }
 
-    fn edition(&self) -> Edition {
+    pub fn edition(&self) -> Edition {
         self.edition
     }
 
-    fn designs_store(&self) -> bool {
+    /// Returns whether the task is to build a store, as opposed to a system that uses one.
+    pub fn designs_store(&self) -> bool {
         !self.attempts.products.is_empty()
     }
 
-    fn variant_requirement(&self) -> Option<&str> {
+    pub fn variant_requirement(&self) -> Option<&str> {
         Some(&self.attempts.variant(self.edition.number)?.given)
     }
 
-    fn editions(&self) -> impl Iterator<Item = Edition> {
+    /// Returns every edition of a scenario that is as it was written.
+    pub fn editions(&self) -> impl Iterator<Item = Edition> {
         (0..=self.attempts.edition_count()).flat_map(|number| {
             (0..=self.attempts.twist_orders(number).len()).map(move |twist_order| Edition {
                 number,
@@ -233,7 +220,8 @@ impl EditionMethods for Scenario {
         })
     }
 
-    fn with_edition(&'static self, edition: Edition) -> Result<&'static Self, String> {
+    /// Returns an edition of a scenario that is as it was written.
+    pub fn with_edition(&'static self, edition: Edition) -> Result<&'static Self, String> {
         static DERIVED: PerScenario<Mutex<BTreeMap<Edition, &Scenario>>> = PerScenario::new();
         let derived = DERIVED.get_or_init(self, || Mutex::new([(Edition::default(), self)].into()));
         let mut derived = derived.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,10 +1,9 @@
 //! Finds the mistakes in a user's scenario when it is loaded, so that none shows up in the middle of an interview.
 
-use kvorum_design::internal::OPERATIONS_MAX;
+use kvorum_design::OPERATIONS_MAX;
 
 use super::{OperationKind, Scenario};
-use crate::design::{Claim, Design, SETTING_NAMES, load, template};
-use crate::internal::methods::*;
+use crate::design::{Design, SETTING_NAMES, load, parse_required_claim, template};
 use crate::requirements::{reference_design, scenario_twists};
 use crate::trial;
 
@@ -115,7 +114,7 @@ fn check_outline(scenario: &Scenario) -> Result<(), String> {
         .iter()
         .chain(what_ifs().flat_map(|it| &it.claim))
     {
-        Claim::read(scenario, claim)?;
+        parse_required_claim(scenario, claim)?;
     }
     if let Some(id) = what_ifs()
         .flat_map(|it| &it.fault)

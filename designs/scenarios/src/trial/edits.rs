@@ -1,7 +1,7 @@
 //! Expresses a fix as changes to a drawing's keys.
 
-use kvorum_design::internal::DesignDrawing;
-use kvorum_design_check::internal::SettingEdit;
+use kvorum_design::DesignDrawing;
+use kvorum_design_check::SettingEdit;
 
 /// How the key of a cure's change starts if it names a box, as in `boxes.counter.idempotent`.
 pub const BOX_KEY_PREFIX: &str = "boxes.";

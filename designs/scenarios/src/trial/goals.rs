@@ -2,18 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum_design::internal::{
-    DesignDrawing, DesignGraph, SystemClaim, WrittenSettings, to_settings,
+use kvorum_design::{
+    DesignDrawing, DesignGraph, SystemClaim, SystemGuarantee, WrittenSettings, to_settings,
 };
-use kvorum_design_check::internal::{
+use kvorum_design_check::{
     CheckContext, CheckEffort, CheckResult, DesignFix, DrawingEdits, EditableDesign, FaultClass,
     FixableDesign, GoalPriority, SettingEdit, check, find_fix, find_shared_fix, join_with_and,
 };
 use kvorum_estimator::Catalog;
 
-use super::{ClaimFinding, ClaimStatus, SearchProgress, VerifiedCure, cure_edits};
+use super::{ClaimVerdict, SearchProgress, VerifiedCure, cure_edits};
 use crate::design::Design;
-use crate::internal::methods::*;
 use crate::requirements::{RequirementCheck, reference_design, scenario_twists};
 use crate::scenario::Scenario;
 
@@ -26,10 +25,6 @@ pub enum DesignGoal<'a> {
 }
 
 impl DesignGoal<'_> {
-    pub(crate) fn is_required(&self) -> bool {
-        matches!(self, Self::Required(_))
-    }
-
     pub(crate) fn name(&self) -> &str {
         match self {
             Self::Claimed(claim) | Self::Unclaimed(claim, _) => &claim.text,
@@ -79,11 +74,9 @@ pub struct DesignUnderTest<'a> {
     pub written: DrawingEdits,
     pub graph: DesignGraph,
     pub goals: &'a [DesignGoal<'a>],
-    pub catalog: Option<&'a Catalog>,
+    pub catalog: &'a Catalog,
     /// The effort of its tests. Only a full search looks for fixes.
     pub effort: CheckEffort,
-    /// Opens the file again with an edited drawing.
-    pub reopen: for<'b> fn(&DesignUnderTest<'b>, &DrawingEdits) -> Option<DesignUnderTest<'b>>,
 }
 
 impl<'a> DesignUnderTest<'a> {
@@ -93,12 +86,11 @@ impl<'a> DesignUnderTest<'a> {
             .map_err(|error| format!("The whole design can't run: {error}."))?;
         Ok(Self {
             design: Some(design.clone()),
-            written: DrawingEdits::new(design.written_drawing().unwrap_or(&graph.drawing)),
+            written: DrawingEdits::new(&design.drawing),
             graph,
             goals,
-            catalog: design.has_machines.then(Catalog::built_in),
+            catalog: Catalog::built_in(),
             effort: CheckEffort::default(),
-            reopen: reopen_graph_file,
         })
     }
 
@@ -115,36 +107,23 @@ impl<'a> DesignUnderTest<'a> {
         &self,
         goal: usize,
         progress: &mut dyn FnMut(SearchProgress),
-    ) -> ClaimFinding {
+    ) -> CheckResult {
         let mut result = self.test(goal, progress);
-        if result.status == ClaimStatus::Fell {
+        if result.status == ClaimVerdict::Fails {
             result.fix = self.find_cures(&[goal], progress).remove(&goal);
         }
-        result.into()
+        result
     }
 
-    /// Returns the fix of each failed goal that has one, in the keys of the design's file.
+    /// Returns the fix of each failed goal that has one. All of the fixes offer the same edits.
     pub(super) fn find_cures(
-        &self,
-        failed: &[usize],
-        progress: &mut dyn FnMut(SearchProgress),
-    ) -> BTreeMap<usize, VerifiedCure> {
-        let in_older_keys = self
-            .design
-            .as_ref()
-            .and_then(|it| it.older.find_cures(self, failed, progress));
-        in_older_keys.unwrap_or_else(|| self.fix_together(failed, progress))
-    }
-
-    /// All of the fixes offer the same edits.
-    fn fix_together(
         &self,
         failed: &[usize],
         progress: &mut dyn FnMut(SearchProgress),
     ) -> BTreeMap<usize, VerifiedCure> {
         let mut cures = BTreeMap::new();
         if let &[goal] = failed {
-            cures.extend(self.fix(goal, progress).map(|it| (goal, it)));
+            cures.extend(self.fix(goal, progress).map(|it| (goal, it.0)));
             return cures;
         }
         if failed.is_empty() {
@@ -168,15 +147,12 @@ impl<'a> DesignUnderTest<'a> {
                     effort.clone(),
                     &mut count_runs(self.goals[goal].name(), true, progress),
                 );
-                cured.extend((result.status == ClaimStatus::Held).then_some((goal, result.runs)));
+                cured.extend((result.status == ClaimVerdict::Holds).then_some((goal, result.runs)));
             }
             let (before, after, edits) = (self.drawing(), fixed.drawing(), &fixed.written);
             for &(goal, runs) in &cured {
                 let text = match (cured[0].0, cured.len() - 1) {
-                    (first, _) if first != goal => format!(
-                        "The fix for \"{}\" fixes this too.",
-                        self.goals[first].name()
-                    ),
+                    (first, _) if first != goal => self.refer_to_fix(first),
                     (_, 0) => format!("The claim holds if you {edits}."),
                     (_, more) => format!("This claim and {more} more hold if you {edits}."),
                 };
@@ -190,24 +166,48 @@ impl<'a> DesignUnderTest<'a> {
             }
         }
         // A fix that breaks something else is still described, but only one set of edits is offered.
-        let mut has_edits = !cured.is_empty();
         let mut base = fixed.unwrap_or_else(|| self.clone());
         base.written = DrawingEdits::new(base.drawing());
-        for goal in costly
-            .into_iter()
-            .filter(|goal| cured.iter().all(|it| it.0 != *goal))
-        {
-            if let Some(mut cure) = base.fix(goal, progress) {
-                cure.changes.retain(|_| !has_edits);
-                has_edits |= !cure.changes.is_empty();
-                if let Some(&(first, _)) = cured.first() {
-                    let name = self.goals[first].name();
-                    cure.text = format!("Apply the fix for \"{name}\" first. {}", cure.text);
-                }
-                cures.insert(goal, cure);
+        for goal in costly {
+            if cures.contains_key(&goal) {
+                continue;
             }
+            let Some((mut cure, design)) = base.fix(goal, progress) else {
+                continue;
+            };
+            if cures.is_empty() {
+                for &other in failed.iter().filter(|it| **it != goal) {
+                    let count = &mut count_runs(self.goals[other].name(), true, progress);
+                    let result = design.check_goal(other, effort.clone(), count);
+                    if result.status == ClaimVerdict::Holds {
+                        let (text, runs) = (self.refer_to_fix(goal), result.runs);
+                        cures.insert(
+                            other,
+                            VerifiedCure {
+                                text,
+                                runs,
+                                ..cure.clone()
+                            },
+                        );
+                    }
+                }
+            } else {
+                cure.changes.clear();
+            }
+            if let Some(&(first, _)) = cured.first() {
+                let name = self.goals[first].name();
+                cure.text = format!("Apply the fix for \"{name}\" first. {}", cure.text);
+            }
+            cures.insert(goal, cure);
         }
         cures
+    }
+
+    fn refer_to_fix(&self, goal: usize) -> String {
+        format!(
+            "The fix for \"{}\" fixes this too.",
+            self.goals[goal].name()
+        )
     }
 
     /// Returns the numbers of nodes in the scenario's model answers, as edits for a design that fails under load.
@@ -218,7 +218,7 @@ impl<'a> DesignUnderTest<'a> {
         let texts =
             (0..=scenario_twists(scenario).count()).map(|it| reference_design(scenario, it));
         let designs = texts.filter_map(|it| Design::read_for(scenario, &it).ok());
-        let counts = BTreeSet::from_iter(designs.filter_map(|it| Some(it.store()?.nodes)));
+        let counts = BTreeSet::from_iter(designs.map(|it| it.store().nodes));
         Vec::from_iter(
             counts
                 .iter()
@@ -226,17 +226,44 @@ impl<'a> DesignUnderTest<'a> {
         )
     }
 
-    fn fix(&self, goal: usize, progress: &mut dyn FnMut(SearchProgress)) -> Option<VerifiedCure> {
+    /// Returns the settings of the model answer's store without its size, if it has another architecture.
+    fn reference_store(&self) -> Option<WrittenSettings> {
+        let design = self.design.as_ref()?;
+        let model =
+            Design::read_for(design.scenario, &reference_design(design.scenario, 0)).ok()?;
+        let graph = model.to_graph(self.catalog).ok()?;
+        let store = &graph.boxes[graph.main_store()?];
+        let architecture = store.as_store()?.architecture;
+        let own = self.graph.boxes[self.graph.main_store()?].as_store()?;
+        let mut settings = model.drawing.boxes[model.drawing.box_index(&store.id)?]
+            .settings
+            .clone();
+        settings.retain(|name, _| name != "label" && name != "nodes");
+        settings.insert("architecture".to_owned(), architecture.word().to_owned());
+        (own.architecture != architecture).then_some(settings)
+    }
+
+    /// Returns a goal's fix, and the design after it.
+    fn fix(
+        &self,
+        goal: usize,
+        progress: &mut dyn FnMut(SearchProgress),
+    ) -> Option<(VerifiedCure, Self)> {
         let progress = &mut count_runs(self.goals[goal].name(), true, progress);
-        let fix = find_fix(self, goal, &self.reference_sizes(), &self.effort, progress)?;
+        let mut search = |hints: &[_]| find_fix(self, goal, hints, &self.effort, progress);
+        // A failed load run suggests no other architecture, which a latency target can need.
+        let is_latency = (self.claim(goal))
+            .is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Latency(_)));
+        let fix = search(&self.reference_sizes())
+            .or_else(|| search(&[self.reference_store().filter(|_| is_latency)?]))?;
         let text = format!("The claim holds if you {}.", fix.design.written);
         let changes = cure_edits(self.drawing(), fix.design.drawing());
-        Some(describe_cure(self.goals, &fix, text, changes))
+        Some((describe_cure(self.goals, &fix, text, changes), fix.design))
     }
 }
 
 /// Adds the claims that a fix breaks to its description.
-pub(crate) fn describe_cure<D>(
+fn describe_cure<D>(
     goals: &[DesignGoal<'_>],
     fix: &DesignFix<D>,
     mut text: String,
@@ -270,33 +297,24 @@ impl EditableDesign for DesignUnderTest<'_> {
     }
 
     fn edited(&self, edits: &DrawingEdits) -> Option<Self> {
-        let edited = (self.reopen)(self, edits)?;
-        let catalog = self.catalog.unwrap_or(Catalog::built_in());
-        kvorum_load_model::internal::validate_graph(&edited.graph, catalog).ok()?;
-        Some(edited)
+        let drawing = edits.drawing();
+        let design = match &self.design {
+            Some(design) => Some(design.with_drawing(drawing)?),
+            None => None,
+        };
+        let graph = design
+            .as_ref()
+            .map_or_else(|| drawing.read(), |it| it.to_graph(self.catalog))
+            .ok()?;
+        kvorum_load_model::validate_graph(&graph, self.catalog).ok()?;
+        Some(Self {
+            design,
+            written: edits.clone(),
+            graph,
+            effort: self.effort.clone(),
+            ..*self
+        })
     }
-}
-
-pub fn reopen_graph_file<'a>(
-    subject: &DesignUnderTest<'a>,
-    edits: &DrawingEdits,
-) -> Option<DesignUnderTest<'a>> {
-    let drawing = edits.drawing();
-    let catalog = subject.catalog.unwrap_or(Catalog::built_in());
-    let design = match &subject.design {
-        Some(design) => Some(design.with_drawing(drawing)?),
-        None => None,
-    };
-    let graph = design
-        .as_ref()
-        .map_or_else(|| drawing.read(), |it| it.to_graph(catalog));
-    Some(DesignUnderTest {
-        design,
-        written: edits.clone(),
-        graph: graph.ok()?,
-        effort: subject.effort.clone(),
-        ..*subject
-    })
 }
 
 impl FixableDesign for DesignUnderTest<'_> {
@@ -336,7 +354,7 @@ impl FixableDesign for DesignUnderTest<'_> {
                 let mut context = design
                     .map(|it| scenario_context(it.scenario))
                     .unwrap_or_default();
-                (context.effort, context.catalog) = (effort, self.catalog);
+                (context.effort, context.catalog) = (effort, Some(self.catalog));
                 let result = check(&self.graph, claim, &context, progress);
                 result.unless_doubtful(design.and_then(Design::free_form_untested_reason))
             }

@@ -5,28 +5,24 @@ mod edits;
 mod goals;
 
 use kvorum::script::ScriptError;
-use kvorum_design::internal::{AvailableTo, SystemGuarantee};
-use kvorum_design_check::internal::{
-    CheckEffort, CheckResult, InterviewFault, RunSpec, ScriptCheck, find_script_error,
-};
-pub use kvorum_design_check::internal::{
-    ClaimFinding, ClaimStatus, DesignFindings, ExampleRun, FaultFootprint, FaultTally,
-    SearchProgress, SimulatedNode, VerifiedCure,
+use kvorum_design::{AvailableTo, SystemClaim, SystemGuarantee};
+use kvorum_design_check::{CheckEffort, InterviewFault, RunSpec, ScriptCheck, find_script_error};
+pub use kvorum_design_check::{
+    CheckResult, ClaimVerdict, ExampleRun, FaultFootprint, FaultTally, SearchProgress,
+    SimulatedNode, VerifiedCure,
 };
 use kvorum_estimator::Catalog;
 
 pub use edits::{ARROWS_KEY, BOX_KEY_PREFIX, cure_edits};
-pub(crate) use goals::describe_cure;
-pub use goals::{DesignGoal, DesignUnderTest, count_runs, reopen_graph_file, scenario_context};
+pub use goals::{DesignGoal, DesignUnderTest, count_runs, scenario_context};
 
-use crate::design::{Claim, Design, includes_claim};
-use crate::internal::methods::*;
+use crate::design::{Design, includes_claim, parse_required_claim};
 use crate::requirements::Requirements;
-use crate::scenario::{OperationKind, Scenario};
+use crate::scenario::OperationKind;
 
 /// Searches for a counterexample to each claim, and for a fix (a "cure") for each claim that fails. It calls `progress`
 /// after every simulator run.
-pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> DesignFindings {
+pub fn search(design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> Vec<CheckResult> {
     let requirements = Requirements::new(design.scenario, 0);
     find_with_default_effort(design, &requirements, false, progress)
 }
@@ -36,7 +32,7 @@ pub fn search_with_requirements(
     design: &Design,
     requirements: &Requirements,
     progress: &mut dyn FnMut(SearchProgress),
-) -> DesignFindings {
+) -> Vec<CheckResult> {
     find_with_default_effort(design, requirements, true, progress)
 }
 
@@ -45,47 +41,38 @@ fn find_with_default_effort(
     requirements: &Requirements,
     reports_requirements: bool,
     progress: &mut dyn FnMut(SearchProgress),
-) -> DesignFindings {
-    let mut runs = 0;
-    let results = test_claims_and_requirements(
+) -> Vec<CheckResult> {
+    let effort = CheckEffort::default();
+    test_claims_and_requirements(
         design,
         requirements,
         reports_requirements,
         &[],
-        &CheckEffort::default(),
-        &mut |step| {
-            runs = step.runs;
-            progress(step);
-        },
-    );
-    DesignFindings {
-        claims: results.into_iter().map(ClaimFinding::from).collect(),
-        unclaimed: unclaimed(design).iter().map(Claim::to_string).collect(),
-        runs,
-    }
+        &effort,
+        progress,
+    )
 }
 
 /// Searches for a counterexample to one claim. It calls `progress` after each run, and doesn't look for a cure.
 pub fn search_claim(
     design: &Design,
-    claim: &Claim,
+    claim: &SystemClaim,
     progress: &mut dyn FnMut(SearchProgress),
-) -> ClaimFinding {
-    let goals = [DesignGoal::Claimed(claim.to_system_claim(design.scenario))];
+) -> CheckResult {
+    let goals = [DesignGoal::Claimed(claim.clone())];
     DesignUnderTest::new(design, &goals)
         .map_or_else(|it| untested(&goals[0], &it), |it| it.test(0, progress))
-        .into()
 }
 
-/// Tests the claim with this index in [`Design::claim_sentences`], or returns `None` if there is no such claim.
+/// Tests the claim with this index in [`Design::claims`], or returns `None` if there is no such claim.
 ///
 /// A failed claim gets a cure if a small change fixes it. The cure isn't checked against the scenario's requirements.
 #[must_use]
-pub fn test_claim_at_index(design: &Design, index: usize) -> Option<ClaimFinding> {
-    let goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
+pub fn test_claim_at_index(design: &Design, index: usize) -> Option<CheckResult> {
+    let goals = Vec::from_iter(design.claims.iter().cloned().map(DesignGoal::Claimed));
     let goal = goals.get(index)?;
     Some(DesignUnderTest::new(design, &goals).map_or_else(
-        |it| untested(goal, &it).into(),
+        |it| untested(goal, &it),
         |it| it.test_and_fix(index, &mut |_| {}),
     ))
 }
@@ -102,15 +89,15 @@ fn untested(goal: &DesignGoal<'_>, reason: &str) -> CheckResult {
 /// breaks.
 pub fn find_cure(
     design: &Design,
-    claim: &Claim,
-    keep: &[Claim],
+    claim: &SystemClaim,
+    keep: &[SystemClaim],
     progress: &mut dyn FnMut(SearchProgress),
 ) -> Option<VerifiedCure> {
     let requirements = Requirements::new(design.scenario, 0);
     let claims = [claim]
         .into_iter()
         .chain(keep)
-        .map(|it| DesignGoal::Claimed(it.to_system_claim(design.scenario)));
+        .map(|it| DesignGoal::Claimed(it.clone()));
     let goals =
         Vec::from_iter(claims.chain(requirements.checks().iter().map(DesignGoal::Required)));
     DesignUnderTest::new(design, &goals)
@@ -124,7 +111,7 @@ pub fn find_cure(
 pub fn cure_requirements(
     design: &Design,
     requirements: &Requirements,
-    findings: &mut [ClaimFinding],
+    findings: &mut [CheckResult],
     progress: &mut dyn FnMut(SearchProgress),
 ) {
     let goals = Vec::from_iter(requirements.checks().iter().map(DesignGoal::Required));
@@ -133,12 +120,14 @@ pub fn cure_requirements(
     };
     let failed = failed_goals(findings.iter().map(|it| it.status));
     for (goal, cure) in subject.find_cures(&failed, progress) {
-        findings[goal].cure = Some(cure);
+        findings[goal].fix = Some(cure);
     }
 }
 
-fn failed_goals(statuses: impl Iterator<Item = ClaimStatus>) -> Vec<usize> {
-    let failed = statuses.enumerate().filter(|it| it.1 == ClaimStatus::Fell);
+fn failed_goals(statuses: impl Iterator<Item = ClaimVerdict>) -> Vec<usize> {
+    let failed = statuses
+        .enumerate()
+        .filter(|it| it.1 == ClaimVerdict::Fails);
     failed.map(|it| it.0).collect()
 }
 
@@ -156,7 +145,7 @@ pub fn test_claims_and_requirements(
         runs += 1;
         progress(SearchProgress { runs, ..step });
     };
-    let mut goals = Vec::from_iter(design.all_claims().map(DesignGoal::Claimed));
+    let mut goals = Vec::from_iter(design.claims.iter().cloned().map(DesignGoal::Claimed));
     let claimed = goals.len();
     for check in requirements.checks() {
         match goals.iter_mut().find(|it| it.name() == check.name()) {
@@ -189,15 +178,14 @@ pub fn test_claims_and_requirements(
 /// Returns the first error in the scripts that test a claim. Such an error is a bug in Kvorum or in a fault file, so only
 /// tests and scenario authors need it.
 #[must_use]
-pub fn script_error(design: &Design, claim: &Claim) -> Option<ScriptError> {
+pub fn script_error(design: &Design, claim: &SystemClaim) -> Option<ScriptError> {
     let graph = design.to_graph(Catalog::built_in()).ok()?;
-    let claim = claim.to_system_claim(design.scenario);
-    find_script_error(&graph, &claim, &scenario_context(design.scenario))
+    find_script_error(&graph, claim, &scenario_context(design.scenario))
 }
 
 /// Sends each operation once under a fault, and returns any error in the script.
 pub(crate) fn rehearse_fault(design: &Design, fault: &InterviewFault) -> Option<ScriptError> {
-    let store = design.store()?.scripted();
+    let store = design.store().scripted();
     let mut operations = design.scenario.operations.iter().enumerate();
     operations.find_map(|(operation, each)| {
         // Only a run that looks for a lost write goes on to end the fault.
@@ -217,17 +205,11 @@ pub(crate) fn rehearse_fault(design: &Design, fault: &InterviewFault) -> Option<
 
 /// Returns the claims that the prompt requires but the design doesn't make.
 #[must_use]
-pub fn unclaimed(design: &Design) -> Vec<Claim> {
-    missing_claims(design.scenario, design)
-}
-
-pub fn missing_claims(scenario: &Scenario, design: &Design) -> Vec<Claim> {
-    let must = scenario.must.iter();
-    let must = must.filter_map(|claim| Claim::read(scenario, claim).ok());
-    let made = Vec::from_iter(design.all_claims());
-    let is_made = |claim: &Claim| {
-        made.iter()
-            .any(|it| includes_claim(design.scenario, it, claim))
+pub fn unclaimed(design: &Design) -> Vec<SystemClaim> {
+    let must = design.scenario.must.iter();
+    let must = must.filter_map(|claim| parse_required_claim(design.scenario, claim).ok());
+    let is_made = |claim: &SystemClaim| {
+        (design.claims.iter()).any(|it| includes_claim(design.scenario, it, claim))
     };
     must.filter(|claim| !is_made(claim)).collect()
 }

@@ -1,9 +1,9 @@
 //! Explains a violation inside one store, from where its leader was, which replicas a request could reach, and which of
 //! them had the write. A setting appears in a cause only if it decided one of those facts.
 
-use kvorum_design::internal::ReplicaLevel::{Count, Leader, Lease, Serial};
-use kvorum_design::internal::StoreArchitecture::{Leaderless, Primary, Raft};
-use kvorum_design::internal::{BoxIndex, ReplicaLevel, StoreOptions};
+use kvorum_design::ReplicaLevel::{Count, Leader, Lease, Serial};
+use kvorum_design::StoreArchitecture::{Leaderless, Primary, Raft};
+use kvorum_design::{BoxIndex, ReplicaLevel, StoreOptions};
 
 use super::join_with_and;
 use crate::executor::{Millis, millis};
@@ -308,15 +308,19 @@ impl<'a> StoreInquiry<'a> {
     fn explain_forgetting(&self, write: KeyWrite, holders: &[BoxServer]) -> Option<String> {
         let mut crashed = holders.to_vec();
         crashed.retain(|&it| self.replicas.has_crashed(it));
-        let lack = match self.store {
+        let (lack, crash) = match self.store {
             _ if crashed.is_empty() => return None,
-            store if store.is_in_memory => "keeps its data only in memory",
-            store if !store.has_wal => "has no write-ahead log",
+            store if store.is_in_memory => ("keeps its data only in memory", "a crash"),
+            store if !store.has_wal => ("has no write-ahead log", "a crash"),
+            // The operating system would keep the writes of a process that crashes.
+            store if store.fsync_interval > 0.0 => {
+                ("fsyncs only periodically", "a crash of the whole machine")
+            }
             _ => return None,
         };
         let (crashed, lost) = (self.names(&crashed), self.teller.write(write));
         Some(format!(
-            "{} {lack}, so {crashed} lost {lost} in a crash",
+            "{} {lack}, so {crashed} lost {lost} in {crash}",
             self.name
         ))
     }

@@ -1,6 +1,6 @@
 //! Assembles a plan from requests, faults and the reads that look for their effects.
 
-use kvorum_design::internal::{AvailableTo, BoxIndex, SystemGuarantee};
+use kvorum_design::{AvailableTo, BoxIndex, SystemGuarantee};
 
 use super::{PlanAction, RequestSender, RunPlan, RunPlanner};
 use crate::executor::{Millis, millis};

@@ -1,6 +1,6 @@
 //! The sweep's plans in which a write hasn't reached every replica when a read or a failover needs it.
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex, StoreArchitecture};
+use kvorum_design::{BehaviorKind, BoxIndex, StoreArchitecture};
 
 use super::PlanAction::FailOver;
 use super::{RunPlan, RunPlanner};

@@ -8,7 +8,7 @@ mod pairs;
 mod random;
 mod sweep;
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex, StoreArchitecture, SystemGuarantee};
+use kvorum_design::{BehaviorKind, BoxIndex, StoreArchitecture, SystemGuarantee};
 
 use crate::executor::{Millis, millis};
 use crate::fault_table::FaultClass;

@@ -7,7 +7,7 @@
 //! | Any lasting fault | A write arrives late, at a server that the fault has struck. | A retry replaces a later write. |
 //! | A replica is cut off. | The outage outlasts the hints. | A deleted value returns. |
 
-use kvorum_design::internal::{BehaviorKind, StoreArchitecture, SystemGuarantee};
+use kvorum_design::{BehaviorKind, StoreArchitecture, SystemGuarantee};
 
 use super::PlanAction::{self, FailOver, Outlast, Resume};
 use super::{RunPlan, RunPlanner};

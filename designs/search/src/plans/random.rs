@@ -5,7 +5,7 @@
 //! a narrower scope skips some runs, so it can't fail where the same claim with a wider scope holds.
 
 use kvorum_base::rng::Rng;
-use kvorum_design::internal::ClaimScope;
+use kvorum_design::ClaimScope;
 
 use super::PlanAction::{AfterWrite, Evict, FailOver, Overlap, Send, Settle};
 use super::builder::PlanBuilder;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{BehaviorKind, BoxIndex, FlowStep, SystemGuarantee};
+use kvorum_design::{BehaviorKind, BoxIndex, FlowStep, SystemGuarantee};
 
 use super::PlanAction::{self, Arrive, Drain, FailOver, Overlap, Reach};
 use super::{RunPlan, RunPlanner};

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use kvorum::NodeId;
 use kvorum::node::ReplicationMode;
-use kvorum_design::internal::{FlowStep, arrows_of_steps};
+use kvorum_design::{FlowStep, arrows_of_steps};
 
 use super::{StoreCluster, SubmittedWrite};
 use crate::faults::FaultDomain;

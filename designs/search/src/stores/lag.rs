@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use kvorum::replication::GroupRole;
 use kvorum::sim::{Delay, LinkConfig};
-use kvorum_design::internal::ReplicaLevel;
+use kvorum_design::ReplicaLevel;
 
 use super::node_id;
 use crate::executor::{Millis, millis};

@@ -1,4 +1,4 @@
-//! Places a run's key on a hash ring as a full-size store that ignores zones places its worst key.
+//! Places a run's key on a hash ring as a full-size store without an even spread over zones places its worst key.
 
 use kvorum::blocking::{ClusterConfig, PlacementKind};
 
@@ -17,8 +17,9 @@ pub(super) fn seed_with_full_size_spread(
     config: &ClusterConfig,
 ) -> kvorum::Result<u64> {
     let size = subject.store_size(servers[0].index);
-    let can_differ =
-        |it: &StoreSize<'_>| servers.len() > config.replication && !it.options.is_zone_aware;
+    let can_differ = |it: &StoreSize<'_>| {
+        servers.len() > config.replication && (!it.options.is_zone_aware || it.can_be_uneven())
+    };
     let Some(wanted) = size
         .filter(can_differ)
         .map(|it| it.replicas_in_fullest_zone())

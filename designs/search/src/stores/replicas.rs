@@ -1,6 +1,6 @@
 //! Records what a store's nodes had at each request and each crash. A counterexample's cause comes from these facts.
 
-use kvorum_design::internal::{ArrowIndex, BoxIndex};
+use kvorum_design::{ArrowIndex, BoxIndex};
 
 use super::node_id;
 use crate::executor::Millis;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use kvorum::NodeId;
 use kvorum::blocking::internal::NodeNames;
-use kvorum_design::internal::{BehaviorKind, BoxIndex, DrawnNode};
+use kvorum_design::{BehaviorKind, BoxIndex, DrawnNode};
 
 use super::{RunEvent, Storyteller};
 use crate::executor::Millis;

@@ -6,8 +6,7 @@ use bytes::Bytes;
 use kvorum::NodeId;
 use kvorum::base::mutant::Mutant;
 use kvorum::base::time::Mono;
-use kvorum_keyspace::host::{HealthReport, HostMessage};
-use kvorum_keyspace::internal::{DiskTrouble, set_disk_trouble};
+use kvorum_keyspace::host::{DiskTrouble, HealthReport, HostMessage};
 
 use super::connections::NoAdmin;
 use super::{MILLISECOND, Process, RUNNING, START_WALL_MS, Sim};
@@ -33,7 +32,7 @@ impl Sim {
                 Mono(now_ms * MILLISECOND),
                 (START_WALL_MS + now_ms).saturating_add_signed(machine.skew_ms),
             );
-            set_disk_trouble(&mut process.host, trouble);
+            process.host.set_disk_trouble(trouble);
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, Weak};
 
 use kvorum::storage::Store;
-use kvorum_keyspace::internal::{ReadJob, StoreLoader};
+use kvorum_keyspace::data::{ReadJob, StoreLoader};
 
 const DEGRADED_READ_MS: u64 = 30;
 

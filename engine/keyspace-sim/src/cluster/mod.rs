@@ -20,7 +20,6 @@ use kvorum::storage::{Options, ScrubCursor, Store};
 use kvorum::vfs::{MemoryDisk, Vfs as _};
 use kvorum::{Error, NodeId};
 use kvorum_keyspace::host::{HostOptions, ShardHost};
-use kvorum_keyspace::internal::use_background_io;
 use kvorum_keyspace::session::ClientSessions;
 use kvorum_keyspace::shard::create_shards;
 
@@ -200,7 +199,7 @@ impl Sim {
         };
         let (storage, loader) = (SimStorage::new(&store), Arc::new(SimLoader::default()));
         if self.has_background_io {
-            use_background_io(&mut host, &storage.writes, loader.clone());
+            host.use_background_io(&storage.writes, loader.clone());
         }
         let sessions = ClientSessions::new(self.password.clone());
         self.machine_mut(node).process = Some(Process {
@@ -225,6 +224,21 @@ impl Sim {
             process.has_input = true;
             process.host.peer_reconnected(NodeId(from));
         }
+    }
+
+    /// Makes a node report a slow disk from now on, and a stalled one a little later. Its cache misses park their commands.
+    pub fn degrade_disk(&mut self, node: u32) {
+        self.degraded_since_ms.entry(node).or_insert(self.now_ms);
+    }
+
+    /// Undoes [`degrade_disk`](Self::degrade_disk).
+    pub fn restore_disk(&mut self, node: u32) {
+        self.degraded_since_ms.remove(&node);
+    }
+
+    /// Makes the nodes that start from now on read and write their stores themselves.
+    pub fn disable_background_io(&mut self) {
+        self.has_background_io = false;
     }
 
     /// Like [`crash`](Self::crash), but the other nodes see the connections close, as they do after `kill -9`.

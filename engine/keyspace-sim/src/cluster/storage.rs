@@ -7,7 +7,7 @@ use std::sync::Arc;
 use kvorum::Result;
 use kvorum::base::rng::Rng;
 use kvorum::storage::Store;
-use kvorum_keyspace::internal::WriteQueue;
+use kvorum_keyspace::shard::WriteQueue;
 
 /// The interval at which writes that nobody waits for are made, and failed ones are repeated.
 const WRITE_EVERY_MS: u64 = 50;

@@ -7,8 +7,8 @@
 //! Each string is preceded by its length as a varint. The checksum is the XXH3 hash of everything before it.
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_slice};
-use kvorum::base::hash::hash64;
+use kvorum_base::codec::{Reader, put_slice};
+use kvorum_base::hash::hash64;
 
 use super::contents::{read_contents, write_contents};
 use super::expiry::now_ms;

@@ -6,7 +6,7 @@
 use core::ops::Range;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_signed};
+use kvorum_base::codec::{Reader, put_signed};
 
 use super::collections::pops::{MultiPop, parse_collection_end, parse_timeout_to_ms};
 use super::collections::sequence::{ElementSequence, SequenceCursor};

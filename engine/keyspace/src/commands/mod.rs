@@ -26,7 +26,7 @@ mod strings;
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use kvorum::ring::slot;
+use kvorum_base::internal::slot::slot;
 use smallvec::SmallVec;
 
 pub(crate) use self::databases::parse_select_argument;

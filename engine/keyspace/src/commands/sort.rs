@@ -1,7 +1,7 @@
 //! `SORT` and `SORT_RO`.
 
 use bytes::Bytes;
-use kvorum::ring::slot;
+use kvorum_base::internal::slot::slot;
 
 use super::contents::{read_contents, run_command_on_key, write_contents};
 use crate::data::{EventClass, Fallible, Keyspace, ValueType};

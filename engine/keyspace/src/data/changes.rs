@@ -11,10 +11,10 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_slice};
-use kvorum::replication::ENTRY_BYTES_MAX;
-use kvorum::storage::WriteBatch;
-use kvorum::{Error, Result};
+use kvorum_base::codec::{Reader, put_slice};
+use kvorum_base::{Error, Result};
+use kvorum_replication::ENTRY_BYTES_MAX;
+use kvorum_storage::storage::WriteBatch;
 
 use super::key_writes::KeyWrites;
 use super::region::{DataKey, StoreRegion, prefix_end};

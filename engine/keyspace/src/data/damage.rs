@@ -1,8 +1,8 @@
 //! How errors and warnings describe a damaged store.
 
-use kvorum::NodeId;
-use kvorum::storage::Store;
-use kvorum::storage::internal::current_corruption;
+use kvorum_base::NodeId;
+use kvorum_storage::storage::Store;
+use kvorum_storage::storage::internal::current_corruption;
 
 /// Describes the damaged SSTable for which a read has just failed, if any SSTable has been found damaged.
 #[must_use]

@@ -3,8 +3,8 @@
 //! A notification is a published message in the same batch as its change, so both are committed or both are undone.
 
 use bytes::Bytes;
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_varint};
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_varint};
 
 use super::{DataKey, Fallible, Keyspace, StoreRegion};
 use crate::resp::Resp;

@@ -1,8 +1,8 @@
 //! The record that lists a shard's databases and counts their keys, so that `DBSIZE` needs no scan.
 
 use bytes::Bytes;
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_varint};
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_varint};
 
 use super::events::EventFlags;
 use super::region::{DataKey, StoreRegion};

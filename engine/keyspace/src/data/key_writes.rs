@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use kvorum::base::hash::hash64;
+use kvorum_base::hash::hash64;
 
 use super::DataKey;
 

@@ -1,7 +1,7 @@
 //! Reads and writes the records of keys, and keeps the counts and the index of deadlines up to date.
 
 use bytes::{Buf as _, Bytes};
-use kvorum::base::hash::hash64;
+use kvorum_base::hash::hash64;
 use smallvec::SmallVec;
 
 use super::header::DatabaseHeader;

@@ -3,7 +3,7 @@
 use core::fmt::{self, Debug};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-use kvorum::storage::Store;
+use kvorum_storage::storage::Store;
 
 /// Keeps the thread that runs commands from waiting for a read.
 pub trait StoreLoader: Debug + Send + Sync {

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use kvorum::storage::Range;
-use kvorum::{Error, Result};
+use kvorum_base::{Error, Result};
+use kvorum_storage::storage::Range;
 
 use super::loader::{BackgroundRead, StoreLoader};
 use super::{DataKey, ScanOrder, StoreRegion, prefix_end};

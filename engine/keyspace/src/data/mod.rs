@@ -36,20 +36,20 @@ use core::ops::Range;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use kvorum::base::hash::hash64;
-use kvorum::base::rng::Rng;
-use kvorum::{Error, NodeId};
+use kvorum_base::hash::hash64;
+use kvorum_base::rng::Rng;
+use kvorum_base::{Error, NodeId};
 
 pub(crate) use self::changes::{BatchPart, Change, decode_changes, for_each_change};
 pub(crate) use self::channel::ChannelKind;
-use self::damage::describe_store_damage;
+pub use self::damage::describe_store_damage;
 pub use self::events::EventClass;
 pub(crate) use self::events::{EVENTS_SETTING, EventFlags, EventSetting};
 use self::header::DatabaseHeader;
 pub use self::header::KeyCounts;
 pub(crate) use self::header::{HEADER_KEY, ShardHeader};
 pub use self::keys::{CURSOR_BYTES, cursor_of};
-use self::loader::StoreLoader;
+pub use self::loader::{BackgroundRead, ReadJob, StoreLoader};
 pub(crate) use self::misses::CommandLoads;
 use self::misses::{CacheMiss, CommandReads, MissedAttempt};
 pub use self::overlay::ScanOrder;

@@ -5,7 +5,7 @@ use core::ops::Bound;
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use kvorum::Result;
+use kvorum_base::Result;
 use smallvec::SmallVec;
 
 use super::changes::{CHANGE_OVERHEAD_BYTES, ChangeBatch};

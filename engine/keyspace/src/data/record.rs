@@ -7,8 +7,8 @@
 //! The top bit of the type says whether a deadline follows. Only collections have an id and a length.
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_varint, varint_len};
-use kvorum::{Error, Result};
+use kvorum_base::codec::{Reader, put_varint, varint_len};
+use kvorum_base::{Error, Result};
 
 const HAS_DEADLINE: u8 = 0x80;
 

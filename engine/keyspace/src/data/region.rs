@@ -3,8 +3,8 @@
 use core::ops::Bound;
 
 use bytes::Bytes;
-use kvorum::Result;
-use kvorum::storage::{Range, Store};
+use kvorum_base::Result;
+use kvorum_storage::storage::{Range, Store};
 use smallvec::SmallVec;
 
 /// A key in the store. Most keys are short enough to need no allocation.

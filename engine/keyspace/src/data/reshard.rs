@@ -10,11 +10,11 @@
 //! The records of step 2 are kept in a store, so memory use doesn't grow with the number of collections.
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_slice};
-use kvorum::replication::ENTRY_BYTES_MAX;
-use kvorum::ring::slot;
-use kvorum::storage::{Durability, Store, WriteBatch};
-use kvorum::{Error, Result};
+use kvorum_base::codec::{Reader, put_slice};
+use kvorum_base::internal::slot::slot;
+use kvorum_base::{Error, Result};
+use kvorum_replication::ENTRY_BYTES_MAX;
+use kvorum_storage::storage::{Durability, Store, WriteBatch};
 
 use super::elements::ELEMENTS;
 use super::events::SETTING_KEY;

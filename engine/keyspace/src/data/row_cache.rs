@@ -6,7 +6,7 @@
 //! row = key length:2  capacity:2  value length:2  key  value
 //! ```
 
-use kvorum::storage::internal::{prefer_huge_pages, prefetch};
+use kvorum_storage::storage::internal::{prefer_huge_pages, prefetch};
 
 /// The maximum size of a cached key and value together, in bytes.
 const ROW_BYTES_MAX: usize = 1 << 10;

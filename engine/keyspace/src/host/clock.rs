@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum::NodeId;
+use kvorum_base::NodeId;
 
 use crate::limits::CLOCK_OFFSET_MS_MAX;
 

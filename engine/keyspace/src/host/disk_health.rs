@@ -9,7 +9,7 @@
 //!
 //! The rule only withholds messages and starts ordinary leadership transfers, so a wrong report can't make Raft unsafe.
 
-use kvorum::NodeId;
+use kvorum_base::NodeId;
 
 use super::notice::Notice;
 use super::{HostMessage, ShardHost};
@@ -24,23 +24,6 @@ pub enum DiskTrouble {
     Stalled,
 }
 
-/// Sets the state of this node's disk. The driver calls this at least once per heartbeat interval.
-pub fn set_disk_trouble(host: &mut ShardHost, trouble: Option<DiskTrouble>) {
-    let (here, now) = (host.options.id.node, host.now());
-    match trouble {
-        Some(trouble) => host.members.troubled_disks.insert(here, (trouble, now)),
-        None => host.members.troubled_disks.remove(&here),
-    };
-}
-
-/// Returns the nodes that currently report trouble, including this one.
-pub fn troubled_disks(host: &ShardHost) -> impl Iterator<Item = (NodeId, DiskTrouble)> {
-    host.members
-        .troubled_disks
-        .iter()
-        .map(|(node, (trouble, _))| (*node, *trouble))
-}
-
 /// Returns the message that reports trouble to a peer. During a long turn, the driver sends it before each
 /// [`ShardHost::busy_notice`].
 #[must_use]
@@ -49,6 +32,23 @@ pub fn disk_notice(trouble: DiskTrouble) -> HostMessage {
 }
 
 impl ShardHost {
+    /// Sets the state of this node's disk. The driver calls this at least once per heartbeat interval.
+    pub fn set_disk_trouble(&mut self, trouble: Option<DiskTrouble>) {
+        let (here, now) = (self.options.id.node, self.now());
+        match trouble {
+            Some(trouble) => self.members.troubled_disks.insert(here, (trouble, now)),
+            None => self.members.troubled_disks.remove(&here),
+        };
+    }
+
+    /// Returns the nodes that currently report trouble, including this one.
+    pub fn troubled_disks(&self) -> impl Iterator<Item = (NodeId, DiskTrouble)> {
+        self.members
+            .troubled_disks
+            .iter()
+            .map(|(node, (trouble, _))| (*node, *trouble))
+    }
+
     /// Repeats this node's report, and forgets those that their nodes no longer repeat.
     pub(super) fn tick_disk_health(&mut self) {
         let (now, election) = (self.now(), self.options.election);

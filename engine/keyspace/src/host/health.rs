@@ -12,9 +12,9 @@
 
 use std::collections::BTreeSet;
 
-use kvorum::NodeId;
-use kvorum::base::time::Mono;
-use kvorum::storage::internal::current_corruption;
+use kvorum_base::NodeId;
+use kvorum_base::time::Mono;
+use kvorum_storage::storage::internal::current_corruption;
 
 use super::{HealthReport, ShardHost};
 use crate::data::damage::describe_damage;
@@ -48,7 +48,7 @@ impl ShardHost {
             .map(String::as_str)
     }
 
-    /// Reports damage that [`Store::first_corruption`](kvorum::storage::Store::first_corruption) doesn't cover, such as
+    /// Reports damage that [`Store::first_corruption`](kvorum_storage::storage::Store::first_corruption) doesn't cover, such as
     /// in the manifest.
     pub fn set_damaged(&mut self, detail: &str) {
         self.reported_damage

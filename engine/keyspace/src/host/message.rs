@@ -3,9 +3,9 @@
 use core::time::Duration;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_slice, put_varint};
-use kvorum::replication::GroupMessage;
-use kvorum::{Error, Result};
+use kvorum_base::codec::{Reader, put_slice, put_varint};
+use kvorum_base::{Error, Result};
+use kvorum_replication::GroupMessage;
 
 use super::subscriptions::SubscriptionKey;
 use crate::commands::KeyspaceCall;

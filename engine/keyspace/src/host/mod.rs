@@ -9,9 +9,9 @@
 //!
 //! One turn of this loop can take seconds. During such a turn, another thread should send [`ShardHost::busy_notice`].
 
-pub(crate) mod background;
+mod background;
 mod clock;
-pub(crate) mod disk_health;
+mod disk_health;
 mod health;
 mod message;
 mod notice;
@@ -26,14 +26,15 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kvorum::base::mutant::Mutant;
-use kvorum::base::rng::Rng;
-use kvorum::base::time::Mono;
-use kvorum::replication::{GroupOptions, ReplicaId};
-use kvorum::storage::Store;
-use kvorum::{Error, NodeId, Result};
+use kvorum_base::mutant::Mutant;
+use kvorum_base::rng::Rng;
+use kvorum_base::time::Mono;
+use kvorum_base::{Error, NodeId, Result};
+use kvorum_replication::{GroupOptions, ReplicaId};
+use kvorum_storage::storage::Store;
 
 use self::clock::MajorityClock;
+pub use self::disk_health::{DiskTrouble, disk_notice};
 pub use self::message::{HOST_WIRE_VERSION, HostMessage};
 use self::notice::Notice;
 pub use self::report::HealthReport;
@@ -227,7 +228,7 @@ impl ShardHost {
         store.sync()?;
         let mut rng = Rng::from_seed(options.seed);
         // Start at a random number, so that no request is mistaken for one of this node's previous process.
-        let first_request = kvorum::base::hash::hash64(&options.seed.to_le_bytes())
+        let first_request = kvorum_base::hash::hash64(&options.seed.to_le_bytes())
             >> (65 - WorkOrigin::REQUEST_BITS);
         let mut open = |shard| {
             let raft = GroupOptions {

@@ -3,8 +3,8 @@
 //! On the wire, a notice has the layout of a result with a reserved ticket. Drivers carry it without looking inside,
 //! and only this module knows that layout.
 
-use kvorum::base::codec::Reader;
-use kvorum::{Error, Result};
+use kvorum_base::codec::Reader;
+use kvorum_base::{Error, Result};
 
 use super::HostMessage;
 use super::disk_health::DiskTrouble;

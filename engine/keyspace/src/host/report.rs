@@ -1,8 +1,8 @@
 //! The report that each node sends to its peers on every tick, and its wire format.
 
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_slice};
-use kvorum::replication::LogPosition;
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_slice};
+use kvorum_replication::LogPosition;
 
 use super::clock::{ClockReading, ProcessTime};
 use super::message::put_varints;
@@ -55,7 +55,7 @@ impl HealthReport {
     /// Decodes a whole report. Returns `None` if the input is some other kind of message.
     ///
     /// # Errors
-    /// Returns [`Error::Corruption`](kvorum::Error::Corruption) if the report is malformed.
+    /// Returns [`Error::Corruption`](kvorum_base::Error::Corruption) if the report is malformed.
     pub fn decode(input: &[u8]) -> Result<Option<Self>> {
         let Some(mut reader) = input.strip_prefix(&[TAG]).map(Reader::new) else {
             return Ok(None);

@@ -5,8 +5,8 @@
 
 use core::time::Duration;
 
-use kvorum::base::time::{Mono, Pretty};
-use kvorum::{Error, NodeId};
+use kvorum_base::time::{Mono, Pretty};
+use kvorum_base::{Error, NodeId};
 
 use super::{HostMessage, HostOptions, ShardHost};
 use crate::limits::BUSY_WAIT_MS_MAX;

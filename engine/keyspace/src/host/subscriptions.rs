@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use kvorum::NodeId;
+use kvorum_base::NodeId;
 
 use crate::data::ChannelKind;
 use crate::resp::pattern::KeyPattern;

@@ -4,7 +4,7 @@ use core::fmt::Display;
 use std::borrow::Cow;
 
 use bytes::Bytes;
-use kvorum::Error;
+use kvorum_base::Error;
 
 use crate::limits::REPLY_BYTES_MAX;
 

@@ -7,8 +7,6 @@ use smallvec::SmallVec;
 
 use crate::resp::{Resp, whole_number};
 
-pub use crate::compat::aliases::resp::{option, places, shown, string_places, syntax, wrong_count};
-
 /// The maximum number of bytes of an argument that are matched as an option or quoted in an error.
 const SHOWN_BYTES_MAX: usize = 128;
 

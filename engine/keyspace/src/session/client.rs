@@ -36,7 +36,7 @@ pub(super) enum SessionWait {
     /// node has applied them all.
     Marks(Vec<Bytes>, Vec<u64>),
     /// This node's replicas, which must reach these log indexes by a deadline.
-    Applied(Vec<Bytes>, Vec<u64>, kvorum::base::time::Mono),
+    Applied(Vec<Bytes>, Vec<u64>, kvorum_base::time::Mono),
     /// The next step of a change to its subscriptions.
     Subscription(Box<PendingSubscription>),
 }

@@ -1,7 +1,7 @@
 //! One limit on the memory that all clients of a node hold together, like `maxmemory-clients` in Redis.
 
 use bytes::{Bytes, BytesMut};
-use kvorum::Error;
+use kvorum_base::Error;
 
 use super::client::{ClientSession, KEPT_BYTES, SessionWait};
 use super::{ClientSessions, SessionRequest};

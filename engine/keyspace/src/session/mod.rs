@@ -18,7 +18,7 @@ use core::net::SocketAddr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use kvorum::NodeId;
+use kvorum_base::NodeId;
 
 pub use self::client::ClientSession;
 use self::dispatch::SessionContext;

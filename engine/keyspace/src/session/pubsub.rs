@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use kvorum::ring::slot;
+use kvorum_base::internal::slot::slot;
 
 use super::client::ClientSession;
 use super::memory::arguments_memory_bytes;

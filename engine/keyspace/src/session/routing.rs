@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use kvorum::NodeId;
-use kvorum::ring::slot;
+use kvorum_base::NodeId;
+use kvorum_base::internal::slot::slot;
 
 use super::NodeCommands;
 use crate::commands::KeyspaceCall;

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use kvorum::base::time::Mono;
+use kvorum_base::time::Mono;
 
 use super::client::{ClientSession, SessionWait};
 use super::dispatch::SessionContext;

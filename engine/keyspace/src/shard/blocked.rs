@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use kvorum::base::time::Mono;
+use kvorum_base::time::Mono;
 
 use super::WorkOrigin;
 use crate::commands::KeyspaceCall;

@@ -18,13 +18,13 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_varint};
-use kvorum::replication::{
+use kvorum_base::codec::{Reader, put_varint};
+use kvorum_base::{Error, Result};
+use kvorum_replication::{
     DurableState, GroupConfig, HardState, LogEntry, LogPosition, LogWrite, Payload, ReplicaId,
 };
-use kvorum::storage::wal::BatchOperation;
-use kvorum::storage::{Durability, Store, WriteBatch};
-use kvorum::{Error, Result};
+use kvorum_storage::storage::wal::BatchOperation;
+use kvorum_storage::storage::{Durability, Store, WriteBatch};
 
 use super::export::import_pairs;
 use super::redo::{LostChanges, add_redo_record};

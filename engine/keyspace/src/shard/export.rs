@@ -6,10 +6,10 @@
 use core::ops::Bound;
 use std::sync::Arc;
 
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_slice};
-use kvorum::replication::ENTRY_BYTES_MAX;
-use kvorum::storage::{Range, Store, WriteBatch};
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_slice};
+use kvorum_replication::ENTRY_BYTES_MAX;
+use kvorum_storage::storage::{Range, Store, WriteBatch};
 
 use super::disk::ShardDisk;
 use super::replies::RECORD_TAG;

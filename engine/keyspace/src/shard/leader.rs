@@ -9,10 +9,10 @@ use core::time::Duration;
 use std::collections::{BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use kvorum::base::mutant::Mutant;
-use kvorum::base::time::Mono;
-use kvorum::replication::{Raft, Replicator as _};
-use kvorum::{NodeId, Result};
+use kvorum_base::mutant::Mutant;
+use kvorum_base::time::Mono;
+use kvorum_base::{NodeId, Result};
+use kvorum_replication::{Raft, Replicator as _};
 
 use super::blocked::{BlockedCommand, BlockedTable};
 use super::parked::{ParkedTable, ParkedWork};

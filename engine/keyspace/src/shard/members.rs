@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kvorum::NodeId;
-use kvorum::base::time::Mono;
-use kvorum::replication::{GroupConfig, Raft, ReplicaId, Replicator as _};
+use kvorum_base::NodeId;
+use kvorum_base::time::Mono;
+use kvorum_replication::{GroupConfig, Raft, ReplicaId, Replicator as _};
 
-use crate::internal::DiskTrouble;
+use crate::host::DiskTrouble;
 
 /// The number of committed entries that a member can lack and still count as caught up.
 const LAG_ENTRIES_MAX: u64 = 64;

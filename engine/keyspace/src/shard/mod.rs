@@ -22,17 +22,17 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kvorum::base::time::Mono;
-use kvorum::replication::{
+use kvorum_base::internal::slot::SLOTS;
+use kvorum_base::time::Mono;
+use kvorum_base::{Error, NodeId, Result};
+use kvorum_replication::{
     GroupConfig, GroupMessage, GroupOptions, GroupRole, GroupStatus, LogEntry, LogPosition,
     PeerProgress, Raft, RaftMessage, Ready, ReplicaId, Replicator as _,
 };
-use kvorum::ring::SLOTS;
-use kvorum::storage::Store;
-use kvorum::{Error, NodeId, Result};
+use kvorum_storage::storage::Store;
 
 use self::disk::{ShardDisk, StoredShard};
-pub use self::disk::{create_shards, import_chunk};
+pub use self::disk::{create_shards, has_changes_to_redo, import_chunk};
 pub use self::export::ShardExport;
 use self::leader::{LeaderView, ShardLeader, StoredLeaderState};
 pub(crate) use self::members::WantedMembers;
@@ -46,7 +46,7 @@ pub(crate) use self::work::WorkOrigin;
 pub use self::work::{
     ClientWork, QueuedCommand, ShardMark, WatchedKey, WorkDone, WorkResult, WorkStep,
 };
-use self::writes::WriteQueue;
+pub use self::writes::WriteQueue;
 use crate::data::loader::BackgroundRead;
 use crate::data::{CommandContext, CommandLoads, KeyCounts};
 use crate::limits::{DATABASES, STORED_LOG_BYTES_MIN};

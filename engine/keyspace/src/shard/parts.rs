@@ -4,7 +4,7 @@
 //! leader was deposed halfway, and every replica skips the parts. A replica that stops between two parts has therefore
 //! already learned that the rest are committed.
 
-use kvorum::replication::{ENTRY_BYTES_MAX, LogEntry, Payload};
+use kvorum_replication::{ENTRY_BYTES_MAX, LogEntry, Payload};
 
 use crate::data::BatchPart;
 

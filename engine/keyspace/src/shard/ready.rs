@@ -2,11 +2,11 @@
 
 use core::time::Duration;
 
-use kvorum::base::time::Mono;
-use kvorum::replication::raft::{CATCH_UP_BYTES_MAX, CATCH_UP_ENTRIES_MAX};
-use kvorum::replication::{GroupRole, LogEntry, ReadOutcome, Ready, Replicator as _};
-use kvorum::storage::{Durability, Store};
-use kvorum::{Error, Result};
+use kvorum_base::time::Mono;
+use kvorum_base::{Error, Result};
+use kvorum_replication::raft::{CATCH_UP_BYTES_MAX, CATCH_UP_ENTRIES_MAX};
+use kvorum_replication::{GroupRole, LogEntry, ReadOutcome, Ready, Replicator as _};
+use kvorum_storage::storage::{Durability, Store};
 
 use super::leader::{ShardLeader, StoredLeaderState};
 use super::parts::{ApplyAction, batch_part, is_batch_continuation, next_apply_action};

@@ -14,11 +14,11 @@
 //! No write to the data region that is in use may go through the WAL, because a repeated older change would overwrite it.
 
 use bytes::Bytes;
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_varint};
-use kvorum::replication::{LogEntry, Payload};
-use kvorum::storage::internal::write_unlogged;
-use kvorum::storage::{Store, WriteBatch};
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_varint};
+use kvorum_replication::{LogEntry, Payload};
+use kvorum_storage::storage::internal::write_unlogged;
+use kvorum_storage::storage::{Store, WriteBatch};
 
 use super::disk::{LOG, REDO, indexed_key};
 use crate::data::{StoreRegion, decode_changes, prefix_end};

@@ -16,8 +16,8 @@
 use core::ops::Range;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use kvorum::base::codec::{Reader, put_slice, put_varint};
-use kvorum::{Error, NodeId, Result};
+use kvorum_base::codec::{Reader, put_slice, put_varint};
+use kvorum_base::{Error, NodeId, Result};
 use smallvec::SmallVec;
 
 use super::{ShardMark, WorkDone, WorkOrigin};

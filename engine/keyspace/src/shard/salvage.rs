@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use kvorum::Result;
-use kvorum::replication::{GroupConfig, LogPosition, Payload};
-use kvorum::storage::Store;
+use kvorum_base::Result;
+use kvorum_replication::{GroupConfig, LogPosition, Payload};
+use kvorum_storage::storage::Store;
 
 use super::ShardExport;
 use super::disk::{ShardDisk, StoredShard};

@@ -12,10 +12,10 @@ use core::time::Duration;
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
-use kvorum::Result;
-use kvorum::base::codec::{Reader, put_slice, put_varint};
-use kvorum::base::time::Mono;
-use kvorum::replication::{GroupConfig, LogPosition, Payload, Raft, ReplicaId, Replicator as _};
+use kvorum_base::Result;
+use kvorum_base::codec::{Reader, put_slice, put_varint};
+use kvorum_base::time::Mono;
+use kvorum_replication::{GroupConfig, LogPosition, Payload, Raft, ReplicaId, Replicator as _};
 
 use super::ShardOutput;
 use super::disk::ShardDisk;

@@ -1,7 +1,7 @@
 //! The unit of work that a client's connection sends to a shard's leader, and the leader's result.
 
 use bytes::Bytes;
-use kvorum::NodeId;
+use kvorum_base::NodeId;
 
 use crate::commands::KeyspaceCall;
 use crate::resp::Protocol;

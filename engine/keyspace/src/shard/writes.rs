@@ -12,9 +12,9 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use bytes::Bytes;
-use kvorum::storage::internal::write_unlogged;
-use kvorum::storage::{Durability, Snapshot, Store, WriteBatch};
-use kvorum::{Error, Result};
+use kvorum_base::{Error, Result};
+use kvorum_storage::storage::internal::write_unlogged;
+use kvorum_storage::storage::{Durability, Snapshot, Store, WriteBatch};
 
 use crate::data::loader::lock;
 use crate::data::{StoreRegion, decode_changes};

@@ -1,9 +1,7 @@
 //! A node with a stalled disk doesn't lead while the others can do without it. The first leader of shard 0 is n1.
 
 use kvorum::NodeId;
-use kvorum_keyspace::host::ShardHost;
-use kvorum_keyspace::internal::{DiskTrouble, disk_notice};
-use kvorum_keyspace_sim::internal::{degrade_disk, restore_disk};
+use kvorum_keyspace::host::{DiskTrouble, ShardHost, disk_notice};
 
 use crate::cluster::Sim;
 
@@ -15,7 +13,7 @@ fn term(sim: &Sim) -> u64 {
 fn a_stalled_leader_hands_over_without_an_error_or_an_election_timeout() {
     let mut sim = Sim::three_nodes(1);
     let client = sim.connect(2);
-    degrade_disk(&mut sim, 1);
+    sim.degrade_disk(1);
     sim.machine_mut(1).sync_ms = 1 << 40;
     let (until, mut count) = (sim.now_ms + 1500, 0);
     while sim.now_ms < until {
@@ -31,23 +29,23 @@ fn a_stalled_leader_hands_over_without_an_error_or_an_election_timeout() {
 #[test]
 fn a_stalled_node_gets_its_shard_back_only_after_it_has_recovered() {
     let mut sim = Sim::three_nodes(3);
-    degrade_disk(&mut sim, 1);
+    sim.degrade_disk(1);
     sim.run_ms(1500);
     let before = term(&sim);
     sim.run_ms(6000);
     assert!(sim.leader(0) != Some(1) && term(&sim) == before);
-    restore_disk(&mut sim, 1);
+    sim.restore_disk(1);
     sim.run_ms(1500);
     assert_eq!(sim.leader(0), Some(1));
 }
 
 #[test]
 fn the_leader_stays_unless_the_others_have_a_healthy_majority() {
-    let faults: [fn(&mut Sim, u32); 2] = [degrade_disk, Sim::kill];
+    let faults: [fn(&mut Sim, u32); 2] = [Sim::degrade_disk, Sim::kill];
     for fault in faults {
         let mut sim = Sim::three_nodes(1);
         let before = term(&sim);
-        degrade_disk(&mut sim, 1);
+        sim.degrade_disk(1);
         sim.run_ms(500);
         fault(&mut sim, 3);
         sim.run_ms(4000);
@@ -67,7 +65,7 @@ fn busy_notices_keep_a_blocked_leader_in_office_unless_only_its_disk_has_stalled
         for _ in 0..40 {
             for node in [2, 3] {
                 if are_all_slow {
-                    degrade_disk(&mut sim, node);
+                    sim.degrade_disk(node);
                 }
                 let host = &mut sim.process_mut(node).host;
                 host.receive(NodeId(1), disk_notice(trouble));
@@ -86,11 +84,11 @@ fn busy_notices_keep_a_blocked_leader_in_office_unless_only_its_disk_has_stalled
 #[test]
 fn failed_attempts_to_rebalance_become_rare() {
     let mut sim = Sim::three_nodes(3);
-    degrade_disk(&mut sim, 1);
+    sim.degrade_disk(1);
     sim.run_ms(1500);
     // n1 looks healthy again, but never stores another entry. The key `b` is in its shard.
     sim.machine_mut(1).sync_ms = 1 << 40;
-    restore_disk(&mut sim, 1);
+    sim.restore_disk(1);
     let client = sim.connect(sim.leader(0).unwrap());
     let mut pauses = 0;
     for count in 1..=60 {

@@ -4,8 +4,8 @@ use core::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
 use kvorum::storage::{Options, Store};
-use kvorum_keyspace::internal::{ReadJob, StoreLoader, WriteQueue, use_background_io};
-use kvorum_keyspace_sim::internal::{degrade_disk, disable_background_io};
+use kvorum_keyspace::data::{ReadJob, StoreLoader};
+use kvorum_keyspace::shard::WriteQueue;
 
 use crate::cluster::{Sim, format_reply};
 
@@ -15,7 +15,7 @@ fn with_slow_disks() -> Sim {
     sim.run_command(&["MSET", "hot", "1", "cold", "5"]);
     sim.advance_one_ms();
     sim.run_command(&["GET", "hot"]);
-    (1..=3).for_each(|node| degrade_disk(&mut sim, node));
+    (1..=3).for_each(|node| sim.degrade_disk(node));
     sim.advance_one_ms();
     sim
 }
@@ -118,7 +118,7 @@ fn a_sweep_that_misses_the_cache_deletes_every_expired_key() {
             ),
         );
     }
-    degrade_disk(&mut sim, 1);
+    sim.degrade_disk(1);
     sim.run_until(|sim| {
         sim.host(1).replicas()[0]
             .counts()
@@ -170,7 +170,7 @@ fn cold_cost(fill: &str, command: &str) -> [u64; 3] {
     sim.run_ms(200);
     sim.process_mut(1).store.flush().unwrap();
     sim.kill(1);
-    disable_background_io(&mut sim);
+    sim.disable_background_io();
     sim.start_node(1);
     let client = sim.connect(1);
     assert_ne!(sim.run_pipeline(client, "DBSIZE"), "0");
@@ -182,7 +182,7 @@ fn cold_cost(fill: &str, command: &str) -> [u64; 3] {
         background_reads: 0.into(),
     });
     let writes = Arc::new(WriteQueue::new(&process.store));
-    use_background_io(&mut process.host, &writes, loader.clone());
+    process.host.use_background_io(&writes, loader.clone());
     let before = disk_reads(&loader.store);
     assert!(sim.run_pipeline(client, command) == expected);
     let reads = disk_reads(&loader.store) - before;

@@ -1,7 +1,6 @@
 //! Writes wait in a bounded queue for the storage thread. The first leader is n1.
 
 use kvorum_keyspace::resp::Resp;
-use kvorum_keyspace_sim::internal::disable_background_io;
 
 use crate::cluster::Sim;
 use crate::snapshots::contents;
@@ -90,7 +89,7 @@ fn most_log_entries_never_reach_an_sstable() {
 #[test]
 fn a_driver_without_background_threads_can_still_write_and_refill_a_node() {
     let mut sim = Sim::three_nodes(1);
-    disable_background_io(&mut sim);
+    sim.disable_background_io();
     sim.lose_disk(3);
     for node in 1..=3 {
         sim.kill(node);

@@ -38,6 +38,3 @@ pub use live::{Live, Version};
 pub use resolve::{KeepLatest, KeepSiblings, Resolve};
 pub use tokens::Token;
 pub use vector::{Relation, VersionVector};
-
-#[doc(hidden)]
-pub use crate::compat::aliases::causal::refuse_far_ahead;

@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 
-use super::NodeContext;
 use super::continuations::Continuation;
+use super::{NodeContext, Note, Rejection};
 use crate::NodeId;
 use crate::causal::Cell;
 use crate::facts::ChangeCause;
@@ -29,12 +29,12 @@ impl NodeContext {
     /// too far in the future.
     pub(crate) fn try_admit_cell(&mut self, key: &[u8], cell: &Cell) -> bool {
         if !is_cell_key(key) || !self.accepts_key(key) {
-            self.add_trace_note("refused a key that is not owned here");
+            self.add_trace_note(Note::Rejected(Rejection::ForeignKey));
             return false;
         }
         if let Err(error) = self.observe_stamp(key, cell.stamp()) {
             self.stats.far_ahead += 1;
-            self.add_trace_note(format!("refused a version: {error}"));
+            self.add_trace_note(Note::Rejected(Rejection::Version(error)));
             // Either clock could be wrong. A time query prompts both nodes to check theirs.
             self.query_peer_clocks();
             return false;

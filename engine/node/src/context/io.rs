@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::Note;
 use crate::base::id::{OpId, RequestId, TimerId};
 use crate::base::time::Mono;
 use crate::facts::FactBuffer;
@@ -56,7 +57,7 @@ pub enum Output {
     /// Cancel a timer.
     Cancel(TimerId),
     /// Add a line to the trace.
-    Event(String),
+    Note(Note),
 }
 
 /// A buffer that collects a node's outputs in order.

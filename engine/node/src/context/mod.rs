@@ -7,6 +7,7 @@ mod facts;
 mod injected_bugs;
 mod intake;
 mod io;
+mod note;
 mod operations;
 mod ownership;
 mod peers;
@@ -27,6 +28,7 @@ use crate::messages::{Message, WriteMessage};
 use crate::replica::StoreOp;
 use crate::types::{Answer, Promise, Request, Settings, Stats, Tables, TopologyView};
 use crate::{Error, NodeId, Result, Zone};
+pub use note::{Note, Rejection, ReplicaNote};
 use operations::PendingOperations;
 use peers::PeerObservations;
 
@@ -169,12 +171,12 @@ impl NodeContext {
     }
 
     /// Adds a line to the trace.
-    pub(crate) fn add_trace_note(&mut self, text: impl Into<String>) {
-        self.out.push(Output::Event(text.into()));
+    pub(crate) fn add_trace_note(&mut self, note: Note) {
+        self.out.push(Output::Note(note));
     }
 
     pub(crate) fn trace_disk_error(&mut self, error: &Error) {
-        self.add_trace_note(format!("disk: {error}"));
+        self.add_trace_note(Note::DiskFailed(error.clone()));
     }
 
     /// Queues an event for another protocol. The node dispatches it after the current protocol returns.

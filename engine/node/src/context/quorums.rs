@@ -8,9 +8,10 @@
 use core::time::Duration;
 
 use super::NodeContext;
-use crate::base::id::Nodes;
+use crate::base::id::{Nodes, RequestId};
+use crate::facts::{FactEvent, Refusal};
 use crate::types::{FORWARD_TIMEOUT, Level, Need, Request, StampedWrite};
-use crate::{NodeId, Result, Zone};
+use crate::{Error, NodeId, Result, Zone};
 
 use super::injected_bugs;
 
@@ -184,6 +185,35 @@ impl NodeContext {
             .into_iter()
             .filter(|&node| !is_excluded(node) && !self.is_peer_dead(node))
             .min_by_key(|&node| (self.peers.is_unresponsive(node), self.zone_of(node) != zone))
+    }
+
+    /// Rejects a request whose consistency level needs more replicas than the failure detector considers up, as
+    /// Cassandra's coordinator does. Nothing has been sent yet, so a rejected write can't take effect.
+    pub(crate) fn require_live_replicas(&mut self, id: RequestId, request: &Request) -> Result<()> {
+        let replicas = self.eligible_replicas(request)?;
+        let need = self.required_responses(self.zone_of(self.id), request.level, &replicas)?;
+        let (down, up): (Nodes, Nodes) = replicas
+            .iter()
+            .copied()
+            .partition(|it| self.is_peer_dead(*it));
+        if self.settings.hints_satisfy_level(request.level)
+            || need.met(up.iter().copied(), |node| self.zone_of(node))
+        {
+            return Ok(());
+        }
+        self.report_fact(&request.key, Some(id), |_| {
+            FactEvent::Refused(Refusal::TooFewUp)
+        });
+        let down = Vec::from_iter(down.iter().map(ToString::to_string));
+        Err(Error::Unavailable {
+            detail: format!(
+                "the request needs {} of {} replicas, and {} has marked {} as down; it wasn't sent, so you can retry it",
+                need.count(),
+                replicas.len(),
+                self.id,
+                down.join(" and ")
+            ),
+        })
     }
 
     /// Returns whether enough nodes appear to be up for `write` to succeed without any of its replicas.

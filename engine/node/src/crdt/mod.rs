@@ -84,5 +84,3 @@ pub use pn_counter::PnCounter;
 pub use register::Register;
 pub use replica::StateReplica;
 pub use state::{State, join, merged_state};
-
-pub use crate::compat::aliases::crdt::held;

@@ -98,7 +98,11 @@ impl Node {
             check_write_sizes(&request.kind)?;
             return partitions.on_request(cx, id, request);
         }
-        if requires_paxos(cx, &request)? {
+        let uses_paxos = requires_paxos(cx, &request)?;
+        if cx.settings.fails_fast && !cx.settings.uses_fallback_nodes() {
+            cx.require_live_replicas(id, &request)?;
+        }
+        if uses_paxos {
             return self.protocols.registers.start_request(cx, id, request);
         }
         let owners = cx.eligible_replicas(&request)?;

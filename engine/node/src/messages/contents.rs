@@ -8,9 +8,6 @@ use crate::base::text::format_on_one_line;
 use crate::causal::Cell;
 use crate::types::{RegisterState, client_key};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::messages::shown;
-
 /// The maximum number of characters of a key or value that a trace shows.
 const SHOWN_CHARS_MAX: usize = 24;
 

@@ -28,6 +28,8 @@ pub(crate) enum PartitionPacket {
         incarnation: u32,
         routes: Arc<[Route]>,
         groups: Vec<GroupEnvelope>,
+        /// Whether the receiver should answer with its own heartbeat now, without waiting for the sender's turn.
+        wants_reply: bool,
     },
     Forward(ForwardedCall),
     /// The result of a call, and the range of the partition that produced it.
@@ -275,7 +277,7 @@ impl Wire for Arc<KeyWrite> {
 wire::enums! {
     PartitionPacket {
         0 Group(envelope),
-        1 Heartbeat { incarnation, routes, groups },
+        1 Heartbeat { incarnation, routes, groups, wants_reply },
         2 Forward(call),
         3 Reply(call, range, result),
         4 Reject(call, attempt, refusal),

@@ -17,7 +17,7 @@ use bytes::Bytes;
 use crate::base::id::{RequestId, TimerId};
 use crate::base::limits::{NODE_ACTIONS_MAX, VALUE_BYTES_MAX};
 use crate::base::time::Now;
-use crate::context::{Client, Continuation, CustomNodeTimer, NodeContext};
+use crate::context::{Client, Continuation, CustomNodeTimer, NodeContext, Note};
 use crate::messages::Message;
 use crate::replica::{StoreOp, StoreResult};
 use crate::types::{Answer, Request, RequestKind};
@@ -136,9 +136,7 @@ impl CustomNodeRunner {
 
     fn execute_actions(&mut self, cx: &mut NodeContext, actions: Vec<NodeAction>) {
         if self.actions.len() + actions.len() > NODE_ACTIONS_MAX {
-            cx.add_trace_note(format!(
-                "has more than {NODE_ACTIONS_MAX} deeds to do: what it wants now is left undone"
-            ));
+            cx.add_trace_note(Note::ActionsDropped);
             return;
         }
         self.actions.extend(actions);
@@ -153,10 +151,9 @@ impl CustomNodeRunner {
                 NodeAction::Send(to, message) if message.len() <= VALUE_BYTES_MAX => {
                     cx.send(to, Message::Own(message));
                 }
-                NodeAction::Send(to, message) => cx.add_trace_note(format!(
-                    "a message of {} bytes to {to} is not sent: the limit is {VALUE_BYTES_MAX}",
-                    message.len()
-                )),
+                NodeAction::Send(to, message) => {
+                    cx.add_trace_note(Note::MessageTooLarge(to, message.len()))
+                }
                 NodeAction::Save(key, value) => {
                     self.is_saving = true;
                     cx.submit_storage_op(StoreOp::Save(key, value), Continuation::Saved);

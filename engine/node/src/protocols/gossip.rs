@@ -6,7 +6,7 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::base::id::TimerId;
 use crate::base::time::Mono;
-use crate::context::{NodeContext, NodeTimer};
+use crate::context::{NodeContext, NodeTimer, Note};
 use crate::facts::FactEvent;
 use crate::membership::{Envelope, Gossip, Liveness};
 
@@ -72,7 +72,7 @@ impl Gossiper {
             cx.report_fact(&Bytes::new(), None, |_| {
                 FactEvent::Saw(node, liveness, sender)
             });
-            cx.add_trace_note(format!("sees {node} as {}", liveness.name()));
+            cx.add_trace_note(Note::PeerSeen(node, liveness));
             if liveness == Liveness::Alive {
                 on_alive(cx, node);
             }

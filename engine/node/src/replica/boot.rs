@@ -77,7 +77,7 @@ impl Replica {
         let mut replica = Self {
             durable: store.snapshot()?,
             view_before: None,
-            lru: LruEviction::new(keys.switches()),
+            lru: LruEviction::new(&keys.switches),
             data_bytes_bound: u64::MAX,
             erased_counters: BTreeMap::new(),
             store,

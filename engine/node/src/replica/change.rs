@@ -321,7 +321,7 @@ impl Replica {
     }
 
     pub(super) fn stage_cell(&mut self, key: Bytes, old: Option<u64>, cell: &Cell) {
-        if !self.keys.switches().has_tombstones && cell.live().versions().all(Version::is_delete) {
+        if !self.keys.switches.has_tombstones && cell.live().versions().all(Version::is_delete) {
             return self.stage_erasure(&key, old, cell);
         }
         cells::encode_cell_into(cell, &mut self.scratch);

@@ -39,6 +39,7 @@ pub fn stored_client_key(stored: &[u8]) -> Option<&[u8]> {
 pub struct Keyspace {
     view: TopologyView,
     pub(super) tables: Arc<Tables>,
+    pub(super) switches: StoreSwitches,
     pub(super) mutant: Option<Mutant>,
 }
 
@@ -49,10 +50,6 @@ impl Keyspace {
         self.tables.leaders().mode.has_leaders()
     }
 
-    pub(super) fn switches(&self) -> &StoreSwitches {
-        &self.tables.leaders().switches
-    }
-
     /// Creates a keyspace with the given initial placement and tables. `mutant` enables an injected bug, for tests
     /// only.
     #[must_use]
@@ -60,8 +57,15 @@ impl Keyspace {
         Self {
             view: TopologyView::founding(placement),
             tables,
+            switches: StoreSwitches::COMPLETE,
             mutant,
         }
+    }
+
+    /// Sets the parts that a simulated store has. By default, it has all of them.
+    #[must_use]
+    pub fn with_switches(self, switches: StoreSwitches) -> Self {
+        Self { switches, ..self }
     }
 
     /// Returns a copy of this keyspace that uses the topology `view`.

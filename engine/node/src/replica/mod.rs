@@ -204,7 +204,7 @@ impl Replica {
     /// poisoned or full, any operation that writes returns [`StoreResult::Failed`].
     pub fn execute(&mut self, op: StoreOp) -> (StoreResult, Disk) {
         let poisoned = self.store.is_poisoned();
-        let done = match self.keys.switches().data_bytes_max() {
+        let done = match self.keys.switches.data_bytes_max() {
             None => self.run_with_any_bug(op),
             Some(bytes_max) => self.run_within_memory(op, bytes_max),
         };

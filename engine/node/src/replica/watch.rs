@@ -1,7 +1,5 @@
 //! Reads what a node has of a watched key, for the simulator's [facts](crate::facts).
 
-use core::time::Duration;
-
 use bytes::Bytes;
 use kvorum_replication::{LogEntry, Payload};
 
@@ -12,7 +10,7 @@ use crate::base::time::Wall;
 use crate::causal::Cell;
 use crate::facts::{HeldHint, KeyCopy, LoggedWrite};
 use crate::storage::Store;
-use crate::types::{LogCommand, PartitionId, Tables};
+use crate::types::{LogCommand, PartitionId, Settings, Tables};
 use crate::{NodeId, Result};
 
 impl KeyCopy {
@@ -46,16 +44,21 @@ impl KeyCopy {
 }
 
 impl HeldHint {
-    /// Reads the hints of a table-prefixed key, each with its target. A hint expires after `lifetime`.
+    /// Reads the hints of a table-prefixed key on the node `holder`, each with its target.
     ///
     /// # Errors
     /// Returns the store's error if a hint is unreadable.
     pub fn read_all(
-        replica: &Replica,
+        (holder, replica): (NodeId, &Replica),
         key: &[u8],
-        lifetime: Duration,
+        settings: &Settings,
     ) -> Result<Vec<(NodeId, Self)>> {
-        let lifetime_ms = u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX);
+        let lifetime_ms = match settings.keeps_fallback_copies()
+            && !replica.keys.is_current_replica(holder, key)
+        {
+            true => u64::MAX,
+            false => u64::try_from(settings.hint_lifetime().as_millis()).unwrap_or(u64::MAX),
+        };
         let hints = replica.hints.read_by_key(&replica.store, key)?.into_iter();
         let held = hints.map(|(target, hint)| {
             let held = Self {

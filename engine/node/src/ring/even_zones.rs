@@ -2,7 +2,7 @@
 
 use super::{Jump, Modulo, Partitions, Placement, Rendezvous, Ring, Slots};
 
-/// A placement that can spread replicas evenly. By default, a placement guarantees only one replica in each zone, so five
+/// A placement that can spread replicas evenly. On its own, a placement guarantees only one replica in each zone, so five
 /// replicas in three zones can be 3, 1 and 1.
 pub trait EvenZones: Placement + Sized {
     /// Returns this placement with replicas that take the zones in turn, as in 2, 2 and 1. Joins and leaves keep that rule.

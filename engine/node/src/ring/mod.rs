@@ -54,16 +54,16 @@ pub use names::NodeNames;
 pub use partitions::Partitions;
 pub use regional::RegionalPlacement;
 pub use rendezvous::Rendezvous;
-pub use slots::{SLOTS, Slots, slot};
+pub use slots::Slots;
+
+#[doc(inline)]
+pub use crate::base::internal::slot::{SLOTS, slot};
 pub use strategies::{Figures, PARTITIONS_USUAL, Placed, STRATEGIES, Strategy};
 pub use token::Token;
 pub use topology::{PendingRanges, Topology, TopologyChange};
 
 use crate::base::id::Nodes;
 use crate::{NodeId, Result, Zone};
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::ring::{Coming, Reshape};
 
 /// A cluster member, with the attributes that affect replica placement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,7 +92,7 @@ pub trait Placement: core::fmt::Debug + Send + Sync {
     ///
     /// Each placement defines its own node order for a key. The list takes the first node of each zone in that order,
     /// followed by the skipped nodes in the same order. The primary replica is therefore always the first node in the
-    /// order, and a shorter list is always a prefix of a longer one. In a cluster with `evenzones=on`, the second node of
+    /// order, and a shorter list is always a prefix of a longer one. Unless a cluster has `evenzones=off`, the second node of
     /// each zone comes before any third one, and so on.
     fn owners(&self, key: &[u8], copies: usize) -> Vec<NodeId>;
 

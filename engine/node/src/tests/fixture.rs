@@ -16,7 +16,7 @@ use crate::membership::{Change, Detector, Envelope, Gossip, Liveness, MemberView
 use crate::node::{
     AdminCommand, Answer, Boot, Disk, Hedge, HintCount, HintWindow, Hints, Input, Keyspace, Level,
     Message, Node, Outbox, Output, Parts, Purge, Quorum, ReadRepair, Reads, Recovered, Replica,
-    Request, RequestKind, Settings, StoreOp, StoreResult, TimeMessage,
+    Request, RequestKind, Settings, StoreOp, StoreResult, StoreSwitches, TimeMessage,
 };
 use crate::replica::tests::fixture::{WALL_MS, tables};
 use crate::ring::{Member, Modulo, Placement};
@@ -35,11 +35,14 @@ pub(crate) fn settings() -> Settings {
     Settings {
         tables: tables(),
         quorum: Quorum::Strict,
+        sloppy_reads: false,
+        fails_fast: false,
         read_repair: ReadRepair::Off,
         reads: Reads::Digests,
         hedge: Hedge::Off,
         hints: Hints::On,
         hint_window: Duration::from_secs(3_600),
+        hints_from_outage: false,
         hint_rate: 0,
         repair_every: Duration::ZERO,
         repair_rate: 0,
@@ -48,6 +51,7 @@ pub(crate) fn settings() -> Settings {
         grace: Duration::ZERO,
         admit_rate: 0,
         admit_burst: 1,
+        switches: StoreSwitches::COMPLETE,
         mutant: None,
     }
 }
@@ -140,9 +144,9 @@ impl NodeOutputs {
         }
     }
 
-    pub(crate) fn events(&self) -> Vec<&str> {
+    pub(crate) fn events(&self) -> Vec<String> {
         let events = self.0.iter().filter_map(|output| match output {
-            Output::Event(text) => Some(text.as_str()),
+            Output::Note(note) => Some(note.to_string()),
             _ => None,
         });
         events.collect()

@@ -35,9 +35,7 @@ pub use register::{
 pub(crate) use request::RegisterPage;
 pub use request::{Answer, Page, Promise, Request, RequestKind};
 pub(crate) use request_map::RequestMap;
-pub use settings::{
-    FORWARD_TIMEOUT, Hedge, Hints, Purge, Quorum, ReadRepair, Reads, Settings, hint_lifetime,
-};
+pub use settings::{FORWARD_TIMEOUT, Hedge, Hints, Purge, Quorum, ReadRepair, Reads, Settings};
 pub use stats::{HotKeys, Stats};
 pub use switches::{CompactionKind, StoreSwitches};
 pub use table::{MergeValues, Policy, StampedBy, Table, TableId, Tables, client_key, full_key};

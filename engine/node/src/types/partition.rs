@@ -5,7 +5,6 @@ use core::time::Duration;
 
 use super::region::{RegionId, RegionSettings};
 use super::service_call::PARTITION_CALLS;
-use super::switches::StoreSwitches;
 use super::table::client_key;
 use crate::base::hash::hash64;
 use crate::base::limits::SPLIT_DEPTH_MAX;
@@ -52,12 +51,6 @@ impl fmt::Display for ReplicationMode {
 pub struct LeaderSettings {
     /// The replication mode.
     pub mode: ReplicationMode,
-    /// In leaderless mode, whether fallback nodes also count toward a sloppy quorum's reads, as in Dynamo and Riak.
-    pub sloppy_reads: bool,
-    /// In leaderless mode, whether the hint window starts with a replica's outage, as in Cassandra, and not with each hint.
-    pub hints_from_outage: bool,
-    /// In leaderless mode, whether a key's replicas are spread evenly over the zones, even if they outnumber them.
-    pub even_zones: bool,
     /// The regions that the cluster is spread over. The fields below have no effect in leaderless mode.
     pub regions: RegionSettings,
     /// The number of partitions that the cluster starts with.
@@ -84,9 +77,6 @@ pub struct LeaderSettings {
     pub split_bytes: u64,
     /// The number of requests per second above which a Raft partition splits. 0 means never.
     pub split_rate: u64,
-    /// The parts of a simulated store, in every mode. This field isn't part of the API.
-    #[doc(hidden)]
-    pub switches: StoreSwitches,
 }
 
 impl LeaderSettings {
@@ -95,9 +85,6 @@ impl LeaderSettings {
     pub const fn of(mode: ReplicationMode) -> Self {
         Self {
             mode,
-            sloppy_reads: false,
-            hints_from_outage: false,
-            even_zones: false,
             regions: RegionSettings::SINGLE,
             partitions: 4,
             heartbeat: Duration::from_millis(100),
@@ -110,7 +97,6 @@ impl LeaderSettings {
             backlog: 1_000,
             split_bytes: 64 << 20,
             split_rate: 0,
-            switches: StoreSwitches::COMPLETE,
         }
     }
 }

@@ -4,6 +4,7 @@ use core::time::Duration;
 use std::sync::Arc;
 
 use super::level::Level;
+use super::switches::StoreSwitches;
 use super::table::Tables;
 use crate::base::mutant::Mutant;
 
@@ -86,6 +87,10 @@ pub struct Settings {
     pub tables: Arc<Tables>,
     /// Whether write quorums are strict or sloppy.
     pub quorum: Quorum,
+    /// Whether fallback nodes also count toward a sloppy quorum's reads, as in Dynamo and Riak.
+    pub sloppy_reads: bool,
+    /// Whether a request is rejected at once if the failure detector says that too few of its replicas are up.
+    pub fails_fast: bool,
     /// The read repair mode: off, asynchronous or blocking.
     pub read_repair: ReadRepair,
     /// Whether a read requests digests or full cells from the replicas after the first.
@@ -94,8 +99,10 @@ pub struct Settings {
     pub hedge: Hedge,
     /// Whether hinted handoff is enabled.
     pub hints: Hints,
-    /// How long a replica can be down and still receive hints. Older hints are dropped, which is counted and logged.
+    /// How long a replica can be down and still get new hints.
     pub hint_window: Duration,
+    /// Whether the hint window starts with a replica's outage, as in Cassandra, and not with each hint.
+    pub hints_from_outage: bool,
     /// The maximum rate at which a node replays hints, in bytes per second. 0 means unlimited.
     pub hint_rate: u64,
     /// The interval between anti-entropy exchanges. Zero disables periodic repair.
@@ -112,6 +119,8 @@ pub struct Settings {
     pub admit_rate: u64,
     /// The number of requests that a node admits in a burst before `admit_rate` applies.
     pub admit_burst: u64,
+    /// The parts that a simulated store has.
+    pub switches: StoreSwitches,
     /// The injected bug to enable, for tests only.
     pub mutant: Option<Mutant>,
 }
@@ -124,6 +133,28 @@ impl Settings {
         self.quorum == Quorum::Sloppy && self.hints == Hints::On
     }
 
+    /// Returns whether a fallback node keeps its hints until it has delivered them (Dynamo 2007, section 4.6). They count
+    /// toward W, so they may be a write's only copies. If tombstones are purged by age, they must expire nevertheless,
+    /// or a late delivery could bring back a deleted key.
+    #[must_use]
+    pub fn keeps_fallback_copies(&self) -> bool {
+        self.uses_fallback_nodes() && self.hints_from_outage && self.purge != Purge::Grace
+    }
+
+    /// Returns the age at which a stored hint expires, unless [a fallback node keeps it](Self::keeps_fallback_copies).
+    ///
+    /// If the hint window starts with the outage, a hint outlives it, and expires with the tombstone grace period. An
+    /// older hint could bring back a key whose tombstone was purged by age. The safe purge waits for all hints, so a
+    /// short grace period is then no reason to drop a hint within the window.
+    #[must_use]
+    pub fn hint_lifetime(&self) -> Duration {
+        match (self.hints_from_outage, self.purge) {
+            (false, _) => self.hint_window,
+            (true, Purge::Grace) => self.grace,
+            (true, Purge::Safe | Purge::Off) => self.grace.max(self.hint_window),
+        }
+    }
+
     /// Returns whether hints alone can satisfy a write at consistency level `level`.
     #[must_use]
     pub fn hints_satisfy_level(&self, level: Level) -> bool {
@@ -134,20 +165,6 @@ impl Settings {
     #[must_use]
     pub fn has(&self, mutant: Mutant) -> bool {
         self.mutant == Some(mutant)
-    }
-}
-
-/// Returns the age at which a stored hint expires.
-///
-/// If the hint window starts with the outage, a hint outlives it, and expires with the tombstone grace period. An older
-/// hint could bring back a key whose tombstone was purged by age. The safe purge waits for all hints, so a short grace
-/// period is then no reason to drop a hint within the window.
-#[must_use]
-pub fn hint_lifetime(settings: &Settings) -> Duration {
-    match (settings.tables.leaders().hints_from_outage, settings.purge) {
-        (false, _) => settings.hint_window,
-        (true, Purge::Grace) => settings.grace,
-        (true, Purge::Safe | Purge::Off) => settings.grace.max(settings.hint_window),
     }
 }
 

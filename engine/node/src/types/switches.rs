@@ -1,5 +1,7 @@
 //! The switches with which a simulation removes parts of the store, to show what each part is for.
 
+use core::time::Duration;
+
 /// How a node merges its SSTables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CompactionKind {
@@ -16,6 +18,8 @@ pub enum CompactionKind {
 pub struct StoreSwitches {
     /// Whether writes go to a write-ahead log.
     pub has_wal: bool,
+    /// The interval between a leaderless replica's fsyncs. With zero, it fsyncs each write before it acknowledges it.
+    pub fsync_every: Duration,
     /// Whether a full memtable is flushed to an SSTable.
     pub has_sstables: bool,
     /// How SSTables are merged.
@@ -36,6 +40,7 @@ impl StoreSwitches {
     /// A store with all of its parts and no memory limit.
     pub const COMPLETE: Self = Self {
         has_wal: true,
+        fsync_every: Duration::ZERO,
         has_sstables: true,
         compaction: CompactionKind::Leveled,
         has_bloom: true,

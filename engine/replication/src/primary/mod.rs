@@ -15,6 +15,9 @@
 //! - **Partial resynchronization.** If the primary knows that its own history extends the replica's log, and still has the
 //!   entries in between (the backlog), the replica keeps its data.
 //! - **Full resynchronization.** Otherwise, a snapshot replaces the replica's data, and can move it backward.
+//!
+//! A primary whose log doesn't survive a restart can reuse a history's name for other entries. Redis avoids that with a new
+//! replication ID at each start. Here, such a group [never trusts a name alone](Primary::with_volatile_log).
 
 mod failover;
 mod message;
@@ -91,6 +94,7 @@ pub struct Primary {
     election: FailoverElection,
     isolated: bool,
     serve_at: Mono,
+    has_volatile_log: bool,
 
     /// Batches that arrived before their predecessors, by their first index.
     early: BTreeMap<u64, Vec<LogEntry>>,
@@ -134,6 +138,7 @@ impl Primary {
             election: FailoverElection::new(id, options, now),
             isolated: false,
             serve_at: now,
+            has_volatile_log: false,
             early: BTreeMap::new(),
             receiver: SnapshotReceiver::default(),
             durable: HistoryOffset {
@@ -153,6 +158,13 @@ impl Primary {
             }
         }
         replica
+    }
+
+    /// Says whether the group's replicas can lose their logs in a restart. If so, every resynchronization is a full one.
+    #[must_use]
+    pub fn with_volatile_log(mut self, is_volatile: bool) -> Self {
+        self.has_volatile_log = is_volatile;
+        self
     }
 
     fn send(&mut self, to: ReplicaId, message: PrimaryMessage) {
@@ -245,11 +257,16 @@ impl Primary {
 
     fn sync_streams_with_members(&mut self) {
         let Some(role) = &mut self.role else { return };
-        let (config, last) = (&self.config, self.log.last().index);
+        let config = &self.config;
+        // With volatile logs, a replica that claims entries that it was never sent has another history of the same name.
+        let sent = match self.has_volatile_log {
+            true => 0,
+            false => self.log.last().index,
+        };
         role.streams
             .retain(|&id, _| config.member_on_node(id.node) == Some(id));
         for member in config.members().filter(|&member| member != self.id) {
-            let stream = || ReplicaStream::new(member, self.history.term, self.options, last);
+            let stream = || ReplicaStream::new(member, self.history.term, self.options, sent);
             role.streams.entry(member).or_insert_with(stream);
         }
     }
@@ -336,7 +353,8 @@ impl Primary {
         let backlog = self.log.base().index;
         let extends =
             |a: &&HistoryOffset| a.history == at.history && (backlog..=a.index).contains(&at.index);
-        match self.ancestors.iter().find(extends) {
+        let ancestor = self.ancestors.iter().find(extends);
+        match ancestor.filter(|_| !self.has_volatile_log) {
             Some(&HistoryOffset { history, index }) => {
                 let message = PrimaryMessage::Continue {
                     epoch,

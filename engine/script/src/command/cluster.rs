@@ -7,7 +7,7 @@ use crate::base::internal::units;
 use crate::blocking::internal::all_setting_specs;
 use crate::blocking::{ClusterConfig, Conflict, SettingSpec, SettingValue};
 use crate::nearest::unknown_word_message;
-use crate::node::{Hedge, Level};
+use crate::node::Hedge;
 use crate::syntax::{ScriptLine, SourceLocation};
 use crate::values::{count, duration, share, span_range, strip_rate_unit, switch};
 
@@ -21,7 +21,9 @@ pub(super) fn parse_cluster_config(
 ) -> Parsed<ClusterConfig> {
     let mut config = ClusterConfig::default();
     let named = |name: &str| line.settings.iter().any(|setting| setting.name == name);
-    for given in &line.settings {
+    // A real store replaces every setting, so it comes first, wherever the line has it.
+    let (store, others): (Vec<_>, Vec<_>) = line.settings.iter().partition(|it| it.name == "like");
+    for given in store.into_iter().chain(others) {
         if let Some(SettingSpec { setting, .. }) = find_setting(&given.name) {
             parse_setting_value(place, given, |text| {
                 parse_and_store_setting((setting.value)(&mut config), text)
@@ -36,15 +38,9 @@ pub(super) fn parse_cluster_config(
                 .map_err(|error| place.error(given.column, error.to_string()))?;
         }
     }
-    // Shrink the default replication factor and quorums to fit a small cluster, unless the line sets them explicitly.
-    // The leader-based modes have no quorums to shrink, and there `read=1` would mean eventually consistent reads.
+    config.scale_real_store(named);
     if !named("replication") {
-        config.replication = config.replication.min(config.nodes as usize);
-    }
-    for (name, quorum) in [("read", &mut config.read), ("write", &mut config.write)] {
-        if let (false, Level::Count(count)) = (named(name) || mode.has_leaders(), &mut *quorum) {
-            *count = (*count).min(config.replication);
-        }
+        config.fit_default_replication();
     }
     config
         .check()
@@ -52,7 +48,8 @@ pub(super) fn parse_cluster_config(
     Ok(config)
 }
 
-/// Sets one cluster setting from its script syntax, for example the name `sloppy` and the text `on`.
+/// Sets one cluster setting from its script syntax, for example the name `sloppy` and the text `on`. The setting `like`
+/// replaces all the others, so set it first.
 ///
 /// # Errors
 /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the name is unknown or the value is invalid.

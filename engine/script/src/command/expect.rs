@@ -61,11 +61,9 @@ impl Expectation {
         let check = match (self.check)(cluster) {
             Err(error @ (Error::Unavailable { .. } | Error::Overloaded { .. })) => {
                 let verdict = Err(Violation::new(NOT_DECIDED, error.to_string()));
-                return Ok(LineOutput {
-                    // Scripts for earlier releases expect the error.
-                    also: Some(StepResult::Error(error).to_string()),
-                    ..StepResult::Check(verdict_to_outcome(cluster, verdict, Vec::new)).into()
-                });
+                return Ok(
+                    StepResult::Check(verdict_to_outcome(cluster, verdict, Vec::new)).into(),
+                );
             }
             other => other?,
         };
@@ -76,11 +74,8 @@ impl Expectation {
         let notes = format_skipped_note(&check.skipped)
             .into_iter()
             .chain(discarded);
-        let unknown = check.verdict.as_ref().err().filter(|it| it.is_unknown());
         Ok(LineOutput {
             detail: notes.reduce(|first, second| format!("{first}. {second}")),
-            // Scripts for earlier releases expect this wording.
-            also: unknown.map(|reason| format!("failed: {reason}")),
             ..StepResult::Check(check).into()
         })
     }

@@ -44,8 +44,6 @@ pub(crate) struct RequestLine {
     pub(crate) conditions: Option<Vec<ScriptCondition>>,
     /// The variable named by `as $c`, which receives the response's context or version.
     pub(crate) bind: Option<String>,
-    /// The number of replicas from `wait=`, which the primary waits for before it acknowledges the write.
-    pub(crate) wait: Option<usize>,
     /// Whether a get goes through the cache.
     pub(crate) is_cached: bool,
 }
@@ -109,7 +107,6 @@ pub(super) fn parse_request(words: &mut ArgumentCursor<'_>) -> Parsed<RequestLin
         return Err(words.place.error(wait.column, message));
     }
     Ok(RequestLine {
-        wait: words.parse_setting("wait", count)?,
         is_cached: super::cache::parse_cached_setting(words)?,
         action,
         options,
@@ -127,6 +124,7 @@ pub(super) fn parse_options(words: &mut ArgumentCursor<'_>) -> Parsed<PutOptions
     Ok(PutOptions {
         via: words.parse_via()?,
         write: words.parse_setting("write", parse_level)?.or(read),
+        wait: words.parse_setting("wait", count)?,
         context: None,
         timeout: words.parse_setting("timeout", duration)?,
         table: words.setting_text("table"),

@@ -163,11 +163,8 @@ fn a_rejected_request_takes_no_time() {
 #[test]
 fn a_check_has_no_verdict_on_a_node_that_is_down_or_missing() {
     for check in ["version k 1", "scan", "not scan", "stat writes is 0 via n1"] {
-        for expected in ["unknown", "error unavailable"] {
-            let script =
-                format!("cluster nodes=3 mode=raft\nkill n1 n2 n3\nexpect {check} -> {expected}");
-            assert!(last(&script).ok, "{script}");
-        }
+        let script = format!("cluster nodes=3 mode=raft\nkill n1 n2 n3\nexpect {check} -> unknown");
+        assert!(last(&script).ok, "{script}");
     }
     assert_verdicts(
         "; put k a",

@@ -327,7 +327,7 @@ put k v write=4 !! write=4 must be between 1 and the replication factor, 3
 get k read=0 !! read=0 must be between 1 and the replication factor, 3
 cluster zones=5 replication=2 read=1 write=1 seed=7; put cart milk write=local_one via n1 !! no replica of this key is in z1
 cluster seed=7; put cart milk to=n1,n5 !! n1 is not a replica of this key: its replicas are n5
-cluster seed=7; put cart milk to=n5 !! the quorum, 2, must be between 1 and the number of replicas
+cluster write=2 seed=7; put cart milk to=n5 !! the quorum, 2, must be between 1 and the number of replicas
 cluster conflict=orset seed=7; kill n5 n2 n3; add cart milk write=any via n1 !! only sloppy=on updates this value without one
 cluster conflict=gcounter; incr k -1 !! a gcounter can only grow
 cluster conflict=register; incr k !! assign
@@ -407,6 +407,7 @@ fn every_expect_and_show_subcommand_has_an_example() {
 
 /// One row per `cluster` setting, in the form `name valid-values !! invalid-value !! expected message`.
 const VALUES: &str = r#"
+like dynamo cassandra none !! casandra !! did you mean 'cassandra'?
 nodes 1 128 !! 129 !! nodes=129 must be between 1 and 128
 zones 1 5 !! 6 !! zones=6 must be between 1 and 5
 evenzones on off !! maybe !! maybe
@@ -419,6 +420,7 @@ ttl 1ms 10d !! 0 !! ttl must be at least 1ms
 placement ring allocated partitions slots modulo rendezvous jump !! rings !! did you mean 'ring'?
 sloppy on off !! maybe !! 'maybe' is neither on nor off
 sloppyreads on off !! maybe !! maybe
+failfast on off !! maybe !! maybe
 readrepair on off async blocking !! asinc !! did you mean 'async'?
 digests on off !! yes !! 'yes' is neither on nor off
 hedge off p99 10ms !! p98 !! 'p98' is not a hedge delay: use off, p99, or a time like 10ms
@@ -460,6 +462,7 @@ regions 1 3 !! 6 !! regions=6 must be between 1 and the number of nodes
 regiondelay 0 80ms !! 11d !! regiondelay must be at most
 failover off 1ms 1h !! 1us !! failover must be at least 1ms
 wal on off !! maybe !! maybe
+fsync 0 10s !! 11d !! fsync must be at most
 sstables on off !! maybe !! maybe
 compaction leveled tiered off !! levelled2 !! leveled
 bloom on off !! maybe !! maybe

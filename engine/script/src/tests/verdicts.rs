@@ -435,15 +435,3 @@ fn a_failover_that_grants_a_lease_twice_is_not_linearizable() {
     );
     assert_eq!(note, None);
 }
-
-#[test]
-fn scripts_can_still_expect_the_former_wording() {
-    holds(
-        "cluster nodes=3 seed=1
-         kill n3
-         put k v via n1
-         run 2s
-         expect converged   -> failed: n1 still stores 1 undelivered hint
-         expect converged   -> failed: n1 still keeps 1 hints for others",
-    );
-}

@@ -77,6 +77,10 @@ fn epilogue_lines(lines: &[String]) -> Vec<String> {
         closing.push(format!("expect moved within={REST}"));
         closing.push("expect topology".to_owned());
     }
+    // A real store's anti-entropy is rare, or waits for an operator, who starts it once gossip has found every node.
+    if lines.first().is_some_and(|line| line.contains(" like=")) {
+        closing.extend(["run 30s", "repair", "settle"].map(str::to_owned));
+    }
     closing.push(format!("expect converged within={REST}"));
     for check in [
         "no-lost-writes",

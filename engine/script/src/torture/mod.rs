@@ -20,6 +20,7 @@ mod registers;
 mod requests;
 pub mod services;
 mod settings;
+pub mod stores;
 mod surroundings;
 mod targeted;
 mod types;
@@ -38,9 +39,6 @@ use crate::sim::trace::TraceKeep;
 use crate::{Code, Error, Result};
 
 pub use fault_profile::FaultProfile;
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::root::Ordeal;
 
 /// The maximum number of runs spent on minimizing one failure.
 const SHRINK_RUNS_MAX: usize = 2_000;

@@ -4,6 +4,7 @@ use super::Plan;
 use crate::base::hash::hash64_with;
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
+use crate::blocking::RealStore;
 
 /// The category of a random scenario, which constrains its settings and faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,6 +84,19 @@ impl FaultMix {
             deletes,
             ..Self::default()
         }
+    }
+
+    /// Randomly enables the faults, and the kinds of request that a real leaderless store has.
+    pub(super) fn for_store(rng: &mut Rng, store: RealStore, plan: &Plan) -> Self {
+        let mut mix = Self::random(rng, ScenarioKind::Any, true)
+            .with_faults_for_mutant(plan.mutant)
+            .with_consensus_workloads(rng, plan);
+        // Only Cassandra has TTLs and lightweight transactions. Neither store has sessions or idempotency keys.
+        let is_cassandra = store == RealStore::Cassandra;
+        (mix.registers, mix.ttl) = (mix.registers && is_cassandra, mix.ttl && is_cassandra);
+        (mix.sessions, mix.tokens, mix.counters) = (false, false, false);
+        mix.majorities = true;
+        mix
     }
 
     /// Disables the faults that this kind of scenario can't tolerate.
@@ -298,7 +312,7 @@ fn random_maintenance_settings(
         (ScenarioKind::Healthy, _) | (_, Some(Mutant::PurgeEarly)) => "safe",
         _ => pick_random(rng, &["off", "safe", "safe"]),
     };
-    let (purge_every, mut grace) = (rng.between(300, 3_000), rng.below(2_000));
+    let (purge_every, grace) = (rng.between(300, 3_000), rng.below(2_000));
     // The real stores' rules have their own generator, so that the hunts for injected bugs keep their seeds.
     let mut rules = Rng::from_seed(hash64_with(seed, b"rules"));
     let mut chooses = |p| kind == ScenarioKind::Any && mutant.is_none() && rules.chance(p);
@@ -313,10 +327,6 @@ fn random_maintenance_settings(
         true => format!("hintfrom=outage hintwindow={}ms", rules.between(50, 2_000)),
         false => "hintfrom=write hintwindow=3h".to_owned(),
     };
-    if sloppy == "on" && window.contains("outage") {
-        // A hint may be a write's only copy, so it must not expire.
-        grace = 3 * 3_600_000;
-    }
     format!(
         "sloppy={sloppy} sloppyreads={sloppy_reads} evenzones={even_zones} hints={hints} {window} repair={repair} \
          purge={purge} purgeevery={purge_every}ms grace={grace}ms detector={} gossip={}ms health={}",
@@ -345,7 +355,11 @@ fn random_read_settings(rng: &mut Rng, kind: ScenarioKind, mutant: Option<Mutant
     )
 }
 
-fn random_network_settings(rng: &mut Rng, mix: &FaultMix, mutant: Option<Mutant>) -> String {
+pub(super) fn random_network_settings(
+    rng: &mut Rng,
+    mix: &FaultMix,
+    mutant: Option<Mutant>,
+) -> String {
     if mutant == Some(Mutant::ForwardTwice) {
         return format!(
             "delay=1ms..{}ms loss=0% duplicate=20% reorder=20%",

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! file   = "KVORUMBK"  version:4  header  chunk...  end
-//! header = shards:4  keys:8  Unix time in seconds:8  checksum:4
+//! header = shards:4  keys:8  Unix time in seconds:8  requires a password:1  checksum:4
 //! chunk  = shard:4  length:4  data  checksum:4
 //! end    = ff ff ff ff  00 00 00 00  checksum:4
 //! ```
@@ -24,9 +24,8 @@ use crate::cluster::sync_folder;
 use crate::limits::REPLY_BYTES_MAX;
 
 const MAGIC: [u8; 8] = *b"KVORUMBK";
-/// The version of new backups. Version 1 has the same layout, but release 0.2.0 accepts it, and would misread lists and
-/// streams that were changed in the middle.
-const VERSION: u32 = 2;
+/// The version of new backups. Versions 1 and 2 don't say whether the cluster required a password.
+const VERSION: u32 = 3;
 /// The shard number that marks the end of the file.
 const END: u32 = u32::MAX;
 
@@ -40,6 +39,8 @@ pub struct BackupSummary {
     pub keys: u64,
     /// When the backup was taken, in seconds of Unix time.
     pub taken_at_seconds: u64,
+    /// Whether the cluster required a password. The password itself is never stored.
+    pub requires_password: bool,
     /// The size of the file, in bytes.
     pub bytes: u64,
 }
@@ -54,7 +55,12 @@ pub(super) struct BackupWriter {
 }
 
 impl BackupWriter {
-    pub(super) fn create(path: &Path, shards: usize, keys: u64) -> Result<Self> {
+    pub(super) fn create(
+        path: &Path,
+        shards: usize,
+        keys: u64,
+        requires_password: bool,
+    ) -> Result<Self> {
         let draft = tempfile::Builder::new()
             .prefix(".kvorum-backup-")
             .tempfile_in(parent_folder(path));
@@ -68,6 +74,7 @@ impl BackupWriter {
                 shards,
                 keys,
                 taken_at_seconds,
+                requires_password,
                 bytes: 0,
             },
         };
@@ -78,6 +85,7 @@ impl BackupWriter {
             &shards,
             &keys.to_le_bytes(),
             &taken_at_seconds.to_le_bytes(),
+            &[u8::from(requires_password)],
         ])?;
         Ok(writer)
     }
@@ -135,6 +143,7 @@ impl BackupReader {
                 shards: 0,
                 keys: 0,
                 taken_at_seconds: 0,
+                requires_password: false,
                 bytes: 0,
             },
         };
@@ -162,6 +171,7 @@ impl BackupReader {
         reader.summary.shards = u32::from_le_bytes(reader.read_array()?) as usize;
         reader.summary.keys = u64::from_le_bytes(reader.read_array()?);
         reader.summary.taken_at_seconds = u64::from_le_bytes(reader.read_array()?);
+        reader.summary.requires_password = version >= 3 && reader.read_array()? != [0];
         reader.verify_checksum()?;
         match (1..=SHARDS_MAX).contains(&reader.summary.shards) {
             true => Ok(reader),

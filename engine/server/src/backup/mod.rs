@@ -31,6 +31,7 @@ use crate::resp::{Resp, RespClient};
 /// Returns [`Error::Unavailable`] if this node can't provide the backup, in which case another node may. Also fails if
 /// the file exists or can't be written. A failure leaves no file behind.
 pub fn back_up_running(
+    plan: &LivePlan,
     node: &mut RespClient,
     path: &Path,
     progress: &dyn Fn(u64),
@@ -49,7 +50,8 @@ pub fn back_up_running(
     let Some([Resp::Integer(shards), Resp::Integer(keys)]) = call("start")? else {
         return Err(malformed());
     };
-    let mut writer = BackupWriter::create(path, shards as usize, keys as u64)?;
+    let mut writer =
+        BackupWriter::create(path, shards as usize, keys as u64, plan.requires_password())?;
     while let Some(reply) = call("next")? {
         let [Resp::Integer(shard), Resp::Bulk(chunk)] = reply else {
             return Err(malformed());
@@ -61,24 +63,13 @@ pub fn back_up_running(
 }
 
 /// Creates a stopped cluster of `nodes` nodes in a new or empty folder, with the data of a backup. The folder may also
-/// hold an interrupted restore, which is discarded.
+/// hold an interrupted restore, which is discarded. The keys are spread over `shards` shards, if that is given. The new
+/// cluster requires a password if the original did.
 ///
 /// # Errors
-/// Fails if the backup is damaged, or if the folder isn't empty or can't be written. A failure leaves no cluster behind.
+/// Fails if the backup is damaged, or if the folder isn't empty or can't be written. Also fails if `shards` is out of
+/// range, or if it is above 1 and a database other than 0 has keys. A failure leaves no cluster behind.
 pub fn restore(
-    path: &Path,
-    folder: &ClusterFolder,
-    nodes: u32,
-    progress: &dyn Fn(u64),
-) -> Result<BackupSummary> {
-    restore_with_shards(path, folder, nodes, None, progress)
-}
-
-/// Like [`restore`], but spreads the keys over `shards` shards, if that is given.
-///
-/// # Errors
-/// Also fails if the number is out of range, or if it is above 1 and a database other than 0 has keys.
-pub fn restore_with_shards(
     path: &Path,
     folder: &ClusterFolder,
     nodes: u32,
@@ -103,7 +94,13 @@ pub fn restore_with_shards(
             .as_mut()
             .map_or(Ok(()), |plan| plan.read_headers(shard, chunk))
     })?;
+    let auth = if summary.requires_password {
+        "on"
+    } else {
+        "off"
+    };
     let settings = [
+        ("auth", auth.to_owned()),
         ("table", "raft".to_owned()),
         ("nodes", nodes.to_string()),
         ("shards", shards.to_string()),

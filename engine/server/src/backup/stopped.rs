@@ -106,7 +106,7 @@ pub fn back_up_stopped(
         is_complete &= source.would_be_elected(replicas);
         is_repaired |= source.is_repaired;
     }
-    let mut writer = BackupWriter::create(path, plan.shards(), keys)?;
+    let mut writer = BackupWriter::create(path, plan.shards(), keys, plan.requires_password())?;
     for (mut export, shard) in exports.into_iter().zip(0..) {
         let mut has_more = true;
         while has_more {

@@ -80,6 +80,12 @@ pub struct LiveFaults {
 }
 
 impl LiveFaults {
+    /// Returns whether a fault is injected into a node's disk, which can keep the node from responding.
+    #[must_use]
+    pub fn has_disk_fault(&self, node: NodeId) -> bool {
+        self.disks.contains_key(&node)
+    }
+
     /// Applies one of the fault commands listed in [`FAULT_WORDS`].
     ///
     /// # Errors

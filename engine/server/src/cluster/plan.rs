@@ -17,6 +17,7 @@ use kvorum::script::values::name as node_name;
 use kvorum::{Error, NodeId, Result};
 use kvorum_keyspace::limits::SHARDS_MAX;
 
+use super::PASSWORD_VARIABLE;
 use crate::limits::{PROCESSES_MAX, TIMEOUT_MAX};
 
 /// The settings of the scenario language that a live cluster also accepts.
@@ -99,9 +100,16 @@ impl LivePlan {
         Self::from_settings(words)
     }
 
-    /// Builds the configuration for restarting this cluster with `words`. Fails if they change an immutable setting.
-    /// The result has the current format, so it must be durable before any node starts.
+    /// Builds the configuration for restarting this cluster with `words`. Fails if they change an immutable setting,
+    /// or if they drop the password without saying `auth=off`. The result has the current format, so it must be durable
+    /// before any node starts.
     pub(super) fn for_restart(&self, mut words: BTreeMap<String, String>) -> Result<Self> {
+        if self.requires_password() && !words.contains_key("auth") {
+            return Err(Error::invalid(format!(
+                "this cluster requires a password; pass --password-file FILE, or set {PASSWORD_VARIABLE}. To let any \
+                 client read and change its data instead, pass --remove-password"
+            )));
+        }
         if self.is_raft() {
             // Both the original command line and one with the current size keep working after a membership change.
             let sizes = [self.config.nodes as usize, self.members.len()];
@@ -156,7 +164,9 @@ impl LivePlan {
         )
     }
 
-    fn from_settings(words: BTreeMap<String, String>) -> Result<Self> {
+    fn from_settings(mut words: BTreeMap<String, String>) -> Result<Self> {
+        // A cluster without a password stores no `auth` line.
+        words.retain(|name, value| name != "auth" || value != "off");
         let mut required = creation_only_settings(&words).iter();
         if let Some(name) = required.find(|name| !words.contains_key(**name)) {
             return Err(Error::invalid(format!("{name}= is missing")));

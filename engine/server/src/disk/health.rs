@@ -5,7 +5,7 @@ use core::time::Duration;
 use std::sync::Arc;
 
 use kvorum::storage::table::table_file_id;
-use kvorum_keyspace::internal::DiskTrouble;
+use kvorum_keyspace::host::DiskTrouble;
 
 pub(super) const SAMPLE_EVERY: Duration = Duration::from_millis(50);
 /// How long an operation takes before it counts as slow.

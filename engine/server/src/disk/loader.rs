@@ -5,7 +5,7 @@ use std::sync::{Arc, Condvar, Mutex, Weak};
 
 use kvorum::Result;
 use kvorum::storage::Store;
-use kvorum_keyspace::internal::{ReadJob, StoreLoader};
+use kvorum_keyspace::data::{ReadJob, StoreLoader};
 use mio::Waker;
 
 use super::monitor::try_without_waiting;
@@ -72,7 +72,7 @@ mod tests {
 
     use kvorum::storage::Options;
     use kvorum::vfs::MemoryDisk;
-    use kvorum_keyspace::internal::BackgroundRead;
+    use kvorum_keyspace::data::BackgroundRead;
     use mio::{Events, Poll, Token};
 
     use super::*;

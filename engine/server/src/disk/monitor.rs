@@ -9,7 +9,7 @@ use std::time::Instant;
 use kvorum::storage::table::table_file_id;
 use kvorum::vfs::{OsDisk, Vfs};
 use kvorum::{Error, NodeId, Result};
-use kvorum_keyspace::internal::DiskTrouble;
+use kvorum_keyspace::host::DiskTrouble;
 
 use super::NOT_POISONED;
 use super::files::MonitoredDisk;

@@ -121,7 +121,7 @@ pub(super) fn prepare_boot(
         clock: Box::new(Hlc::starting_after(recovered.stamp)),
         detector: Box::new(create_failure_detector(plan, id, incarnation)),
         reads: None,
-        hints: Box::new(HintWindow(settings.hint_window)),
+        hints: Box::new(HintWindow(settings.hint_lifetime())),
         whole: None,
     };
     let boot = Boot {

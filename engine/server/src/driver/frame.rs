@@ -18,8 +18,6 @@ use kvorum::{Error, NodeId, Result};
 
 use crate::limits::FRAME_BYTES_MAX;
 
-pub use crate::compat::aliases::driver::greeted_by;
-
 /// The bytes that start a peer's handshake. No client request starts with the same first byte.
 pub const MAGIC: [u8; 4] = *b"\xcbKVP";
 /// The size of the handshake message, in bytes.

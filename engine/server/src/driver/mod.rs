@@ -188,7 +188,7 @@ impl LiveNode {
                 }
             }
             Output::Cancel(_) => {}
-            Output::Event(text) => log(text),
+            Output::Note(note) => log(note),
             Output::Send(to, message) => {
                 if to != self.id && self.plan.has(to) {
                     let encode = |out: &mut Vec<u8>| frame::encode_message(epoch, &message, out);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use kvorum::NodeId;
-use kvorum_keyspace::internal::DiskTrouble;
+use kvorum_keyspace::host::DiskTrouble;
 
 use super::links::SharedLinks;
 use super::{FrameKind, FrontEnd};

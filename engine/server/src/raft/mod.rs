@@ -14,5 +14,7 @@ mod scrubber;
 mod storage;
 mod turns;
 
+pub use admin::disk_warning_field;
+
 pub(crate) use self::boot::{initialize_restored_store, is_store_intact};
 pub(crate) use self::turns::RaftTable;

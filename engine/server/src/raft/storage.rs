@@ -11,7 +11,7 @@ use kvorum::base::time::Mono;
 use kvorum::storage::Store;
 use kvorum::{Error, Result};
 use kvorum_keyspace::host::ShardHost;
-use kvorum_keyspace::internal::WriteQueue;
+use kvorum_keyspace::shard::WriteQueue;
 use mio::Waker;
 
 use crate::cluster::HighWaterFile;

@@ -8,8 +8,7 @@ use std::time::{Instant, SystemTime};
 use kvorum::base::time::Mono;
 use kvorum::live::LiveStore;
 use kvorum::{NodeId, Result};
-use kvorum_keyspace::host::{HOST_WIRE_VERSION, HealthReport, HostMessage, ShardHost};
-use kvorum_keyspace::internal::{disk_notice, use_background_io};
+use kvorum_keyspace::host::{HOST_WIRE_VERSION, HealthReport, HostMessage, ShardHost, disk_notice};
 use kvorum_keyspace::session::{ClientSessions, SessionStats};
 
 use super::admin::RaftAdmin;
@@ -51,7 +50,7 @@ impl LiveTable for RaftTable {
             static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
             ORIGIN.elapsed()
         });
-        use_background_io(&mut host, &storage.writes, loader);
+        host.use_background_io(&storage.writes, loader);
         admin.disk_waits_at_start = disk_waits_of_this_thread();
         log(format_args!(
             "{} serves on {}, generation {}",

@@ -18,7 +18,7 @@ use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::{Answer, Edit, Request, RequestKind, client_key};
 
 use crate::events::GatewayEvent;
-use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, event_output, reply_output};
+use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
 use entries::CachedAnswers;
 pub use settings::{CacheCounters, CacheSettings, CacheWritePolicy};
 
@@ -50,7 +50,6 @@ pub struct Cache {
     calls: BTreeMap<u64, StoreCall>,
     timers: BTreeMap<u64, CacheTimer>,
     last_tag: u64,
-    has_typed_events: bool,
 }
 
 impl Service for Cache {
@@ -99,18 +98,9 @@ impl Cache {
         *self = Self {
             settings,
             last_tag: self.last_tag,
-            has_typed_events: self.has_typed_events,
             ..Self::default()
         };
         Ok(())
-    }
-
-    /// Makes this report typed events instead of notes.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_typed_events(mut self) -> Self {
-        self.has_typed_events = true;
-        self
     }
 
     /// Crashes the cache. Reads go to the store until it restarts.
@@ -156,21 +146,15 @@ impl Cache {
         let request = &call.request;
         if let Some(answer) = self.entries.get(&request.key, now) {
             self.counters.hits += 1;
-            out.push(event_output(
-                GatewayEvent::CacheHit {
-                    key: display_key(&request.key),
-                },
-                self.has_typed_events,
-            ));
+            out.push(ServiceOutput::Event(GatewayEvent::CacheHit {
+                key: display_key(&request.key),
+            }));
             return self.set_timer(HIT_LATENCY, CacheTimer::Hit(client, answer), out);
         }
         self.counters.misses += 1;
-        out.push(event_output(
-            GatewayEvent::CacheMissed {
-                key: display_key(&request.key),
-            },
-            self.has_typed_events,
-        ));
+        out.push(ServiceOutput::Event(GatewayEvent::CacheMissed {
+            key: display_key(&request.key),
+        }));
         let CacheSettings {
             leases, coalesce, ..
         } = self.settings;
@@ -192,12 +176,9 @@ impl Cache {
         let tag = match shared {
             Some((tag, call)) => {
                 self.counters.coalesced += 1;
-                out.push(event_output(
-                    GatewayEvent::CacheCoalesced {
-                        key: display_key(&request.key),
-                    },
-                    self.has_typed_events,
-                ));
+                out.push(ServiceOutput::Event(GatewayEvent::CacheCoalesced {
+                    key: display_key(&request.key),
+                }));
                 call.clients.insert(client);
                 *tag
             }
@@ -314,12 +295,9 @@ impl Cache {
         if removes_entry && !self.is_down {
             self.entries.remove(key);
             self.counters.invalidations += 1;
-            out.push(event_output(
-                GatewayEvent::CacheInvalidated {
-                    key: display_key(key),
-                },
-                self.has_typed_events,
-            ));
+            out.push(ServiceOutput::Event(GatewayEvent::CacheInvalidated {
+                key: display_key(key),
+            }));
         }
     }
 
@@ -336,30 +314,21 @@ impl Cache {
         }
         if self.settings.leases && !call.has_lease {
             self.counters.rejected_fills += 1;
-            return out.push(event_output(
-                GatewayEvent::CacheFillRejected {
-                    key: display_key(key),
-                },
-                self.has_typed_events,
-            ));
+            return out.push(ServiceOutput::Event(GatewayEvent::CacheFillRejected {
+                key: display_key(key),
+            }));
         }
         self.entries
             .insert(key, answer, self.settings.ttl.map(|ttl| now.after(ttl)));
         self.counters.fills += 1;
-        out.push(event_output(
-            GatewayEvent::CacheFilled {
-                key: display_key(key),
-            },
-            self.has_typed_events,
-        ));
+        out.push(ServiceOutput::Event(GatewayEvent::CacheFilled {
+            key: display_key(key),
+        }));
         if let Some(victim) = self.entries.evict_if_over_capacity(self.settings.capacity) {
             self.counters.evictions += 1;
-            out.push(event_output(
-                GatewayEvent::CacheEvicted {
-                    key: display_key(&victim),
-                },
-                self.has_typed_events,
-            ));
+            out.push(ServiceOutput::Event(GatewayEvent::CacheEvicted {
+                key: display_key(&victim),
+            }));
         }
     }
 }

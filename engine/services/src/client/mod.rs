@@ -17,7 +17,7 @@ use kvorum_node::node::contents::display_bytes;
 use kvorum_node::node::{Answer, RequestKind, client_key};
 
 use crate::events::GatewayEvent;
-use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, event_output, reply_output};
+use crate::{Service, ServiceCall, ServiceInput, ServiceOutput, reply_output};
 use settings::DELAY_MAX;
 pub use settings::{ClientCounters, ClientSettings};
 
@@ -59,7 +59,6 @@ pub struct RetryingClient {
     calls: BTreeMap<RequestId, PendingCall>,
     timers: BTreeMap<u64, (RequestId, ClientTimer)>,
     last_tag: u64,
-    has_typed_events: bool,
 }
 
 impl Service for RetryingClient {
@@ -93,16 +92,7 @@ impl RetryingClient {
             calls: BTreeMap::new(),
             timers: BTreeMap::new(),
             last_tag: 0,
-            has_typed_events: false,
         }
-    }
-
-    /// Makes this report typed events instead of notes.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_typed_events(mut self) -> Self {
-        self.has_typed_events = true;
-        self
     }
 
     /// Replaces the policy, refills the budget and resets the counters. Requests in flight continue under the new policy.
@@ -292,7 +282,7 @@ impl RetryingClient {
     ) {
         if let Some(pending) = self.calls.get(&id) {
             let key = display_bytes(client_key(&pending.call.request.key));
-            out.push(event_output(event(key), self.has_typed_events));
+            out.push(ServiceOutput::Event(event(key)));
         }
     }
 }

@@ -83,7 +83,7 @@ pub enum ServiceEffect {
     /// Answers a command.
     Reply(RequestId, Result<ServiceReply>),
     /// Describes a step for the trace.
-    Note(String),
+    Event(DataServiceEvent),
     /// The named reader will get every later change.
     Subscribed(String),
     /// The named consumer has received a record.
@@ -92,9 +92,6 @@ pub enum ServiceEffect {
     Written(Bytes),
     /// Removes a key, or all keys, from every cache.
     Evict(Option<Bytes>),
-    /// Takes the place of a note if the driver has asked for typed events.
-    #[doc(hidden)]
-    Event(DataServiceEvent),
     /// Wraps an effect that uses the network, if the driver has said where its clients are.
     #[doc(hidden)]
     From(ServicePlace, Box<Self>),
@@ -119,14 +116,6 @@ impl DataServices {
             mutant,
             wall_origin: Wall(0),
         }))
-    }
-
-    /// Makes this report typed events instead of notes.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_typed_events(mut self) -> Self {
-        self.0.io.has_typed_events = true;
-        self
     }
 
     /// Sets what a correct wall clock showed at time zero, so that a migration can tell which keys have expired.

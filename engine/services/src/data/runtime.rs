@@ -80,7 +80,6 @@ pub(super) struct Io {
     /// Where the task runs, or `None` if the driver has no regions.
     pub(super) place: Option<ServicePlace>,
     pub(super) store: StoreSettings,
-    pub(super) has_typed_events: bool,
 }
 
 fn lock_uncontended<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -119,10 +118,7 @@ impl Io {
     }
 
     pub(super) fn report(&self, event: DataServiceEvent) {
-        self.emit(match self.has_typed_events {
-            true => ServiceEffect::Event(event),
-            false => ServiceEffect::Note(event.to_string()),
-        });
+        self.emit(ServiceEffect::Event(event));
     }
 
     /// Starts background work. It retries every temporary failure, so an error means that it has read damaged data.
@@ -226,7 +222,6 @@ impl Executor {
             role: ClusterRole::Serving,
             place: None,
             store,
-            has_typed_events: false,
         };
         Self {
             io,

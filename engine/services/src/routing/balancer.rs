@@ -83,7 +83,6 @@ impl LoadBalancer {
     }
 
     /// Checks every member once, and returns each change.
-    #[doc(hidden)]
     pub fn check_nodes(&mut self, cluster: &dyn ClusterView) -> Vec<GatewayEvent> {
         let mut events = Vec::new();
         for node in cluster.members().into_iter().filter(|_| !self.is_down) {

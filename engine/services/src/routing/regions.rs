@@ -46,7 +46,7 @@ impl RegionMonitor {
         self.settings
     }
 
-    /// Returns the interval between calls of [`run_health_checks`](Self::run_health_checks), or `None` if there is no automatic failover.
+    /// Returns the interval between calls of [`check_regions`](Self::check_regions), or `None` if there is no automatic failover.
     #[must_use]
     pub fn health_check_interval(&self) -> Option<Duration> {
         let is_automatic = self.settings.is_multi_region() && !self.settings.failover.is_zero();
@@ -92,7 +92,6 @@ impl RegionMonitor {
 
     /// Checks every region once, and returns each change. This may change the [active](Self::active_region) region.
     /// The regions in `incomplete` have lost a partition, so they count as unhealthy although their nodes respond.
-    #[doc(hidden)]
     pub fn check_regions(
         &mut self,
         now: Mono,

@@ -31,11 +31,7 @@ impl CacheHandle<'_> {
         // Invalid settings must not leave a cache behind.
         Cache::default().reset(settings.clone())?;
         for region in self.0.config.leaders.regions.all_regions() {
-            let cache = world
-                .services
-                .caches
-                .entry(region)
-                .or_insert_with(|| Cache::default().with_typed_events());
+            let cache = world.services.caches.entry(region).or_default();
             cache.reset(settings.clone())?;
         }
         self.0.journal.record_line(|| format!("cache {settings}"));

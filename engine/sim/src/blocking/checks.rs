@@ -699,11 +699,16 @@ impl Cluster {
                 .is_some_and(|it| in_use.contains(&it.cluster))
         };
         let (mut lost, mut rolled_back) = (self.lost.clone(), self.spoiled.clone());
+        let has_lost_writes = |node: &NodeId| {
+            let host = self.world.hosts.get(*node);
+            host.is_some_and(|it| it.has_lost_unsynced_writes)
+        };
+        rolled_back.extend(self.world.all_nodes().into_iter().filter(has_lost_writes));
         lost.retain(|node, _| counts(node));
         rolled_back.retain(counts);
         Survivors {
             lost,
-            // A disk that lied about fsync or flipped a bit can't be trusted to still hold its data.
+            // A disk that lied about fsync, flipped a bit or missed its periodic fsync may no longer hold its data.
             rolled_back,
             tombstones: match self.config.purge {
                 Purge::Off => Tombstones::Kept,

@@ -50,6 +50,11 @@ impl PlacementKind {
 }
 
 impl ClusterConfig {
+    /// Lowers the replication factor to the number of nodes. Call it only if the user didn't choose that factor.
+    pub fn fit_default_replication(&mut self) {
+        self.replication = self.replication.min(self.nodes as usize);
+    }
+
     /// Returns the cluster's initial members, with zones assigned round-robin. Every region has at least one zone.
     #[must_use]
     pub fn members(&self) -> Vec<Member> {
@@ -74,7 +79,7 @@ impl ClusterConfig {
     /// Returns [`Error::InvalidArgument`](crate::Error::InvalidArgument) if the members or the token count are invalid.
     pub fn place(&self, kind: PlacementKind, members: Vec<Member>) -> Result<Arc<dyn Placement>> {
         let place = |members| self.place_across_zones(kind, members);
-        match self.leaders.switches.is_zone_aware {
+        match self.switches.is_zone_aware {
             true => place(members),
             false => Ok(Arc::new(ZoneBlindPlacement::new(members, place)?)),
         }
@@ -88,7 +93,7 @@ impl ClusterConfig {
         fn share(placement: impl EvenZones + 'static, is_even: bool) -> Arc<dyn Placement> {
             Arc::new(placement.with_even_zones(is_even))
         }
-        let (copies, is_even) = (self.replication, self.leaders.even_zones);
+        let (copies, is_even) = (self.replication, self.even_zones);
         Ok(match kind {
             PlacementKind::Ring => share(Ring::new(members, self.tokens, self.seed)?, is_even),
             PlacementKind::Allocated => share(

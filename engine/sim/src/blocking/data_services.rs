@@ -223,8 +223,7 @@ impl ServicesHandle<'_> {
         )?;
         if world.services.data.is_none() {
             let mut services =
-                DataServices::new(config.leaders.partitions, config.timeout, config.mutant)
-                    .with_typed_events();
+                DataServices::new(config.leaders.partitions, config.timeout, config.mutant);
             services.set_wall_origin(MachineClock::default().wall(Mono(0)));
             world.services.data = Some(Box::new(DataHost::new(services, world)));
             world.services.submit = Some(super::requests::submit_to_node);
@@ -245,7 +244,7 @@ fn summarize_command(command: &ServiceCommand, is_write: bool) -> (String, usize
 }
 
 /// Returns the settings of a migration's new cluster, and the number before that of its first node. It spans the same
-/// regions as the old one, and has the same Raft settings.
+/// regions as the old one, and has the same parts and Raft settings.
 fn configure_target_cluster(
     cluster: &mut Cluster,
     settings: &MigrationSettings,
@@ -265,6 +264,7 @@ fn configure_target_cluster(
         seed: !cluster.config.seed,
         ttl: cluster.config.ttl,
         leaders,
+        switches: cluster.config.switches,
         ..default
     };
     let mut target = config.to_world_config()?;

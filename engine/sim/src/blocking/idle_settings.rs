@@ -20,8 +20,8 @@ pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<Strin
         config.placement,
         PlacementKind::Ring | PlacementKind::Allocated
     );
-    let switches = &config.leaders.switches;
-    let mechanisms: [(&[&str], bool, &str); 13] = [
+    let switches = &config.switches;
+    let mechanisms: [(&[&str], bool, &str); 16] = [
         (
             &["memtable", "compaction", "bloom"],
             !switches.has_sstables,
@@ -32,6 +32,17 @@ pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<Strin
         (&["zoneaware", "evenzones"], config.zones == 1, "zones"),
         (&["evenzones"], !switches.is_zone_aware, "zoneaware"),
         (&["sloppyreads"], config.quorum == Quorum::Strict, "sloppy"),
+        (
+            &["failfast"],
+            config.quorum == Quorum::Sloppy && config.hints == Hints::On,
+            "sloppy",
+        ),
+        (
+            &["failfast"],
+            config.detector == DetectorKind::Off,
+            "detector",
+        ),
+        (&["fsync"], !switches.has_wal, "wal"),
         (&["tokens"], !has_ring, "placement"),
         (
             &["hintwindow", "hintfrom", "hintrate", "sloppyreads"],
@@ -41,7 +52,7 @@ pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<Strin
         (&["purgeevery"], config.purge == Purge::Off, "purge"),
         (
             &["grace"],
-            config.purge == Purge::Off && !config.leaders.hints_from_outage,
+            config.purge == Purge::Off && !(config.hints_from_outage && config.hints == Hints::On),
             "purge",
         ),
         (
@@ -56,7 +67,7 @@ pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<Strin
             "regions",
         ),
     ];
-    let (mut notes, default) = (Vec::new(), ClusterConfig::default());
+    let (mut notes, default) = (Vec::new(), config.defaults());
     for (names, _, cause) in mechanisms.into_iter().filter(|(_, is_off, _)| *is_off) {
         let changed = names
             .iter()
@@ -74,7 +85,7 @@ pub(super) fn describe_ineffective_settings(config: &ClusterConfig) -> Vec<Strin
 
 /// Returns one sentence for each custom component that the settings keep the cluster from calling.
 pub(super) fn describe_idle_components(own: &dyn OwnParts, config: &ClusterConfig) -> Vec<String> {
-    let (node, switches) = (NodeId(1), &config.leaders.switches);
+    let (node, switches) = (NodeId(1), &config.switches);
     let has_filter = || {
         matches!(
             own.storage(node, Options::default()).filter,

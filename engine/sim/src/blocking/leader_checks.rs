@@ -11,7 +11,8 @@ use crate::base::text::format_on_one_line;
 use crate::base::time::{Mono, Wall};
 use crate::check::versions::{self, AppliedKeys};
 use crate::check::{
-    LossCount, SkippedKeys, StandingKey, Stands, Verdict, Violation, indexes_by_key, shown_key,
+    LossCount, SkippedKeys, StandingKey, Stands, Survivors, Verdict, Violation, indexes_by_key,
+    shown_key,
 };
 use crate::clusters::ClusterId;
 use crate::node::{PartitionId, RegisterState, ReplicationMode, TableId, client_key};
@@ -110,7 +111,7 @@ impl<'a> PartitionChecks<'a> {
                     &self.0.history,
                     &keys,
                     self.0.config.replication,
-                    &Default::default(),
+                    &Survivors::default(),
                 );
                 (has_writes && missing.is_empty())
                     .then_some(())
@@ -149,7 +150,17 @@ impl<'a> PartitionChecks<'a> {
             );
             return versions::missing_write_indexes(&self.0.history, keys, replication, &survivors);
         }
-        let discarded = self.discarded_write_indexes();
+        let mut discarded = self.discarded_write_indexes();
+        if !self.0.config.switches.has_wal {
+            // A primary that restarts without its log reuses positions in the same epoch, so only its data shows the loss.
+            let (history, copies) = (&self.0.history, self.0.config.replication);
+            discarded.extend(versions::missing_write_indexes(
+                history,
+                keys,
+                copies,
+                &Survivors::default(),
+            ));
+        }
         let operations = self.0.history.operations().iter().enumerate();
         let kept =
             operations.filter(|(place, it)| it.answer().is_some() && !discarded.contains(place));

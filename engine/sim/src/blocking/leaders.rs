@@ -6,7 +6,6 @@ use super::cluster::Cluster;
 use super::leader_checks::{LostWrite, PartitionChecks};
 use super::partition_report::PartitionReport;
 use super::planned;
-use super::request_options::OptionRules;
 use super::requests::RequestParameters;
 use crate::base::text::{format_on_one_line, format_script_word};
 use crate::base::time::Pretty;
@@ -190,28 +189,6 @@ impl Cluster {
             true => Ok(()),
             false => Err(self.unfinished_error(&format!("the transfer of {id} to {to}"))),
         }
-    }
-
-    /// Returns the write level at which a primary waits for `replicas` replicas, like Redis's `WAIT`. The level also
-    /// counts the primary's own copy.
-    ///
-    /// # Errors
-    /// Returns [`Error::InvalidArgument`] unless the mode is primary, or if a key doesn't have that many replicas.
-    pub fn wait_level(&self, replicas: usize) -> Result<Level> {
-        let mode = self.mode();
-        if mode != ReplicationMode::Primary {
-            return Err(Error::invalid(format!(
-                "wait= applies only to mode=primary, and this cluster has mode={mode}; use write= instead"
-            )));
-        }
-        let copies = OptionRules(self).replication_factor(0);
-        if replicas >= copies {
-            return Err(Error::invalid(format!(
-                "wait={replicas} must be between 0 and the number of replicas besides the primary, {}",
-                copies - 1
-            )));
-        }
-        Ok(Level::Count(replicas + 1))
     }
 
     /// Like [`Cluster::record_as_line`], but if the call fails, the recorded script line expects that error, so that the

@@ -20,6 +20,7 @@ mod options;
 mod partition_report;
 mod planned;
 mod policy;
+mod real_stores;
 mod region_report;
 mod regions;
 mod request_options;
@@ -53,9 +54,8 @@ pub mod internal {
     };
     pub use kvorum_node::internal::stored_client_key;
     pub use kvorum_node::internal::{
-        ChangeCause, CompactionKind, CopyChange, CountedReplies, FANOUT, Fact, FactEvent, HeldHint,
-        HintFate, KeyCopy, LoggedWrite, Refusal, RequestedWork, StoreSwitches, TreeComparison,
-        leaf_index,
+        ChangeCause, CopyChange, CountedReplies, FANOUT, Fact, FactEvent, HeldHint, HintFate,
+        KeyCopy, LoggedWrite, Refusal, RequestedWork, TreeComparison, leaf_index,
     };
     pub use kvorum_storage::internal::{TableLookup, TableSight};
 }
@@ -87,6 +87,7 @@ pub use look::{ClusterStats, sample_keys};
 pub use options::{Context, Cursor, GetOptions, PutOptions, Read, Scan, Ticket};
 pub use partition_report::{EntryReport, PartitionReport, ReplicaReport};
 pub use policy::Conflict;
+pub use real_stores::{RealStore, StoreRule};
 pub use region_report::{RegionReport, RegionStatus};
 pub use regions::RegionsHandle;
 #[doc(hidden)]
@@ -98,7 +99,3 @@ pub use setting_spec::{
 };
 pub use settings::{ClusterConfig, SETTING_SPECS, SETTINGS};
 pub use traffic::TRAFFIC_INTERVAL;
-
-pub use crate::compat::aliases::blocking::JournalDeed;
-#[doc(hidden)]
-pub use crate::compat::aliases::blocking::skipped_note;

@@ -15,6 +15,9 @@ pub struct PutOptions {
     pub via: Option<NodeId>,
     /// The write consistency level (W) for this request. Raft always waits for at least a majority.
     pub write: Option<Level>,
+    /// The number of replicas besides the primary that must have the write before the primary acknowledges it, like
+    /// Redis's `WAIT`. It applies only in primary mode, and can't be combined with `write`.
+    pub wait: Option<usize>,
     /// The causal context from an earlier read. The write supersedes the versions that the read returned. For a
     /// register, which includes every key in the leader-based modes, it fails with a conflict if the key has changed.
     pub context: Option<Context>,

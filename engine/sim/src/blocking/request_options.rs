@@ -68,10 +68,15 @@ impl OptionRules<'_> {
         &self,
         table: TableId,
         kind: &RequestKind,
-        requested: Option<Level>,
+        options: &PutOptions,
     ) -> Result<Level> {
         let (mode, replication) = (self.0.mode(), self.replication_factor(table));
-        let level = match requested {
+        if let Some(replicas) = options.wait {
+            check_wait(replicas, options.write, mode, replication)?;
+            // A level also counts the primary's own copy.
+            return Ok(Level::Count(replicas + 1));
+        }
+        let level = match options.write {
             Some(level) => level,
             None if mode.has_leaders() || matches!(kind, RequestKind::Cas { .. }) => {
                 return Ok(Level::Serial);
@@ -108,8 +113,7 @@ impl OptionRules<'_> {
         // A register's session tracks no versions, so its reads must use the leader or a majority to see its writes.
         let may_be_stale = options.session.is_none();
         if mode.has_leaders() {
-            let is_eventual = matches!(level, Level::Count(1) | Level::LocalOne)
-                && (options.read.is_some() || self.0.config.replication > 1);
+            let is_eventual = matches!(level, Level::Count(1) | Level::LocalOne);
             return Ok(match is_eventual && may_be_stale {
                 true => level,
                 false => Level::Serial,
@@ -155,6 +159,7 @@ impl OptionRules<'_> {
         }
         let given = [
             (level_name, options.write.is_some()),
+            ("wait", options.wait.is_some()),
             ("context", options.context.is_some()),
             ("table", options.table.is_some()),
             ("ttl", options.ttl.is_some()),
@@ -184,6 +189,32 @@ fn unused_context_error() -> Error {
         "context= doesn't apply to this update, which merges with concurrent updates; remove it, or use a \
          compare-and-set on a register",
     )
+}
+
+/// Rejects a write's `wait=` if it also has a level, if it doesn't go to a primary, or if too few replicas exist.
+fn check_wait(
+    replicas: usize,
+    level: Option<Level>,
+    mode: ReplicationMode,
+    replication: usize,
+) -> Result<()> {
+    if level.is_some() {
+        return Err(Error::invalid(
+            "use either wait= or write=, not both: wait=1 means the same as write=2",
+        ));
+    }
+    if mode != ReplicationMode::Primary {
+        return Err(Error::invalid(format!(
+            "wait= applies only to mode=primary, and this cluster has mode={mode}; use write= instead"
+        )));
+    }
+    if replicas >= replication {
+        return Err(Error::invalid(format!(
+            "wait={replicas} must be between 0 and the number of replicas besides the primary, {}",
+            replication - 1
+        )));
+    }
+    Ok(())
 }
 
 /// Rejects a write level whose guarantee `mode` can't give. `has_zones` says whether there are several zones.

@@ -270,7 +270,7 @@ impl Cluster {
         let terms = RequestParameters {
             table,
             via: options.via,
-            level: OptionRules(self).write_level(table, &kind, options.write)?,
+            level: OptionRules(self).write_level(table, &kind, options)?,
             timeout: options.timeout,
             to: &options.to,
             session: options.session.as_deref(),

@@ -154,8 +154,7 @@ impl ClientsHandle<'_> {
         match &mut self.0.world.services.client {
             Some(client) => client.configure(settings.clone())?,
             unset @ None => {
-                let mut client = RetryingClient::new(hash64_with(self.0.config.seed, b"clients"))
-                    .with_typed_events();
+                let mut client = RetryingClient::new(hash64_with(self.0.config.seed, b"clients"));
                 client.configure(settings.clone())?;
                 *unset = Some(client);
             }

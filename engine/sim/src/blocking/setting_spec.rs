@@ -54,6 +54,15 @@ pub struct SettingSpec {
     pub modes: &'static [ReplicationMode],
 }
 
+/// Returns `text`, except in a browser. No page reads the manual's text, and every lesson downloads the WebAssembly module.
+pub(super) const fn manual_text(text: &'static str) -> &'static str {
+    if cfg!(all(target_family = "wasm", target_os = "unknown")) {
+        ""
+    } else {
+        text
+    }
+}
+
 impl Setting {
     pub(super) const fn with_documentation(
         self,
@@ -65,12 +74,7 @@ impl Setting {
             setting: self,
             section,
             example,
-            // No page reads this text, and every lesson downloads the WebAssembly module.
-            reference: if cfg!(all(target_family = "wasm", target_os = "unknown")) {
-                ""
-            } else {
-                reference
-            },
+            reference: manual_text(reference),
             live: false,
             tortured: true,
             pascal_case: None,

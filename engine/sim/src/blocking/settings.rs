@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use super::config::PlacementKind;
 use super::policy::Conflict;
+use super::real_stores::{RealStore, store_value};
 use super::setting_spec::SettingSection::{Leaders, Nodes, Regions, Repair, Requests, Simulation};
 use super::setting_spec::{
     LEADER_BASED, LEADERLESS, PRIMARY, RAFT, Setting, SettingSpec, SettingValue, define_setting,
@@ -19,7 +20,7 @@ use crate::base::mutant::Mutant;
 use crate::membership::Health;
 use crate::node::{
     Hedge, Hints, LeaderSettings, Level, Purge, Quorum, ReadRepair, Reads, ReplicationMode,
-    Settings, Tables,
+    Settings, StoreSwitches, Tables,
 };
 use crate::sim::{DetectorKind, MEMTABLE_BYTES_USUAL};
 
@@ -39,7 +40,7 @@ pub const SETTINGS: &[Setting] = &{
 /// Defines [`ClusterConfig`], its defaults and [`SETTING_SPECS`] from one list.
 ///
 /// Each `row` follows the fields that it sets, with their default values. `=> node.name` copies a field to the nodes'
-/// [`Settings`]. A row without a field of its own uses the field `leaders`.
+/// [`Settings`]. The rows of the leader-based modes and of the regions share the field `leaders`.
 macro_rules! settings_table {
     ($(
         $($(#[$doc:meta])* pub $field:ident: $type:ty = $default:expr $(=> node.$node_field:ident)?;)*
@@ -69,6 +70,14 @@ macro_rules! settings_table {
 }
 
 settings_table! {
+    /// The real store whose settings the cluster started from. Use [`RealStore::config`] to set it.
+    pub like: Option<RealStore> = None;
+    row define_setting("like", "a real store to imitate; other settings override its defaults", store_value)
+        .with_documentation(Requests, "dynamo",
+            "Starts from the settings of [a real store](real-stores.md): `dynamo`, `cassandra`, `redis`, `etcd` or \
+             `dynamodb`. Other settings override them.")
+        .exclude_from_torture();
+
     /// The number of nodes, which are named `n1` to `nN`.
     pub nodes: u32 = 5;
     row define_setting("nodes", "number of nodes, named n1 to nN", |c| SettingValue::Small(&mut c.nodes))
@@ -81,12 +90,14 @@ settings_table! {
             "The number of zones. Nodes are assigned to zones in round-robin order, and the local consistency levels \
              count only replicas in the coordinator's zone.");
 
+    /// In leaderless mode, whether a key's replicas are spread evenly over the zones, even if they outnumber them.
+    pub even_zones: bool = true;
     row define_setting("evenzones", "whether a key's replicas are spread evenly over the zones", |c| {
-        switch_value(&mut c.leaders.even_zones, ON_OFF)
+        switch_value(&mut c.even_zones, ON_OFF)
     })
-        .with_documentation(Requests, "on",
+        .with_documentation(Requests, "off",
             "With `on`, five replicas in three zones are spread as 2, 2 and 1. With `off`, each \
-             zone gets one, and the others go to the next nodes in any zone.")
+             zone gets one, and the others go to the next nodes in any zone, as in Cassandra.")
         .with_pascal_case_name("EvenZones").only_in_modes(LEADERLESS);
 
     /// The number of virtual nodes (tokens) that each node has on the hash ring.
@@ -98,11 +109,13 @@ settings_table! {
     /// The replication factor, N.
     pub replication: usize = 3;
     row define_setting("replication", "N: the replication factor", |c| SettingValue::Count(&mut c.replication))
-        .with_documentation(Requests, "2", "The replication factor (N), which is the number of replicas of each key.")
+        .with_documentation(Requests, "2",
+            "The replication factor (N), which is the number of replicas of each key. The default shrinks to fit one or \
+             two nodes.")
         .allow_in_serve_command();
 
     /// R: replicas that must answer a read.
-    pub read: Level = Level::Count(2);
+    pub read: Level = Level::Quorum;
     row define_setting("read", "R: replicas that must answer a read, or a consistency level", |c| SettingValue::Level(&mut c.read))
         .with_documentation(Requests, "1",
             "The consistency level for reads (R). In the leader-based modes, `one` reads from any one replica, and \
@@ -110,9 +123,9 @@ settings_table! {
         .allow_in_serve_command();
 
     /// W: replicas that must acknowledge a write.
-    pub write: Level = Level::Count(2);
+    pub write: Level = Level::Quorum;
     row define_setting("write", "W: replicas that must acknowledge a write, or a consistency level", |c| SettingValue::Level(&mut c.write))
-        .with_documentation(Requests, "quorum", "The consistency level for writes (W), except in `cas` tables.")
+        .with_documentation(Requests, "all", "The consistency level for writes (W), except in `cas` tables.")
         .allow_in_serve_command().only_in_modes(LEADERLESS);
 
     /// How concurrent writes to the same key are resolved.
@@ -135,21 +148,33 @@ settings_table! {
             "How keys are assigned to nodes. See [Partitioning algorithms](#partitioning-algorithms).")
         .exclude_from_torture().only_in_modes(LEADERLESS);
 
-    /// Whether fallback nodes count toward a write quorum (a sloppy quorum).
+    /// Whether fallback nodes count toward a quorum (a sloppy quorum).
     pub quorum: Quorum = Quorum::default() => node.quorum;
-    row define_setting("sloppy", "whether fallback nodes count toward a write quorum", |c| {
+    row define_setting("sloppy", "whether fallback nodes count toward a quorum", |c| {
         switch_value(&mut c.quorum, &[("off", Quorum::Strict), ("on", Quorum::Sloppy)])
     })
-        .with_documentation(Requests, "on", "Set this to `on` to count fallback nodes toward the write quorum.")
+        .with_documentation(Requests, "on", "Set this to `on` to count fallback nodes toward W and R.")
         .allow_in_serve_command().only_in_modes(LEADERLESS);
 
+    /// Whether fallback nodes also count toward a sloppy quorum's reads, as in Dynamo and Riak.
+    pub sloppy_reads: bool = true => node.sloppy_reads;
     row define_setting("sloppyreads", "whether fallback nodes also count toward a read quorum", |c| {
-        switch_value(&mut c.leaders.sloppy_reads, ON_OFF)
+        switch_value(&mut c.sloppy_reads, ON_OFF)
     })
-        .with_documentation(Requests, "on",
+        .with_documentation(Requests, "off",
             "With `on`, a [sloppy quorum](#sloppy-quorums-and-hints) counts fallback nodes toward R too, as Dynamo and \
              Riak do. They return the writes that they hold.")
         .with_pascal_case_name("SloppyReads").only_in_modes(LEADERLESS);
+
+    /// Whether a coordinator rejects a request at once if its failure detector says that too few replicas are up.
+    pub fails_fast: bool = false => node.fails_fast;
+    row define_setting("failfast", "whether a request fails at once if too few replicas are known to be up", |c| {
+        switch_value(&mut c.fails_fast, ON_OFF)
+    })
+        .with_documentation(Requests, "on",
+            "With `on`, a strict quorum's coordinator rejects a request at once if its failure detector says that too \
+             few replicas are up. A rejected write has no effect.")
+        .exclude_from_torture().with_pascal_case_name("FailFast").only_in_modes(LEADERLESS);
 
     /// How a read repairs the stale replicas that it finds.
     pub readrepair: ReadRepair = ReadRepair::default() => node.read_repair;
@@ -196,12 +221,14 @@ settings_table! {
             "How long a replica can be down and still get new hints.")
         .allow_in_serve_command().with_pascal_case_name("HintWindow").only_in_modes(LEADERLESS);
 
+    /// Whether the hint window starts with a replica's outage, as in Cassandra, and not with each hint.
+    pub hints_from_outage: bool = true => node.hints_from_outage;
     row define_setting("hintfrom", "whether the hint window starts with the outage or with each write", |c| {
-        enum_value(&mut c.leaders.hints_from_outage, &[("write", false), ("outage", true)])
+        enum_value(&mut c.hints_from_outage, &[("write", false), ("outage", true)])
     })
-        .with_documentation(Repair, "outage",
+        .with_documentation(Repair, "write",
             "When [the hint window](#sloppy-quorums-and-hints) starts. With `outage`, as in Cassandra, late writes get no \
-             hint. With `write`, each hint expires at that age.")
+             hint. With `write`, every hint expires at that age, even on a fallback node.")
         .with_pascal_case_name("HintFrom").only_in_modes(LEADERLESS);
 
     /// The hint replay limit per node, in bytes per second. 0 means no limit.
@@ -268,6 +295,9 @@ settings_table! {
         .with_documentation(Nodes, "off",
             "Whether a node that is slow itself waits longer before it suspects other nodes, as in Lifeguard.");
 
+    /// The parts that a simulated store has. Their rows are in `switches.rs`.
+    pub switches: StoreSwitches = StoreSwitches::COMPLETE => node.switches;
+
     /// The size in bytes at which a node flushes its memtable to an SSTable. Its block cache also holds this many
     /// bytes.
     pub memtable: u64 = MEMTABLE_BYTES_USUAL as u64;
@@ -327,7 +357,7 @@ settings_table! {
         .with_documentation(Simulation, "skip-fsync",
             "A deliberate bug to enable. Run `kvorum torture --list-mutants` to list the available bugs.");
 
-    /// The replication mode, the regions and each mode's own settings.
+    /// The replication mode, the regions and the settings of the leader-based modes.
     pub leaders: LeaderSettings = LeaderSettings::default();
     row define_setting("mode", "how keys are replicated", |c| enum_value(&mut c.leaders.mode, ReplicationMode::NAMED))
         .with_documentation(Leaders, "raft",

@@ -28,6 +28,7 @@ impl ClusterConfig {
     /// # Errors
     /// Returns [`Error::InvalidArgument`] with the name of the invalid setting and its allowed values.
     pub fn check(&self) -> Result<()> {
+        self.check_real_store()?;
         check_range("nodes", u64::from(self.nodes), 1, u64::from(NODES_MAX))?;
         check_range("zones", u64::from(self.zones), 1, u64::from(self.nodes))?;
         check_within_replication(
@@ -44,13 +45,8 @@ impl ClusterConfig {
                 "gossip must be at most 1h; to turn failure detection off, use detector=off",
             ));
         }
-        let has_leaders = self.leaders.mode.has_leaders();
-        if !has_leaders || self.read != Self::default().read {
-            check_read_level(self.read, self.replication)?;
-        }
-        if !has_leaders {
-            check_level("write", self.write, self.replication)?;
-        }
+        check_read_level(self.read, self.replication)?;
+        check_level("write", self.write, self.replication)?;
         check_range(
             "memtable",
             self.memtable,
@@ -91,10 +87,6 @@ impl ClusterConfig {
     fn check_settings_apply_to_mode(&self) -> Result<()> {
         let mode = self.leaders.mode;
         let (mut config, mut default) = (self.clone(), Self::default());
-        // Scripts and the bindings lower the default write quorum to fit a cluster with one replica.
-        if self.write == Level::Count(1) && self.replication == 1 {
-            config.write = default.write;
-        }
         for spec in all_setting_specs().filter(|spec| !spec.applies_to(mode)) {
             let value = spec.setting.value;
             if value(&mut config).to_string() != value(&mut default).to_string() {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::history::{Asked, Effect, History, Operation};
+use super::retries::AttemptsByToken;
 use super::survivors::{Concurrent, Survivors, Tombstones};
 use super::verdict::require_requests;
 use super::words::{describe_completion, describe_request, format_replica_count};
@@ -36,10 +37,14 @@ pub fn no_lost_writes(
     }
     let empty = Cell::default();
     for (key, places) in indexes_by_key(history) {
+        let cell = merged.get(key).unwrap_or(&empty);
         let check = LostWriteCheck {
             history,
-            places: &places,
-            cell: merged.get(key).unwrap_or(&empty),
+            writes: places_where(history, &places, Operation::writes),
+            winners: winning_write_indexes(history, &places, cell),
+            removals: places_where(history, &places, |it| may_have_been_purged(it, cell)),
+            attempts: AttemptsByToken::new(history, &places),
+            cell,
             resolve,
             survivors,
         };
@@ -52,10 +57,50 @@ pub fn no_lost_writes(
     require_requests(history)
 }
 
-/// The inputs of the lost-write check for one key: its operations, and its cell merged from all disks.
+fn places_where(
+    history: &History,
+    places: &[usize],
+    is_wanted: impl Fn(&Operation) -> bool,
+) -> Vec<usize> {
+    let places = places.iter().copied();
+    places.filter(|it| is_wanted(&history[*it])).collect()
+}
+
+/// Returns the operations that reported the dot of the cell's version with the latest timestamp.
+fn winning_write_indexes(history: &History, places: &[usize], cell: &Cell) -> Vec<usize> {
+    let live = cell.live().iter();
+    let winner = live.max_by_key(|(dot, version)| (version.stamp, *dot));
+    winner.map_or_else(Vec::new, |(dot, _)| {
+        places_where(history, places, |it| it.dot() == Some(dot))
+    })
+}
+
+/// Returns whether an operation is a delete or has a TTL, and may have been applied to `cell` and then purged. After
+/// that, the versions that it superseded would not be live.
+fn may_have_been_purged(operation: &Operation, cell: &Cell) -> bool {
+    let ends = matches!(operation.asked, Asked::Delete { .. }) || operation.expires;
+    ends && operation.effect() != Effect::Never
+        && !operation
+            .supersedes()
+            .is_some_and(|seen| cell.live().dots().any(|live| seen.covers(live)))
+}
+
+/// Returns the ascending indexes in `places`, starting at `place` and wrapping around. The write that supersedes another
+/// is usually the next one, so a search in this order ends early, and the whole check takes linear time.
+fn starting_at(places: &[usize], place: usize) -> impl Iterator<Item = usize> {
+    let (before, after) = places.split_at(places.partition_point(|other| *other < place));
+    after.iter().chain(before).copied()
+}
+
+/// The inputs of the lost-write check for one key: the indexes of its operations, and its cell merged from all disks.
 struct LostWriteCheck<'a> {
     history: &'a History,
-    places: &'a [usize],
+    writes: Vec<usize>,
+    /// The writes whose version wins under last-write-wins.
+    winners: Vec<usize>,
+    /// The deletes and the writes with a TTL that may have been purged.
+    removals: Vec<usize>,
+    attempts: AttemptsByToken<'a>,
     cell: &'a Cell,
     resolve: &'a dyn Resolve,
     survivors: &'a Survivors,
@@ -103,8 +148,8 @@ impl LostWriteCheck<'_> {
         }
         let superseded = if self.resolve.keeps_siblings() {
             let called = self.history.called(self.first_attempt_index(place)).at;
-            self.other_operation_indexes(place).any(|other| {
-                let is_listed = !self.history.may_hide_removals(other, self.places);
+            self.other_write_indexes(place).any(|other| {
+                let is_listed = !self.may_hide_removals(other);
                 could_supersede(&self.history[other], is_listed, dot, called)
             })
         } else {
@@ -122,27 +167,20 @@ impl LostWriteCheck<'_> {
         }
     }
 
-    /// Returns the key's operations other than `place`. Later operations come first, because the superseding write is
-    /// usually the next one.
-    fn other_operation_indexes(&self, place: usize) -> impl Iterator<Item = usize> + '_ {
-        let at = self.places.partition_point(|other| *other <= place);
-        let (before, after) = self.places.split_at(at);
-        let before = before.iter().filter(move |other| **other != place);
-        after.iter().chain(before).copied()
+    /// Returns the key's writes other than `place`, the later ones first.
+    fn other_write_indexes(&self, place: usize) -> impl Iterator<Item = usize> {
+        starting_at(&self.writes, place).filter(move |other| *other != place)
+    }
+
+    fn may_hide_removals(&self, place: usize) -> bool {
+        self.history
+            .may_hide_removals(place, self.attempts.of(&place))
     }
 
     /// Returns the index of the first attempt of a write. A retry with the same idempotency key is the same write, so
     /// it may already have been applied and removed when the retry arrives.
     fn first_attempt_index(&self, place: usize) -> usize {
-        let token = self.history[place].token;
-        if token.is_none() {
-            return place;
-        }
-        let of_token = |other: &usize| self.history[*other].token == token;
-        let tries = self.places.iter().copied().filter(of_token);
-        tries
-            .min_by_key(|other| self.history.called(*other))
-            .unwrap_or(place)
+        self.attempts.of(&place)[0]
     }
 
     /// Returns whether the write at `place` must win over the write at `other` under last-write-wins.
@@ -164,20 +202,15 @@ impl LostWriteCheck<'_> {
     /// third write could have legitimately superseded the one at `place`.
     fn find_wrong_winner(&self, place: usize, stamp: Stamp) -> Option<usize> {
         let operations = self.history.operations();
-        let winner = self.cell.live().iter();
-        let (dot, _) = winner.max_by_key(|(dot, version)| (version.stamp, *dot))?;
-        let winner = self
-            .other_operation_indexes(place)
-            .find(|other| operations[*other].dot() == Some(dot))?;
+        let winner = starting_at(&self.winners, place).find(|other| *other != place)?;
         let excuses = |other: usize| {
             let operation = &operations[other];
             let may_win = operation
                 .answer()
                 .is_none_or(|response| response.context.stamp >= stamp);
-            let wrote = operation.writes() && operation.effect() != Effect::Never;
-            wrote && may_win && !self.must_win_over(place, other)
+            operation.effect() != Effect::Never && may_win && !self.must_win_over(place, other)
         };
-        (self.must_win_over(place, winner) && !self.other_operation_indexes(place).any(excuses))
+        (self.must_win_over(place, winner) && !self.other_write_indexes(place).any(excuses))
             .then_some(winner)
     }
 
@@ -202,39 +235,22 @@ impl LostWriteCheck<'_> {
         }
         let write = &self.history[written];
         // Attempts with the same idempotency key are one write, so a delete that saw any of their dots removes it.
-        let same = |other: &&Operation| write.token.is_some() && other.token == write.token;
-        let tries = self.places.iter().map(|place| &self.history[*place]);
-        let copies: Vec<Dot> = tries
-            .filter(same)
-            .filter_map(Operation::dot)
-            .chain([dot])
-            .collect();
-        let removes = |place: &usize| {
-            let other = &self.history[*place];
-            let ends = matches!(other.asked, Asked::Delete { .. }) || other.expires;
-            if !ends || other.effect() == Effect::Never {
-                return false;
-            }
-            // If this delete had been applied and purged, the versions that it superseded would not be live.
-            let undone = other
-                .supersedes()
-                .is_some_and(|seen| self.cell.live().dots().any(|live| seen.covers(live)));
-            if undone {
-                return false;
-            }
+        let attempts = self.attempts.of(&written).iter();
+        let copies = attempts.filter_map(|place| self.history[*place].dot());
+        let removes = |place: usize| {
+            let other = &self.history[place];
             let later = || match (other.answer(), write.answer()) {
                 (Some(other), Some(write)) => other.context.stamp >= write.context.stamp,
                 _ => true,
             };
             other.dot() == Some(dot)
-                || self.history.may_hide_removals(*place, self.places)
-                    && !self.history.precedes(*place, written)
+                || self.may_hide_removals(place) && !self.history.precedes(place, written)
                 || other
                     .supersedes()
-                    .is_none_or(|seen| copies.iter().any(|copy| seen.covers(*copy)))
-                || !self.resolve.keeps_siblings() && later() && !self.must_win_over(written, *place)
+                    .is_none_or(|seen| copies.clone().any(|copy| seen.covers(copy)))
+                || !self.resolve.keeps_siblings() && later() && !self.must_win_over(written, place)
         };
-        self.places.iter().any(removes)
+        starting_at(&self.removals, written).any(removes)
     }
 
     fn missing_write_verdict(&self, place: usize, how: &str) -> Verdict {

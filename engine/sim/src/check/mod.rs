@@ -43,6 +43,7 @@ mod purge;
 mod removals;
 pub(crate) mod repeats;
 mod resurrection;
+mod retries;
 mod scan;
 pub(crate) mod services;
 mod session;
@@ -94,9 +95,6 @@ use bytes::Bytes;
 
 use crate::NodeId;
 use crate::causal::{Cell, Relation, VersionVector};
-
-pub use crate::compat::aliases::check::{behind, cas_told, scanned, sessions, unambiguous};
-pub use crate::compat::first_release::check::{Event, Figure};
 
 /// The cells stored on each node's disk, by node and key.
 pub type Disks = BTreeMap<NodeId, BTreeMap<Bytes, Cell>>;

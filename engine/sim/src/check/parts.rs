@@ -9,6 +9,7 @@ use bytes::Bytes;
 
 use super::history::{Asked, Effect, History};
 use super::removals::Removals;
+use super::retries::AttemptsByToken;
 use super::survivors::Survivors;
 use super::verdict::require_requests;
 use super::words::{describe_completion, describe_request, shown_key};
@@ -33,6 +34,8 @@ pub fn parts_are_kept(
     for (key, places) in keys_to_check(history, kind) {
         let there: BTreeSet<_> = merged_entries(disks, key, kind)?.into_keys().collect();
         let removals = Removals::from_history(history, survivors, replication, &places);
+        let removals = removals.group_by(removed_entry_name);
+        let attempts = AttemptsByToken::new(history, &places);
         for &place in &places {
             let operation = &history[place];
             let Some((name, _)) = added_entry(&operation.asked) else {
@@ -43,16 +46,17 @@ pub fn parts_are_kept(
             if !promised || there.contains(&name) {
                 continue;
             }
-            let of_part = removals.filter(|asked| removes_entry_named(asked, &name));
+            let mut of_part = [Some(&name), None]
+                .into_iter()
+                .filter_map(|name| removals.get(&name));
             // Attempts with the same idempotency key are one change, and a removal may have seen any of them.
-            let mut tries = places.iter().filter(|other| {
-                let token = history[**other].token;
-                **other == place || token.is_some() && token == operation.token
-            });
+            let tries = attempts.of(&place);
             // Fields and registers are last-write-wins: a write called earlier can win by timestamp and then be
             // removed.
-            let by_stamp = kind != Kind::OrSet && !of_part.is_empty();
-            if !by_stamp && !tries.any(|other| of_part.may_have_removed(*other)) {
+            let explains = |removals: &Removals<'_>| {
+                kind != Kind::OrSet || tries.iter().any(|it| removals.may_have_removed(*it))
+            };
+            if !of_part.any(explains) {
                 let words = format!(
                     "{}, {}, is missing from {}, although no request could have removed it",
                     describe_request(history, place),
@@ -81,7 +85,8 @@ pub fn removed_parts_stay_gone(
     for (key, places) in keys_to_check(history, kind) {
         let removals = Removals::from_history(history, survivors, replication, &places);
         for (name, value) in merged_entries(disks, key, kind)? {
-            let of_part = removals.filter(|asked| removes_entry_named(asked, &name));
+            let of_part =
+                removals.filter(|asked| removed_entry_name(asked).is_none_or(|it| *it == name));
             let mut taken = None;
             let stands = places.iter().any(|place| {
                 let operation = &history[*place];
@@ -138,11 +143,11 @@ fn added_entry(asked: &Asked) -> Option<(Bytes, Bytes)> {
     }
 }
 
-/// Returns whether the removal `asked` applies to the element or field called `name`.
-fn removes_entry_named(asked: &Asked, name: &Bytes) -> bool {
+/// Returns the element or field that the removal `asked` applies to, or `None` if it applies to all of them.
+fn removed_entry_name(asked: &Asked) -> Option<&Bytes> {
     match asked {
-        Asked::Update(Change::Remove(part) | Change::Unset { field: part }) => part == name,
-        _ => true,
+        Asked::Update(Change::Remove(part) | Change::Unset { field: part }) => Some(part),
+        _ => None,
     }
 }
 

@@ -5,6 +5,8 @@
 //! that was called after it returned. It definitely removes an update that was acknowledged before it was called, if
 //! their quorums overlap.
 
+use std::collections::BTreeMap;
+
 use super::history::{Asked, Effect, History, Promise};
 use super::survivors::Survivors;
 
@@ -51,6 +53,20 @@ impl<'a> Removals<'a> {
         }
     }
 
+    /// Divides the removals into groups whose requests have the same `name`.
+    pub(super) fn group_by<K: Ord>(&self, name: impl Fn(&'a Asked) -> K) -> BTreeMap<K, Self> {
+        let mut groups = BTreeMap::new();
+        for &place in &self.places {
+            let group = groups.entry(name(&self.history[place].asked));
+            let empty = || Self {
+                places: Vec::new(),
+                ..*self
+            };
+            group.or_insert_with(empty).places.push(place);
+        }
+        groups
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.places.is_empty()
     }
@@ -68,7 +84,8 @@ impl<'a> Removals<'a> {
             }
             _ => !self.history.precedes(*place, change),
         };
-        self.places.iter().any(may)
+        // The last removal is the most likely to have seen the update.
+        self.places.iter().rev().any(may)
     }
 
     /// Returns the first removal that definitely and durably removed the update at index `change`.

@@ -75,8 +75,8 @@ fn removable_version_bound(history: &History, places: &[usize]) -> u64 {
     bounds.max().unwrap_or(0)
 }
 
-/// Returns the acknowledged writes that are newer than their key's applied state. This relies on versions that never
-/// repeat, so it is only for Raft.
+/// Returns the acknowledged writes that are newer than their key's applied state. The list is complete only if
+/// versions never repeat, as in Raft.
 pub(crate) fn missing_write_indexes(
     history: &History,
     keys: &AppliedKeys,

@@ -528,6 +528,9 @@ fn explain_refusal(request: &OpenRequest, telling: &Telling<'_>) -> Vec<String> 
                 };
                 format!("{subject} {verb}, and {quorum} {}", counted.needed)
             }
+            Refusal::TooFewUp => {
+                format!("{via} believes that too few replicas are up, so it rejects it at once")
+            }
             Refusal::UnfinishedRepair => {
                 "Too few replicas confirmed its read repair in time".to_owned()
             }

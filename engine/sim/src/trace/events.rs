@@ -3,8 +3,8 @@
 use core::fmt::Display;
 
 use super::internal::{DataServiceEvent, EventType, GatewayEvent, event_type};
-use crate::node::Answer;
 use crate::node::contents::display_bytes;
+use crate::node::{Answer, Note, ReplicaNote};
 use crate::{NodeId, Result};
 
 /// An event that enters the trace as a note.
@@ -62,6 +62,28 @@ event_type! {
     /// A note that repeats a script line for the diagrams of a trace.
     pub enum ScriptNote {
         LineEchoed,
+    }
+}
+
+impl NodeNote {
+    /// Reduces a node's note to what the player draws.
+    pub(crate) fn new(node: NodeId, note: &Note) -> Self {
+        let detail = note.to_string();
+        match note {
+            Note::PeerSeen(peer, liveness) => Self::PeerSeen {
+                node,
+                peer: *peer,
+                liveness: liveness.name().to_owned(),
+            },
+            Note::EpochEntered { .. } => Self::EpochEntered { node, detail },
+            Note::DiskFailed(_) => Self::DiskFailed { node, detail },
+            Note::Replica(_, ReplicaNote::Split(child)) => Self::PartitionSplit {
+                node,
+                child: child.to_string(),
+            },
+            Note::Replica(..) => Self::ReplicaChanged { node },
+            _ => Self::NodeRemarked { node, detail },
+        }
     }
 }
 

@@ -7,7 +7,6 @@
 mod election_timers;
 mod encode;
 mod events;
-mod node_notes;
 mod origins;
 mod recording;
 mod replicas;
@@ -16,7 +15,6 @@ mod stores;
 mod text;
 mod undrawn;
 mod what;
-mod wording;
 
 use crate::base::hash::hash64_with;
 use crate::base::id::NodeId;
@@ -25,16 +23,11 @@ use crate::base::time::{Mono, format_instant};
 
 pub use election_timers::ElectionTimerChange;
 pub(crate) use events::ReportedEvent;
-pub(crate) use node_notes::decode_node_note;
 pub use recording::{Cargo, NodeSight, Recording, RecordingFrame, ShownVersion};
 pub use replicas::{GroupCaption, ReplicaChange, ReplicaSight};
 pub(crate) use stores::StoreTracker;
 pub use stores::{ShownRecord, StoreCause, StoreChange, StoreSight};
 pub use what::{EventKind, Lost, MessageId, MessagePurpose, TraceEvent};
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::root::{Film, FilmFrame};
-pub use crate::compat::first_release::trace::{Purpose, What};
 
 /// The typed events that the player reads. They may change in any release.
 #[doc(hidden)]
@@ -199,23 +192,10 @@ impl Trace {
 
     /// Records an event. The event is always added to the hash, and is stored if there is room.
     pub fn push(&mut self, at: Mono, what: EventKind) {
-        self.add_to_hash(at, &what);
-        self.push_unhashed(at, what);
-    }
-
-    /// Like [`Trace::push`], for a node's note. The original text is hashed, and the text for readers is stored.
-    pub(crate) fn push_reworded(&mut self, at: Mono, mut what: EventKind) {
-        self.add_to_hash(at, &what);
-        if let (true, EventKind::Note { text }) = (self.will_keep_next_event(), &mut what) {
-            *text = wording::reword_note(text);
-        }
-        self.push_unhashed(at, what);
-    }
-
-    fn add_to_hash(&mut self, at: Mono, what: &EventKind) {
         self.bytes.clear();
-        encode::encode_event(at, what, &mut self.bytes);
+        encode::encode_event(at, &what, &mut self.bytes);
         self.hash = hash64_with(self.hash, &self.bytes);
+        self.push_unhashed(at, what);
     }
 
     /// Records an event without changing the hash.

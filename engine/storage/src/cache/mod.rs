@@ -51,8 +51,6 @@ pub use packed::packed;
 pub use policy::{CachePolicy, MakeEviction};
 use shard::Shard;
 
-pub use crate::compat::first_release::cache::CacheStats;
-
 /// The bookkeeping overhead charged for each cached block, in bytes. It covers the slot (64 bytes), the hot slot link
 /// (24), the eviction policy's state (24 to 48), the hash index entry (16 to 32), the allocation header (24) and the
 /// parsed block (80).

@@ -17,7 +17,7 @@ pub struct Cutter {
     at: usize,
     /// The total size, in bytes, of the SSTables in `below` that end within the key range of the current output
     /// SSTable.
-    pub(crate) passed_bytes: u64,
+    passed_bytes: u64,
     overlap_bytes_max: u64,
     table_bytes_max: u64,
     begun: bool,

@@ -9,8 +9,6 @@
 use crate::compact::{CompactionPlan, PickState, Picker, Reason, TableLevels, expired};
 use crate::describe::FileId;
 
-pub use crate::compat::first_release::compact::Fifo;
-
 /// Size and age limits for [`FifoPicker`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FifoOptions {

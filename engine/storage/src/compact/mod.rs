@@ -69,11 +69,6 @@ pub use range::plan_range;
 pub use tiered::{SizeTiered, SizeTieredOptions};
 pub use window::{TimeWindow, TimeWindowOptions};
 
-#[allow(deprecated)]
-pub use crate::compat::first_release::compact::{
-    Claim, Edit, Fifo, Input, Picture, Plan, is_bottom_for,
-};
-
 /// The default target size of an SSTable, in bytes, which matches RocksDB's. Smaller SSTables make compactions smaller,
 /// and larger ones mean fewer files.
 pub const TABLE_BYTES: u64 = 64 << 20;

@@ -29,8 +29,6 @@ mod tests;
 use super::Slot;
 use super::chain::{Chain, List};
 
-pub use crate::compat::first_release::expiry::Due;
-
 const DIGIT_BITS: u32 = 6;
 const LISTS: usize = 1 << DIGIT_BITS;
 /// The number of levels needed to cover every 64-bit deadline.

@@ -40,8 +40,6 @@ use crate::{Error, Result};
 
 pub use run::SortedRun;
 
-pub use crate::compat::first_release::levels::{Place, Run};
-
 /// The maximum number of levels in a store, including level 0.
 pub const LEVELS_MAX: usize = 7;
 

@@ -13,8 +13,6 @@ use crate::entry::Sequence;
 use crate::levels::{Describe, RunPlace};
 use crate::{Error, Result};
 
-pub use crate::compat::first_release::levels::Run;
-
 /// A nonempty list of non-overlapping SSTables in key order. Each SSTable is represented by a `T`.
 #[derive(Debug, PartialEq, Eq)]
 pub struct SortedRun<T> {

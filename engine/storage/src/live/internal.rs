@@ -1,4 +1,4 @@
-//! What the live server needs beyond the released API. It can change in any release.
+//! What the live server needs beyond the public API. It can change in any release.
 
 use std::sync::Arc;
 

@@ -1,85 +1,61 @@
-//! Reads text files in UTF-8 or UTF-16, with or without a byte-order mark (BOM), and with LF, CRLF or CR line endings.
-//! Every combination yields the same lines.
+//! Reads text that is in UTF-8, or in UTF-16 with a byte-order mark (BOM). Lines may end with LF, CRLF or CR.
 
 use core::mem;
 use std::fs::OpenOptions;
 use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
+use encoding_rs::{Decoder, DecoderResult, UTF_8};
+
 use crate::base::text::MARK;
 
-const LF: u16 = 0x0A;
-const CR: u16 = 0x0D;
-/// The characters of Windows-1252 from 0x80 to 0x9F. Every other byte equals its Unicode code point.
-const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+/// The maximum number of bytes of text that are decoded ahead of the line that is being read.
+const DECODED_BYTES_MAX: usize = 8 << 10;
 
-/// An error while reading text. Line and column numbers start at 1, and columns count characters.
+/// An error while reading text.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TextError {
     /// Reading from the underlying source failed.
     #[error("{0}")]
     Source(#[from] io::Error),
-    /// A line, or the whole text, is too long. The next line can still be read.
+    /// A line, or the whole text, is too long.
     #[error("longer than {bytes_max} bytes")]
     TooLong {
         /// The limit that was exceeded, in bytes.
         bytes_max: usize,
     },
-    /// The text contains a byte that isn't valid UTF-8, usually because it was saved in a legacy encoding.
+    /// The input has bytes that aren't valid in its encoding, usually because it was saved in a legacy encoding.
     #[error(
-        "line {line}, column {column}: not UTF-8 text (byte 0x{byte:02X}); the file may use an older encoding such \
-         as Windows-1252: save it again as UTF-8"
+        "line {line}, column {column}: not {encoding} text; the file may use an older encoding such as \
+         Windows-1252: save it again as UTF-8"
     )]
-    NotUtf8 {
-        /// The number of the line with the invalid data.
+    Malformed {
+        /// The number of the line with the invalid bytes, starting at 1.
         line: usize,
-        /// The column of the invalid byte.
+        /// The column of the invalid bytes, in characters and starting at 1.
         column: usize,
-        /// The invalid byte.
-        byte: u8,
+        /// The name of the encoding that the byte-order mark gave, or `UTF-8` if there was none.
+        encoding: &'static str,
     },
-    /// The text starts as UTF-16 but contains invalid UTF-16 later.
-    #[error(
-        "line {line}: the file starts as UTF-16 but is not valid UTF-16 here: save it again as UTF-8"
-    )]
-    NotUtf16 {
-        /// The number of the line with the invalid data.
-        line: usize,
-    },
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Encoding {
-    Utf8,
-    Utf16Le,
-    Utf16Be,
-}
-
-/// The next element of the input: a code unit, a line ending or the end of the text.
-enum TextUnit {
-    Unit(u16),
-    LineEnd,
-    TextEnd,
 }
 
 /// Reads text one line at a time. When reading from a pipe, it returns each line as soon as the line is complete.
 #[derive(Debug)]
 pub struct TextLines<R> {
     input: R,
-    /// The encoding, which is detected from the first bytes of the input.
-    encoding: Option<Encoding>,
-    /// Bytes that were read during encoding detection and weren't a byte-order mark, in reverse order.
-    ahead: Vec<u8>,
+    decoder: Decoder,
+    /// Decoded text, of which the first `consumed` bytes have been returned.
+    decoded: String,
+    consumed: usize,
+    /// Whether invalid bytes follow `decoded`.
+    is_malformed_next: bool,
+    is_input_finished: bool,
     /// Whether the last line ended with CR. If an LF follows, it is part of the same line ending.
-    after_return: bool,
-    /// Whether the last line had a line ending.
-    ended: bool,
-    /// Whether the last line was too long, so that its remainder must be skipped.
-    overlong: bool,
+    is_after_return: bool,
+    /// Whether the last line's ending has been read.
+    has_line_ended: bool,
     is_lenient: bool,
-    legacy_decoder: fn(&[u8]) -> Option<String>,
-    line: usize,
+    line_number: usize,
 }
 
 impl<R: BufRead> TextLines<R> {
@@ -87,19 +63,20 @@ impl<R: BufRead> TextLines<R> {
     pub fn new(input: R) -> Self {
         Self {
             input,
-            encoding: None,
-            ahead: Vec::new(),
-            after_return: false,
-            ended: true,
-            overlong: false,
+            decoder: UTF_8.new_decoder(),
+            decoded: String::with_capacity(DECODED_BYTES_MAX),
+            consumed: 0,
+            is_malformed_next: false,
+            is_input_finished: false,
+            is_after_return: false,
+            has_line_ended: true,
             is_lenient: false,
-            legacy_decoder: |_| None,
-            line: 0,
+            line_number: 0,
         }
     }
 
-    /// Accepts any bytes, for prose in which a wrong character is better than a lost line. Bytes that aren't UTF-8 are
-    /// read as Windows-1252, and invalid UTF-16 becomes U+FFFD.
+    /// Reads invalid bytes as the replacement character, U+FFFD, for text in which a wrong character is better than a
+    /// lost line.
     #[must_use]
     pub fn with_lenient_decoding(self) -> Self {
         Self {
@@ -108,21 +85,7 @@ impl<R: BufRead> TextLines<R> {
         }
     }
 
-    /// Like [`with_lenient_decoding`](Self::with_lenient_decoding), but first offers each line that isn't UTF-8 to
-    /// `decoder`. The line is read as Windows-1252 only if that returns `None`.
-    #[must_use]
-    pub fn with_fallback_decoder(self, decoder: fn(&[u8]) -> Option<String>) -> Self {
-        Self {
-            legacy_decoder: decoder,
-            ..self.with_lenient_decoding()
-        }
-    }
-
-    /// Reads the rest of the input, as [`read`] does.
-    ///
-    /// # Errors
-    /// Same as [`read`].
-    pub fn read_to_end(mut self, bytes_max: usize) -> Result<String, TextError> {
+    fn read_to_end(mut self, bytes_max: usize) -> Result<String, TextError> {
         let mut text = String::new();
         while text.len() <= bytes_max {
             match self.next_line(bytes_max - text.len()) {
@@ -131,7 +94,7 @@ impl<R: BufRead> TextLines<R> {
                 Err(TextError::TooLong { .. }) => break,
                 Err(error) => return Err(error),
             }
-            if self.ended {
+            if self.has_line_ended {
                 text.push('\n');
             }
         }
@@ -143,194 +106,81 @@ impl<R: BufRead> TextLines<R> {
     /// # Errors
     /// Can return any [`TextError`]. After any error except [`TextError::Source`], the next call reads the next line.
     pub fn next_line(&mut self, bytes_max: usize) -> Result<Option<String>, TextError> {
-        let encoding = match self.encoding {
-            Some(encoding) => encoding,
-            None => *self
-                .encoding
-                .insert(detect_encoding(&mut self.input, &mut self.ahead)?),
-        };
-        // Skip the rest of an overlong line only now that the next line is needed, because the line may never end.
-        while self.overlong {
-            self.overlong = matches!(self.next_text_unit(encoding)?, TextUnit::Unit(_));
+        // Skip the rest of a rejected line only now that the next line is needed, because the line may never end.
+        while !self.has_line_ended && self.fill_decoded()? {
+            self.take_rest_of_line();
+            self.is_malformed_next &= self.has_line_ended;
         }
-        let mut units = Vec::new();
-        loop {
-            match self.next_text_unit(encoding)? {
-                TextUnit::Unit(unit) if units.len() < bytes_max => {
-                    units.push(unit);
-                    if encoding == Encoding::Utf8
-                        && self.ahead.is_empty()
-                        && !self.copy_buffered_bytes(&mut units, bytes_max)?
-                    {
-                        self.ended = false;
-                        break;
-                    }
-                }
-                TextUnit::Unit(_) => {
-                    self.overlong = true;
-                    break;
-                }
-                TextUnit::TextEnd if units.is_empty() => return Ok(None),
-                end => {
-                    self.ended = matches!(end, TextUnit::LineEnd);
-                    break;
-                }
+        self.line_number += 1;
+        self.has_line_ended = false;
+        let mut line = String::new();
+        while !self.has_line_ended && self.fill_decoded()? {
+            if self.consumed < self.decoded.len() {
+                let (is_start, text) = (line.is_empty(), self.take_rest_of_line());
+                // Each of several concatenated files can start with a byte-order mark.
+                line.push_str(text.strip_prefix(MARK).filter(|_| is_start).unwrap_or(text));
+            } else if self.is_lenient {
+                (self.is_malformed_next, self.is_after_return) = (false, false);
+                line.push(char::REPLACEMENT_CHARACTER);
+            } else {
+                self.is_after_return = false;
+                return Err(TextError::Malformed {
+                    line: self.line_number,
+                    column: line.chars().count() + 1,
+                    encoding: self.decoder.encoding().name(),
+                });
+            }
+            if line.len() > bytes_max {
+                return Err(TextError::TooLong { bytes_max });
             }
         }
-        self.line += 1;
-        if self.overlong {
-            return Err(TextError::TooLong { bytes_max });
-        }
-        let text = match self.is_lenient {
-            true => decode_leniently(&units, encoding, self.legacy_decoder),
-            false => decode_line(&units, encoding, self.line)?,
-        };
-        match text.strip_prefix(MARK) {
-            _ if text.len() > bytes_max => Err(TextError::TooLong { bytes_max }),
-            Some(rest) => Ok(Some(rest.to_owned())),
-            None => Ok(Some(text)),
-        }
+        Ok((self.has_line_ended || !line.is_empty()).then_some(line))
     }
 
-    /// Moves the input's buffered bytes to `units`, up to the end of the line or until `units` has `bytes_max` bytes.
-    /// Returns `false` at the end of the input, which a terminal reports only once.
-    fn copy_buffered_bytes(&mut self, units: &mut Vec<u16>, bytes_max: usize) -> io::Result<bool> {
-        let buffered = match self.input.fill_buf() {
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(true),
-            Ok([]) => return Ok(false),
-            other => other?,
+    /// Consumes the decoded text up to and including the next line ending, and returns it without that ending.
+    fn take_rest_of_line(&mut self) -> &str {
+        if mem::take(&mut self.is_after_return) && self.decoded[self.consumed..].starts_with('\n') {
+            self.consumed += 1;
+        }
+        let rest = &self.decoded[self.consumed..];
+        let Some(end) = rest.bytes().position(|byte| matches!(byte, b'\n' | b'\r')) else {
+            self.consumed = self.decoded.len();
+            return rest;
         };
-        let allowed = buffered.iter().take(bytes_max - units.len());
-        let count = allowed
-            .take_while(|byte| !matches!(byte, b'\n' | b'\r'))
-            .count();
-        units.extend(buffered[..count].iter().copied().map(u16::from));
-        self.input.consume(count);
+        self.consumed += end + 1;
+        self.has_line_ended = true;
+        self.is_after_return = rest[end..].starts_with('\r');
+        &rest[..end]
+    }
+
+    /// Decodes input until there is text or invalid bytes to consume. Returns `false` at the end of the input.
+    fn fill_decoded(&mut self) -> io::Result<bool> {
+        while self.consumed == self.decoded.len() && !self.is_malformed_next {
+            if self.is_input_finished {
+                return Ok(false);
+            }
+            let bytes = match self.input.fill_buf() {
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+                other => other?,
+            };
+            // Later lines stay in the input, because each prompt of a command can have its own reader of standard input.
+            let bytes = &bytes[..bytes.len().min(DECODED_BYTES_MAX)];
+            let mut lines = bytes.split_inclusive(|byte| *byte == b'\n');
+            let bytes = lines.next().unwrap_or_default();
+            let is_last = bytes.is_empty();
+            self.decoded.clear();
+            self.consumed = 0;
+            let (result, read) = self.decoder.decode_to_string_without_replacement(
+                bytes,
+                &mut self.decoded,
+                is_last,
+            );
+            self.input.consume(read);
+            self.is_malformed_next = matches!(result, DecoderResult::Malformed(..));
+            self.is_input_finished = is_last;
+        }
         Ok(true)
     }
-
-    fn next_text_unit(&mut self, encoding: Encoding) -> Result<TextUnit, TextError> {
-        loop {
-            let after_return = mem::take(&mut self.after_return);
-            return Ok(match self.read_code_unit(encoding)? {
-                None => TextUnit::TextEnd,
-                Some(LF) if after_return => continue,
-                Some(end @ (LF | CR)) => {
-                    self.after_return = end == CR;
-                    TextUnit::LineEnd
-                }
-                Some(unit) => TextUnit::Unit(unit),
-            });
-        }
-    }
-
-    /// Reads one code unit: one byte of UTF-8 or two bytes of UTF-16.
-    fn read_code_unit(&mut self, encoding: Encoding) -> Result<Option<u16>, TextError> {
-        let Some(first) = read_byte(&mut self.input, &mut self.ahead)? else {
-            return Ok(None);
-        };
-        if encoding == Encoding::Utf8 {
-            return Ok(Some(first.into()));
-        }
-        let second = read_byte(&mut self.input, &mut self.ahead)?;
-        if second.is_none() && self.is_lenient {
-            return Ok(Some(char::REPLACEMENT_CHARACTER as u16));
-        }
-        let second = second.ok_or(TextError::NotUtf16 {
-            line: self.line + 1,
-        })?;
-        Ok(Some(match encoding {
-            Encoding::Utf16Be => u16::from_be_bytes([first, second]),
-            _ => u16::from_le_bytes([first, second]),
-        }))
-    }
-}
-
-/// Detects the encoding and consumes the byte-order mark, if there is one. Without a mark, the text is UTF-8 unless
-/// exactly one of its first two bytes is zero. That is true of all UTF-16 text that starts with a Latin letter, and of
-/// no ordinary UTF-8 text.
-fn detect_encoding(input: &mut impl BufRead, ahead: &mut Vec<u8>) -> Result<Encoding, TextError> {
-    let mut next = || read_byte(input, &mut Vec::new());
-    let mut seen = Vec::from_iter(next()?);
-    // Read a second byte only if needed. If a pipe's first line is empty, reading further would block.
-    if !matches!(seen[..], [] | [b'\n' | b'\r']) {
-        seen.extend(next()?);
-    }
-    if seen == [0xEF, 0xBB] {
-        seen.extend(next()?);
-    }
-    let (encoding, is_mark) = match seen[..] {
-        [0xEF, 0xBB, 0xBF] => (Encoding::Utf8, true),
-        [0xFF, 0xFE] => (Encoding::Utf16Le, true),
-        [0xFE, 0xFF] => (Encoding::Utf16Be, true),
-        [1..=0xFF, 0] => (Encoding::Utf16Le, false),
-        [0, 1..=0xFF] => (Encoding::Utf16Be, false),
-        _ => (Encoding::Utf8, false),
-    };
-    if !is_mark {
-        ahead.extend(seen.into_iter().rev());
-    }
-    Ok(encoding)
-}
-
-fn read_byte(input: &mut impl BufRead, ahead: &mut Vec<u8>) -> io::Result<Option<u8>> {
-    if let Some(byte) = ahead.pop() {
-        return Ok(Some(byte));
-    }
-    loop {
-        match input.fill_buf() {
-            Ok(bytes) => {
-                let first = bytes.first().copied();
-                input.consume(usize::from(first.is_some()));
-                return Ok(first);
-            }
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-            Err(error) => return Err(error),
-        }
-    }
-}
-
-fn decode_line(units: &[u16], encoding: Encoding, line: usize) -> Result<String, TextError> {
-    if encoding != Encoding::Utf8 {
-        return String::from_utf16(units).map_err(|_| TextError::NotUtf16 { line });
-    }
-    // For UTF-8, each code unit holds a single byte.
-    let bytes = units.iter().map(|unit| unit.to_le_bytes()[0]).collect();
-    String::from_utf8(bytes).map_err(|error| {
-        let (bytes, at) = (error.as_bytes(), error.utf8_error().valid_up_to());
-        TextError::NotUtf8 {
-            line,
-            column: String::from_utf8_lossy(&bytes[..at]).chars().count() + 1,
-            byte: bytes[at],
-        }
-    })
-}
-
-fn decode_leniently(
-    units: &[u16],
-    encoding: Encoding,
-    legacy_decoder: fn(&[u8]) -> Option<String>,
-) -> String {
-    if encoding != Encoding::Utf8 {
-        return String::from_utf16_lossy(units);
-    }
-    let bytes = Vec::from_iter(units.iter().map(|unit| unit.to_le_bytes()[0]));
-    if str::from_utf8(&bytes).is_err()
-        && let Some(text) = legacy_decoder(&bytes)
-    {
-        return text;
-    }
-    let mut text = String::new();
-    for chunk in bytes.utf8_chunks() {
-        text.push_str(chunk.valid());
-        text.extend(chunk.invalid().iter().map(|&byte| {
-            WINDOWS_1252
-                .chars()
-                .nth(usize::from(byte & 0x7F))
-                .unwrap_or(byte.into())
-        }));
-    }
-    text
 }
 
 /// Reads the whole input as text, converting line endings to LF.
@@ -342,7 +192,7 @@ pub fn read(input: impl BufRead, bytes_max: usize) -> Result<String, TextError> 
     TextLines::new(input).read_to_end(bytes_max)
 }
 
-/// Reads a text file in any supported encoding, in the same way as [`read`].
+/// Reads a text file in the same way as [`read`].
 ///
 /// # Errors
 /// Can return any [`TextError`].
@@ -364,6 +214,8 @@ pub fn read_text_leniently(path: &Path, bytes_max: usize) -> Result<String, Text
 
 #[cfg(test)]
 mod tests {
+    use std::io::Read;
+
     use proptest::prelude::*;
 
     use super::*;
@@ -376,7 +228,7 @@ mod tests {
         text.encode_utf16().flat_map(order).collect()
     }
 
-    /// Returns `text` encoded in UTF-8, UTF-16LE and UTF-16BE, each with and without a byte-order mark.
+    /// Returns `text` in UTF-8, and with a byte-order mark in UTF-8, UTF-16LE and UTF-16BE.
     fn saved(text: &str) -> Vec<Vec<u8>> {
         let marked = format!("{MARK}{text}");
         let (le, be) = (u16::to_le_bytes, u16::to_be_bytes);
@@ -385,9 +237,16 @@ mod tests {
             marked.clone().into(),
             utf16(&marked, le),
             utf16(&marked, be),
-            utf16(text, le),
-            utf16(text, be),
         ]
+    }
+
+    #[test]
+    fn a_reader_leaves_the_later_lines_in_its_input() {
+        let mut input = &b"one\ntwo\r\nthree"[..];
+        for expected in ["one", "two", "three"] {
+            let line = super::TextLines::new(&mut input).next_line(10).unwrap();
+            assert_eq!(line.as_deref(), Some(expected));
+        }
     }
 
     #[test]
@@ -398,6 +257,8 @@ mod tests {
                 assert_eq!(normalize_text(&written), text);
                 for bytes in saved(&written) {
                     assert_eq!(read(&bytes[..], 1000).unwrap(), text, "{end:?} {bytes:?}");
+                    let byte_by_byte = BufReader::with_capacity(1, &bytes[..]);
+                    assert_eq!(read(byte_by_byte, 1000).unwrap(), text, "{end:?} {bytes:?}");
                 }
             }
         }
@@ -425,11 +286,47 @@ mod tests {
     fn an_encoding_error_reports_its_position() {
         let error = |bytes: &[u8]| read(bytes, 1000).unwrap_err().to_string();
         let older = error(b"put cart milk\nput gr\xFC\xDFe x\n");
-        assert!(older.starts_with("line 2, column 7: not UTF-8 text (byte 0xFC)"));
+        assert!(older.starts_with("line 2, column 7: not UTF-8 text"));
         assert!(older.ends_with("save it again as UTF-8"), "{older}");
         let cut = &utf16("\u{feff}ab", u16::to_le_bytes)[..5];
-        assert!(error(cut).starts_with("line 1: the file starts as UTF-16"));
-        assert!(error(&[0xFF, 0xFE, 0, 0xD8]).starts_with("line 1: the file starts as UTF-16"));
+        assert!(error(cut).starts_with("line 1, column 2: not UTF-16LE text"));
+        assert!(error(&[0xFF, 0xFE, 0, 0xD8]).starts_with("line 1, column 1: not UTF-16LE text"));
+    }
+
+    #[test]
+    fn the_line_after_invalid_bytes_can_still_be_read() {
+        let bytes = &b"a\r\xFCb\xFC\n\xFC\nc\xC3"[..];
+        let mut lines = TextLines::new(bytes);
+        assert_eq!(lines.next_line(9).unwrap().as_deref(), Some("a"));
+        for place in ["line 2, column 1", "line 3, column 1", "line 4, column 2"] {
+            assert!(
+                lines
+                    .next_line(9)
+                    .unwrap_err()
+                    .to_string()
+                    .starts_with(place)
+            );
+        }
+        assert_eq!(lines.next_line(9).unwrap(), None);
+        let lenient = TextLines::new(bytes).with_lenient_decoding();
+        assert_eq!(
+            lenient.read_to_end(99).unwrap(),
+            "a\n\u{fffd}b\u{fffd}\n\u{fffd}\nc\u{fffd}"
+        );
+    }
+
+    #[test]
+    fn a_line_is_returned_without_waiting_for_more_input() {
+        struct SilentPipe;
+        impl Read for SilentPipe {
+            fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
+                panic!("this read would block")
+            }
+        }
+        for typed in ["\n", "y\n", "y\r"] {
+            let mut lines = TextLines::new(BufReader::new(typed.as_bytes().chain(SilentPipe)));
+            assert_eq!(lines.next_line(9).unwrap().as_deref(), Some(typed.trim()));
+        }
     }
 
     #[test]

@@ -39,8 +39,6 @@ use read::ManifestContent;
 use record::{HEADER_BYTES, Header, RecordHeaderFields, RecordKind};
 pub use state::ManifestState;
 
-pub use crate::compat::first_release::manifest::{Edit, State};
-
 /// The manifest is rewritten when it grows to this multiple of the size of its initial snapshot.
 pub const MANIFEST_GROWTH: u64 = 4;
 /// The minimum size, in bytes, that a manifest must reach before it is rewritten.

@@ -44,9 +44,6 @@ use crate::cursor::EntryCursor;
 use crate::entry::{Entry, EntryKind, NEVER_MS, SEQUENCE_MAX, Sequence};
 use crate::{Error, Result};
 
-#[allow(deprecated)]
-pub use crate::compat::first_release::merge::{Always, Below};
-
 #[cfg(test)]
 mod tests;
 

@@ -54,7 +54,7 @@ pub struct Visible<C> {
     now_ms: u64,
     bounds: Bounds,
     coverage: Coverage,
-    pub(crate) place: ScanPosition,
+    place: ScanPosition,
     /// The key of the current entry, or the seek target if `place` is `Gap`.
     key: Vec<u8>,
     /// The current entry during a backward scan, saved because the underlying cursor has already moved past it.
@@ -62,7 +62,7 @@ pub struct Visible<C> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ScanPosition {
+enum ScanPosition {
     Unplaced,
     Gap,
     Forward,
@@ -194,7 +194,7 @@ impl<C: EntryCursor> Visible<C> {
 
     /// Returns the current entry, which is the one that the last `next` or `prev` call returned.
     #[inline]
-    pub(crate) fn current_entry(&self) -> Option<Entry<'_>> {
+    fn current_entry(&self) -> Option<Entry<'_>> {
         match self.place {
             ScanPosition::Forward => self.cursor.entry(),
             ScanPosition::Backward => Some(self.saved.to_entry(&self.key)),

@@ -50,8 +50,6 @@ pub use memory::{Crash, MemoryDisk, Names, Syncs, Unsynced};
 pub use os::{OsDisk, sync_all, sync_data};
 pub use scratch::ScratchDisk;
 
-pub use crate::compat::first_release::vfs::{Fault, When};
-
 /// A directory of files. Each subdirectory is accessed through its own [`Vfs`].
 ///
 /// File names are not paths. A name must have 1 to 255 bytes, must not contain `/`, `\` or NUL, and must not be `.`,

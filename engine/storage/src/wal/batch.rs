@@ -21,8 +21,6 @@ use crate::base::limits::{KEY_BYTES_MAX, RECORD_BYTES_MAX};
 use crate::entry::NEVER_MS;
 use crate::{Error, Result};
 
-pub use crate::compat::first_release::wal::{Operation, Operations};
-
 /// The maximum number of bytes that a node may add to a client's key before storing it.
 const KEY_ENVELOPE_BYTES_MAX: usize = 64;
 /// The maximum length of a key in the store, in bytes: the longest client key plus the bytes that the node adds to it.

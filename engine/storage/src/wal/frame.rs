@@ -42,8 +42,6 @@ use crate::entry::{SEQUENCE_MAX, Sequence};
 use crate::file_header::{FileFormat, checksum_seed, header_size_bytes, u32_at};
 use crate::{Error, Result};
 
-pub use crate::compat::aliases::wal::mark;
-
 const FORMAT: FileFormat = FileFormat {
     magic: b"KVORUMWL",
     kind: "WAL segment",

@@ -40,8 +40,6 @@ pub use resume::resume;
 pub use segments::{Retired, log_file_id, log_file_name, retire, segments, spares};
 pub use writer::{AppendMode, Preallocation, SegmentOptions, SegmentWriter, SyncHandle};
 
-pub use crate::compat::first_release::wal::{Ahead, Operation, Operations, Recovered};
-
 /// The maximum size of a single write to the WAL, in bytes, except for batches that are larger. Linux caches larger
 /// writes in large folios, which makes a later small overwrite more expensive.
 const LOG_WRITE_BYTES: usize = 64 << 10;

@@ -62,8 +62,6 @@ use evidence::{
     record_sync_proof,
 };
 
-pub use crate::compat::first_release::wal::Recovered;
-
 /// The policy for a corrupt WAL, that is, one that has lost a write acknowledged as durable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OnDamage {

@@ -25,8 +25,6 @@ use crate::entry::Sequence;
 use crate::vfs::{File, Vfs};
 use crate::{Error, Result};
 
-pub use crate::compat::first_release::wal::Ahead;
-
 /// A block of zeros that is written repeatedly to preallocate a segment.
 static ZEROS: [u8; LOG_WRITE_BYTES] = [0; LOG_WRITE_BYTES];
 

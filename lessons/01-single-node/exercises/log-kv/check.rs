@@ -31,7 +31,7 @@ fn open_store_step() -> Step {
     call!("new", record!("Disk"))
 }
 
-fn examples() -> Vec<Example> {
+pub(super) fn examples() -> Vec<Example> {
     examples! {
         after vec![open_store_step()];
         "A get returns the latest value": put(b"a", b"1"), put(b"a", b"2"), get(b"a") => b"2";
@@ -41,7 +41,7 @@ fn examples() -> Vec<Example> {
     }
 }
 
-fn is_valid_case(steps: &[Step]) -> bool {
+pub(super) fn is_valid_case(steps: &[Step]) -> bool {
     let is_key = |key: &Vec<u8>| matches!(key.as_slice(), [b'a'..=b'z']);
     steps.len() <= CALLS_MAX
         && steps.first() == Some(&open_store_step())
@@ -96,7 +96,7 @@ fn delete_and_restart(_: &mut Rng) -> Vec<Step> {
     ]
 }
 
-fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![open_store_step()];
     for number in 1..rng.between(4, 16) as usize {
         steps.push(match rng.below(6) {
@@ -108,7 +108,7 @@ fn generate_without_crashes(rng: &mut Rng) -> Vec<Step> {
     with_final_reads(steps)
 }
 
-fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![open_store_step()];
     for number in 1..rng.between(6, 20) as usize {
         steps.push(match rng.below(8) {
@@ -122,7 +122,7 @@ fn generate_power_cuts(rng: &mut Rng) -> Vec<Step> {
 }
 
 /// Generates writes to a few keys across several log files, followed by a merge that a power failure interrupts.
-fn generate_interrupted_merge(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_interrupted_merge(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![open_store_step()];
     for number in 1..rng.between(3, 7) {
         if rng.chance(0.7) {
@@ -140,7 +140,7 @@ fn generate_interrupted_merge(rng: &mut Rng) -> Vec<Step> {
 
 // Property checks, which validate the results of the learner's code.
 
-fn check_store_results(done: &[Done]) -> Result<(), Wrong> {
+pub(super) fn check_store_results(done: &[Done]) -> Result<(), Wrong> {
     let store = DurabilityModel::from_calls(done)?;
     match done.last() {
         // After a merge, the files must contain exactly one frame for each live key.

@@ -30,6 +30,7 @@ pub(super) const RACES: RaceChecks = RaceChecks {
     every_path: steps_covering_every_path,
     tests: race_tests,
     random: generate_three_thread_race,
+    random_cases: 60,
     judge: check_linearizable,
 };
 
@@ -249,6 +250,24 @@ fn race_tests() -> Vec<RaceTest> {
         test(
             "Writes to different keys don't disturb each other",
             same_kind(0, "b"),
+            false,
+        ),
+        test(
+            "A read is safe while another key is created",
+            Vec::from_iter(
+                successful_writes("b", 0, 30)
+                    .map(|write| two_call_race_program(1, &call!("get", "a"), &write)),
+            ),
+            false,
+        ),
+        // A read can change a collection too, as `get` does in a `LinkedHashMap` that is in access order.
+        test(
+            "Two reads don't disturb each other",
+            vec![RaceProgram {
+                before: KEYS.map(|key| call!("put", key, 10)).to_vec(),
+                threads: KEYS.map(|key| vec![call!("get", key)]).to_vec(),
+                after: Vec::new(),
+            }],
             false,
         ),
         // If both threads create a lock for the new key, the damage shows only when the second one is paused too.

@@ -20,7 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
     adapters: None,
 };
 
-fn examples() -> Vec<Example> {
+pub(super) fn examples() -> Vec<Example> {
     let mut all = examples! {
         after vec![call!("new"), call!("put", "a", "milk")];
         "A rollback undoes only the innermost transaction":
@@ -114,22 +114,16 @@ pub(super) fn growth_tests() -> Vec<GrowthTest> {
             )
         },
         test(
-            "A call takes O(1) time at any depth",
+            "A transaction opens and closes in O(1) time at any depth",
             vec![bare("begin"), put(Text("b"), "tea")],
             // Each round first closes a transaction, which keeps the depth within the task's limit.
-            [
-                vec![bare("rollback")],
-                transactions(NewKey),
-                vec![bare("begin")],
-                reads(),
-            ]
-            .concat(),
-            "A call should not search, shift or copy the stack of open transactions.",
+            ["rollback", "begin", "commit", "begin"].map(bare).to_vec(),
+            "These calls should not search, shift or copy the stack of open transactions.",
         ),
     ]
 }
 
-fn is_valid_case(steps: &[Step]) -> bool {
+pub(super) fn is_valid_case(steps: &[Step]) -> bool {
     are_calls_valid(steps, |method, with| {
         matches!(
             (method, with),
@@ -140,7 +134,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
     })
 }
 
-fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     for _ in 0..50 {
         let key = ["a", "b", "c"][rng.index(3)];
@@ -159,15 +153,19 @@ fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
 }
 
 #[derive(Default)]
-struct TransactionModel {
-    values: BTreeMap<String, String>,
+pub(super) struct TransactionModel {
+    pub(super) values: BTreeMap<String, String>,
     /// The values when each open transaction began.
     saved: Vec<BTreeMap<String, String>>,
 }
 
-fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    check_last_call_against_model(done, |model: &mut TransactionModel, step| {
-        let TransactionModel { values, saved } = model;
+pub(super) fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
+    check_last_call_against_model(done, TransactionModel::apply_and_explain)
+}
+
+impl TransactionModel {
+    pub(super) fn apply_and_explain(&mut self, step: &Step) -> Option<(Value, String)> {
+        let Self { values, saved } = self;
         let why = format!(
             "Before this call, the store held {values:?}, and the number of open transactions was {}.",
             saved.len()
@@ -194,5 +192,5 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
             _ => return None,
         };
         Some((expected, why))
-    })
+    }
 }

@@ -9,7 +9,7 @@ use crate::growth::{GrowthTest, loop_call};
 use crate::model::{are_calls_valid, check_last_call_against_model};
 use crate::{Checks, Done, Example, Step, Value, Wrong, call, examples, properties};
 
-pub(super) mod directed;
+pub(crate) mod directed;
 
 pub(super) const CHECKS: Checks = Checks {
     examples,
@@ -20,7 +20,7 @@ pub(super) const CHECKS: Checks = Checks {
     adapters: None,
 };
 
-fn examples() -> Vec<Example> {
+pub(crate) fn examples() -> Vec<Example> {
     let mut all = examples! {
         after vec![call!("new"), call!("put", "a", "milk")];
         "A snapshot does not see a later put": snapshot(), put("a", "tea"), get_at(0, "a") => "milk";
@@ -80,7 +80,7 @@ pub(super) fn growth_tests() -> Vec<GrowthTest> {
     ]
 }
 
-fn is_valid_case(steps: &[Step]) -> bool {
+pub(crate) fn is_valid_case(steps: &[Step]) -> bool {
     use Value::{Int, Text};
     let mut snapshots = 0;
     let reads_known_snapshots = steps.iter().all(|step| {
@@ -99,7 +99,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
         })
 }
 
-fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
+pub(crate) fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
     let mut steps = vec![call!("new")];
     let mut snapshots = 0;
     for _ in 0..50 {
@@ -119,14 +119,18 @@ fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
 }
 
 #[derive(Default)]
-struct SnapshotModel {
-    values: BTreeMap<String, String>,
+pub(crate) struct SnapshotModel {
+    pub(crate) values: BTreeMap<String, String>,
     snapshots: Vec<BTreeMap<String, String>>,
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    check_last_call_against_model(done, |model: &mut SnapshotModel, step| {
-        let SnapshotModel { values, snapshots } = model;
+    check_last_call_against_model(done, SnapshotModel::apply_and_explain)
+}
+
+impl SnapshotModel {
+    pub(crate) fn apply_and_explain(&mut self, step: &Step) -> Option<(Value, String)> {
+        let Self { values, snapshots } = self;
         let why = format!("Before this call, the store held {values:?}.");
         let key = step.text_argument(0);
         match step.method {
@@ -150,5 +154,5 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
             }
             _ => None,
         }
-    })
+    }
 }

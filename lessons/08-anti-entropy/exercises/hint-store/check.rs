@@ -12,14 +12,14 @@ pub(super) const CHECKS: Checks = Checks {
     fits: is_valid_case,
     properties: properties! {
         rule "A hint is kept until its replica confirms it": 150 of generate_short_outage => check_against_model;
-        rule "After the window, new hints are rejected and expired hints are not sent":
+        rule "After the TTL, new hints are rejected and expired hints are not sent":
             150 of generate_long_outage => check_against_model;
     },
     adapters: None,
 };
 
 const REPLICAS: u64 = 5;
-const WINDOW_MS_MAX: i128 = 3 * 3_600_000;
+const TTL_MS_MAX: i128 = 3 * 3_600_000;
 const TIME_MAX: i128 = 3_600_000;
 const WRITE_CHARS_MAX: usize = 8;
 
@@ -35,9 +35,9 @@ fn examples() -> Vec<Example> {
         "An unconfirmed hint is sent again":
             replay("n3", 20), delivered("n3", 1), replay("n3", 30) => vec![hint_record(2, "eggs")];
         "An expired hint is not sent": replay("n3", 51) => vec![hint_record(2, "eggs")];
-        "A hint exactly as old as the window is still sent":
+        "A hint exactly as old as the TTL is still sent":
             replay("n3", 50) => vec![hint_record(1, "milk"), hint_record(2, "eggs")];
-        "New hints are rejected when a replica is down longer than the window":
+        "New hints are rejected while the oldest hint is expired":
             add("n3", "tea", 51) => false;
         "New hints are accepted again after a replay":
             replay("n3", 51), add("n3", "tea", 52) => true;
@@ -65,16 +65,16 @@ enum HintRemovalReason {
 
 /// Every hint that the store has accepted, including delivered and expired ones.
 struct HintHistory<'a> {
-    window: i128,
+    ttl: i128,
     hints: Vec<AcceptedHint<'a>>,
 }
 
 impl<'a> HintHistory<'a> {
     fn from_steps(steps: impl IntoIterator<Item = &'a Step>) -> Option<Self> {
         let mut steps = steps.into_iter();
-        let window = steps.next().and_then(|made| made.with.first()?.int())?;
+        let ttl = steps.next().and_then(|made| made.with.first()?.int())?;
         let mut past = Self {
-            window,
+            ttl,
             hints: Vec::new(),
         };
         for step in steps {
@@ -83,15 +83,13 @@ impl<'a> HintHistory<'a> {
         Some(past)
     }
 
-    /// Returns the oldest pending hint for `target` if it is older than the hint window.
+    /// Returns the oldest pending hint for `target` if it is older than the TTL.
     fn overdue_hint(&self, target: &str, now: i128) -> Option<&AcceptedHint<'a>> {
         let mut waiting = self
             .hints
             .iter()
             .filter(|hint| hint.target == target && hint.gone.is_none());
-        waiting
-            .next()
-            .filter(|oldest| now - oldest.at > self.window)
+        waiting.next().filter(|oldest| now - oldest.at > self.ttl)
     }
 
     fn apply_step(&mut self, step: &'a Step) -> Option<()> {
@@ -106,8 +104,7 @@ impl<'a> HintHistory<'a> {
             }),
             "replay" => {
                 for hint in &mut self.hints {
-                    if hint.target == target && hint.gone.is_none() && last - hint.at > self.window
-                    {
+                    if hint.target == target && hint.gone.is_none() && last - hint.at > self.ttl {
                         hint.gone = Some(HintRemovalReason::Expired);
                     }
                 }
@@ -134,11 +131,11 @@ impl<'a> HintHistory<'a> {
 
 fn is_valid_case(steps: &[Step]) -> bool {
     let is_first = |step: &Step| {
-        let window = match step.with.as_slice() {
-            [window] if step.method == "new" => window.int(),
+        let ttl = match step.with.as_slice() {
+            [ttl] if step.method == "new" => ttl.int(),
             _ => None,
         };
-        window.is_some_and(|window| (1..=WINDOW_MS_MAX).contains(&window))
+        ttl.is_some_and(|ttl| (1..=TTL_MS_MAX).contains(&ttl))
     };
     let mut now = 0;
     let mut listed = Vec::new();
@@ -186,13 +183,13 @@ fn generate_short_outage(rng: &mut Rng) -> Vec<Step> {
 }
 
 fn generate_long_outage(rng: &mut Rng) -> Vec<Step> {
-    let window = rng.between(5, 30);
-    random_steps(rng, window, 12)
+    let ttl = rng.between(5, 30);
+    random_steps(rng, ttl, 12)
 }
 
 /// Generates a random mix of new hints, replays and delivery confirmations. A hint may be confirmed more than once.
-fn random_steps(rng: &mut Rng, window: u64, pause_max: u64) -> Vec<Step> {
-    let mut steps = vec![call!("new", window)];
+fn random_steps(rng: &mut Rng, ttl: u64, pause_max: u64) -> Vec<Step> {
+    let mut steps = vec![call!("new", ttl)];
     let (mut now, mut listed) = (0, Vec::new());
     for _ in 0..14 {
         now += rng.below(pause_max);
@@ -243,13 +240,13 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
             }
             let why = match overdue {
                 Some(oldest) => format!(
-                    "The hint \"{}\" was added for {target} at {} ms and is older than the {} ms window, so new \
+                    "The hint \"{}\" was added for {target} at {} ms and is older than the {} ms TTL, so new \
                      hints must be rejected.",
-                    oldest.write, oldest.at, past.window
+                    oldest.write, oldest.at, past.ttl
                 ),
                 None => format!(
                     "No stored hint for {target} is older than {} ms, so the new hint must be accepted.",
-                    past.window
+                    past.ttl
                 ),
             };
             Err(Wrong::answer(expected, why))
@@ -311,8 +308,8 @@ fn describe_replay_mistake(
         }
         (Some(number), Some(hint)) => {
             format!(
-                "Hint {number} has expired. It was added at {} ms, and the window is {} ms.",
-                hint.at, past.window
+                "Hint {number} has expired. It was added at {} ms, and the TTL is {} ms.",
+                hint.at, past.ttl
             )
         }
         (Some(number), None) => {

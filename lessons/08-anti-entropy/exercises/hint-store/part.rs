@@ -48,11 +48,11 @@ const WRITE_CHARS_MAX: usize = 100;
 struct Stores(Stage);
 
 impl OwnParts for Stores {
-    fn hint_store(&self, node: NodeId, window: Duration) -> Option<Box<dyn HintStore>> {
-        let window_ms = window.as_millis() as u64;
+    fn hint_store(&self, node: NodeId, ttl: Duration) -> Option<Box<dyn HintStore>> {
+        let ttl_ms = ttl.as_millis() as u64;
         Some(Box::new(LearnerHintStore {
             node,
-            store: self.0.create_object(vec![call!("new", window_ms)]),
+            store: self.0.create_object(vec![call!("new", ttl_ms)]),
             stage: self.0.clone(),
             kept: Vec::new(),
             matched: BTreeMap::new(),

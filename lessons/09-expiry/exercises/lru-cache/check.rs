@@ -18,7 +18,7 @@ pub(super) const CHECKS: Checks = Checks {
     adapters: None,
 };
 
-fn examples() -> Vec<Example> {
+pub(super) fn examples() -> Vec<Example> {
     let mut all = examples! {
         after vec![call!("new", 2), call!("put", "a", "milk"), call!("put", "b", "tea")];
         "A hit counts as a use": get("a"), put("c", "rice") => "b";
@@ -124,7 +124,7 @@ struct LruModel {
     entries: Vec<(String, String)>,
 }
 
-fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
+pub(super) fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
     check_last_call_against_model(done, |model: &mut LruModel, step| {
         let entries = &mut model.entries;
         let keys = Vec::from_iter(entries.iter().map(|(key, _)| key.as_str()));

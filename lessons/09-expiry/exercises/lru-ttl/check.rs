@@ -21,7 +21,7 @@ pub(super) const CHECKS: Checks = Checks {
 /// A Unix time, which doesn't fit in 32 bits.
 const TODAY_MS: i64 = 1_800_000_000_000;
 
-fn examples() -> Vec<Example> {
+pub(super) fn examples() -> Vec<Example> {
     let mut all = examples! {
         after vec![call!("new", 2), call!("put", 0, "a", "milk", 500), call!("put", 0, "b", "tea", 100)];
         "An expired key makes room before a live key is evicted":
@@ -111,7 +111,7 @@ fn is_valid_case(steps: &[Step]) -> bool {
         })
 }
 
-fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
+pub(super) fn generate_mixed_calls(rng: &mut Rng) -> Vec<Step> {
     random_calls_with_time_scale(rng, 0, 1)
 }
 
@@ -133,30 +133,45 @@ fn random_calls_with_time_scale(rng: &mut Rng, start_ms: i64, unit_ms: i64) -> V
     steps
 }
 
+/// The TTL of a key that never expires.
+pub(super) const FOREVER_MS: i64 = i64::MAX;
+
 #[derive(Default)]
-struct LruTtlModel {
+pub(super) struct LruTtlModel {
     capacity: usize,
     /// The keys, values and expiration times, least recently used first.
     entries: Vec<(String, String, i64)>,
 }
 
 fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
-    check_last_call_against_model(done, |model: &mut LruTtlModel, step| {
+    check_last_call_against_model(done, LruTtlModel::apply_and_explain)
+}
+
+impl LruTtlModel {
+    /// Also knows `delete` and `contains`, which the cache round needs.
+    pub(super) fn apply_and_explain(&mut self, step: &Step) -> Option<(Value, String)> {
         if step.method == "new" {
-            model.capacity = step.int_argument(0) as usize;
+            self.capacity = step.int_argument(0) as usize;
             return None;
         }
         let (now_ms, key) = (step.int_argument(0), step.text_argument(1));
-        let entries = &mut model.entries;
+        let entries = &mut self.entries;
         entries.retain(|(_, _, expires_ms)| now_ms < *expires_ms);
-        let live = entries.iter();
-        let live = live.map(|(key, _, expires_ms)| format!("{key} (expires at {expires_ms})"));
+        let live = entries
+            .iter()
+            .map(|(key, _, expires_ms)| match *expires_ms {
+                FOREVER_MS => key.clone(),
+                _ => format!("{key} (expires at {expires_ms})"),
+            });
         let why = format!(
             "At time {now_ms}, the live keys were [{}], from least to most recently used. The capacity is {}.",
             Vec::from_iter(live).join(", "),
-            model.capacity
+            self.capacity
         );
         let found = entries.iter().position(|(known, ..)| *known == key);
+        if step.method == "contains" {
+            return Some((found.is_some().into(), why));
+        }
         let removed = found.map(|at| entries.remove(at));
         let expected = match step.method {
             "get" => {
@@ -164,12 +179,14 @@ fn check_against_model(done: &[Done]) -> Result<(), Wrong> {
                 removed.map(|(_, value, _)| value).into()
             }
             "put" => {
-                entries.push((key, step.text_argument(2), now_ms + step.int_argument(3)));
-                let is_over = entries.len() > model.capacity;
+                let expires_ms = now_ms.saturating_add(step.int_argument(3));
+                entries.push((key, step.text_argument(2), expires_ms));
+                let is_over = entries.len() > self.capacity;
                 is_over.then(|| entries.remove(0).0).into()
             }
+            "delete" => removed.is_some().into(),
             _ => entries.len().into(),
         };
         Some((expected, why))
-    })
+    }
 }

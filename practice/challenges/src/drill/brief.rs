@@ -3,21 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{PartSpec, find_part};
-use kvorum_quiz::internal::challenges::StoreBranch;
+use kvorum_design::{PartSpec, find_part};
+use kvorum_quiz::challenges::StoreBranch;
 use serde::{Deserialize, Serialize};
 
-use crate::challenge::CHALLENGE_DATA;
-
 pub(crate) static DRILLS: LazyLock<DrillFile> = LazyLock::new(|| {
-    toml::from_str(CHALLENGE_DATA.text("lessons/challenges/drills.toml"))
+    toml::from_str(kvorum_data_files::text("lessons/challenges/drills.toml"))
         .expect("drills.toml must be valid")
 });
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DrillFile {
-    pub(crate) asides: Vec<String>,
     pub(super) needs: BTreeMap<String, Need>,
     pub(super) briefs: Vec<Brief>,
 }

@@ -1,10 +1,8 @@
 //! Grades a drill, and records what the learner remembered.
 
-use kvorum_design_check::internal::{CheckEffort, ClaimStatus};
-use kvorum_quiz::internal::drills::{
-    PartSkill, drill_attempt, replaced_part_attempt, trace_attempt,
-};
-use kvorum_quiz::internal::provisional::awaiting_search;
+use kvorum_design_check::CheckEffort;
+use kvorum_quiz::drills::{PartSkill, drill_attempt, replaced_part_attempt, trace_attempt};
+use kvorum_quiz::provisional::awaiting_search;
 use kvorum_quiz::{Attempt, RecordError, StudyStore};
 use serde::{Deserialize, Serialize};
 
@@ -130,7 +128,7 @@ impl Drill {
                 steps: trace.steps,
             },
         ));
-        let held = goals.iter().filter(|it| it.status == ClaimStatus::Held);
+        let held = goals.iter().filter(|it| it.is_met());
         let met = held.count();
         let is_passed = met == goals.len();
         let awaits_search = *effort == CheckEffort::WithoutRandomRuns;
@@ -197,10 +195,7 @@ impl Drill {
                     &CheckEffort::WithoutRandomRuns,
                 )?,
             };
-            if results
-                .iter()
-                .any(|it| it.id == goal && it.status != ClaimStatus::Held)
-            {
+            if results.iter().any(|it| it.id == goal && !it.is_met()) {
                 forgotten.extend(PartNote::find(&part.name));
                 store = larger;
             }

@@ -3,7 +3,7 @@
 //! | Module | Job |
 //! |---|---|
 //! | `brief` | Reads the product briefs. |
-//! | `board` | Applies the learner's words to the store. |
+//! | `board` | Adds the parts that the learner names to the store. |
 //! | `grade` | Runs the store, finds the forgotten parts, and records them. |
 //! | `sheet` | Shows the learner's own stores, with what they remember of each part. |
 
@@ -15,15 +15,14 @@ pub(crate) mod sheet;
 use core::cmp::Reverse;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{find_part, part_table};
+use kvorum_design::{find_part, part_table};
 use kvorum_quiz::LESSON_COUNT;
-use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
+use kvorum_quiz::drills::{DrillHistory, PartSkill};
 use serde::{Deserialize, Serialize};
 
-use crate::store::answer::apply_answer;
 use crate::store::design::StoreDesign;
 use crate::trace::{RequestTrace, TraceStep, shuffle};
-use board::empty_store;
+use board::{answer_from_memory, empty_store};
 use brief::{Brief, DRILLS, Need, PartNote};
 use sheet::PartStanding;
 
@@ -129,8 +128,8 @@ impl Drill {
                 model = model.with_part(&part.name).unwrap_or(model);
             }
             if let Some(words) = &need.tuning {
-                model =
-                    StoreDesign::parse(&apply_answer(&model.drawing.to_toml(), words).text, "")?;
+                let tuned = answer_from_memory(&model.drawing.to_toml(), words, id.lesson);
+                model = StoreDesign::parse(&tuned.text, "")?;
             }
         }
         let listed = listing_order(needs.len(), id.round);

@@ -2,7 +2,7 @@
 
 use core::cmp::Reverse;
 
-use kvorum_quiz::internal::drills::{DrillHistory, PartSkill};
+use kvorum_quiz::drills::{DrillHistory, PartSkill};
 use serde::Serialize;
 
 use super::brief::{DRILLS, PartNote};
@@ -61,9 +61,8 @@ pub fn store_sheets(
     now_ms: i64,
 ) -> Vec<StoreSheet> {
     let built = progress.stores();
-    let (branches, trunk): (Vec<_>, Vec<_>) = built
-        .iter()
-        .partition(|it| progress.first_built(it.branch).is_some());
+    let (branches, trunk): (Vec<_>, Vec<_>) =
+        built.iter().partition(|it| progress.has_built(it.branch));
     // Before the fork, all three stores are the same one.
     let trunk = trunk
         .iter()

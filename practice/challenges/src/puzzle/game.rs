@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kvorum::NodeId;
-use kvorum_design_check::internal::{
+use kvorum_design_check::{
     Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, StoreMove, join_with_and,
 };
 

@@ -1,7 +1,7 @@
 //! Decides whether the latest move has reached a puzzle's goal, and says why an attempt hasn't.
 
 use kvorum::NodeId;
-use kvorum_design_check::internal::{Experiment, FIRST_VALUE, KeyState, MoveFacts, MoveKind};
+use kvorum_design_check::{Experiment, FIRST_VALUE, KeyState, MoveFacts, MoveKind};
 use serde::Deserialize;
 
 /// What the learner has to make happen. Most goals are about what the client saw.

@@ -8,13 +8,12 @@ mod view;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design_check::internal::SceneLens;
+use kvorum_design_check::SceneLens;
 use serde::Deserialize;
 
 use self::game::{Game, NODE_NAMES};
 use self::goal::{Judgment, PuzzleGoal};
 pub use self::view::{PuzzleRequest, PuzzleStatus, PuzzleView};
-use crate::challenge::CHALLENGE_DATA;
 
 /// The most moves in one attempt. A lower limit would reject textbook answers.
 const MOVES_MAX: usize = 8;
@@ -84,7 +83,7 @@ struct StoreFix {
 }
 
 static FILE: LazyLock<PuzzleFile> = LazyLock::new(|| {
-    let text = CHALLENGE_DATA.text("lessons/challenges/puzzles.toml");
+    let text = kvorum_data_files::text("lessons/challenges/puzzles.toml");
     toml::from_str(text).expect("puzzles.toml must be valid")
 });
 

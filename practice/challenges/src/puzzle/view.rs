@@ -1,8 +1,8 @@
 //! The one call that plays a puzzle. It keeps no state, so a request has all the moves so far.
 
 use kvorum::node::ReplicationMode;
-use kvorum_design_check::internal::{ExperimentRun, MoveKind, SceneLens, join_with_and};
-use kvorum_quiz::internal::path::record_puzzle;
+use kvorum_design_check::{ExperimentRun, MoveKind, SceneLens, join_with_and};
+use kvorum_quiz::path::record_puzzle;
 use kvorum_quiz::{RecordError, StudyStore};
 use serde::{Deserialize, Serialize};
 

@@ -4,16 +4,15 @@ use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{ChallengeStory, CourseWords, DesignDrawing, split_words};
-use kvorum_quiz::internal::challenges::{StoreBranch, branch_of, branch_path};
+use kvorum_design::DesignDrawing;
+use kvorum_quiz::challenges::{StoreBranch, branch_of, branch_path};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::choice::{Choice, Question};
+use super::answer::Substitute;
+use super::choice::Question;
 use super::design::StoreDesign;
 use super::goal::StoreGoal;
-use crate::challenge::CHALLENGE_DATA;
-use crate::drill::brief::DRILLS;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -23,7 +22,6 @@ pub(crate) struct StoreCourse {
     pub(crate) stores: BTreeMap<StoreBranch, String>,
     #[serde(rename = "finished")]
     _finished: IgnoredAny,
-    pub(super) standing: Vec<Choice>,
     pub(super) questions: BTreeMap<String, Question>,
     pub(crate) goals: BTreeMap<String, StoreGoal>,
     pub(crate) challenges: BTreeMap<String, CourseStage>,
@@ -48,6 +46,7 @@ pub struct CourseStage {
     pub gives_up: Vec<String>,
     /// Whether the question is what to remove, so that a part's name means its removal.
     pub(super) asks_for_removal: bool,
+    pub(super) substitutes: Vec<Substitute>,
     pub hints: [String; 2],
     pub say: String,
     /// The words of each answer that passes, with the reason. The first one builds the model.
@@ -66,29 +65,8 @@ impl CourseStage {
     }
 }
 
-/// Returns the words with which the reader finds the topic of an answer.
-#[must_use]
-pub fn course_words() -> &'static CourseWords {
-    static WORDS: LazyLock<CourseWords> = LazyLock::new(|| {
-        let stories = COURSE.challenges.values().map(|stage| {
-            let goals = stage.goals.iter().map(|it| &COURSE.goals[it].text);
-            let [first, second] = &stage.hints;
-            ChallengeStory {
-                id: stage.id.clone(),
-                told: Vec::from_iter(goals.chain([&stage.story]).flat_map(|it| split_words(it))),
-                subject: split_words(&format!("{} {first} {second} {}", stage.story, stage.say)),
-            }
-        });
-        CourseWords {
-            stories: stories.collect(),
-            asides: DRILLS.asides.clone(),
-        }
-    });
-    &WORDS
-}
-
 pub(crate) static COURSE: LazyLock<StoreCourse> = LazyLock::new(|| {
-    let text = CHALLENGE_DATA.text("lessons/challenges/data/store-course.toml");
+    let text = kvorum_data_files::text("lessons/challenges/data/store-course.toml");
     let mut course: StoreCourse = toml::from_str(text).expect("store-course.toml must be valid");
     course
         .goals
@@ -128,7 +106,7 @@ pub(super) fn build_model(stages: &[&CourseStage]) -> StoreDesign {
             }
             Some((last, earlier)) => {
                 let mut design = build_model(earlier);
-                design.answer(&last.answers[0].0, &last.id);
+                design.answer_listed(&last.answers[0].0, last);
                 design
             }
         };
@@ -143,7 +121,7 @@ pub fn part_origins(branch: StoreBranch) -> BTreeMap<&'static str, &'static str>
     let (mut design, mut origins) = (build_model(&[]), BTreeMap::new());
     for stage in course_stages(branch, "") {
         let before = design.clone();
-        design.answer(&stage.answers[0].0, &stage.id);
+        design.answer_listed(&stage.answers[0].0, stage);
         let added = design.parts_beyond(&before).into_iter();
         origins.extend(added.map(|it| (it.name.as_str(), stage.id.as_str())));
     }

@@ -2,11 +2,12 @@
 
 use core::ops::{Deref, DerefMut};
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, DesignDrawing, EditedStore, PARTS_SETTING, PartLookup, StoreEdit, look_up_part,
-    substitute_notes,
 };
 
+use super::answer::with_substitutes;
+use super::course::COURSE;
 use crate::challenge::{DESIGN_CHARS_MAX, without_workload};
 
 #[derive(Clone, Debug)]
@@ -39,10 +40,10 @@ impl StoreDesign {
         }
     }
 
-    /// Reads a file. An entry of `parts` that isn't a name is read as an answer to the challenge with this ID.
+    /// Reads a file. An idea in `parts` gives way to what runs for it in the challenge with this ID.
     pub(crate) fn parse(text: &str, challenge: &str) -> Result<Self, String> {
-        let written = DesignDrawing::parse(text).map_err(|it| it.message)?;
-        let (mut drawing, mut answers) = (written.clone(), Vec::new());
+        let mut drawing = DesignDrawing::parse(text).map_err(|it| it.message)?;
+        let (stage, mut ideas) = (COURSE.challenges.get(challenge), Vec::new());
         for list in drawing
             .boxes
             .iter_mut()
@@ -52,23 +53,17 @@ impl StoreDesign {
                 .split(',')
                 .map(|it| it.trim().to_owned())
                 .filter(|it| !it.is_empty());
-            let (unclear, names): (Vec<_>, Vec<_>) = entries.partition(|it| {
-                matches!(look_up_part(it), PartLookup::Unclear { .. })
-                    || !substitute_notes(it, challenge).is_empty()
+            let (own, names): (Vec<_>, Vec<_>) = entries.partition(|it| {
+                let (_, notes) = with_substitutes(&[StoreEdit::Add(it.clone())], stage);
+                !notes.is_empty()
             });
-            answers.extend(unclear);
+            ideas.extend(own.into_iter().map(StoreEdit::Add));
             *list = names.join(", ");
         }
         let mut design = Self::new(drawing.clone())
             .or_else(|problem| Self::with_implied_parts(drawing, challenge).ok_or(problem))?;
-        let mut substitutions = Vec::new();
-        for answer in answers {
-            let notes = substitute_notes(&answer, challenge);
-            if !design.answer(&answer, challenge).is_changed && notes.is_empty() {
-                return Self::new(written);
-            }
-            substitutions.extend(notes);
-        }
+        let (edits, substitutions) = with_substitutes(&ideas, stage);
+        design.apply(&edits);
         design.substitutions = substitutions;
         Ok(design)
     }
@@ -85,12 +80,9 @@ impl StoreDesign {
             settings.extend((!is_kept).then(|| (name.clone(), value.clone())));
             is_kept
         });
-        let (mut design, edits) = (
-            Self::new(drawing).ok()?,
-            Vec::from_iter(settings.into_iter().map(|it| StoreEdit::Set(it.0, it.1))),
-        );
+        let mut design = Self::new(drawing).ok()?;
         let listed = design.parts();
-        design.apply(&edits, true);
+        design.set(Vec::from_iter(settings.iter().map(|it| (&*it.0, &*it.1))));
         let parts = design.parts();
         (!challenge.is_empty() && parts != listed && listed.iter().all(|it| parts.contains(it)))
             .then_some(design)
@@ -106,6 +98,22 @@ impl StoreDesign {
                 "This challenge is about the inside of the store. Remove '{}', and change the store's parts.",
                 other.name()
             ));
+        }
+        for entry in self.graph.boxes[self.index]
+            .unrun
+            .iter()
+            .map(|it| &it.entry)
+        {
+            if let PartLookup::Unclear { nearest } = look_up_part(entry) {
+                let names = Vec::from_iter(nearest.iter().map(|it| format!("'{}'", it.name)));
+                let examples = match names.is_empty() {
+                    true => String::new(),
+                    false => format!(", such as {}", names.join(" or ")),
+                };
+                return Err(format!(
+                    "The store's parts include '{entry:.60}', which isn't a part. Write a part's name{examples}."
+                ));
+            }
         }
         let DesignDrawing {
             claims,
@@ -123,6 +131,25 @@ impl StoreDesign {
                 "A challenge's design can have {DESIGN_CHARS_MAX} characters. Shorten the names."
             )),
         }
+    }
+
+    /// Returns this store with one copy of each key, unless it has only one already.
+    pub(super) fn with_one_copy(&self) -> Option<Self> {
+        let mut drawing = (self.replication() > 1).then(|| self.drawing.clone())?;
+        drawing.remove_part(self.id(), "replication").ok()?;
+        Self::new(drawing).ok()
+    }
+
+    /// Returns this store without Raft or a primary, if it has either.
+    pub(super) fn without_leader(&self) -> Option<Self> {
+        let mut drawing = self.drawing.clone();
+        drawing
+            .remove_part(
+                self.id(),
+                ["raft", "primary"].into_iter().find(|it| self.has(it))?,
+            )
+            .ok()?;
+        Self::new(drawing).ok()
     }
 
     /// Returns this store with enough nodes for one zone to hold all of a key's replicas, unless it has that many or states

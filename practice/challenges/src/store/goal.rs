@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{EditedStore, RecentResults, SystemClaim};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, ClaimFinding, ClaimStatus, RequirementResult, check, is_canceled,
+use kvorum_design::{EditedStore, RecentResults, SystemClaim};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, CheckResult, ClaimVerdict, StoreStory, check, is_canceled,
     measure_figure, retell_with_story, search_requirement, store_requirements,
 };
 use serde::Deserialize;
@@ -35,6 +35,8 @@ pub(crate) struct StoreGoal {
     stories: Vec<String>,
     /// Whether a zone has enough nodes for all of a key's replicas, however many there are.
     has_large_zones: bool,
+    /// Whether the run has one copy of each key. Replicas raise the average, which would hide an uneven ring.
+    pub(super) has_one_copy: bool,
 }
 
 impl StoreGoal {
@@ -43,20 +45,22 @@ impl StoreGoal {
         if let Some(result) = RECENT_RESULTS.get(&key) {
             return result;
         }
-        let (run, finding) = match self.run(design, effort) {
-            Ok((run, finding)) => (Ok(run), finding),
-            Err(problem) => (Err(problem), None),
-        };
+        let checked = self.check(design, effort);
+        let is_claim = checked.is_ok() && self.figure.is_none();
+        let mut result = checked.unwrap_or_else(|problem| CheckResult::untested(&problem));
+        let mut detail =
+            (result.story.as_ref()).map_or_else(|| result.summary(), |it| it.summary.clone());
+        if self.has_one_copy && design.replication() > 1 {
+            detail += " This run keeps one copy of each key.";
+        }
+        result.story.take_if(|it| it.script.is_empty());
         let result = GoalResult {
             id: self.id.clone(),
             text: self.text.clone(),
             is_new: false,
-            status: run.as_ref().map_or(ClaimStatus::Untested, |it| it.status),
-            detail: run
-                .as_ref()
-                .map_or_else(String::clone, |it| it.summary.clone()),
-            finding,
-            run: run.ok().filter(|it| !it.script.is_empty()),
+            is_claim,
+            detail,
+            result,
         };
         if !is_canceled() {
             RECENT_RESULTS.insert(key, result.clone());
@@ -71,66 +75,55 @@ impl StoreGoal {
         effort: &CheckEffort,
         is_new: bool,
     ) -> GoalResult {
-        let mut result = self.judge(design, effort);
-        let is_watched = is_new || result.status == ClaimStatus::Fell;
-        // A claim's result has its story already.
-        if let Some(run) = &mut result.run
-            && is_watched
-            && self.claim.is_none()
-            && let Some(told) = self.retell(design, run)
-        {
-            *run = told;
-        }
-        if let Some(run) = result.run.as_mut().filter(|_| is_watched) {
-            run.narrate();
+        let mut goal = self.judge(design, effort);
+        let is_watched = is_new || goal.result.status == ClaimVerdict::Fails;
+        if let Some(story) = goal.result.story.as_mut().filter(|_| is_watched) {
+            // A claim's result has its story already.
+            if self.claim.is_none()
+                && let Some(told) = self.retell(design, story)
+            {
+                *story = told;
+            }
+            story.narrate();
             if let Some(requirement) = store_requirements().iter().find(|it| it.id == self.id) {
-                requirement.explain_story(&design.graph, design.index, run);
+                requirement.explain_story(&design.graph, design.index, story);
             }
         }
-        GoalResult { is_new, ..result }
+        GoalResult { is_new, ..goal }
     }
 
     /// A figure is measured over many keys, which no scene can draw, so a missed one gets the story of a single key.
-    pub(super) fn retell_missed_figure(&self, design: &StoreDesign, result: &mut GoalResult) {
-        if let Some(run) = &mut result.run
+    pub(super) fn retell_missed_figure(&self, design: &StoreDesign, result: &mut CheckResult) {
+        if let Some(story) = &mut result.story
             && self.figure.is_some()
-            && result.status == ClaimStatus::Fell
-            && let Some(told) = self.retell(design, run)
+            && result.status == ClaimVerdict::Fails
+            && let Some(told) = self.retell(design, story)
         {
-            *run = told;
-            run.narrate();
+            *story = told;
+            story.narrate();
         }
     }
 
-    fn retell(&self, design: &StoreDesign, run: &RequirementResult) -> Option<RequirementResult> {
+    fn retell(&self, design: &StoreDesign, run: &StoreStory) -> Option<StoreStory> {
         let result = (run, self.figure.is_some());
         let mut stories = self.stories.iter();
         stories.find_map(|it| retell_with_story(&design.graph, design.index, it, result))
     }
 
-    /// Returns the run to show, and the result of the search unless the goal is a figure.
-    fn run(
-        &self,
-        design: &StoreDesign,
-        effort: &CheckEffort,
-    ) -> Result<(RequirementResult, Option<ClaimFinding>), String> {
+    /// Returns the judge's result, with the story to show.
+    fn check(&self, design: &StoreDesign, effort: &CheckEffort) -> Result<CheckResult, String> {
         let larger = self.has_large_zones.then(|| design.with_large_zones());
-        let larger = larger.flatten();
-        let EditedStore { graph, index, .. } = &larger.as_ref().unwrap_or(design).store;
+        let single = self.has_one_copy.then(|| design.with_one_copy());
+        let tested = larger.or(single).flatten();
+        let EditedStore { graph, index, .. } = &tested.as_ref().unwrap_or(design).store;
         if let Some(figure) = &self.figure {
-            let (_, result) = measure_figure(graph, *index, figure, self.limit)
-                .ok_or("A store has no such figure.")?;
-            return Ok((result, None));
+            let result = measure_figure(graph, *index, figure, self.limit);
+            return Ok(result.ok_or("A store has no such figure.")?);
         }
         let Some(claim) = &self.claim else {
             let requirement = store_requirements().iter().find(|it| it.id == self.id);
-            let (result, verdict) = search_requirement(
-                graph,
-                *index,
-                requirement.ok_or("A store has no such requirement.")?,
-                effort,
-            );
-            return Ok((result, Some(verdict.into())));
+            let requirement = requirement.ok_or("A store has no such requirement.")?;
+            return Ok(search_requirement(graph, *index, requirement, effort));
         };
         let mut drawing = without_workload(&design.drawing);
         for (name, kind) in &self.operations {
@@ -141,34 +134,23 @@ impl StoreGoal {
             effort: effort.clone(),
             ..CheckContext::default()
         };
-        let verdict = check(
+        let mut result = check(
             &graph,
             &SystemClaim::parse(claim, &graph)?,
             &context,
             &mut || {},
         );
-        let mut result = RequirementResult::from_search(&verdict);
-        match (
-            self.retell(design, &result),
-            verdict.status,
-            &verdict.example,
-        ) {
-            (Some(story), ..) => result = story,
+        let mut story = StoreStory::from_search(&result);
+        match (self.retell(design, &story), result.status, &result.example) {
+            (Some(told), ..) => story = told,
             // The page narrates a script without steps from its recording.
-            (None, ClaimStatus::Fell, Some(run)) if result.steps.is_empty() => {
-                result.summary = format!("{} {}", run.title, run.why);
-                (result.script, result.failing_line) = (run.script.clone(), run.step);
+            (None, ClaimVerdict::Fails, Some(run)) if story.steps.is_empty() => {
+                story.summary = format!("{} {}", run.title, run.why);
+                (story.script, story.failing_line) = (run.script.clone(), run.step);
             }
             _ => {}
         }
-        Ok((result, Some(verdict.into())))
+        result.story = Some(story);
+        Ok(result)
     }
-}
-
-/// Returns the first goal whose story a design fails. The learner waits for this, so it runs no search.
-pub(super) fn first_unmet(goals: &[&StoreGoal], design: &StoreDesign) -> Option<GoalResult> {
-    let mut results = goals
-        .iter()
-        .map(|it| it.judge(design, &CheckEffort::WithoutRandomRuns));
-    results.find(|it| it.status != ClaimStatus::Held)
 }

@@ -1,7 +1,7 @@
 //! The hints and the model answer. Neither needs a run, because the course's answer passes after any try.
 
 use super::StoreChallenge;
-use super::answer::{AnswerEdit, answer_in};
+use super::answer::AnswerEdit;
 use super::course::build_model;
 use crate::challenge::{HINT_COUNT, HintStyle};
 
@@ -34,7 +34,7 @@ impl StoreChallenge {
     /// Returns the course's own answer, and what it changes in the store that the challenge opens with.
     pub(crate) fn model_answer(&self) -> (String, AnswerEdit) {
         let words = self.stage.answers[0].0.clone();
-        let edit = answer_in(&self.opening_text(), &words, &self.stage.id);
+        let edit = self.stage.apply_model(&self.opening_text());
         (words, edit)
     }
 

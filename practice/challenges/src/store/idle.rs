@@ -1,7 +1,7 @@
 //! Keeps a challenge's store free of parts that have nothing to do.
 
-use kvorum_design::internal::{PartSpec, StoreEdit, find_parts};
-use kvorum_quiz::internal::challenges::branch_of;
+use kvorum_design::{PartSpec, StoreEdit, find_parts};
+use kvorum_quiz::challenges::branch_of;
 
 use super::course::{build_model, course_stages};
 use super::design::StoreDesign;
@@ -10,10 +10,10 @@ impl StoreDesign {
     /// Makes the edits of an answer to a challenge, and returns the notes on them.
     ///
     /// The store's idle parts leave. A part of the course so far returns if the edits give it work again, so that a learner
-    /// can take back a wrong answer in words.
+    /// can take back a wrong answer.
     pub(super) fn apply_in_challenge(&mut self, edits: &[StoreEdit], id: &str) -> Vec<String> {
         let before = self.clone();
-        let mut notes = self.apply(edits, true);
+        let mut notes = self.apply(edits);
         if self.changes_since(&before).is_empty() {
             return notes;
         }
@@ -21,7 +21,7 @@ impl StoreDesign {
         if !returning.is_empty() {
             let additions = returning.iter().map(|it| StoreEdit::Add(it.name.clone()));
             *self = before.clone();
-            notes = self.apply(&[edits.to_vec(), additions.collect()].concat(), true);
+            notes = self.apply(&[edits.to_vec(), additions.collect()].concat());
             let back = returning.iter().filter(|it| self.has(&it.name));
             notes.extend(back.map(|it| format!("The store needs {} again.", it.name)));
         }

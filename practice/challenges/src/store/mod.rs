@@ -4,20 +4,18 @@
 //! |---|---|
 //! | `course` | Reads the stories and the model answers. |
 //! | `design` | Reads the learner's design. |
-//! | `answer` | Changes it as the design crate's reader understands the learner's words. |
+//! | `answer` | Applies the edits of an answer to it. |
 //! | `taught` | Keeps a reply to what the course has taught so far. |
 //! | `idle` | Removes the parts that an answer leaves with nothing to do. |
-//! | `doubt` | Finds the answers that have to be confirmed. |
-//! | `exchange`, `choice` | Ask something back, and read the learner's choice. |
+//! | `exchange`, `choice` | Offer the options, and read the learner's pick. |
 //! | `goal` | Checks one requirement. |
 //! | `tries` | Chooses the store that an answer applies to, so that no guess spoils a later one. |
 //! | `hint` | Gives the hints and the model answer. |
 
 pub(crate) mod answer;
-pub(crate) mod choice;
+mod choice;
 pub(crate) mod course;
 pub(crate) mod design;
-mod doubt;
 pub(crate) mod exchange;
 mod goal;
 mod hint;
@@ -25,17 +23,17 @@ mod idle;
 mod taught;
 mod tries;
 
-use kvorum_design::internal::{DesignGraph, PartSpec, part_table};
-use kvorum_design_check::internal::{CheckEffort, join_with_and};
+use kvorum_design::DesignGraph;
+use kvorum_design_check::{CheckEffort, join_with_and};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use crate::challenge::{DesignOrigin, OpeningDesign, without_workload};
 use crate::search::describe_refutation;
 use crate::verdict::{ChallengeDebrief, ChallengeVerdict, GoalResult, ReportedCosts};
 use course::{COURSE, CourseStage, build_model};
 use design::StoreDesign;
-use goal::{StoreGoal, first_unmet};
+use goal::StoreGoal;
 use tries::RECENT_TRIES_MAX;
 
 /// The workload behind a verdict's load run and costs. Even the first store, one server's memory, can carry it.
@@ -105,8 +103,8 @@ pub fn judge_store(
 
 /// Replaces the run of each missed figure in the results of [`judge_store`] with one that a scene can draw.
 pub(crate) fn retell_missed_figures(design: &StoreDesign, results: &mut [GoalResult]) {
-    for result in results {
-        COURSE.goals[&result.id].retell_missed_figure(design, result);
+    for goal in results {
+        COURSE.goals[&goal.id].retell_missed_figure(design, &mut goal.result);
     }
 }
 
@@ -149,9 +147,24 @@ impl StoreChallenge {
         (without_workload(&design.drawing).to_toml() == refuted.text).then_some(&refuted.goal)
     }
 
+    /// Returns the store that a goal tests, if it isn't the learner's whole design. Kvorum runs leaders on equal partitions,
+    /// which would make a leader the fix for an uneven ring.
+    fn narrow_to(&self, goal: &StoreGoal, design: &StoreDesign) -> Option<StoreDesign> {
+        let is_about_ring = goal.has_one_copy && self.stage.goals.contains(&goal.id);
+        is_about_ring.then(|| design.without_leader())?
+    }
+
+    /// Returns the first goal whose story a design fails. The learner waits for this, so it runs no search.
     fn first_unmet(&self, design: &StoreDesign) -> Option<GoalResult> {
+        let mut results = self.goals().into_iter().map(|goal| {
+            let narrowed = self.narrow_to(goal, design);
+            goal.judge(
+                narrowed.as_ref().unwrap_or(design),
+                &CheckEffort::WithoutRandomRuns,
+            )
+        });
         let known = self.known_failure(design).cloned();
-        known.or_else(|| first_unmet(&self.goals(), design))
+        known.or_else(|| results.find(|it| !it.is_met()))
     }
 
     /// Returns whether the design in `text` passes, as far as Kvorum knows without a search.
@@ -179,36 +192,12 @@ impl StoreChallenge {
         ))
     }
 
-    /// Returns the sentences that say what the course's answer to the previous challenge changed.
-    pub(crate) fn inherited_changes(&self) -> Vec<String> {
-        let earlier = &self.path[..self.path.len().saturating_sub(2)];
-        self.before.changes_since(&build_model(earlier))
-    }
-
     /// Returns the sentences that say how the design in `text` differs from the opening one.
     pub(crate) fn changes(&self, text: &str) -> Vec<String> {
         let design = self.read(text);
         design
             .map(|it| it.changes_since(&self.before))
             .unwrap_or_default()
-    }
-
-    /// Returns the parts that the known answers and mistakes would add.
-    pub(crate) fn tray(&self) -> Vec<&'static PartSpec> {
-        let (own, mut offered) = (self.before.parts(), Vec::new());
-        for (words, _) in self.stage.answers.iter().chain(&self.stage.mistakes) {
-            let mut design = self.before.clone();
-            design.answer(words, &self.stage.id);
-            offered.extend(design.parts().into_iter().filter(|it| !own.contains(it)));
-        }
-        // The rest of their groups keep the tray from giving the answer away.
-        let others = part_table()
-            .parts
-            .iter()
-            .filter(|it| !it.is_built_in && !own.contains(it));
-        others
-            .filter(|part| offered.iter().any(|it| it.group == part.group))
-            .collect()
     }
 
     fn read(&self, text: &str) -> Result<StoreDesign, String> {
@@ -232,7 +221,10 @@ impl StoreChallenge {
                     is_new,
                     ..goal.clone()
                 },
-                _ => it.judge_for_replay(&design, effort, is_new),
+                _ => {
+                    let narrowed = self.narrow_to(it, &design);
+                    it.judge_for_replay(narrowed.as_ref().unwrap_or(&design), effort, is_new)
+                }
             }
         });
         let reasons = |all: &[(String, String)]| all.iter().map(|it| it.1.clone()).collect();
@@ -307,7 +299,7 @@ impl StoreChallenge {
     fn known_solutions(&self) -> impl Iterator<Item = StoreDesign> {
         self.stage.answers.iter().map(|(words, _)| {
             let mut design = self.before.clone();
-            design.answer(words, &self.stage.id);
+            design.answer_listed(words, self.stage);
             design
         })
     }

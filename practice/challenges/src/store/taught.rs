@@ -1,24 +1,24 @@
 //! Keeps a challenge's replies to the parts that the course has reached. The notes on parts and ideas also serve the
 //! whiteboard, where they name any part and quote the settings of a design file.
 
-use kvorum_design::internal::{PartSpec, mentioned_parts};
+use kvorum_design::{PartSpec, mentioned_parts};
 
 use super::course::CourseStage;
 
-impl CourseStage {
-    /// Returns whether a part is from this challenge's lesson or an earlier one.
-    pub(super) fn has_taught(&self, part: &PartSpec) -> bool {
-        let number = part.lesson.split('-').next().map(str::parse::<u8>);
-        number.is_some_and(|it| it.is_ok_and(|it| it <= self.lesson))
-    }
+/// Returns whether a part is from this lesson or an earlier one.
+pub(super) fn is_taught_by(part: &PartSpec, lesson: u8) -> bool {
+    let number = part.lesson.split('-').next().map(str::parse::<u8>);
+    number.is_some_and(|it| it.is_ok_and(|it| it <= lesson))
+}
 
+impl CourseStage {
     /// Returns a note without the sentences that quote a setting or name a later part. The `known` parts are the
     /// store's own and those that the learner has named.
     pub(super) fn keep_taught(&self, note: &str, known: &[&PartSpec]) -> String {
         let is_plain = |sentence: &&str| {
             let mut parts = mentioned_parts(sentence).into_iter();
             !quotes_setting(sentence)
-                && parts.all(|it| self.has_taught(it.part) || known.contains(&it.part))
+                && parts.all(|it| is_taught_by(it.part, self.lesson) || known.contains(&it.part))
         };
         let kept = note.split_inclusive(". ").filter(is_plain);
         String::from_iter(kept).trim_end().to_owned()

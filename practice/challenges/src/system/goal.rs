@@ -1,8 +1,8 @@
 //! The goals of a system challenge. The judge decides whether a design meets each one.
 
-use kvorum_design::internal::{DesignGraph, SystemClaim, format_dollars};
-use kvorum_design_check::internal::{
-    CheckContext, CheckEffort, ClaimFinding, ClaimStatus, FaultClass, LoadDemand, LoadMeasure,
+use kvorum_design::{DesignGraph, SystemClaim, format_dollars};
+use kvorum_design_check::{
+    CheckContext, CheckEffort, CheckResult, ClaimVerdict, FaultClass, LoadDemand, LoadMeasure,
     LoadVerdict, check,
 };
 use kvorum_estimator::Catalog;
@@ -41,17 +41,26 @@ pub(crate) struct NeededFault {
 
 impl GoalResult {
     pub(super) fn new(text: String, (is_met, detail): LoadVerdict) -> Self {
+        let status = match is_met {
+            true => ClaimVerdict::Holds,
+            false => ClaimVerdict::Fails,
+        };
+        Self::from_result(text, CheckResult::new(status, &detail))
+    }
+
+    fn from_result(text: String, mut result: CheckResult) -> Self {
+        let detail = match (result.status, &result.example) {
+            (ClaimVerdict::Fails, Some(run)) => format!("{} {}", run.title, run.why),
+            _ => result.summary(),
+        };
+        result.claim.clone_from(&text);
         Self {
             id: text.clone(),
             text,
             is_new: true,
-            run: None,
-            status: match is_met {
-                true => ClaimStatus::Held,
-                false => ClaimStatus::Fell,
-            },
+            is_claim: false,
             detail,
-            finding: None,
+            result,
         }
     }
 }
@@ -95,9 +104,8 @@ impl ChallengeGoal {
                 .judge(load, demand, limit)
                 .map(|it| GoalResult::new(self.text(), it)),
         };
-        result.unwrap_or_else(|reason| GoalResult {
-            status: ClaimStatus::Untested,
-            ..GoalResult::new(self.text(), (false, reason))
+        result.unwrap_or_else(|reason| {
+            GoalResult::from_result(self.text(), CheckResult::untested(&reason))
         })
     }
 
@@ -124,9 +132,9 @@ impl ChallengeGoal {
                     .ok_or_else(|| format!("There is no fault '{id}' to waive."))?,
             );
         }
-        let finding = ClaimFinding::from(check(graph, &claim, &context, &mut || {}));
+        let finding = check(graph, &claim, &context, &mut || {});
         if let Some(needed) = needs
-            && finding.status == ClaimStatus::Held
+            && finding.status == ClaimVerdict::Holds
             && !finding
                 .faults
                 .iter()
@@ -134,14 +142,9 @@ impl ChallengeGoal {
         {
             return Err(needed.otherwise.clone());
         }
-        let detail = match (finding.status, &finding.example) {
-            (ClaimStatus::Fell, Some(run)) => format!("{} {}", run.title, run.why),
-            _ => finding.summary.clone(),
-        };
         Ok(GoalResult {
-            status: finding.status,
-            finding: Some(finding),
-            ..GoalResult::new(self.text(), (false, detail))
+            is_claim: true,
+            ..GoalResult::from_result(self.text(), finding)
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings, find_preset};
+use kvorum_design::{DesignDrawing, DrawnArrow, DrawnBox, WrittenSettings, find_preset};
 
 use super::SystemChallenge;
 use super::offer::{REGIONS, TABLE, default_value, is_same};

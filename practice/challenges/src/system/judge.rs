@@ -1,10 +1,10 @@
 //! Runs a design against a challenge. Only the runs decide, so any design that meets every goal passes.
 
-use kvorum_design::internal::{BehaviorKind, DesignDrawing, DesignGraph};
-use kvorum_design_check::internal::{CheckEffort, LoadDemand, judge_budget};
+use kvorum_design::{BehaviorKind, DesignDrawing, DesignGraph};
+use kvorum_design_check::{CheckEffort, LoadDemand, judge_budget};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use super::goal::{CAPACITY_GOAL, ChallengeGoal, budget_goal};
 use super::{KnownDesign, SystemChallenge};

@@ -11,11 +11,11 @@ mod table_goal;
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{DesignDrawing, WrittenSettings};
+use kvorum_design::{DesignDrawing, WrittenSettings};
 use serde::Deserialize;
 use toml::{Table, Value};
 
-use crate::challenge::{CHALLENGE_DATA, without_workload};
+use crate::challenge::without_workload;
 use goal::ChallengeGoal;
 use offer::{ChallengeOffer, WrittenOffer};
 
@@ -87,7 +87,7 @@ impl SystemChallenge {
     pub fn load(id: &str, round: u32) -> Result<Self, String> {
         let (name, mut files) = (
             format!("{id}.toml"),
-            CHALLENGE_DATA.texts_in("lessons/challenges/data/"),
+            kvorum_data_files::texts_in("lessons/challenges/data/"),
         );
         let (_, text) = files
             .find(|it| it.0 == name)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     ArrowOptions, BehaviorKind, BoxPreset, OptionRange, OptionSpec, RegionOptions, TableOptions,
     find_preset,
 };
@@ -51,15 +51,6 @@ impl ChallengeOffer {
             }
         }
         Ok(offer)
-    }
-
-    /// Returns the path of each setting, such as `store.zones`.
-    #[must_use]
-    pub fn setting_paths(&self) -> Vec<String> {
-        let owners = self.settings.iter();
-        owners
-            .flat_map(|(owner, all)| all.keys().map(move |name| format!("{owner}.{name}")))
-            .collect()
     }
 
     pub(crate) fn presets(&self) -> impl Iterator<Item = &'static BoxPreset> {

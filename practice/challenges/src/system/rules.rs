@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BehaviorKind, BoxIndex, BoxPreset, DesignDrawing, DesignGraph, GraphBox, WrittenSettings,
     find_preset,
 };

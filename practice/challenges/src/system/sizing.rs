@@ -1,8 +1,8 @@
 //! Sizes the machines of a challenge that isn't about sizing. A count in the starting design is part of its story.
 
-use kvorum_design::internal::{AUTO_NODES, BehaviorKind, DesignDrawing, DesignGraph};
+use kvorum_design::{AUTO_NODES, BehaviorKind, DesignDrawing, DesignGraph};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::size_graph;
+use kvorum_load_model::size_graph;
 
 use super::SystemChallenge;
 

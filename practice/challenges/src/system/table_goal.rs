@@ -1,6 +1,6 @@
 //! The goals about a design's tables. They follow from the keys, because a run is too short to show a partition's growth.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     AccessKind, DesignGraph, OptionRange, TableAccess, format_bytes, format_count,
 };
 use serde::Deserialize;

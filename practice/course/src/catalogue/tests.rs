@@ -27,7 +27,7 @@ fn every_lesson_has_text_labs_and_a_cheat_sheet() {
 #[test]
 fn every_lesson_file_is_inside_its_lesson_directory() {
     for lesson in chapters() {
-        let mut files = lesson.files.iter();
+        let mut files = lesson.files().into_iter();
         assert!(files.all(|(path, _)| path.starts_with(&lesson.folder())));
     }
 }

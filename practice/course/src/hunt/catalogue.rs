@@ -11,13 +11,9 @@ use serde::{Deserialize, Deserializer};
 /// The name of the folder that holds the learner's bug hunt scripts.
 pub const HUNTS: &str = "kvorum-hunts";
 
-macro_rules! texts {
-    ($($path:literal),* $(,)?) => { [$(($path, include_str!(concat!("../../", $path)))),*] };
-}
-
-/// The path and contents of each hunt's file. A hunt's number is its 1-based position in this list. The number is
+/// The path of each hunt's file in `lessons/`. A hunt's number is its 1-based position in this list. The number is
 /// part of the learner's file name, so a new hunt goes at the end.
-const TEXTS: [(&str, &str); 14] = texts![
+const PATHS: [&str; 14] = [
     "05-lsm-tree/hunts/morning-after.toml",
     "02-consistent-hashing/hunts/one-of-five.toml",
     "04-consistency/hunts/just-saved.toml",
@@ -141,11 +137,12 @@ impl Hunt {
 #[must_use]
 pub fn hunts() -> &'static [Hunt] {
     static ALL: LazyLock<Vec<Hunt>> = LazyLock::new(|| {
-        let read = |(number, (path, text)): (usize, (&str, &str))| {
+        let read = |(number, path): (usize, &str)| {
+            let text = kvorum_data_files::text(&format!("lessons/{path}"));
             let hunt: Hunt = toml::from_str(text).unwrap_or_else(|wrong| panic!("{path}: {wrong}"));
             Hunt { number, ..hunt }
         };
-        (1..).zip(TEXTS).map(read).collect()
+        (1..).zip(PATHS).map(read).collect()
     });
     &ALL
 }

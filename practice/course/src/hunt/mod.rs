@@ -18,5 +18,3 @@ mod report;
 pub use catalogue::{HUNTS, Hunt, Wrong, find, hunts, overview};
 pub use judge::{Judged, Played, Verdict, judge, judge_until, play, run_incident_script};
 pub use report::HuntReport;
-
-pub use crate::compat::aliases::hunt::incident;

@@ -112,6 +112,7 @@ impl Hunt {
             }),
             forecast: None,
             exam: false,
+            missed: Vec::new(),
         }
     }
 

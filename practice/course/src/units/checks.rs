@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use kvorum_quiz::concepts::concepts;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::concepts::concepts;
 
 use super::parse::{Step, Unit};
 use super::{LessonSource, PathError};

@@ -1,5 +1,7 @@
 //! Estimates how long a unit takes. The rates are assumptions, and haven't been measured with learners.
 
+use std::collections::BTreeSet;
+
 use super::PathError;
 use super::parse::{Step, Unit};
 use super::steps::summary_of;
@@ -14,28 +16,31 @@ const LAB_SECONDS: usize = 90;
 const WATCHED_LAB_SECONDS: usize = 30;
 /// The worked interview's board is the picture of the previous step, with a few more shapes.
 const BOARD_SECONDS: usize = 5;
-const OWN_ANSWER_SECONDS: usize = 15;
+const NEW_CARD_SECONDS: usize = 90;
+const REPEATED_CARD_SECONDS: usize = 60;
 const CHALLENGE_SECONDS: usize = 180;
-const FOLLOW_UP_SECONDS: usize = 120;
 const QUESTION_SECONDS: usize = 60;
-const DRILL_SECONDS: usize = 420;
 
-/// Returns the unit's length to the nearest minute, and rejects a unit that is too long for one sitting.
-pub(super) fn unit_minutes(unit: &Unit<'_>) -> Result<usize, PathError> {
+/// Returns the unit's length to the nearest minute, and rejects a unit that is too long for one sitting. `asked` has
+/// the names of the earlier units' cards, and gains this unit's.
+pub(super) fn unit_minutes(
+    unit: &Unit<'_>,
+    asked: &mut BTreeSet<String>,
+) -> Result<usize, PathError> {
     let steps = unit.steps.iter().map(|step| match step {
         Step::Challenge { .. } => CHALLENGE_SECONDS,
         Step::Section(section) => reading_seconds(&section.text),
         Step::Question(_) => QUESTION_SECONDS,
         Step::Puzzle(_) => LAB_SECONDS,
         Step::Summary => reading_seconds(summary_of(&unit.lesson.text)),
-        Step::Drill => DRILL_SECONDS,
+        Step::Card { .. } => 0,
     });
-    // A puzzle that counts toward readiness takes the place of the second follow-up question.
-    let follow_up = match unit.plays_graded_puzzle() {
-        true => QUESTION_SECONDS,
-        false => FOLLOW_UP_SECONDS,
-    };
-    let minutes = (steps.sum::<usize>() + follow_up + 30) / 60;
+    let cards = unit.required_cards().into_iter();
+    let cards = cards.map(|name| match asked.insert(name.to_owned()) {
+        true => NEW_CARD_SECONDS,
+        false => REPEATED_CARD_SECONDS,
+    });
+    let minutes = (steps.chain(cards).sum::<usize>() + QUESTION_SECONDS + 30) / 60;
     if minutes > UNIT_MINUTES_MAX {
         let message = format!(
             "unit '{}' takes {minutes} minutes, and the limit is {UNIT_MINUTES_MAX}; split it, or make a step optional",
@@ -52,7 +57,6 @@ fn reading_seconds(markdown: &str) -> usize {
         match split_directive(line) {
             Some(("lab", rest)) if !rest.contains(" ask=") => seconds += WATCHED_LAB_SECONDS,
             Some(("diagram", rest)) if rest.contains(" stage=") => seconds += BOARD_SECONDS,
-            Some(("your-turn", _)) => seconds += OWN_ANSWER_SECONDS,
             Some(("lab", _)) => seconds += LAB_SECONDS,
             Some(("dial", _)) => seconds += DIAL_SECONDS,
             Some(("diagram" | "ring" | "toy" | "curve", _)) => seconds += PICTURE_SECONDS,

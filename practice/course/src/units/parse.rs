@@ -1,7 +1,7 @@
 //! Reads the path's directives in one lesson, and groups its steps into units.
 
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::UnitPuzzle;
+use kvorum_quiz::path::{UnitProbe, UnitPuzzle};
 
 use super::steps::{Block, Section, split_essentials};
 use super::{LessonSource, PathError};
@@ -10,8 +10,6 @@ use crate::syllabus::deep_dive_anchors;
 
 /// The stores that a unit can show. The first is the default.
 const STORES: [&str; 3] = ["carts", "orders", "cache"];
-/// The argument of `{{#challenge}}` that stands for the drawing from memory.
-const DRILL: &str = "drill";
 
 /// Something that the path plays.
 #[derive(Debug)]
@@ -22,10 +20,13 @@ pub(super) enum Step {
         until: Option<String>,
     },
     Section(Section),
+    Card {
+        anchor: String,
+        name: String,
+    },
     Question(String),
     Puzzle(String),
     Summary,
-    Drill,
 }
 
 #[derive(Debug, Default)]
@@ -34,7 +35,12 @@ pub(super) struct FollowUp {
     pub id: String,
     /// The questions to ask next, before the unit's others.
     pub then: Vec<String>,
-    pub say: String,
+    /// The questions that count for the unit, although it no longer asks them.
+    pub credited: Vec<String>,
+    /// The name of the unit's own card.
+    pub card: String,
+    /// The anchor of the section that has that card, if it follows the unit's last step.
+    pub card_section: Option<String>,
     pub line: usize,
 }
 
@@ -46,6 +52,8 @@ pub(super) struct Unit<'l> {
     pub id: String,
     pub title: String,
     pub is_short: bool,
+    /// Whether its cards add constraints to the finished design.
+    pub has_openings: bool,
     pub store: String,
     pub exercises: Vec<String>,
     pub offers: Vec<String>,
@@ -53,27 +61,77 @@ pub(super) struct Unit<'l> {
     pub builds_on: Option<String>,
     pub steps: Vec<Step>,
     pub optional: Vec<String>,
+    pub probes: Vec<UnitProbe>,
     pub deep_dives: Vec<String>,
     pub puzzles: Vec<UnitPuzzle>,
     pub follow_up: FollowUp,
 }
 
 impl Unit<'_> {
-    /// Returns whether one of its steps is a puzzle that counts toward readiness.
-    pub fn plays_graded_puzzle(&self) -> bool {
-        let mut graded = self.puzzles.iter().filter(|it| !it.is_warm_up);
-        graded.any(|puzzle| {
-            let mut steps = self.steps.iter();
-            steps.any(|it| matches!(it, Step::Puzzle(id) if *id == puzzle.id))
+    /// Returns the anchors of the sections that the path shows, as text or as cards.
+    pub fn anchors(&self) -> impl Iterator<Item = &str> {
+        let steps = self.steps.iter().filter_map(|step| match step {
+            Step::Section(Section { anchor, .. }) | Step::Card { anchor, .. } => Some(anchor),
+            _ => None,
+        });
+        steps
+            .chain(&self.follow_up.card_section)
+            .map(String::as_str)
+    }
+
+    /// Returns whether an anchor such as `03-replication#split-brain` names one of those sections.
+    pub fn teaches(&self, anchor: &str) -> bool {
+        anchor.split_once('#').is_some_and(|(page, heading)| {
+            page == self.lesson.page && self.anchors().any(|it| it == heading)
         })
     }
 
-    /// Returns the anchors of the sections that the path shows.
-    pub fn anchors(&self) -> impl Iterator<Item = &str> {
-        self.steps.iter().filter_map(|step| match step {
-            Step::Section(section) => Some(section.anchor.as_str()),
+    /// Returns the names of the cards that it plays, in order. Its own comes last, unless it is a step.
+    pub fn required_cards(&self) -> Vec<&str> {
+        let mut names = Vec::from_iter(self.steps.iter().filter_map(|step| match step {
+            Step::Card { name, .. } => Some(name.as_str()),
             _ => None,
-        })
+        }));
+        if !names.contains(&self.follow_up.card.as_str()) {
+            names.push(&self.follow_up.card);
+        }
+        names
+    }
+
+    fn add_probe(&mut self, mut arguments: Arguments) -> Result<(), String> {
+        let (name, is_required) = (arguments.take_id()?, arguments.take_flag("required"));
+        arguments.finish("a card's name, and optionally required")?;
+        let anchor = format!("probe-{name}");
+        if is_required {
+            self.steps.push(Step::Card { anchor, name });
+            return Ok(());
+        }
+        let after = self.anchors().last().map(str::to_owned);
+        self.probes.push(UnitProbe {
+            id: anchor,
+            card: name,
+            after: after.ok_or("a probe must follow a step of its unit")?,
+        });
+        Ok(())
+    }
+
+    fn end(&mut self, mut arguments: Arguments, line: usize) -> Result<(), String> {
+        let (id, card) = (arguments.take_id()?, arguments.take_required("card")?);
+        // If the unit's own card is its last step, it waits until after the question.
+        let is_own = |step: &mut Step| matches!(step, Step::Card { name, .. } if *name == card);
+        let card_section = match self.steps.pop_if(is_own) {
+            Some(Step::Card { anchor, .. }) => Some(anchor),
+            _ => None,
+        };
+        self.follow_up = FollowUp {
+            id,
+            then: arguments.take_list("then"),
+            credited: arguments.take_list("credited"),
+            card,
+            card_section,
+            line,
+        };
+        arguments.finish("a question's ID, card=, then= and credited=")
     }
 }
 
@@ -160,7 +218,7 @@ pub(super) fn parse_units(lesson: &LessonSource) -> Result<Vec<Unit<'_>>, PathEr
 
 fn missing_follow_up(unit: &Unit<'_>) -> String {
     format!(
-        "unit '{}' has no follow-up; end it with {{{{#follow-up ID say=\"...\"}}}}",
+        "unit '{}' has no follow-up; end it with {{{{#follow-up ID card=NAME}}}}",
         unit.id
     )
 }
@@ -173,9 +231,13 @@ impl<'l> UnitParser<'l> {
     fn add_section(&mut self, section: Section) -> Result<(), String> {
         let unit = self.open.as_mut();
         let unit = unit.ok_or_else(|| outside_units(&section.anchor))?;
-        match section.is_optional {
-            true => unit.optional.push(section.anchor),
-            false => unit.steps.push(Step::Section(section)),
+        match section.card().map(str::to_owned) {
+            _ if section.is_optional => unit.optional.push(section.anchor),
+            Some(name) => unit.steps.push(Step::Card {
+                anchor: section.anchor,
+                name,
+            }),
+            None => unit.steps.push(Step::Section(section)),
         }
         Ok(())
     }
@@ -187,16 +249,12 @@ impl<'l> UnitParser<'l> {
             ("unit", Some(unit)) => return Err(missing_follow_up(&unit)),
             (_, None) => return Err(outside_units(name)),
             ("follow-up", Some(mut unit)) => {
-                let (id, say) = (arguments.take_id()?, arguments.take_required("say")?);
-                let then = arguments.take_list("then");
-                arguments.finish("a question's ID, then= and say=")?;
-                unit.follow_up = FollowUp {
-                    id,
-                    then,
-                    say,
-                    line,
-                };
+                unit.end(arguments, line)?;
                 self.finished.push(unit);
+            }
+            ("probe", Some(mut unit)) => {
+                unit.add_probe(arguments)?;
+                self.open = Some(unit);
             }
             ("summary", Some(mut unit)) => {
                 arguments.finish("no arguments")?;
@@ -219,10 +277,7 @@ impl<'l> UnitParser<'l> {
                 let id = arguments.take_id()?;
                 let until = arguments.take_setting("until");
                 arguments.finish("a challenge's ID, and optionally until=SECTION")?;
-                unit.steps.push(match id.as_str() {
-                    DRILL => Step::Drill,
-                    _ => Step::Challenge { id, line, until },
-                });
+                unit.steps.push(Step::Challenge { id, line, until });
                 self.open = Some(unit);
             }
         }
@@ -236,17 +291,20 @@ impl<'l> UnitParser<'l> {
             id: arguments.take_id()?,
             title: arguments.take_required("title")?,
             is_short: arguments.take_flag("short"),
+            has_openings: arguments.take_flag("openings"),
             store: (arguments.take_setting("store")).unwrap_or_else(|| STORES[0].to_owned()),
             exercises: arguments.take_list("exercise"),
             offers: arguments.take_list("offer"),
             builds_on: arguments.take_setting("builds-on"),
             steps: Vec::new(),
             optional: Vec::new(),
+            probes: Vec::new(),
             deep_dives: Vec::new(),
             puzzles: Vec::new(),
             follow_up: FollowUp::default(),
         };
-        arguments.finish("an ID, title=, exercise=, offer=, store=, builds-on= and short")?;
+        arguments
+            .finish("an ID, title=, exercise=, offer=, store=, builds-on=, short and openings")?;
         check_settings(&unit)?;
         Ok(unit)
     }

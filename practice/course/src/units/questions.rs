@@ -20,8 +20,17 @@ pub(super) fn assign_questions(unit: &mut Unit<'_>, bank: &Bank) -> Result<Vec<S
     for id in std::iter::once(&unit.follow_up.id).chain(&unit.follow_up.then) {
         check_follow_up(unit, id, bank)?;
     }
+    for id in &unit.follow_up.credited {
+        let found = bank.questions().iter().find(|it| short_id(it) == *id);
+        if found.is_none_or(|it| unit.teaches(&it.anchor)) {
+            let message = format!(
+                "credited '{id}' must be a question that this unit no longer asks; remove it"
+            );
+            return Err(unit.lesson.error(unit.follow_up.line, message));
+        }
+    }
     let mut others = Vec::from_iter(bank.questions().iter().filter(|it| {
-        is_taught(unit, it) && unfit_reason(it).is_none() && short_id(it) != unit.follow_up.id
+        unit.teaches(&it.anchor) && unfit_reason(it).is_none() && short_id(it) != unit.follow_up.id
     }));
     let count = others.len() + 1;
     if count < QUESTIONS_MIN {
@@ -56,13 +65,6 @@ fn short_id(question: &Question) -> String {
     format!("{:08x}", question.id.as_fields().0)
 }
 
-fn is_taught(unit: &Unit<'_>, question: &Question) -> bool {
-    let place = question.anchor.split_once('#');
-    place.is_some_and(|(page, anchor)| {
-        page == unit.lesson.page && unit.anchors().any(|it| it == anchor)
-    })
-}
-
 /// Returns why the path can't ask a question, if it can't.
 fn unfit_reason(question: &Question) -> Option<&'static str> {
     match question.body {
@@ -76,7 +78,7 @@ fn check_follow_up(unit: &Unit<'_>, id: &str, bank: &Bank) -> Result<(), PathErr
     let found = bank.questions().iter().find(|it| short_id(it) == id);
     let problem = match found {
         None => Some("isn't the first eight characters of an ID in quizzes/bank"),
-        Some(question) if !is_taught(unit, question) => {
+        Some(question) if !unit.teaches(&question.anchor) => {
             Some("isn't anchored in a step that this unit shows")
         }
         Some(question) => unfit_reason(question),
@@ -89,12 +91,11 @@ fn check_follow_up(unit: &Unit<'_>, id: &str, bank: &Bank) -> Result<(), PathErr
 
 fn is_passive(step: &Step) -> bool {
     match step {
-        Step::Section(section) if section.text.contains("{{#your-turn}}") => false,
         Step::Section(section) => {
             !section.text.contains("{{#lab ") && !section.text.contains("{{#dial ")
         }
         Step::Summary => true,
-        Step::Challenge { .. } | Step::Question(_) | Step::Puzzle(_) | Step::Drill => false,
+        Step::Challenge { .. } | Step::Question(_) | Step::Puzzle(_) | Step::Card { .. } => false,
     }
 }
 

@@ -6,11 +6,12 @@ use crate::place::heading_to_slug;
 
 pub(super) const ESSENTIALS: &str = "## Essentials";
 const OPTIONAL: &str = "optional";
-const PATH_DIRECTIVES: [&str; 6] = [
+const PATH_DIRECTIVES: [&str; 7] = [
     "unit",
     "challenge",
     "puzzle",
     "summary",
+    "probe",
     OPTIONAL,
     "follow-up",
 ];
@@ -24,6 +25,15 @@ pub(super) struct Section {
     pub text: String,
     pub is_optional: bool,
     has_body: bool,
+}
+
+impl Section {
+    /// Returns the name of the card whose question and answer it shows.
+    pub fn card(&self) -> Option<&str> {
+        let mut directives = self.text.lines().filter_map(split_directive);
+        let found = directives.find(|(name, _)| ["card", "your-turn"].contains(name));
+        found.map(|(_, card)| card.trim())
+    }
 }
 
 #[derive(Debug)]

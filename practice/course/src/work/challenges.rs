@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use kvorum_quiz::challenges::current_id;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::challenges::current_id;
-use kvorum_quiz::internal::work::{WorkItems, conflict_copy, read_rows, update_rows};
+use kvorum_quiz::work::{WorkItems, conflict_copy, read_rows, update_rows};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::{FoundWork, LearnerWork, WorkError, files};
-use crate::exercise::internal::rename_to_backup;
+use crate::exercise::rename_to_backup;
 
 /// The name of the folder with the challenges' files.
 pub const CHALLENGES_FOLDER: &str = "kvorum-challenges";
@@ -31,7 +31,7 @@ pub struct ChallengeDraft {
     pub text: String,
     /// The number of hints that the learner has seen.
     pub hints: u32,
-    /// Whether the learner has picked a change that Kvorum suggested, which counts as a hint.
+    /// Whether the learner has picked a wrong option or searched the parts, which counts as a hint.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub has_picked: bool,
     /// The design that last passed.
@@ -186,7 +186,7 @@ pub(super) fn write(
             && ![&old["opening"], &draft["opening"], &draft["text"]].contains(&&old["text"]);
         match draft["text"].as_str() {
             Some(text) if starts_over => files::write_with_backup(path, text)?,
-            Some(text) => files::write(path, text)?,
+            Some(text) => files::replace(path, text)?,
             None if path.exists() => drop(rename_to_backup(path)?),
             None => {}
         }

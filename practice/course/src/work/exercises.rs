@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use kvorum_quiz::internal::work::{MODULE_PREFIX, SETTINGS_KEY};
+use kvorum_quiz::work::{MODULE_PREFIX, SETTINGS_KEY, WorkKey};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use super::{FoundWork, WorkError, files};
-use crate::exercise::internal::{own_files, write_level_files};
+use super::{FoundWork, WorkError, code_versions, files};
 use crate::exercise::{
     Exercise, Language, Settings, WORKSHOP, Workshop, exercises, playground_starter,
 };
+use crate::exercise::{own_files, write_level_files};
 use crate::hunt::{HUNTS, Hunt, hunts};
 
 /// A file that the learner writes.
@@ -30,6 +30,10 @@ impl CodeFile {
             solutions.chain([Self::Playground(language)])
         });
         programs.chain(hunts().iter().map(Self::Hunt))
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        Self::all().find(|it| it.name() == name)
     }
 
     /// Returns the last part of its key.
@@ -53,15 +57,26 @@ impl CodeFile {
         }
     }
 
+    /// An editor or Git may have changed the line endings of a file that the learner never edited.
     fn is_starter(self, text: &str) -> bool {
+        let text = &text.replace("\r\n", "\n");
         match self {
-            Self::Exercise(exercise, language) => text == exercise.starter(language),
+            Self::Exercise(exercise, language) => *text == exercise.starter(language),
             Self::Hunt(hunt) => hunt.is_starter(text) && text.ends_with(&hunt.first),
             Self::Playground(language) => [false, true]
                 .into_iter()
-                .any(|has_bindings| text == playground_starter(language, has_bindings)),
+                .any(|has_bindings| *text == playground_starter(language, has_bindings)),
         }
     }
+}
+
+/// Returns whether an item is the untouched starter of an exercise, a hunt or the playground.
+pub(super) fn is_starter(key: &str, value: &Value) -> bool {
+    let Some(WorkKey::Code(name)) = WorkKey::parse(key) else {
+        return false;
+    };
+    let code = CodeFile::named(name).zip(value.as_str());
+    code.is_some_and(|(file, text)| file.is_starter(text))
 }
 
 /// Returns the name of the folder that holds a file or a setting.
@@ -74,7 +89,7 @@ pub(super) fn folder_of(name: &str) -> &'static str {
 }
 
 pub(super) fn read(from: &Path, found: &mut FoundWork) {
-    let mut merged: Option<Settings> = None;
+    let mut workshops = Vec::new();
     for folder in [WORKSHOP, HUNTS] {
         let workshop = match Workshop::discover_named(folder, from, 0) {
             Ok(workshop) if workshop.root().is_dir() => workshop,
@@ -92,10 +107,15 @@ pub(super) fn read(from: &Path, found: &mut FoundWork) {
         if found.wants(MODULE_PREFIX) {
             read_modules(&workshop, folder, found);
         }
-        let merged = merged.get_or_insert_with(|| workshop.settings.clone());
-        merged.hints.extend(workshop.settings.hints);
-        merged.work.extend(workshop.settings.work);
+        workshops.push(workshop);
     }
+    code_versions::read(&workshops, found);
+    let merged = workshops.into_iter().map(|it| it.settings);
+    let merged = merged.reduce(|mut merged, other| {
+        merged.hints.extend(other.hints);
+        merged.work.extend(other.work);
+        merged
+    });
     if let Some(settings) = merged.filter(|_| found.wants(SETTINGS_KEY)) {
         found.items.insert(SETTINGS_KEY.to_owned(), json!(settings));
     }
@@ -137,10 +157,7 @@ pub(super) fn write_module(from: &Path, name: &str, value: &Value) -> Result<boo
 
 /// Writes code with its tests, after renaming any file in its place. Returns false if no exercise has this name.
 pub(super) fn write_code(from: &Path, name: &str, value: &Value) -> Result<bool, WorkError> {
-    let Some((file, text)) = CodeFile::all()
-        .find(|it| it.name() == name)
-        .zip(value.as_str())
-    else {
+    let Some((file, text)) = CodeFile::named(name).zip(value.as_str()) else {
         return Ok(false);
     };
     let mut workshop = Workshop::discover_named(folder_of(name), from, 0)?;

@@ -3,13 +3,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use kvorum_quiz::internal::work::version_of;
+use kvorum_quiz::work::version_of;
 use serde_json::Value;
 
 use super::{FoundWork, WorkError, files};
 use crate::interview::journal::{DESIGN, FOLDER, REPORT};
 use crate::interview::report;
 use crate::interview::session::Session;
+use crate::interview::stored::StoredJournal;
 
 const JOURNAL: &str = "answers.jsonl";
 /// The name of the draft that is the design file.
@@ -41,7 +42,8 @@ fn parse_lines<T: serde::de::DeserializeOwned>(text: &str) -> Vec<T> {
 }
 
 fn load_session(folder: &Path) -> Option<Session> {
-    Session::from_entries(parse_lines(&files::read(&folder.join(JOURNAL)).ok()?))
+    let lines = parse_lines(&files::read_exact(&folder.join(JOURNAL)).ok()?);
+    StoredJournal::read(String::new(), &lines).into_session()
 }
 
 /// Returns what the design file holds until the candidate edits it.
@@ -84,7 +86,7 @@ pub(super) fn write_journal(database: &Path, id: &str, value: &Value) -> Result<
         return moved.map_err(|error| WorkError::File(to, error));
     };
     let has_same_journal = |it: &PathBuf| {
-        files::read(&it.join(JOURNAL))
+        files::read_exact(&it.join(JOURNAL))
             .is_ok_and(|it| version_of(&Value::Array(parse_lines(&it))) == version_of(value))
     };
     if !folder.exists()
@@ -97,13 +99,17 @@ pub(super) fn write_journal(database: &Path, id: &str, value: &Value) -> Result<
     }
     let (journal, design) = (folder.join(JOURNAL), folder.join(DESIGN));
     let unedited = load_session(&folder).map(|it| unedited_design(&it));
-    let mut text = files::read(&journal).unwrap_or_default();
+    let mut text = files::read_exact(&journal).unwrap_or_default();
     let known = parse_lines::<Value>(&text).len();
     if !text.is_empty() && !text.ends_with('\n') {
         text.push('\n');
     }
     text.extend(entries.iter().skip(known).map(|it| format!("{it}\n")));
-    files::write(&journal, &text)?;
+    match known {
+        // A journal that can't be read becomes a backup.
+        0 => files::write_with_backup(&journal, &text)?,
+        _ => files::write(&journal, &text)?,
+    }
     let Some(session) = load_session(&folder) else {
         return Ok(());
     };
@@ -127,8 +133,8 @@ pub(super) fn write_draft(
 ) -> Result<bool, WorkError> {
     let folder = folder_of(database, id);
     match value.as_str().filter(|_| folder.is_dir()) {
-        Some(text) if name == BOARD => files::write(&folder.join(DESIGN), text)?,
-        Some(text) if is_answer_file(name) => files::write(&folder.join(name), text)?,
+        Some(text) if name == BOARD => files::replace(&folder.join(DESIGN), text)?,
+        Some(text) if is_answer_file(name) => files::replace(&folder.join(name), text)?,
         _ => return Ok(false),
     }
     Ok(true)

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use kvorum_quiz::exercise::project_stage_item_id;
-use kvorum_quiz::internal::interviews::logged_interviews;
-use kvorum_quiz::internal::work::{WorkKey, summarize_count};
+use kvorum_quiz::interviews::logged_interviews;
+use kvorum_quiz::work::{WorkKey, summarize_count};
 use kvorum_quiz::{AttemptKind, StudyStore as _};
 use serde::{Deserialize, Serialize};
 

@@ -5,6 +5,7 @@
 //! shows everywhere.
 
 mod challenges;
+mod code_versions;
 mod exercises;
 mod files;
 mod interviews;
@@ -15,9 +16,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 pub use challenges::{CHALLENGES_FOLDER, ChallengeDraft, REVIEW_MARK, STARTED_FILE, challenge_key};
-use kvorum_quiz::internal::work::{
-    WorkItems, WorkKey, read_rows, update_rows, validate_item, version_of,
-};
+use kvorum_quiz::work::{WorkItems, WorkKey, read_rows, update_rows, validate_item, version_of};
 use kvorum_quiz::{Record, RecordError};
 use serde_json::Value;
 pub use transfer::{WorkExport, WorkReset};
@@ -80,7 +79,8 @@ impl FoundWork {
             return None;
         }
         let text = match WorkKey::parse(key) {
-            Some(_) => files::read(path),
+            Some(WorkKey::Challenge(_) | WorkKey::InterviewDraft(..)) => files::read(path),
+            Some(_) => files::read_exact(path),
             None => {
                 Err("its name can have only letters, digits, hyphens and underscores".to_owned())
             }
@@ -150,6 +150,9 @@ impl LearnerWork<'_> {
     /// Applies the changes that belong in files, and returns the rows to write.
     fn write_files(&self, found: &FoundWork, changes: WorkItems) -> Result<WorkItems, WorkError> {
         let mut rows = WorkItems::new();
+        let (versions, changes): (WorkItems, WorkItems) = changes
+            .into_iter()
+            .partition(|it| code_versions::folder_for(&it.0).is_some());
         // In this order, a journal or the settings create their folder before its other files are written.
         for (key, value) in changes.into_iter().rev() {
             let is_in_file = match WorkKey::parse(&key) {
@@ -171,6 +174,7 @@ impl LearnerWork<'_> {
             };
             rows.insert(key, if is_in_file { Value::Null } else { value });
         }
+        code_versions::write(self.folder, versions)?;
         Ok(rows)
     }
 }

@@ -2,17 +2,16 @@
 
 use std::path::PathBuf;
 
-use kvorum_quiz::StudyStore as _;
-use kvorum_quiz::internal::work::{
-    ExportedWork, ImportedWork, PlannedReset, SETTINGS_KEY, VERSIONS_PREFIX, WorkItems, WorkKey,
-    WorkMerge, export_work, item_text, merge_work, removed_versions_row, summarize, update_rows,
-    validate_item,
-};
 use kvorum_quiz::store::{Imported, ParsedExport};
+use kvorum_quiz::work::{
+    ExportedWork, ImportedWork, LosingVersion, LossReason, PlannedReset, SETTINGS_KEY,
+    VERSIONS_PREFIX, WorkItems, WorkKey, export_work, item_text, merge_log, merge_work,
+    removed_versions_row, summarize, update_rows, validate_item,
+};
 use serde_json::json;
 
 use super::left_out::{NEVER_HERE_KEY, never_here};
-use super::{FoundWork, LearnerWork, WorkError, files};
+use super::{FoundWork, LearnerWork, WorkError, code_versions, exercises, files};
 use crate::reset::reset_changes;
 
 /// An export of everything on this computer.
@@ -57,8 +56,15 @@ impl LearnerWork<'_> {
                 found.items.remove(key);
             }
         }
+        let mut file = export_work(self.record, &found.items, omitted, &[])?;
+        // The folder also needs the unchanged versions, which may have come from an earlier release's database.
+        for (row, versions) in &found.items {
+            if code_versions::folder_for(row).is_some() && !file.versions.contains_key(row) {
+                file.versions.insert(row.clone(), versions.clone());
+            }
+        }
         Ok(WorkExport {
-            file: export_work(self.record, &found.items, omitted, &[])?,
+            file,
             left_out: gaps.left_out,
             has_exercises: found.items.contains_key(SETTINGS_KEY),
             has_interviews: self.interviews_folder().is_dir(),
@@ -71,7 +77,7 @@ impl LearnerWork<'_> {
         let versions = &export.file.versions;
         if !versions.is_empty() {
             drop(update_rows(self.record, || {
-                Ok::<_, WorkError>(versions.clone())
+                self.write_files(&FoundWork::default(), versions.clone())
             }));
         }
     }
@@ -86,14 +92,17 @@ impl LearnerWork<'_> {
         work: &ImportedWork,
     ) -> Result<(Imported, Vec<String>), WorkError> {
         let missing_before = self.missing_work(&self.find("")?)?;
-        let imported = self.record.merge(answers)?;
+        let (imported, designs) = merge_log(self.record, answers)?;
+        let work = work.without(exercises::is_starter);
         let mut notes = Vec::new();
         update_rows(self.record, || {
             let found = self.find("")?;
-            let merge = merge_work(&found.items, work);
-            notes = [merge.notes.clone(), self.write_conflicts(&found, &merge)?].concat();
-            notes.extend(self.describe_code(&found, &merge.changes));
-            self.write_files(&found, merge.changes)
+            let mut merge = merge_work(&found.items, &work, designs);
+            let copies = self.write_copies(&found, &mut merge.losers)?;
+            let (changes, told) = merge.finish();
+            notes = [told, copies].concat();
+            notes.extend(self.describe_code(&changes));
+            self.write_files(&found, changes)
         })?;
         update_rows(self.record, || {
             let found = self.find("")?;
@@ -106,45 +115,48 @@ impl LearnerWork<'_> {
         Ok((imported, notes))
     }
 
-    /// Writes each conflicting version of a file next to it, and returns sentences that name them.
-    fn write_conflicts(
+    /// Writes each losing version of a file next to it, and returns sentences that name them. A conflict also stays in
+    /// `losers`, because it may be work that no other file continues, and the next export should have it.
+    fn write_copies(
         &self,
         found: &FoundWork,
-        merge: &WorkMerge,
+        losers: &mut Vec<LosingVersion>,
     ) -> Result<Vec<String>, WorkError> {
         let mut notes = Vec::new();
-        for (key, value) in &merge.conflicts {
-            if let Some((path, text)) = found.files.get(key).zip(item_text(value)) {
-                let beside =
-                    files::unused(|it| path.with_added_extension(format!("imported-{it}")));
-                files::write(&beside, text)?;
-                let shown = self.show(&beside);
-                notes.push(format!(
-                    "Your file is unchanged, and the imported one is {shown}."
-                ));
-            }
+        for loser in std::mem::take(losers) {
+            let Some((path, text)) = found.files.get(&loser.key).zip(item_text(&loser.value))
+            else {
+                losers.push(loser);
+                continue;
+            };
+            let (mark, what) = match loser.reason {
+                LossReason::Replaced => ("", "has the imported text, and your previous one"),
+                LossReason::Older => (
+                    files::IMPORTED_MARK,
+                    "is unchanged, and the older, imported text",
+                ),
+                LossReason::Conflict => (
+                    files::IMPORTED_MARK,
+                    "is unchanged, and the different, imported text",
+                ),
+            };
+            let copy = files::keep_copy(path, text, mark)?;
+            let (path, copy) = (self.show(path), self.show(&copy));
+            notes.push(format!("{path} {what} is in {copy}."));
+            losers.extend((loser.reason == LossReason::Conflict).then_some(loser));
+        }
+        if !notes.is_empty() {
+            notes.push("To use such a text, copy its file over the one in use.".to_owned());
         }
         Ok(notes)
     }
 
     /// Says where `changes` put code, if they have any.
-    fn describe_code(&self, found: &FoundWork, changes: &WorkItems) -> Option<String> {
-        let is_code = |key: &&String| {
-            matches!(
-                WorkKey::parse(key),
-                Some(WorkKey::Code(_) | WorkKey::Module(_))
-            )
-        };
-        let mut code = changes.keys().filter(is_code).peekable();
-        code.peek()?;
-        let backups = match code.any(|key| found.items.contains_key(key)) {
-            true => " A file's previous version is next to it, with a number after its name.",
-            false => "",
-        };
+    fn describe_code(&self, changes: &WorkItems) -> Option<String> {
+        let mut kinds = changes.keys().filter_map(|it| WorkKey::parse(it));
+        let has_code = kinds.any(|it| matches!(it, WorkKey::Code(_) | WorkKey::Module(_)));
         let folder = self.folder.display();
-        Some(format!(
-            "To continue with the code, run Kvorum in {folder}.{backups}"
-        ))
+        has_code.then(|| format!("To continue with the code, run Kvorum in {folder}."))
     }
 
     /// Writes a backup, and then resets one lesson or the whole course.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use kvorum::node::ReplicationMode;
-use kvorum_lessons::hunt::{Hunt, Verdict, find, hunts, judge, play, run_incident_script};
+use kvorum_course::hunt::{Hunt, Verdict, find, hunts, judge, play, run_incident_script};
 
 /// Technical terms that an incident report must avoid, because it should describe only what customers see.
 const MECHANISMS: [&str; 17] = [

@@ -2,8 +2,8 @@
 //! works.
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
-use kvorum_lessons::call;
-use kvorum_lessons::exercise::{Harness, Language, Raised, Value};
+use kvorum_course::call;
+use kvorum_course::exercise::{Harness, Language, Raised, Value};
 
 const PYTHON: &str = "
 import time

@@ -1,12 +1,12 @@
-//! Tests that the whiteboard runs a drawing as it is drawn, and that it edits graph files without losing anything.
+//! Tests that the whiteboard edits design files without losing anything, and checks their claims.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use kvorum_design_check::internal::run_cancelable;
-use kvorum_lessons::estimate::Catalog;
-use kvorum_lessons::interview::design::board;
-use kvorum_lessons::interview::scenario;
+use kvorum_course::estimate::Catalog;
+use kvorum_course::interview::design::board;
+use kvorum_course::interview::scenario;
+use kvorum_design_check::run_cancelable;
 use serde_json::{Value, json};
 
 const GRAPH: &str = r#"# Counts views.
@@ -25,111 +25,21 @@ counter = "worker"
 kind = "raft"
 "#;
 
-fn call(text: &str, mut request: Value) -> Value {
+pub(crate) fn call(name: &str, text: &str, mut request: Value) -> Value {
     request["text"] = text.into();
-    board::call(&request).unwrap_or_else(|error| panic!("{error}\n{text}"))
+    board::call(name, &request).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
-fn edit(text: &str, mut request: Value) -> Value {
-    request["action"] = "edit".into();
-    call(text, request)
+pub(crate) fn edit(text: &str, request: Value) -> Value {
+    call("edit", text, request)
 }
 
-/// Makes the page's first edit, which changes nothing but converts an older file.
-fn convert(text: &str, scenario: Option<&str>) -> Value {
-    let opened = edit(text, json!({ "scenario": scenario }));
-    assert_eq!(opened["text"], text, "opening a file leaves it as it is");
-    let request = json!({ "scenario": scenario, "sketch": opened["sketch"] });
-    let converted = edit(text, request);
-    assert_eq!(converted["sketch"], opened["sketch"]);
-    assert!(text_of(&converted).contains("[boxes]"));
-    converted
-}
-
-fn list(value: &Value) -> &[Value] {
+pub(crate) fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-fn text_of(reply: &Value) -> &str {
+pub(crate) fn text_of(reply: &Value) -> &str {
     reply["text"].as_str().unwrap()
-}
-
-/// Draws arrows such as `client>cache`, with their boxes and one zone.
-fn draw(settings: &str, arrows: &str) -> Value {
-    let mut boxes = vec![json!({ "id": "zone", "kind": "zone" })];
-    for id in arrows.split([' ', '>']) {
-        let kind = id.split('-').next().unwrap();
-        if boxes.iter().all(|it| it["id"] != id) {
-            boxes.push(
-                json!({ "id": id, "kind": kind, "zone": (kind == "replica").then_some("zone") }),
-            );
-        }
-    }
-    let arrows = arrows.split(' ').filter_map(|it| it.split_once('>'));
-    let arrows = Vec::from_iter(arrows.map(|(from, to)| json!({ "from": from, "to": to })));
-    call(
-        settings,
-        json!({ "sandbox": "edit", "board": { "boxes": boxes, "arrows": arrows } }),
-    )
-}
-
-/// Returns the arrows that requests follow, in alphabetical order.
-fn followed_arrows(reply: &Value) -> String {
-    assert_eq!(reply["problems"], json!([]), "{}", text_of(reply));
-    let steps = list(&reply["reading"]["operations"])
-        .iter()
-        .flat_map(|it| list(&it["steps"]));
-    let arrows = steps
-        .flat_map(|it| list(&it["arrows"]))
-        .map(|it| format!("{}>{}", it[0], it[1]).replace('"', ""));
-    Vec::from_iter(std::collections::BTreeSet::from_iter(arrows)).join(" ")
-}
-
-#[test]
-fn requests_follow_the_drawn_arrows_before_and_after_conversion() {
-    #[rustfmt::skip]
-    let cases = [
-        ("", "client>coordinator coordinator>replica-1 coordinator>replica-2 replica-2>coordinator coordinator>client", "client>coordinator coordinator>store"),
-        ("", "partition client>coordinator coordinator>replica-1 coordinator>replica-2", "client>coordinator coordinator>store"),
-        ("", "client>cache cache>partition partition>replica", "cache>store client>cache"),
-        ("", "client>cache client>partition partition>cache partition>replica", "client>cache client>store"),
-        ("", "client>box box>partition partition>box partition>replica", "box>store client>box"),
-        ("", "client>cache client>replica client-2>replica", "client-2>store client>cache client>store"),
-        ("architecture = 'raft'", "client>cache client>partition partition>replica partition>stream stream>index stream>cache", "client>cache client>store store>cache"),
-        ("architecture = 'raft'", "client>balancer balancer>replica client>transactions transactions>replica", "balancer>store client>balancer"),
-        ("[coordinator]", "client>balancer balancer>coordinator coordinator>cache cache>coordinator coordinator>replica", "balancer>store client>balancer client>cache"),
-    ];
-    for (settings, drawn, followed) in cases {
-        for scenario in ["", "scenario = 'kv'\n"] {
-            let reply = draw(&format!("{scenario}{settings}"), drawn);
-            assert_eq!(followed_arrows(&reply), followed, "{drawn}");
-            let converted = convert(text_of(&reply), None);
-            assert_eq!(followed_arrows(&converted), followed, "{drawn}");
-        }
-    }
-}
-
-#[test]
-fn a_converted_reference_design_keeps_its_reading_and_is_ready_for_its_interview() {
-    for scenario in scenario::all() {
-        for sample in &scenario.designs {
-            let text =
-                crate::older_designs::older_text(&scenario.id, &sample.id).unwrap_or(sample.text);
-            let mut before = call(text, json!({ "scenario": scenario.id }));
-            let mut after = convert(text, Some(&scenario.id));
-            assert_eq!(after["problems"], json!([]), "{}", text_of(&after));
-            // The reading of an older file lacks the fields that only pages use.
-            for reply in [&mut before, &mut after] {
-                for operation in reply["reading"]["operations"].as_array_mut().unwrap() {
-                    let fields = operation.as_object_mut().unwrap();
-                    fields.retain(|name, _| {
-                        !["name", "fraction", "percent"].contains(&name.as_str())
-                    });
-                }
-            }
-            assert_eq!(after["reading"], before["reading"], "{}", text_of(&after));
-        }
-    }
 }
 
 #[test]
@@ -174,66 +84,36 @@ fn positions_and_notes_are_saved_but_start_no_new_run() {
     assert_ne!(changed["run_text"], before["run_text"]);
 }
 
-#[test]
-fn an_older_drawing_keeps_its_notes_labels_and_positions() {
-    let text = r#"# Mine.
-zones = 1
-replication = 1
-[board]
-version = 2
-boxes = [
-  { id = "client", kind = "client", label = "Shoppers", at = [5, 6] },
-  { id = "partition", kind = "partition", label = "Carts", at = [7, 300] },
-  { id = "zone", kind = "zone" },
-  { id = "replica", kind = "replica", zone = "zone" },
-  { id = "note", kind = "note", label = "100M users", at = [400, 0] },
-  { id = "box", kind = "box", label = "Billing" },
-]
-arrows = [{ from = "client", to = "partition", label = "HTTPS" }, { from = "partition", to = "replica" }]
-"#;
-    let converted = convert(text, None);
-    for part in [
-        "# Mine.",
-        "Shoppers",
-        "Carts",
-        "100M users",
-        "Billing",
-        "HTTPS",
-        "[5, 6]",
-        "[7, 300]",
-    ] {
-        assert!(
-            text_of(&converted).contains(part),
-            "{part} in {}",
-            text_of(&converted)
-        );
-    }
-}
-
 fn check(text: &str, claim: &str) -> Value {
-    call(text, json!({ "action": "check", "claim": claim }))["finding"].take()
+    call("check", text, json!({ "claim": claim }))["finding"].take()
 }
 
 #[test]
 fn a_claim_is_checked_by_its_own_words_and_its_cure_can_be_applied() {
-    let text = format!("claims = ['durable', 'exactly once']\n{GRAPH}");
+    // Kafka's own durability differs from the generic queue's, so no fix could be verified under its name.
+    let graph = GRAPH.replace("\"kafka\"", "\"queue\"");
+    let text = format!("claims = ['durable', 'exactly once']\n{graph}");
     let failed = check(&text, "exactly once");
-    assert_eq!(failed["status"], "fell");
-    let fixed = edit(&text, json!({ "fix": failed["cure"]["changes"] }));
-    assert_eq!(check(text_of(&fixed), "exactly once")["status"], "held");
+    assert_eq!(failed["status"], "fails");
+    let fixed = edit(&text, json!({ "fix": failed["fix"]["changes"] }));
+    assert_eq!(check(text_of(&fixed), "exactly once")["status"], "holds");
 
     let stale = "scenario = 'kv'\nclaims = ['durable', 'get shows every acknowledged put']\n\
         arrows = ['user -> db']\n[boxes]\nuser = {}\ndb = { read = 1, write = 1 }\n";
     for claim in ["durable", "get shows every acknowledged put"] {
         assert_eq!(check(stale, claim)["claim"], claim);
     }
-    let missing = json!({ "action": "check", "text": text, "claim": "ordered" });
-    assert!(board::call(&missing).unwrap_err().contains("no such claim"));
-    for (request, message) in [
-        (json!({ "action": "prove" }), "no action \"prove\""),
-        (json!({ "action": "load" }), "missing field `text`"),
+    let missing = json!({ "text": text, "claim": "ordered" });
+    assert!(
+        board::call("check", &missing)
+            .unwrap_err()
+            .contains("no such claim")
+    );
+    for (name, message) in [
+        ("prove", "unknown call board/prove"),
+        ("load", "missing field `text`"),
     ] {
-        assert!(board::call(&request).unwrap_err().contains(message));
+        assert!(board::call(name, &json!({})).unwrap_err().contains(message));
     }
 }
 
@@ -245,11 +125,11 @@ fn a_cure_that_reroutes_an_arrow_can_be_applied() {
         [boxes]\nuser = {{}}\napi = {{}}\ndb = 'raft'\nindex = 'raft'\n"
     );
     let failed = check(&text, claim);
-    assert_eq!(failed["status"], "fell");
-    let fixed = edit(&text, json!({ "fix": failed["cure"]["changes"] }));
+    assert_eq!(failed["status"], "fails");
+    let fixed = edit(&text, json!({ "fix": failed["fix"]["changes"] }));
     let fixed = text_of(&fixed);
     assert!(fixed.contains("db -> index"), "{fixed}");
-    assert_eq!(check(fixed, claim)["status"], "held");
+    assert_eq!(check(fixed, claim)["status"], "holds");
 }
 
 #[test]
@@ -283,5 +163,68 @@ fn an_invalid_graph_is_still_drawn_and_its_error_names_the_box() {
         let reply = edit(&GRAPH.replace(old, new), json!({}));
         assert_eq!(reply["problems"][0]["box"], id, "{}", reply["problems"]);
         assert_eq!(list(&reply["sketch"]["boxes"]).len(), 5);
+    }
+}
+
+#[test]
+fn a_new_board_is_empty_and_says_what_to_draw_first() {
+    let ids = scenario::all().iter().map(|it| Some(&it.id));
+    for id in ids.chain([None]) {
+        let reply = edit("", json!({ "scenario": id }));
+        assert_eq!(
+            (&reply["sketch"]["boxes"], &reply["ready"]),
+            (&json!([]), &json!(false)),
+            "{id:?}"
+        );
+        let first = reply["problems"][0]["message"].as_str().unwrap();
+        assert!(first.contains("add a client"), "{first}");
+        assert_eq!(edit(text_of(&reply), json!({ "scenario": id })), reply);
+        for claim in list(&reply["claims"]) {
+            assert_eq!(claim["chosen"], false);
+            assert!(
+                !claim["about"].as_str().unwrap().contains("doesn't know"),
+                "{claim}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_file_without_boxes_opens_as_an_empty_board_and_keeps_its_text() {
+    for text in ["# Mine.\n", "title = 'Mine'\n", "[workload]\nrate = '7k'\n"] {
+        let mut sketch = edit(text, json!({}))["sketch"].take();
+        assert_eq!(sketch["boxes"], json!([]), "{text}");
+        sketch["boxes"] = json!([{ "id": "users", "kind": "client", "settings": {}, "at": null }]);
+        let drawn = edit(text, json!({ "sketch": sketch }));
+        assert_eq!(drawn["sketch"], sketch);
+        assert!(text_of(&drawn).contains(text.trim()), "{drawn}");
+    }
+}
+
+#[test]
+fn bad_input_is_reported_and_the_text_is_kept() {
+    let good = "scenario = 'cart'\narrows = ['users -> db']\n[boxes]\nusers = 'client'\ndb = { zones = 3 }\n";
+    for (text, wanted) in [
+        (good.replace("zones = 3", "zones = = 3"), "extra"),
+        (good.replace("cart", "locks"), "set scenario = \"cart\""),
+        (good.replace("zones = 3", "zones = 4000000000"), "zones"),
+        (format!("{good}#{}", "x".repeat(70_000)), "at most 64 KiB"),
+    ] {
+        let reply = edit(&text, json!({ "scenario": "cart" }));
+        assert_eq!((text_of(&reply), &reply["ready"]), (&*text, &json!(false)));
+        let message = reply["problems"][0]["message"].as_str().unwrap();
+        assert!(message.contains(wanted), "{message}");
+    }
+    let fix = json!([{ "key": "boxes.db.nodes", "value": "9" }]);
+    for (request, wanted) in [
+        (json!(3), "not valid"),
+        (json!({ "scenario": "shop" }), "use one of"),
+        (
+            json!({ "text": "[", "fix": fix }),
+            "fix the design file first",
+        ),
+    ] {
+        let error = board::call("edit", &request).unwrap_err();
+        assert!(error.contains(wanted), "{error}");
     }
 }

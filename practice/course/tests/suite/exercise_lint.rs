@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_lessons::exercise::lint::internal::lint_without_mutants;
-use kvorum_lessons::exercise::lint::lint;
-use kvorum_lessons::exercise::{Exercise, Language, exercises};
+use kvorum_course::exercise::lint::lint;
+use kvorum_course::exercise::lint::lint_without_mutants;
+use kvorum_course::exercise::{Exercise, Language, exercises};
 
 use crate::sample::{OneIn as _, select};
 

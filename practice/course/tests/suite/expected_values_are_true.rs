@@ -3,7 +3,7 @@
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
 use kvorum::base::rng::Rng;
-use kvorum_lessons::exercise::{
+use kvorum_course::exercise::{
     Done, Exercise, Harness, Language, Property, Value, Wrong, exercises,
 };
 

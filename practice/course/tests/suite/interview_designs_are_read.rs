@@ -1,7 +1,7 @@
 //! Tests the error messages for invalid design files in the mock interview.
 
-use kvorum_lessons::interview::design::{Design, Problem, template};
-use kvorum_lessons::interview::scenario;
+use kvorum_course::interview::design::{Design, Problem, template};
+use kvorum_course::interview::scenario;
 
 /// The width of a terminal, in columns.
 const COLUMNS_MAX: usize = 80;
@@ -106,6 +106,10 @@ fn an_empty_or_malformed_design_gets_an_actionable_error() {
         ("", "scenario = \"kv\""),
         ("scenario = \"card\"", "did you mean 'cart'?"),
         ("scenario = \"cart\"\nclaims = 3", "claims must be a list"),
+        (
+            "scenario = \"cart\"\nclaims = 3\nnodes = 3",
+            "claims must be a list",
+        ),
         ("nodes = = 3", "line 1"),
     ] {
         let found = problems(text);

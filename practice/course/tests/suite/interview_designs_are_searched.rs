@@ -1,28 +1,28 @@
 //! Tests what the search reports about a design, and the checks of a candidate's estimates.
 
-use kvorum_lessons::interview::cost::{
+use kvorum_course::interview::cost::{
     check_capacity, check_estimate, estimate_questions, read_estimate,
 };
-use kvorum_lessons::interview::design::{Claim, Design, template};
-use kvorum_lessons::interview::predict::predictions;
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::transcript::Claimed;
-use kvorum_lessons::interview::trial::{
-    ClaimFinding, ClaimStatus, search, search_claim, unclaimed,
-};
-use kvorum_lessons::interview::{estimates, measure};
+use kvorum_course::interview::design::{Design, includes_claim, parse_claim, template};
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_course::interview::transcript::Claimed;
+use kvorum_course::interview::trial::{CheckResult, ClaimVerdict, search, search_claim, unclaimed};
+use kvorum_course::interview::{estimates, measure};
+
+/// A few nodes can't carry a scenario's own load, which would refute every claim of availability.
+pub(crate) const LIGHT_LOAD: &str = "workload = { rate = '1k', keys = '1M', duration = '5s' }\n";
 
 /// Builds a design's text from lines that are separated by semicolons.
 fn text(scenario: &str, claim: &str, lines: &str) -> String {
     let lines = lines.replace("; ", "\n").replace('\'', "\"");
-    format!("scenario = \"{scenario}\"\nclaims = [\"{claim}\"]\n{lines}\n")
+    format!("scenario = \"{scenario}\"\nclaims = [\"{claim}\"]\n{LIGHT_LOAD}{lines}\n")
 }
 
 fn design(scenario: &str, claim: &str, lines: &str) -> Design {
     Design::read(&text(scenario, claim, lines)).unwrap()
 }
 
-fn finding(scenario: &str, claim: &str, lines: &str) -> ClaimFinding {
+fn finding(scenario: &str, claim: &str, lines: &str) -> CheckResult {
     let design = design(scenario, claim, lines);
     search_claim(&design, &design.claims[0], &mut |_| {})
 }
@@ -31,14 +31,14 @@ fn finding(scenario: &str, claim: &str, lines: &str) -> ClaimFinding {
 fn quorums_that_need_not_overlap_give_a_stale_read() {
     let claim = "history shows every acknowledged send";
     let lines = "nodes = 6; zones = 3; replication = 2; [levels]; send = 1; history = 1";
-    assert_eq!(finding("chat", claim, lines).status, ClaimStatus::Fell);
+    assert_eq!(finding("chat", claim, lines).status, ClaimVerdict::Fails);
 }
 
 #[test]
 fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
     let lines = "nodes = 5; zones = 3; replication = 5; conflict = 'cas'";
     let found = finding("locks", "no lock is refused by the majority", lines);
-    assert_eq!(found.status, ClaimStatus::Held);
+    assert_eq!(found.status, ClaimVerdict::Holds);
     let faults: Vec<&str> = found.faults.iter().map(|it| it.id.as_str()).collect();
     assert!(
         faults.contains(&"cut") && !faults.contains(&"flap"),
@@ -50,7 +50,7 @@ fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
         .filter(|it| !it.id.starts_with("system-"));
     assert!(
         found
-            .summary
+            .summary()
             .contains(&format!("{} runs", scripted.map(|it| it.runs).sum::<u32>()))
     );
 }
@@ -59,7 +59,7 @@ fn a_claim_about_the_majority_is_not_judged_where_there_is_none() {
 fn a_client_retries_through_another_node_if_its_own_is_slow() {
     let lines = "nodes = 44; zones = 4; [levels]; get = 1; put = 2";
     let found = finding("kv", "no put is refused by the majority", lines);
-    assert_eq!(found.status, ClaimStatus::Held, "{found:?}");
+    assert_eq!(found.status, ClaimVerdict::Holds, "{found:?}");
 }
 
 #[test]
@@ -69,26 +69,27 @@ fn a_claim_that_no_run_tests_does_not_hold() {
         "the minority refuses every publish",
         "nodes = 2; zones = 1; replication = 2",
     );
-    assert_eq!(found.status, ClaimStatus::Untested);
-    assert!(found.example.is_none() && found.summary.contains("No run had anything to check"));
+    assert_eq!(found.status, ClaimVerdict::Unknown);
+    assert!(found.example.is_none() && found.summary().contains("No run had anything to check"));
 }
 
 #[test]
 fn splitting_a_key_does_not_cure_a_lost_update() {
     let claim = "no acknowledged like is lost";
     let split = finding("likes", claim, "nodes = 9; zones = 3; split = 16");
-    assert_eq!(split.status, ClaimStatus::Fell);
+    assert_eq!(split.status, ClaimVerdict::Fails);
     let mut reported = Vec::new();
     let design = design("likes", claim, "nodes = 9; zones = 3");
     let findings = search(&design, &mut |progress| reported.push(progress.runs));
-    let cure = findings.claims[0].cure.as_ref().unwrap();
+    let cure = findings[0].fix.as_ref().unwrap();
     assert!(
         cure.text
-            .starts_with("The claim passes with conflict = \"counter\". The other"),
+            .starts_with("The claim holds if you set conflict = \"counter\""),
         "{}",
         cure.text
     );
-    assert_eq!(reported, Vec::from_iter(1..=findings.runs));
+    assert_eq!(reported, Vec::from_iter(1..=reported.len() as u32));
+    assert!(reported.len() as u32 > findings[0].runs);
 }
 
 #[test]
@@ -97,10 +98,10 @@ fn a_cure_can_change_the_architecture() {
     let mut design = design("kv", "no acknowledged put is lost", lines);
     let available = self::design("kv", "no put is refused by the majority", lines);
     design.claims.extend(available.claims);
-    let cure = search(&design, &mut |_| {}).claims.remove(0).cure.unwrap();
+    let cure = search(&design, &mut |_| {}).remove(0).fix.unwrap();
     assert_eq!(
         cure.text,
-        "The claim passes with architecture = \"raft\". The other requirements also need nodes = 57."
+        "The claim holds if you set architecture = \"raft\" on store."
     );
 }
 
@@ -133,16 +134,19 @@ fn a_short_ttl_does_not_hide_a_lost_write() {
         &design("kv", "no acknowledged put is lost", lines),
         &mut |_| {},
     );
-    assert!(findings.claims[0].explanation().contains("its TTL ran out"));
+    assert!(findings[0].explanation().contains("its TTL ran out"));
     assert_eq!(
-        findings.claims[0].cure.as_ref().unwrap().text,
-        "The claim passes with no ttl. The other requirements also need nodes = 57."
+        findings[0].fix.as_ref().unwrap().text,
+        "The claim holds if you remove the setting ttl from store."
     );
 }
 
 #[test]
 fn a_broken_fault_script_is_not_blamed_on_the_design() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
+    let folder = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../lessons/10-mock-interview/interview"
+    );
     let file = |path: &str| match path {
         "faults/cut.kv" => Some("# A mistake.\nkill n99\n...\n"),
         _ => Some(
@@ -157,11 +161,9 @@ fn a_broken_fault_script_is_not_blamed_on_the_design() {
         "no put is refused by the majority",
         "nodes = 6; zones = 3",
     );
-    let found = search(&Design::read_for(scenario, &text).unwrap(), &mut |_| {})
-        .claims
-        .remove(0);
-    assert_eq!(found.status, ClaimStatus::Untested);
-    assert!(found.summary.contains("bug in Kvorum") && !found.summary.contains("n99"));
+    let found = search(&Design::read_for(scenario, &text).unwrap(), &mut |_| {}).remove(0);
+    assert_eq!(found.status, ClaimVerdict::Unknown);
+    assert!(found.summary().contains("bug in Kvorum") && !found.summary().contains("n99"));
 }
 
 #[test]
@@ -185,9 +187,8 @@ fn a_counterexample_names_what_the_fault_hits() {
 fn no_template_is_a_working_answer() {
     for scenario in scenario::all() {
         let design = Design::read(&template(scenario)).unwrap();
-        let falls = |claim| search_claim(&design, claim, &mut |_| {}).status == ClaimStatus::Fell;
+        let falls = |claim| search_claim(&design, claim, &mut |_| {}).status == ClaimVerdict::Fails;
         assert!(design.claims.iter().any(falls), "{}", scenario.id);
-        assert!(predictions(&design).len() >= 2, "{}", scenario.id);
     }
 }
 
@@ -226,6 +227,21 @@ fn a_setting_that_does_not_fit_the_architecture_says_what_to_do() {
         assert_eq!(problems.len(), 1, "{lines}: {problems:?}");
         assert_eq!(problems[0].line, text.lines().count(), "{lines}");
         assert!(problems[0].message.contains(part), "{lines}: {problems:?}");
+    }
+}
+
+#[test]
+fn malformed_claims_get_one_message() {
+    for rest in [
+        "",
+        "nodes = 3",
+        "arrows = ['users -> db']\nboxes = { users = {}, db = {} }",
+    ] {
+        for claims in ["3", "[3]"] {
+            let problems =
+                Design::read(&format!("scenario = 'cart'\nclaims = {claims}\n{rest}")).unwrap_err();
+            assert_eq!((problems.len(), problems[0].line), (1, 2), "{problems:?}");
+        }
     }
 }
 
@@ -307,11 +323,36 @@ fn a_tighter_bound_implies_a_looser_one() {
             "at most 2 times the limit gets through",
         ),
     ] {
-        let read = |text: &str| Claim::read(scenario::find(id).unwrap(), text).unwrap();
+        let scenario = scenario::find(id).unwrap();
+        let read = |text: &str| parse_claim(scenario, text).unwrap();
         let (strong, weak) = (read(strong), read(weak));
         assert!(
-            strong.implies(&weak) && weak.implies(&weak) && !weak.implies(&strong),
+            includes_claim(scenario, &strong, &weak)
+                && includes_claim(scenario, &weak, &weak)
+                && !includes_claim(scenario, &weak, &strong),
             "{strong}"
+        );
+    }
+}
+
+#[test]
+fn a_standard_sentence_gets_its_standard_spelling_and_any_other_keeps_its_own() {
+    for (typed, spelled) in [
+        ("P99 get under 0.005 s.", "p99 get under 5ms"),
+        ("no reads is refused", "no get is refused"),
+        (
+            "get finds at most 2.0 versions",
+            "get finds at most 2 versions",
+        ),
+        ("Durable", "Durable"),
+        (
+            "no set is refused, without failures",
+            "no set is refused, without failures",
+        ),
+    ] {
+        assert_eq!(
+            design("cache", typed, "nodes = 3").claim_sentences(),
+            [spelled]
         );
     }
 }
@@ -333,9 +374,14 @@ fn a_stronger_claim_satisfies_a_required_one() {
         for held in [true, false] {
             let claims = [Claimed {
                 claim: claim.to_owned(),
-                held,
+                status: if held {
+                    ClaimVerdict::Holds
+                } else {
+                    ClaimVerdict::Unknown
+                },
                 why: String::new(),
                 script: String::new(),
+                steps: Vec::new(),
                 instead: None,
             }];
             let missing = measure::unclaimed(cache, &claims);
@@ -361,9 +407,14 @@ fn a_stronger_claim_satisfies_a_required_one() {
 fn a_cure_has_only_the_changes_that_it_needs() {
     let lines = "architecture = 'primary'; nodes = 48; zones = 3; replication = 2; ttl = '12h'; durability = 'memory'";
     let design = design("cache", "no get is refused", lines);
-    let cure = search(&design, &mut |_| {}).claims.remove(0).cure.unwrap();
+    let cure = search(&design, &mut |_| {}).remove(0).fix.unwrap();
     let keys: Vec<&str> = cure.changes.iter().map(|it| it.key.as_str()).collect();
-    assert_eq!(keys, ["replication", "levels.get"], "{}", cure.text);
+    assert_eq!(
+        keys,
+        ["boxes.store.replication", "boxes.store.read"],
+        "{}",
+        cure.text
+    );
 }
 
 #[test]
@@ -371,7 +422,8 @@ fn the_cache_is_written_often_enough_to_hold_its_entries() {
     let cache = scenario::find("cache").unwrap();
     for sample in cache.designs.iter().filter(|it| it.falls.is_empty()) {
         let design = Design::read(sample.text).unwrap();
-        let ttl_seconds = kvorum_quiz::typed::parse_seconds(design.setting("ttl")).unwrap();
+        let ttl_seconds =
+            kvorum_quiz::typed::parse_seconds(&design.store().setting("ttl")).unwrap();
         let load = design.load;
         let writes_per_second = load.users * load.requests_a_day * load.write_share / 86_400.0;
         assert!(

@@ -3,9 +3,10 @@
 
 use kvorum::base::rng::Rng;
 use kvorum::script::{RunOptions, run};
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::predict::predictions;
-use kvorum_lessons::interview::trial::{ClaimStatus, ExampleRun, search_claim};
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::trial::{ClaimVerdict, ExampleRun, search_claim};
+
+use crate::interview_designs_are_searched::LIGHT_LOAD;
 
 const QUICK_DESIGNS: u64 = 12;
 const FULL_DESIGNS: u64 = 500;
@@ -76,7 +77,7 @@ impl DrawnDesign {
             Primary => format!("architecture = \"primary\"\n[levels]\nget = \"{get}\"\nput = {w}"),
         };
         let text = format!(
-            "scenario = \"kv\"\nclaims = {CLAIMS:?}\nnodes = {nodes}\nzones = {zones}\nreplication = {n}\n\
+            "scenario = \"kv\"\nclaims = {CLAIMS:?}\n{LIGHT_LOAD}nodes = {nodes}\nzones = {zones}\nreplication = {n}\n\
              partitioning = \"{}\"\ndurability = \"{}\"\n{rest}\n",
             ["hash", "range"][rng.index(2)],
             if in_memory { "memory" } else { "synced" },
@@ -192,29 +193,14 @@ fn compare(seed: u64) -> (usize, Vec<String>) {
         let finding = search_claim(&design, claim, &mut |_| {});
         let status = |holds| {
             if holds {
-                ClaimStatus::Held
+                ClaimVerdict::Holds
             } else {
-                ClaimStatus::Fell
+                ClaimVerdict::Fails
             }
         };
         let agrees = holds.map(|holds| finding.status == status(holds));
         let what = format!("{claim} should hold: {holds:?}. {}", finding.explanation());
         check(agrees, what, finding.example.as_ref());
-    }
-    for prediction in predictions(&design) {
-        let is_first = match prediction.id.as_str() {
-            "zone" => available,
-            "stale" => fresh.map(|fresh| !fresh),
-            "loss" if drawn.w == 1 => Some(true),
-            "loss" if drawn.n > 2 && !drawn.in_memory => Some(false),
-            _ => None,
-        };
-        let agrees = is_first.map(|is_first| is_first == (prediction.answer == 0));
-        let what = format!(
-            "{} {}",
-            prediction.question, prediction.choices[prediction.answer]
-        );
-        check(agrees, what, Some(&prediction.example));
     }
     (compared, wrong)
 }

@@ -3,17 +3,20 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_lessons::interview::cost::Cost;
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::fault::InterviewFault;
-use kvorum_lessons::interview::model_answer::for_phase;
-use kvorum_lessons::interview::phase::Phase;
-use kvorum_lessons::interview::requirements::{Requirements, reference_design};
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::trial::{ClaimStatus, search_claim, test_claim_at_index};
+use kvorum_course::interview::cost::Cost;
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::fault::InterviewFault;
+use kvorum_course::interview::model_answer::for_phase;
+use kvorum_course::interview::phase::Phase;
+use kvorum_course::interview::requirements::{Requirements, reference_design};
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_course::interview::trial::{ClaimVerdict, search_claim, test_claim_at_index};
 use serde::Deserialize;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
+const FOLDER: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../lessons/10-mock-interview/interview"
+);
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -99,10 +102,10 @@ fn violation(id: &str, design: &str, claim: &str, under: &[&str]) -> Option<Stri
     let was_tested = |id: &&str| finding.faults.iter().any(|fault| fault.id == *id);
     let problem = match (&finding.status, &finding.example) {
         // The search continues with built-in faults after the listed ones, but the requirement doesn't cover those.
-        (ClaimStatus::Fell, Some(run)) if under.is_empty() || under.contains(&&*run.fault) => {
+        (ClaimVerdict::Fails, Some(run)) if under.is_empty() || under.contains(&&*run.fault) => {
             format!("{}\n{}", run.why, run.script)
         }
-        (ClaimStatus::Untested, _) => finding.summary.clone(),
+        (ClaimVerdict::Unknown, _) => finding.summary(),
         _ => format!(
             "no run tested it under '{}'",
             under.iter().find(|id| !was_tested(id))?
@@ -136,7 +139,7 @@ fn every_model_answer_serves_every_operation_with_a_node_or_zone_down() {
                 )
                 .unwrap()
                 .status,
-                ClaimStatus::Held,
+                ClaimVerdict::Holds,
                 "{id}: {claim}"
             );
         }
@@ -186,7 +189,7 @@ fn every_model_answer_has_the_estimated_number_of_nodes() {
         let design = read_design(scenario, &reference(&scenario.id), &scenario.must[0]);
         let Cost { nodes, needed, .. } = Cost::for_design(&design);
         // An answer may have zones of unequal sizes, or one spare node per zone.
-        let zones = design.number("zones");
+        let zones = design.inputs().zones as u32;
         let has_enough = nodes.next_multiple_of(zones) >= needed || model.store_is_shielded;
         assert!(
             has_enough && nodes <= needed + zones,

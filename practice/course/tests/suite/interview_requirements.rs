@@ -2,13 +2,13 @@
 //! right one. Set `SCENARIO=cart` to run one scenario. `EXHAUSTIVE=1` runs every sound design after every twist,
 //! and every breaking change instead of every third.
 
-use kvorum_lessons::interview::design::Design;
-use kvorum_lessons::interview::facts;
-use kvorum_lessons::interview::requirements::{
+use kvorum_course::interview::design::Design;
+use kvorum_course::interview::facts;
+use kvorum_course::interview::requirements::{
     LOAD_FAULT_PREFIX, Requirements, reference_design, scenario_twists,
 };
-use kvorum_lessons::interview::scenario::{self, Scenario};
-use kvorum_lessons::interview::trial::{self, ClaimFinding, ClaimStatus};
+use kvorum_course::interview::scenario::{self, Scenario};
+use kvorum_course::interview::trial::{self, CheckResult, ClaimVerdict};
 use serde::Deserialize;
 
 use crate::interview_model_answers::{read_file, read_model};
@@ -130,7 +130,7 @@ struct BlindDesign {
 #[derive(Deserialize)]
 struct BlindException {
     requirement: String,
-    result: ClaimStatus,
+    result: ClaimVerdict,
     why: String,
     /// Whether the few random runs that `KVORUM_RANDOM_RUNS` allows in CI miss the counterexample.
     #[serde(default)]
@@ -152,7 +152,7 @@ pub(crate) fn findings(
     design: &Design,
     twists: usize,
     is_wanted: impl Fn(&str) -> bool,
-) -> impl Iterator<Item = ClaimFinding> {
+) -> impl Iterator<Item = CheckResult> {
     let checks = Requirements::new(design.scenario, twists).checks().to_vec();
     let checks = checks
         .into_iter()
@@ -161,12 +161,12 @@ pub(crate) fn findings(
 }
 
 /// Returns the finding that decides a requirement: a failure, or else an untested check, or else a check that holds.
-fn deciding_finding(design: &Design, twists: usize, topic: &str) -> ClaimFinding {
-    let mut deciding: Option<ClaimFinding> = None;
+fn deciding_finding(design: &Design, twists: usize, topic: &str) -> CheckResult {
+    let mut deciding: Option<CheckResult> = None;
     for finding in findings(design, twists, |it| it == topic) {
         match finding.status {
-            ClaimStatus::Fell => return finding,
-            ClaimStatus::Held if deciding.is_some() => {}
+            ClaimVerdict::Fails => return finding,
+            ClaimVerdict::Holds if deciding.is_some() => {}
             _ => deciding = Some(finding),
         }
     }
@@ -229,7 +229,7 @@ pub(crate) fn assert_requirement(
     design: &Design,
     twists: usize,
     topic: &str,
-    status: ClaimStatus,
+    status: ClaimVerdict,
     words: &str,
 ) {
     let finding = deciding_finding(design, twists, topic);
@@ -243,7 +243,7 @@ pub(crate) fn assert_requirement(
         let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
         assert_eq!(
             replay.passed(),
-            status == ClaimStatus::Held,
+            status == ClaimVerdict::Holds,
             "{}",
             run.script
         );
@@ -281,7 +281,7 @@ pub(crate) fn unmet(
     is_wanted: impl Fn(&str) -> bool,
 ) -> Vec<String> {
     findings(&read(text), twists, is_wanted)
-        .filter(|it| it.status != ClaimStatus::Held)
+        .filter(|it| it.status != ClaimVerdict::Holds)
         .map(|it| {
             format!(
                 "{name} after {twists} twists: {}: {}",
@@ -342,7 +342,7 @@ fn every_twist_defeats_the_reference_design_before_it() {
                 !topic.ends_with("latency") && changed.iter().any(|it| it == topic)
             });
             assert!(
-                findings.any(|it| it.status == ClaimStatus::Fell),
+                findings.any(|it| it.status == ClaimVerdict::Fails),
                 "{} {twists}",
                 scenario.id
             );
@@ -357,7 +357,7 @@ fn a_change_that_breaks_a_requirement_in_theory_fails_its_check() {
         let mutations = MUTATIONS.iter().filter(|it| it.0 == scenario.id);
         for (_, change, topic) in mutations.one_in(if is_exhaustive() { 1 } else { 3 }) {
             let design = changed_reference(&scenario.id, 0, change);
-            if !findings(&design, 0, |it| it == *topic).any(|it| it.status == ClaimStatus::Fell) {
+            if !findings(&design, 0, |it| it == *topic).any(|it| it.status == ClaimVerdict::Fails) {
                 missed.push(format!("{}: {change} passes {topic}", scenario.id));
             }
         }
@@ -399,11 +399,11 @@ fn blind_designs_get_the_results_that_theory_predicts() {
                     .iter()
                     .map(|it| it.requirement_id())
                     .collect(),
-                ClaimStatus::Held,
+                ClaimVerdict::Holds,
             ),
             false => (
                 it.breaks.iter().map(String::as_str).collect(),
-                ClaimStatus::Fell,
+                ClaimVerdict::Fails,
             ),
         };
         topics.dedup();
@@ -416,9 +416,9 @@ fn blind_designs_get_the_results_that_theory_predicts() {
             checked += 1;
             let surprise = match finding.status {
                 status if status == expected => continue,
-                ClaimStatus::Held => "HOLDS",
-                ClaimStatus::Fell => "FAILS",
-                ClaimStatus::Untested => "NOT TESTED",
+                ClaimVerdict::Holds => "HOLDS",
+                ClaimVerdict::Fails => "FAILS",
+                ClaimVerdict::Unknown => "NOT TESTED",
             };
             surprises.push(format!(
                 "{surprise} {name}, {topic}\n  expected: {why}\n  got: {}: {}",
@@ -436,9 +436,15 @@ fn the_data_may_fill_the_nodes_only_as_far_as_the_estimator_plans() {
     for (id, fits, too_few) in [("kv", 57, 54), ("chat", 52, 51), ("cache", 45, 42)] {
         let design = |nodes: u32| changed_reference(id, 0, &format!("nodes = {nodes}"));
         let peak = findings(&design(fits), 0, |it| it == "throughput").next();
-        assert_eq!(peak.unwrap().status, ClaimStatus::Held, "{id}");
+        assert_eq!(peak.unwrap().status, ClaimVerdict::Holds, "{id}");
         let words = "on average, and the limit is 60%";
-        assert_requirement(&design(too_few), 0, "throughput", ClaimStatus::Fell, words);
+        assert_requirement(
+            &design(too_few),
+            0,
+            "throughput",
+            ClaimVerdict::Fails,
+            words,
+        );
     }
 }
 
@@ -463,13 +469,13 @@ fn latency_is_checked_at_the_peak_with_a_zone_down() {
     // Three zones carry this peak, but two don't.
     let design = changed_reference("likes", 0, "nodes = 12");
     let mut load = findings(&design, 0, |it| it == "throughput").map(|it| it.status);
-    assert_eq!(load.next(), Some(ClaimStatus::Held));
-    assert_eq!(load.next(), Some(ClaimStatus::Fell));
+    assert_eq!(load.next(), Some(ClaimVerdict::Holds));
+    assert_eq!(load.next(), Some(ClaimVerdict::Fails));
     assert_requirement(
         &design,
         0,
         "latency",
-        ClaimStatus::Fell,
+        ClaimVerdict::Fails,
         "A zone goes down at the peak",
     );
 }
@@ -477,16 +483,22 @@ fn latency_is_checked_at_the_peak_with_a_zone_down() {
 #[test]
 fn a_ring_with_few_virtual_nodes_overloads_its_fullest_node() {
     let design = changed_reference("cart", 1, "tokens = 1");
-    assert_requirement(&design, 1, "throughput", ClaimStatus::Fell, "");
-    assert_requirement(&design, 1, "budget", ClaimStatus::Held, "");
+    assert_requirement(&design, 1, "throughput", ClaimVerdict::Fails, "");
+    assert_requirement(&design, 1, "budget", ClaimVerdict::Holds, "");
     let balanced = changed_reference("cart", 0, "tokens = 4\nplacement = 'allocated'");
-    assert_requirement(&balanced, 0, "throughput", ClaimStatus::Held, "");
+    assert_requirement(&balanced, 0, "throughput", ClaimVerdict::Holds, "");
 }
 
 #[test]
 fn splitting_a_hot_key_does_not_spread_it_under_range_partitioning() {
     let design = changed_reference("limiter", 1, "partitioning = 'range'");
-    assert_requirement(&design, 1, "throughput", ClaimStatus::Fell, "One key gets");
+    assert_requirement(
+        &design,
+        1,
+        "throughput",
+        ClaimVerdict::Fails,
+        "One key gets",
+    );
 }
 
 #[test]
@@ -498,7 +510,7 @@ fn a_load_run_names_the_box_that_it_adds_and_the_box_that_it_does_not_bill() {
         ))
     };
     let plain = design("'users -> db'", "");
-    assert_requirement(&plain, 0, "latency", ClaimStatus::Fell, "'health-checks'");
+    assert_requirement(&plain, 0, "latency", ClaimVerdict::Fails, "'health-checks'");
     let mapped = design(
         "'users -> db', 'users -> map'",
         "map = { kind = 'metadata', nodes = 5 }",
@@ -523,7 +535,7 @@ fn a_slow_sloppy_write_is_blamed_on_the_lack_of_failure_detection() {
         "{why}"
     );
     // A write skips the replicas that gossip has marked as dead.
-    assert_eq!(put(true).status, ClaimStatus::Held);
+    assert_eq!(put(true).status, ClaimVerdict::Holds);
 }
 
 #[test]
@@ -590,7 +602,7 @@ fn a_write_that_one_replica_acknowledged_is_not_said_to_have_used_a_fallback_nod
 #[test]
 fn latency_is_checked_with_the_hot_key() {
     let design = changed_reference("cache", 0, "");
-    assert_requirement(&design, 1, "latency", ClaimStatus::Fell, "One key gets");
+    assert_requirement(&design, 1, "latency", ClaimVerdict::Fails, "One key gets");
 }
 
 #[test]
@@ -601,7 +613,7 @@ fn one_region_fails_the_other_requirements_once_a_region_can_be_lost() {
             &design,
             2,
             topic,
-            ClaimStatus::Fell,
+            ClaimVerdict::Fails,
             "The design's only region",
         );
     }
@@ -609,7 +621,7 @@ fn one_region_fails_the_other_requirements_once_a_region_can_be_lost() {
         &design,
         2,
         "latency",
-        ClaimStatus::Fell,
+        ClaimVerdict::Fails,
         "A region goes down",
     );
 }
@@ -624,7 +636,7 @@ fn availability_covers_every_operation_that_its_sentence_covers() {
             &design,
             0,
             "availability",
-            ClaimStatus::Fell,
+            ClaimVerdict::Fails,
             &format!("The {operation} request"),
         );
     }
@@ -634,9 +646,9 @@ fn availability_covers_every_operation_that_its_sentence_covers() {
 fn the_ttl_of_a_cache_adds_to_that_of_the_store() {
     // A session lasts 30 minutes, must be gone within 31, and can be read from a node whose clock is 20 seconds behind.
     for (ttl, status, words) in [
-        ("30s", ClaimStatus::Held, "of the whole design"),
-        ("50s", ClaimStatus::Fell, "clock is 20 seconds behind"),
-        ("10m", ClaimStatus::Fell, "The long TTL caused it."),
+        ("30s", ClaimVerdict::Holds, "of the whole design"),
+        ("50s", ClaimVerdict::Fails, "clock is 20 seconds behind"),
+        ("10m", ClaimVerdict::Fails, "The long TTL caused it."),
     ] {
         let design = changed_reference("session", 0, &format!("cache.ttl = '{ttl}'"));
         assert_requirement(&design, 0, "retention", status, words);
@@ -653,7 +665,12 @@ fn a_failover_may_lose_a_session_but_a_cache_may_not_keep_one_after_a_logout() {
     let logout = findings(&cached, 0, |it| it == "consistency")
         .find(|it| it.claim.contains("logout"))
         .unwrap();
-    assert_eq!(logout.status, ClaimStatus::Fell, "{}", logout.explanation());
+    assert_eq!(
+        logout.status,
+        ClaimVerdict::Fails,
+        "{}",
+        logout.explanation()
+    );
 }
 
 #[test]
@@ -661,17 +678,17 @@ fn a_delete_holds_behind_a_cache_only_with_invalidation_leases_and_fresh_reads()
     for (change, status, words) in [
         (
             "cache.leases = true",
-            ClaimStatus::Held,
+            ClaimVerdict::Holds,
             "of the whole design",
         ),
         (
             "cache = { leases = true, invalidate = false }",
-            ClaimStatus::Fell,
+            ClaimVerdict::Fails,
             "Nothing fails",
         ),
         (
             "cache.leases = false",
-            ClaimStatus::Fell,
+            ClaimVerdict::Fails,
             "The fill of cache",
         ),
     ] {
@@ -687,7 +704,7 @@ fn a_delete_holds_behind_a_cache_only_with_invalidation_leases_and_fresh_reads()
     let design = changed_reference("kv", 0, "cache.leases = true\nlevels.get = 'replica'");
     assert_eq!(
         deciding_finding(&design, 0, "deletes").status,
-        ClaimStatus::Fell
+        ClaimVerdict::Fails
     );
 }
 
@@ -695,9 +712,9 @@ fn a_delete_holds_behind_a_cache_only_with_invalidation_leases_and_fresh_reads()
 fn raft_accepts_lease_as_a_read_level() {
     let design = changed_reference("kv", 0, "levels.get = 'lease'");
     let finding = deciding_finding(&design, 0, "consistency");
-    assert_eq!(finding.status, ClaimStatus::Held, "{}", finding.summary);
+    assert_eq!(finding.status, ClaimVerdict::Holds, "{}", finding.summary());
     assert!(finding.example.unwrap().script.contains("leasereads=on"));
-    assert_requirement(&design, 0, "latency", ClaimStatus::Held, "");
+    assert_requirement(&design, 0, "latency", ClaimVerdict::Holds, "");
     let primary = "scenario = 'kv'\nclaims = ['no get is refused']\narchitecture = 'primary'\nlevels.get = 'lease'";
     assert!(
         Design::read(primary).unwrap_err()[0]
@@ -709,7 +726,10 @@ fn raft_accepts_lease_as_a_read_level() {
 #[test]
 fn the_fact_sheet_states_every_requirement_that_is_checked() {
     for scenario in scenarios() {
-        let folder = format!("{}/10-mock-interview/interview", env!("CARGO_MANIFEST_DIR"));
+        let folder = format!(
+            "{}/../../lessons/10-mock-interview/interview",
+            env!("CARGO_MANIFEST_DIR")
+        );
         let files = [
             format!("{folder}/{}/facts.toml", scenario.id),
             format!("{folder}/topics.toml"),
@@ -742,21 +762,15 @@ fn the_fact_sheet_states_every_requirement_that_is_checked() {
 #[test]
 fn a_cure_never_gives_up_another_requirement() {
     // Acknowledging after one copy would make the majority available, but lose writes with a zone.
-    let text = "scenario = 'kv'\nclaims = ['no put is refused by the majority']\narchitecture = 'raft'\nnodes = 6\nzones = 2";
+    let text = "scenario = 'kv'\nclaims = ['no put is refused by the majority']\narrows = ['users -> db']\n\
+        [boxes]\nusers = 'client'\ndb = { architecture = 'raft', nodes = 57, zones = 2 }";
     let design = read(text);
     let cure = trial::find_cure(&design, &design.claims[0], &[], &mut |_| {}).unwrap();
-    let mut table: toml::Table = toml::from_str(text).unwrap();
-    for change in &cure.changes {
-        let value = kvorum_lessons::interview::design::toml_value(change.value.as_ref().unwrap());
-        merge(
-            &mut table,
-            toml::from_str(&format!("{} = {value}", change.key)).unwrap(),
-        );
-    }
-    for finding in findings(&read(&table.to_string()), 0, |_| true) {
+    let fixed = crate::drawn_graphs::edit(text, serde_json::json!({ "fix": cure.changes }));
+    for finding in findings(&read(crate::drawn_graphs::text_of(&fixed)), 0, |_| true) {
         assert_eq!(
             finding.status,
-            ClaimStatus::Held,
+            ClaimVerdict::Holds,
             "{}: {}",
             cure.text,
             finding.claim

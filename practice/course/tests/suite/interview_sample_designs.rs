@@ -8,19 +8,23 @@ use std::sync::LazyLock;
 
 use kvorum::base::rng::Rng;
 use kvorum::script::{RunOptions, run};
-use kvorum_lessons::interview::design::{
-    Design, DesignArchitecture, sentences, setting_table, toml_value,
+use kvorum_course::interview::design::{
+    Design, DesignArchitecture, compatible_conflict_policies, sentences, toml_value,
 };
-use kvorum_lessons::interview::drawing;
-use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
-use kvorum_lessons::interview::scenario::{self, Sample, Scenario};
-use kvorum_lessons::interview::trial::{self, ClaimOutcome, ClaimStatus, VerifiedCure};
+use kvorum_course::interview::drawing;
+use kvorum_course::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
+use kvorum_course::interview::scenario::{self, OperationKind, Sample, Scenario};
+use kvorum_course::interview::trial::{self, CheckResult, ClaimVerdict, VerifiedCure};
+use kvorum_design_check::SYSTEM_FAULT_PREFIX;
 
+use crate::drawn_graphs::{edit, text_of};
 use crate::interview_requirements::is_exhaustive;
-use crate::older_designs::older_text;
 use crate::sample::OneIn as _;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/10-mock-interview/interview");
+const FOLDER: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../lessons/10-mock-interview/interview"
+);
 /// The maximum number of lines in a trial's script, which the candidate must read under time pressure.
 const SCRIPT_LINES_MAX: usize = 20;
 /// Unless `FULL=1` is set, only one in this many flawed designs is cured, because each cure takes a full search.
@@ -63,16 +67,22 @@ fn read(scenario: &'static Scenario, sample: &Sample) -> Design {
     read.unwrap_or_else(|wrong| panic!("{}/{}: {wrong:#?}", scenario.id, sample.id))
 }
 
-fn read_older(scenario: &'static Scenario, id: &str) -> Design {
-    Design::read_for(scenario, older_text(&scenario.id, id).unwrap()).unwrap()
+/// Formats a claim's result for a test failure message.
+fn told(finding: &CheckResult) -> String {
+    let run = finding.example.as_ref();
+    let (fault, script) = run.map_or(("no fault", ""), |it| (&it.fault, &it.script));
+    format!(
+        "{}, under {fault}: {}\n{script}",
+        finding.claim,
+        finding.explanation()
+    )
 }
 
-/// Formats a claim's outcome for a test failure message.
-fn told(outcome: &ClaimOutcome) -> String {
-    let ClaimOutcome {
-        claim, why, script, ..
-    } = outcome;
-    format!("{claim}, under {}: {why}\n{script}", outcome.under.id)
+/// Returns whether a claim failed first under `fault`, in a store's script or in a run of the whole design.
+fn fails_under(finding: &CheckResult, fault: &str) -> bool {
+    let run = finding.example.as_ref();
+    finding.status == ClaimVerdict::Fails
+        && run.is_some_and(|it| it.fault.trim_start_matches(SYSTEM_FAULT_PREFIX) == fault)
 }
 
 /// Returns the differences between a sample design's actual results and those that its scenario declares.
@@ -89,41 +99,35 @@ fn wrongs(scenario: &'static Scenario, sample: &Sample) -> Vec<String> {
             .falls
             .iter()
             .find(|fall| fall.claim == claim.to_string());
+        let finding = trial::search_claim(&design, claim, &mut |_| {});
+        let is_held = finding.status == ClaimVerdict::Holds;
+        let is_as_said = fall.map_or(is_held, |fall| fails_under(&finding, &fall.under));
+        if !is_as_said {
+            wrong.push(format!("{name}: {}", told(&finding)));
+        }
         // A load run has no script to replay.
-        if let Some(fall) = fall.filter(|it| it.under.starts_with(LOAD_FAULT_PREFIX)) {
-            let finding = trial::search_claim(&design, claim, &mut |_| {});
-            assert_eq!(finding.status, ClaimStatus::Fell, "{name}: {claim}");
-            assert_eq!(finding.example.unwrap().fault, fall.under, "{name}");
+        if fall.is_some_and(|it| it.under.starts_with(LOAD_FAULT_PREFIX)) {
             continue;
         }
-        let outcome = trial::try_claim(&design, claim);
-        let is_as_said = match fall {
-            Some(fall) => !outcome.held && outcome.under.id == fall.under,
-            None => outcome.held,
-        };
-        if !is_as_said {
-            wrong.push(format!("{name}: {}", told(&outcome)));
-        }
+        let example = finding.example.as_ref();
+        let script = example.map_or("", |it| &it.script);
         // Running the displayed script on its own must reproduce the same result.
-        let report = run("shown.kv", &outcome.script, &RunOptions::default()).unwrap();
+        let report = run("shown.kv", script, &RunOptions::default()).unwrap();
         let step = report
             .steps
             .iter()
             .find(|step| !step.ok)
             .map(|step| step.line);
         // The candidate reads a run of the whole design as its steps, which are the script's numbered comments.
-        let is_story = outcome.script.starts_with("# 1. ");
-        let shown = outcome
-            .script
-            .lines()
-            .filter(|it| !is_story || it.starts_with('#'));
-        if step != outcome.step
-            || step.is_none() != outcome.held
+        let is_story = script.starts_with("# 1. ");
+        let shown = script.lines().filter(|it| !is_story || it.starts_with('#'));
+        if step != example.and_then(|it| it.step)
+            || step.is_none() != is_held
             || shown.count() > SCRIPT_LINES_MAX
         {
             wrong.push(format!(
                 "{name}: its script fails at {step:?}: {}",
-                told(&outcome)
+                told(&finding)
             ));
         }
     }
@@ -162,33 +166,6 @@ fn sample_designs_pass_and_fail_as_documented() {
         wrong.extend(wrongs(scenario, sample));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-#[test]
-fn samples_in_the_older_format_fail_as_documented() {
-    for scenario in scenarios().iter().filter(|it| is_asked("SCENARIO", &it.id)) {
-        let has_older = |it: &&Sample| older_text(&scenario.id, &it.id).is_some();
-        for sample in scenario.designs.iter().filter(has_older) {
-            let design = read_older(scenario, &sample.id);
-            // An older file that describes only a store has no load run.
-            for fall in sample
-                .falls
-                .iter()
-                .filter(|it| !it.under.starts_with(LOAD_FAULT_PREFIX))
-            {
-                let claim = design.claims.iter().find(|it| it.to_string() == fall.claim);
-                let outcome = trial::try_claim(&design, claim.unwrap());
-                let is_as_said = !outcome.held && outcome.under.id == fall.under;
-                assert!(
-                    is_as_said,
-                    "{}/{}: {}",
-                    scenario.id,
-                    sample.id,
-                    told(&outcome)
-                );
-            }
-        }
-    }
 }
 
 #[test]
@@ -263,30 +240,9 @@ fn a_design_diagram_shows_the_replicas_and_the_write_and_read_paths() {
     }
 }
 
-/// Applies a cure to the text of a design file, as a candidate would.
+/// Applies a cure to the text of a design file, as the whiteboard does.
 fn edited(text: &str, cure: &VerifiedCure) -> String {
-    let (settings, levels) = text.split_once("[levels]").unwrap_or((text, ""));
-    let mut parts =
-        [settings, levels].map(|part| part.lines().map(str::to_owned).collect::<Vec<_>>());
-    for change in &cure.changes {
-        let level = change.key.strip_prefix("levels.");
-        let (lines, name) = (
-            &mut parts[usize::from(level.is_some())],
-            level.unwrap_or(&change.key),
-        );
-        lines.retain(|line| !line.starts_with(&format!("{name} =")));
-        lines.extend(
-            change
-                .value
-                .iter()
-                .map(|value| format!("{name} = {}", toml_value(value))),
-        );
-    }
-    format!(
-        "{}\n[levels]\n{}\n",
-        parts[0].join("\n"),
-        parts[1].join("\n")
-    )
+    text_of(&edit(text, serde_json::json!({ "fix": cure.changes }))).to_owned()
 }
 
 #[test]
@@ -304,39 +260,36 @@ fn each_fallen_claim_has_a_cure_that_passes_the_search() {
                 .iter()
                 .map(move |sample| (scenario, sample))
         })
-        .filter(|(scenario, sample)| {
-            !sample.falls.is_empty()
-                && older_text(&scenario.id, &sample.id).is_some()
-                && is_asked("DESIGN", &sample.id)
+        .filter(|(_, sample)| {
+            !sample.falls.is_empty() && !is_whole_system(sample) && is_asked("DESIGN", &sample.id)
         });
     for (scenario, sample) in flawed.one_in(if is_full { 1 } else { CURED_ONE_IN }) {
-        let findings = trial::search(&read_older(scenario, &sample.id), &mut |_| {});
+        let findings = trial::search(&read(scenario, sample), &mut |_| {});
         for fallen in findings
-            .claims
             .iter()
-            .filter(|it| it.status == ClaimStatus::Fell)
+            .filter(|it| it.status == ClaimVerdict::Fails)
         {
             let name = format!("{}/{}: {}", scenario.id, sample.id, fallen.claim);
             let required = Requirements::new(scenario, 0);
             let is_required = |claim: &str| required.checks().iter().any(|it| it.name() == claim);
             // A claim beyond the requirements can conflict with one of them, and then no fix is offered.
-            let Some(cure) = &fallen.cure else {
+            let Some(cure) = &fallen.fix else {
                 assert!(!is_required(&fallen.claim), "{name} has no cure");
                 continue;
             };
             assert!(!cure.changes.is_empty(), "{name}: {}", cure.text);
             assert!(!cure.breaks.as_deref().is_some_and(is_required), "{name}");
-            let text = edited(older_text(&scenario.id, &sample.id).unwrap(), cure);
+            let text = edited(sample.text, cure);
             let cured = Design::read_for(scenario, &text)
                 .unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{text}"));
-            for (claim, before) in cured.claims.iter().zip(&findings.claims) {
+            for (claim, before) in cured.claims.iter().zip(&findings) {
                 let status = || trial::search_claim(&cured, claim, &mut |_| {}).status;
                 if cure.breaks.as_ref() == Some(&before.claim) {
-                    assert_eq!(status(), ClaimStatus::Fell, "{name}: {claim}");
+                    assert_eq!(status(), ClaimVerdict::Fails, "{name}: {claim}");
                 } else if before == fallen
-                    || before.status == ClaimStatus::Held && cure.breaks.is_none()
+                    || before.status == ClaimVerdict::Holds && cure.breaks.is_none()
                 {
-                    assert_eq!(status(), ClaimStatus::Held, "{name}: {claim}\n{text}");
+                    assert_eq!(status(), ClaimVerdict::Holds, "{name}: {claim}\n{text}");
                 }
             }
         }
@@ -363,7 +316,7 @@ fn each_scenario_has_a_sound_design_in_every_architecture_that_suits_it() {
                 .designs
                 .iter()
                 .filter(|it| it.falls.is_empty() == sound);
-            let names = samples.map(|sample| read(scenario, sample).architecture().name());
+            let names = samples.map(|sample| read(scenario, sample).store().architecture().name());
             Vec::from_iter(names.collect::<BTreeSet<_>>())
         };
         assert_eq!(architectures(true).join(" "), suited, "{id}");
@@ -377,65 +330,90 @@ fn each_scenario_has_a_sound_design_in_every_architecture_that_suits_it() {
 }
 
 #[test]
-fn a_fixed_design_is_compared_with_its_previous_version() {
+fn a_retried_like_counts_twice_until_it_has_an_idempotency_key() {
     let scenario = scenarios()
         .iter()
         .find(|known| known.id == "likes")
         .unwrap();
-    let run = |design: &Design| {
-        let mut told = 0;
-        let trial = trial::run(scenario, design, &mut |_| told += 1);
-        assert_eq!(told, design.claims.len());
-        trial
+    let counts_once = |sample: &str| {
+        let sample = scenario.designs.iter().find(|it| it.id == sample).unwrap();
+        let findings = trial::search(&read(scenario, sample), &mut |_| {});
+        let mut claims = findings.into_iter();
+        claims
+            .find(|it| it.claim == "each like counts once")
+            .unwrap()
     };
-    let before = run(&read_older(scenario, "retried"));
-    let fallen = before.claims.iter().find(|outcome| !outcome.held).unwrap();
-    let mended = fallen.would_hold.as_deref();
+    let before = counts_once("retried");
+    assert!(fails_under(&before, "loss"), "{}", told(&before));
     assert_eq!(
-        mended,
-        Some(
-            "The claim passes with retries = \"token\". The other requirements also need nodes = 21."
-        )
+        before.fix.unwrap().text,
+        "The claim holds if you set idempotent = \"on\" on users."
     );
-    let after = run(&read_older(scenario, "counter"));
-    let rows = after.compare(&before);
-    println!("{rows:#?}");
-    let row = rows
-        .iter()
-        .find(|row| row.what == "each like counts once")
-        .unwrap();
-    assert_eq!(
-        (row.before.as_str(), row.after.as_str()),
-        ("fails: loss", "passes")
-    );
-    assert!(rows.iter().any(|row| row.what == "nodes"));
+    assert_eq!(counts_once("counter").status, ClaimVerdict::Holds);
 }
 
-/// Generates a random design file from the choices that a form offers. The combination may be invalid.
+/// Generates a random design file with one store. The combination may be invalid.
 fn drawn(scenario: &Scenario, rng: &mut Rng) -> String {
+    use DesignArchitecture::{Leaderless, Primary, Raft};
     let architecture = DesignArchitecture::ALL[rng.index(3)];
     let sentences = sentences(scenario);
     let claims = [(); 2].map(|()| &sentences[rng.index(sentences.len())]);
-    let mut settings = format!("claims = {claims:?}\n");
-    let mut levels = "[levels]\n".to_owned();
-    for row in setting_table(scenario, architecture) {
-        let choices: Vec<&str> = match row.key.as_str() {
-            "architecture" => vec![architecture.name()],
-            "nodes" => vec!["1", "2", "3", "4", "6", "9", "500"],
-            "zones" | "replication" => vec!["1", "2", "3", "5"],
-            "partitions" | "tokens" => vec!["1", "8", "64"],
-            "minreplicas" => vec!["0", "1"],
-            "ttl" | "grace" => vec!["10s", "1h"],
-            _ => row.choices.iter().map(|it| it.value.as_str()).collect(),
+    let conflicts = compatible_conflict_policies(scenario).join(" ");
+    let mut choices = vec![
+        ("partitioning", "hash range"),
+        ("nodes", "1 2 3 4 6 9 500"),
+        ("zones", "1 2 3 5"),
+        ("replication", "1 2 3 5"),
+        ("ttl", "10s 1h"),
+        ("durability", "synced memory"),
+        ("fencing", "off on"),
+        ("split", "1 4 16 64"),
+    ];
+    choices.extend(match architecture {
+        Leaderless => vec![
+            ("conflict", conflicts.as_str()),
+            ("sloppy", "off on"),
+            (
+                "placement",
+                "ring allocated partitions slots rendezvous jump modulo",
+            ),
+            ("vnodes", "1 8 64"),
+            ("purge", "safe grace"),
+            ("grace", "10s 1h"),
+            ("writers", "any one"),
+        ],
+        Raft => vec![("partitions", "1 8 64")],
+        Primary => vec![("partitions", "1 8 64"), ("minreplicas", "0 1")],
+    });
+    let levels = scenario.operations.iter().map(|it| {
+        let values = match (architecture, it.kind == OperationKind::Read) {
+            (Leaderless, true) => "1 2 quorum local_quorum all serial local_serial",
+            (Leaderless, false) => "1 2 quorum local_quorum all serial",
+            (Raft, true) => "leader replica lease",
+            (Raft, false) => "quorum",
+            (Primary, true) => "leader replica",
+            (Primary, false) => "1 2 quorum all",
         };
-        let value = toml_value(choices[rng.index(choices.len())]);
-        match row.key.strip_prefix("levels.") {
-            _ if row.key != "architecture" && rng.chance(0.3) => {}
-            Some(operation) => levels.push_str(&format!("{operation} = {value}\n")),
-            None => settings.push_str(&format!("{} = {value}\n", row.key)),
+        (format!("levels.{}", it.name), values)
+    });
+    let mut text = format!(
+        "claims = {claims:?}\narrows = ['users -> store']\n[boxes]\nusers = {{ kind = 'client', idempotent = {} }}\n\
+         [boxes.store]\narchitecture = '{}'\n",
+        rng.chance(0.5),
+        architecture.name()
+    );
+    for (name, values) in choices
+        .into_iter()
+        .map(|it| (it.0.to_owned(), it.1))
+        .chain(levels)
+    {
+        let values = Vec::from_iter(values.split(' '));
+        let value = toml_value(values[rng.index(values.len())]);
+        if !rng.chance(0.3) {
+            text += &format!("{name} = {value}\n");
         }
     }
-    settings + &levels
+    text
 }
 
 #[test]

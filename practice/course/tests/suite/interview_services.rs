@@ -1,15 +1,17 @@
 //! Checks the claims about data services, and the staff twists that need them.
 
-use kvorum_lessons::interview::design::{Design, board};
-use kvorum_lessons::interview::measure;
-use kvorum_lessons::interview::phase::{Length, Level, Phase};
-use kvorum_lessons::interview::requirements::scenario_twists;
-use kvorum_lessons::interview::session::{Session, Step};
-use kvorum_lessons::interview::transcript::{Claimed, Entry, Event};
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
-use kvorum_lessons::interview::trial::{ClaimFinding, test_claim_at_index};
+use kvorum_course::interview::design::{Design, board};
+use kvorum_course::interview::measure;
+use kvorum_course::interview::phase::{Length, Level, Phase};
+use kvorum_course::interview::requirements::scenario_twists;
+use kvorum_course::interview::session::{Session, Step};
+use kvorum_course::interview::transcript::line_role::LineRole;
+use kvorum_course::interview::transcript::{Claimed, Entry, Event};
+use kvorum_course::interview::trial::ClaimVerdict::{Fails, Holds};
+use kvorum_course::interview::trial::{CheckResult, test_claim_at_index};
 use serde_json::json;
 
+use crate::interview_designs_are_searched::LIGHT_LOAD;
 use crate::interview_requirements::{
     assert_requirement, changed_reference, findings, older_reference,
 };
@@ -32,11 +34,11 @@ const TWISTS: [[&str; 5]; 5] = [
 
 fn design_text(claim: &str, settings: &str) -> String {
     format!(
-        "scenario = 'kv'\nclaims = ['{claim}']\narchitecture = 'raft'\nnodes = 3\nzones = 3\n{settings}"
+        "scenario = 'kv'\nclaims = ['{claim}']\n{LIGHT_LOAD}architecture = 'raft'\nnodes = 3\nzones = 3\n{settings}"
     )
 }
 
-fn search(claim: &str, settings: &str) -> ClaimFinding {
+fn search(claim: &str, settings: &str) -> CheckResult {
     test_claim_at_index(&Design::read(&design_text(claim, settings)).unwrap(), 0).unwrap()
 }
 
@@ -47,13 +49,13 @@ fn a_twist_fails_without_its_service_and_with_a_naive_or_default_one() {
             &changed_reference(id, 2, ""),
             3,
             service,
-            Fell,
+            Fails,
             "The design has no",
         );
-        assert_requirement(&changed_reference(id, 3, naive), 3, broken, Fell, words);
+        assert_requirement(&changed_reference(id, 3, naive), 3, broken, Fails, words);
         let default = changed_reference(id, 2, &format!("[{service}]"));
         assert!(
-            findings(&default, 3, |it| it == service).any(|it| it.status != Held),
+            findings(&default, 3, |it| it == service).any(|it| it.status != Holds),
             "{id}"
         );
     }
@@ -62,7 +64,7 @@ fn a_twist_fails_without_its_service_and_with_a_naive_or_default_one() {
 #[test]
 fn a_failed_claim_gets_the_setting_that_cures_it() {
     for (claim, settings, cure) in [
-        (ATOMIC, "", "transactions.recovery = true"),
+        (ATOMIC, "", "transactions.recovery = \"on\""),
         (
             DELIVERED,
             "stream.retention = '3599s'",
@@ -81,8 +83,8 @@ fn a_failed_claim_gets_the_setting_that_cures_it() {
         ),
     ] {
         assert_eq!(
-            search(claim, settings).cure.expect(claim).text,
-            format!("The claim passes with {cure}.")
+            search(claim, settings).fix.expect(claim).text,
+            format!("The claim holds if you set {cure} on store.")
         );
     }
 }
@@ -90,14 +92,14 @@ fn a_failed_claim_gets_the_setting_that_cures_it() {
 #[test]
 fn a_claim_does_not_hold_if_another_part_of_the_design_can_break_it() {
     for (claim, settings, status) in [
-        (WHOLE, "replication = 1\n[blobs]", Fell),
-        (ATOMIC, "durability = 'memory'\n[transactions]", Fell),
-        (MIGRATED, "stream.retention = '1s'\n[migration]", Fell),
-        (DELIVERED, "regions.count = 2\n[stream]", Fell),
+        (WHOLE, "replication = 1\n[blobs]", Fails),
+        (ATOMIC, "durability = 'memory'\n[transactions]", Fails),
+        (MIGRATED, "stream.retention = '1s'\n[migration]", Fails),
+        (DELIVERED, "regions.count = 2\n[stream]", Fails),
         (
             "no put is refused by the majority",
             "transactions.recovery = false",
-            Fell,
+            Fails,
         ),
     ] {
         assert_eq!(search(claim, settings).status, status, "{settings}");
@@ -105,7 +107,7 @@ fn a_claim_does_not_hold_if_another_part_of_the_design_can_break_it() {
     // Whether the power fails before the data reaches the disks depends on the timing.
     assert_ne!(
         search(MIGRATED, "durability = 'memory'\n[migration]").status,
-        Held
+        Holds
     );
 }
 
@@ -118,17 +120,17 @@ fn the_other_services_survive_a_migration() {
         (MIGRATED, "blobs"),
     ] {
         let finding = search(claim, &format!("[{service}]\n[migration]"));
-        assert_eq!(finding.status, Held, "{claim}: {}", finding.summary);
+        assert_eq!(finding.status, Holds, "{claim}: {}", finding.summary());
     }
 }
 
 #[test]
 fn the_stream_invalidates_the_cache_late_and_does_not_replace_leases() {
     for (within, stream, leases, status, words) in [
-        ("", true, true, Fell, "Nothing fails"),
-        (" within 1s", false, true, Fell, "Nothing fails"),
-        (" within 1s", true, false, Fell, "The fill of cache"),
-        (" within 1s", true, true, Fell, "from store to cache"),
+        ("", true, true, Fails, "Nothing fails"),
+        (" within 1s", false, true, Fails, "Nothing fails"),
+        (" within 1s", true, false, Fails, "The fill of cache"),
+        (" within 1s", true, true, Fails, "from store to cache"),
     ] {
         let settings = format!(
             "stream.invalidate = {stream}\ncache = {{ invalidate = false, leases = {leases} }}"
@@ -146,41 +148,38 @@ fn the_stream_invalidates_the_cache_late_and_does_not_replace_leases() {
 }
 
 #[test]
-fn a_section_draws_its_box_which_shows_why_the_store_does_not_support_it() {
-    let show = |text: String| board::call(&json!({ "scenario": "kv", "text": text })).unwrap();
+fn a_service_that_its_store_does_not_support_is_a_problem_on_that_store() {
+    let show = |settings: &str| {
+        let text = format!(
+            "scenario = 'kv'\narrows = ['users -> db']\n[boxes]\nusers = 'client'\ndb = {{ {settings} }}"
+        );
+        board::call("edit", &json!({ "scenario": "kv", "text": text })).unwrap()["problems"].take()
+    };
     for [_, service, ..] in TWISTS {
-        let text = design_text(ATOMIC, &format!("[{service}]"));
-        let problem = &show(text.replace("raft", "primary"))["problems"][0];
+        let problem = &show(&format!("architecture = 'primary', {service} = true"))[0];
         assert!(
-            problem["box"] == service && problem["message"].to_string().contains("only on Raft"),
+            problem["box"] == "db" && problem["message"].to_string().contains("raft"),
             "{problem}"
         );
-        assert_eq!(show(text)["problems"], json!([]));
-    }
-    for (settings, words) in [
-        ("ttl = '1h'\n[transactions]", "keys that expire"),
-        ("stream.invalidate = true", "no cache"),
-    ] {
-        assert!(
-            show(design_text(ATOMIC, settings))["problems"]
-                .to_string()
-                .contains(words),
-            "{settings}"
+        assert_eq!(
+            show(&format!("architecture = 'raft', {service} = true")),
+            json!([])
         );
     }
+    let expiring = show("architecture = 'raft', ttl = '1h', transactions = true");
+    assert!(
+        expiring.to_string().contains("keys that expire"),
+        "{expiring}"
+    );
 }
 
 /// Restores a staff interview whose design has run after two twists, and lets it continue after its time is up.
-fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
+fn resume_after_two_twists(now_ms: i64) -> Session {
     let events = [
         Event::Began {
             scenario: "locks".to_owned(),
             level: Level::Staff,
             length: Length::Minutes45,
-        },
-        Event::Marked {
-            dimension: "rules".to_owned(),
-            mark: rules,
         },
         Event::Phase {
             phase: Phase::Failures,
@@ -189,6 +188,12 @@ fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
     let mut session =
         Session::from_entries(events.map(|event| Entry { at_ms: 0, event }).into()).unwrap();
     for (words, _) in scenario_twists(session.scenario).take(2) {
+        session.record_event(
+            0,
+            Event::Role {
+                role: LineRole::Twist,
+            },
+        );
         session.record_event(
             0,
             Event::Asked {
@@ -201,9 +206,10 @@ fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
         let text = older_reference(&session.scenario.id, 2).to_string();
         let claims = session.scenario.must.iter().map(|claim| Claimed {
             claim: claim.clone(),
-            held: true,
+            status: Holds,
             why: String::new(),
             script: String::new(),
+            steps: Vec::new(),
             instead: None,
         });
         session.record_event(0, Event::Designed { text });
@@ -220,11 +226,10 @@ fn resume_after_two_twists(rules: u8, now_ms: i64) -> Session {
 }
 
 #[test]
-fn only_a_new_interview_gets_the_third_twist_whose_claim_is_required_and_cured() {
+fn the_claim_of_the_third_twist_is_required_and_cured() {
     let now_ms = 3_600_000;
     let has_twist = |session: &Session| matches!(session.step(now_ms), Step::Ask(say) if say.contains("change together"));
-    assert!(!has_twist(&resume_after_two_twists(2, now_ms)));
-    let mut session = resume_after_two_twists(3, now_ms);
+    let mut session = resume_after_two_twists(now_ms);
     assert!(has_twist(&session), "{:?}", session.step(now_ms));
     session
         .say(now_ms, "I'd write one key and then the other.")
@@ -237,7 +242,7 @@ fn only_a_new_interview_gets_the_third_twist_whose_claim_is_required_and_cured()
     let run = measure::runs(&session).pop().unwrap();
     let failed = measure::requirement_outcomes(&session, &run)
         .into_iter()
-        .filter(|it| !it.held);
+        .filter(|it| !it.holds());
     let failed: Vec<_> = failed
         .map(|it| (it.claim.as_str(), it.instead.as_deref()))
         .collect();
@@ -245,7 +250,7 @@ fn only_a_new_interview_gets_the_third_twist_whose_claim_is_required_and_cured()
         failed,
         [(
             ATOMIC,
-            Some("The claim passes with transactions.recovery = true.")
+            Some("The claim holds if you set transactions.recovery = \"on\" on store.")
         )]
     );
 }

@@ -1,22 +1,21 @@
 //! The scenarios' traps fail for their own reason, and the verdicts on a learner's design obey some laws.
 //!
-//! A learner's design is a model answer with one to three mistakes. `EXHAUSTIVE=1` checks 200 of them, `DESIGNS=N` checks
+//! A learner's design is a model answer with one to three mistakes. `tests/run laws` checks 200 of them, `DESIGNS=N` checks
 //! that many, and `SEED=` replays one. `SAVE_DESIGNS=FOLDER` writes them there instead, for the benchmark.
 
 use std::collections::BTreeMap;
 
 use kvorum::base::rng::Rng;
-use kvorum_design::internal::{
+use kvorum_course::interview::design::{Design, parse_claim};
+use kvorum_course::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
+use kvorum_course::interview::scenario;
+use kvorum_course::interview::trial::ClaimVerdict::{Fails, Holds};
+use kvorum_course::interview::trial::{self, CheckResult, VerifiedCure};
+use kvorum_design::{
     DesignDrawing, DesignGraph, ReplicaLevel, StoreArchitecture, StoreReadRepair, SystemClaim,
     SystemGuarantee,
 };
-use kvorum_design_check::internal::{CheckEffort, RANDOM_RUNS, design_choices};
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_lessons::interview::design::{Claim, Design};
-use kvorum_lessons::interview::requirements::{LOAD_FAULT_PREFIX, Requirements, reference_design};
-use kvorum_lessons::interview::scenario;
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held};
-use kvorum_lessons::interview::trial::{self, ClaimFinding, VerifiedCure};
+use kvorum_design_check::{CheckEffort, RANDOM_RUNS, design_choices};
 
 use crate::interview_requirements::{assert_requirement, findings, is_exhaustive};
 use crate::sample::OneIn as _;
@@ -133,12 +132,12 @@ fn one_store(scenario: &str, settings: &str) -> Design {
 #[test]
 fn each_trap_of_a_store_fails_for_its_reason() {
     for &(id, _, settings, requirement, words) in TRAPS {
-        assert_requirement(&one_store(id, settings), 0, requirement, Fell, words);
+        assert_requirement(&one_store(id, settings), 0, requirement, Fails, words);
     }
     for (id, _, text) in FALSE_STATEMENTS {
         let design = Design::read(&format!("scenario = '{id}'\n{text}")).unwrap();
         let finding = trial::test_claim_at_index(&design, 0).unwrap();
-        assert_eq!(finding.status, Fell, "{id}: {}", finding.summary);
+        assert_eq!(finding.status, Fails, "{id}: {}", finding.summary());
     }
     let tested = TRAPS.iter().map(|it| (it.0, it.1));
     let tested = Vec::from_iter(tested.chain(FALSE_STATEMENTS.map(|it| (it.0, it.1))));
@@ -163,7 +162,7 @@ fn the_traps_of_the_other_scenarios_fail_a_requirement() {
             .one_in(if is_exhaustive() { 1 } else { 4 }),
     );
     traps.retain(|&&(id, sample, requirement)| {
-        findings(&sample_design(id, sample), 0, |it| it == requirement).all(|it| it.status != Fell)
+        findings(&sample_design(id, sample), 0, |it| it == requirement).all(|it| it.status != Fails)
     });
     assert!(traps.is_empty(), "{traps:?}");
 }
@@ -172,17 +171,17 @@ fn the_traps_of_the_other_scenarios_fail_a_requirement() {
 #[test]
 fn a_broker_alone_does_not_run_a_job_exactly_once() {
     let design = Design::read(&reference_design(scenario::find("jobs").unwrap(), 0)).unwrap();
-    assert_requirement(&design, 1, "retries", Fell, "a duplicate");
+    assert_requirement(&design, 1, "retries", Fails, "a duplicate");
 }
 
 #[test]
 fn a_trap_that_only_overstates_fails_its_own_claim_and_meets_the_requirement() {
     for (id, sample, requirement, claim, fault) in OVERSTATED_TRAPS {
         let design = sample_design(id, sample);
-        assert_requirement(&design, 0, requirement, Held, "");
-        let claim = Claim::read(design.scenario, claim).unwrap();
+        assert_requirement(&design, 0, requirement, Holds, "");
+        let claim = parse_claim(design.scenario, claim).unwrap();
         let finding = trial::search_claim(&design, &claim, &mut |_| {});
-        assert_eq!(finding.status, Fell, "{id}/{sample}");
+        assert_eq!(finding.status, Fails, "{id}/{sample}");
         assert!(finding.example.unwrap().fault.ends_with(fault), "{sample}");
     }
 }
@@ -194,11 +193,12 @@ fn an_evicting_cache_keeps_its_values_only_by_a_waiver_that_its_result_names() {
         "nodes = 45, ttl = '12h', parts = ['hash ring', 'ttls', 'LRU']",
     );
     let kept = findings(&design, 0, |it| it == "retention").last().unwrap();
-    assert_eq!(kept.status, Held, "{}", kept.summary);
+    assert_eq!(kept.status, Holds, "{}", kept.summary());
     assert!(
-        kept.summary.contains("doesn't cover the fault 'eviction'"),
+        kept.summary()
+            .contains("doesn't cover the fault 'eviction'"),
         "{}",
-        kept.summary
+        kept.summary()
     );
 }
 
@@ -210,7 +210,7 @@ fn a_checkout_whose_quorums_do_not_overlap_fails_despite_its_waiver() {
         &one_store("cart", store),
         0,
         "consistency",
-        Fell,
+        Fails,
         "R = 2, W = 1",
     );
 }
@@ -222,7 +222,7 @@ fn availability_fails_if_the_load_run_rejects_its_requests() {
         &design,
         0,
         "availability",
-        Fell,
+        Fails,
         "100.0% of the put requests fail",
     );
 }
@@ -234,7 +234,7 @@ fn a_cache_without_a_ttl_is_told_that_it_has_none() {
         &design,
         0,
         "retention",
-        Fell,
+        Fails,
         "The lack of a TTL caused it.",
     );
 }
@@ -251,10 +251,10 @@ fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
         ),
     ] {
         let found = check_requirements(&one_store(id, store));
-        let first = found.iter().find(|it| it.status == Fell).expect(id);
-        let cure = first.cure.as_ref().expect(id);
+        let first = found.iter().find(|it| it.status == Fails).expect(id);
+        let cure = first.fix.as_ref().expect(id);
         assert!(cure.text.ends_with(advice), "{}", cure.text);
-        assert!(is_blamed_on_a_choice(first), "{}", first.summary);
+        assert!(is_blamed_on_a_choice(first), "{}", first.summary());
     }
 }
 
@@ -262,7 +262,7 @@ fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
 fn the_replay_of_a_slow_election_survives_an_edit_that_moves_its_node() {
     let store = "architecture = 'primary', nodes = 5, partitions = 1, replication = 5, zoneaware = false, fencing = false";
     let found = check_requirements(&one_store("locks", store));
-    assert!(found.iter().any(|it| it.status == Fell));
+    assert!(found.iter().any(|it| it.status == Fails));
 }
 
 #[test]
@@ -273,9 +273,13 @@ fn a_counterexample_tells_many_failed_redeliveries_in_one_step() {
     (drawing.boxes[store].settings).insert("zones".to_owned(), "2".to_owned());
     let design = Design::read(&drawing.to_toml()).unwrap();
     let mut found = findings(&design, 0, |it| it == "durability");
-    let script = found.find_map(|it| it.example).unwrap().script;
-    assert!(script.contains("more times, and each attempt fails."));
-    assert!(script.matches("\"caption\":").count() <= STEPS_MAX);
+    let steps = found.find(|it| it.example.is_some()).unwrap().steps;
+    assert!(
+        steps
+            .iter()
+            .any(|it| it.caption.contains("more times, and each attempt fails."))
+    );
+    assert!(steps.len() <= STEPS_MAX);
 }
 
 #[test]
@@ -299,9 +303,13 @@ fn a_long_counterexample_tells_the_hops_of_a_request_in_one_step() {
         summary.contains("Object storage ran with 3 nodes and 1 partition."),
         "{summary}"
     );
-    let script = found.example.unwrap().script;
-    assert!(script.contains("receive the delete in turn."));
-    assert!(script.matches("\"caption\":").count() <= STEPS_MAX);
+    let steps = found.steps;
+    assert!(
+        steps
+            .iter()
+            .any(|it| it.caption.contains("receive the delete in turn."))
+    );
+    assert!(steps.len() <= STEPS_MAX);
 }
 
 #[test]
@@ -313,12 +321,12 @@ fn a_store_with_more_nodes_than_replicas_of_partitions_is_told_to_add_partitions
         .find(|it| it.claim.contains("a new node"))
         .unwrap();
     assert!(
-        join.summary
+        join.summary()
             .contains("Having too few partitions caused it."),
         "{}",
-        join.summary
+        join.summary()
     );
-    let edits = &join.cure.as_ref().unwrap().changes;
+    let edits = &join.fix.as_ref().unwrap().changes;
     assert!(
         edits.iter().any(|it| it.key == "boxes.db.partitions"),
         "{edits:?}"
@@ -332,7 +340,7 @@ fn a_full_node_is_blamed_on_an_uneven_ring_if_an_even_one_would_fit() {
     let about_load = checks
         .iter()
         .filter(|it| it.name().contains("stores the data"));
-    let summaries = Vec::from_iter(about_load.map(|it| it.run(&design, &mut |_| {}).summary));
+    let summaries = Vec::from_iter(about_load.map(|it| it.run(&design, &mut |_| {}).summary()));
     assert!(!summaries.is_empty());
     for summary in summaries {
         assert!(
@@ -347,10 +355,10 @@ fn a_load_run_with_several_shortages_gets_one_fix_for_all_of_them() {
     let parts = "'wal', 'sstables', 'compaction', 'tombstones', 'hash ring', 'replication', 'zones', 'quorums', \
         'version vectors', 'gossip', 'merkle trees'";
     let found = check_requirements(&one_store("kv", &format!("nodes = 20, parts = [{parts}]")));
-    let failed = Vec::from_iter(found.iter().filter(|it| it.status == Fell));
-    assert!(failed.iter().all(|it| is_load_run(it) && it.cure.is_some()));
+    let failed = Vec::from_iter(found.iter().filter(|it| it.status == Fails));
+    assert!(failed.iter().all(|it| is_load_run(it) && it.fix.is_some()));
     assert_eq!(conflicting_error_rates(&found), [""; 0]);
-    let advice = &failed[0].cure.as_ref().unwrap().text;
+    let advice = &failed[0].fix.as_ref().unwrap().text;
     for edit in ["Virtual nodes", "Bloom filters", "nodes = \"57\""] {
         assert!(advice.contains(edit), "{advice}");
     }
@@ -359,7 +367,7 @@ fn a_load_run_with_several_shortages_gets_one_fix_for_all_of_them() {
 #[test]
 fn a_store_that_loses_writes_is_not_told_without_a_limit_that_it_keeps_its_values() {
     let design = one_store("kv", "nodes = 57, durability = 'memory'");
-    assert_requirement(&design, 0, "retention", Held, "only expiry and eviction");
+    assert_requirement(&design, 0, "retention", Holds, "only expiry and eviction");
 }
 
 #[test]
@@ -369,7 +377,7 @@ fn a_slow_election_that_only_the_load_run_notices_gets_its_cause_and_its_fix() {
     let store = drawing.box_index("store").unwrap();
     (drawing.boxes[store].settings).insert("election".to_owned(), "40s".to_owned());
     let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());
-    let first = found.iter().find(|it| it.status == Fell).unwrap();
+    let first = found.iter().find(|it| it.status == Fails).unwrap();
     assert!(
         is_load_run(first) && first.claim.contains("is refused"),
         "{}",
@@ -377,12 +385,12 @@ fn a_slow_election_that_only_the_load_run_notices_gets_its_cause_and_its_fix() {
     );
     assert!(
         first
-            .summary
+            .summary()
             .contains("The long election timeout caused this."),
         "{}",
-        first.summary
+        first.summary()
     );
-    let advice = &first.cure.as_ref().unwrap().text;
+    let advice = &first.fix.as_ref().unwrap().text;
     assert!(
         advice.ends_with("set election = \"500ms\" on Cache cluster."),
         "{advice}"
@@ -396,7 +404,7 @@ fn a_slow_election_is_not_mistaken_for_full_replicas() {
     let kept = found
         .find(|it| it.claim.contains("fits in memory"))
         .unwrap();
-    assert_eq!(kept.status, Held, "{}", kept.explanation());
+    assert_eq!(kept.status, Holds, "{}", kept.explanation());
 }
 
 #[test]
@@ -420,7 +428,7 @@ fn a_single_copy_is_blamed_although_its_write_level_would_not_suit_more_replicas
         &design,
         0,
         "durability",
-        Fell,
+        Fails,
         "Keeping only one copy caused it.",
     );
 }
@@ -428,17 +436,17 @@ fn a_single_copy_is_blamed_although_its_write_level_would_not_suit_more_replicas
 #[test]
 fn a_cause_is_in_the_design_and_the_one_that_decides_the_run_comes_first() {
     let design = one_store("cart", "nodes = 6, conflict = 'lww', read = 1, write = 1");
-    assert_requirement(&design, 0, "deletes", Fell, "Last write wins caused it.");
+    assert_requirement(&design, 0, "deletes", Fails, "Last write wins caused it.");
     assert_requirement(
         &design,
         0,
         "consistency",
-        Fell,
+        Fails,
         "Last write wins was one cause",
     );
 }
 
-fn check_requirements(design: &Design) -> Vec<ClaimFinding> {
+fn check_requirements(design: &Design) -> Vec<CheckResult> {
     let mut found = Vec::from_iter(findings(design, 0, |_| true));
     let requirements = Requirements::new(design.scenario, 0);
     trial::cure_requirements(design, &requirements, &mut found, &mut |_| {});
@@ -487,36 +495,36 @@ fn apply(cure: &VerifiedCure, drawing: &DesignDrawing) -> Design {
     Design::read(&fixed.to_toml()).unwrap()
 }
 
-fn is_load_run(finding: &ClaimFinding) -> bool {
+fn is_load_run(finding: &CheckResult) -> bool {
     let run = finding.example.as_ref();
     run.is_some_and(|it| it.fault.starts_with(LOAD_FAULT_PREFIX))
 }
 
-fn names_a_shortage(finding: &ClaimFinding) -> bool {
+fn names_a_shortage(finding: &CheckResult) -> bool {
     let mut phrases = ["The bottleneck is", "The data doesn't fit"].into_iter();
     is_load_run(finding) && phrases.any(|it| finding.explanation().contains(it))
 }
 
-fn is_blamed_on_a_choice(finding: &ClaimFinding) -> bool {
+fn is_blamed_on_a_choice(finding: &CheckResult) -> bool {
     let mut phrases = [" caused it.", " caused this.", " was one cause of "].into_iter();
-    phrases.any(|it| finding.summary.contains(it))
+    phrases.any(|it| finding.summary().contains(it))
 }
 
 /// Returns the number of nodes in a failure's script, if the store has another and the summary doesn't say so.
-fn unstated_size<'a>(drawing: &DesignDrawing, failure: &'a ClaimFinding) -> Option<&'a str> {
+fn unstated_size<'a>(drawing: &DesignDrawing, failure: &'a CheckResult) -> Option<&'a str> {
     let mut lines = failure.example.as_ref()?.script.lines();
     let mut words = lines.find(|it| it.starts_with("cluster "))?.split(' ');
     let ran = words.find_map(|it| it.strip_prefix("nodes="))?;
     let drawn = drawing.boxes[drawing.box_index("store")?]
         .settings
         .get("nodes")?;
-    let is_stated = failure.summary.contains(&format!(" {ran} node"))
-        || failure.summary.contains(&format!(" {ran} of the "));
+    let is_stated = failure.summary().contains(&format!(" {ran} node"))
+        || failure.summary().contains(&format!(" {ran} of the "));
     (ran != drawn && !is_stated).then_some(ran)
 }
 
 /// Returns a mechanism of the store that a failure's script turns off, if the summary doesn't say so.
-fn unstated_omission(graph: &DesignGraph, failure: &ClaimFinding) -> Option<&'static str> {
+fn unstated_omission(graph: &DesignGraph, failure: &CheckResult) -> Option<&'static str> {
     let store = graph.boxes[graph.find_box("store")?].as_store()?;
     let mut lines = failure.example.as_ref()?.script.lines();
     let cluster = lines.find(|it| it.starts_with("cluster "))?;
@@ -535,15 +543,15 @@ fn unstated_omission(graph: &DesignGraph, failure: &ClaimFinding) -> Option<&'st
     ];
     let unstated = omitted
         .into_iter()
-        .find(|it| it.0 && !failure.summary.contains(it.1));
+        .find(|it| it.0 && !failure.summary().contains(it.1));
     unstated.map(|it| it.1)
 }
 
 /// Returns a cause that a failure names, if no box has that choice.
-fn absent_cause(graph: &DesignGraph, failure: &ClaimFinding) -> Option<&'static str> {
+fn absent_cause(graph: &DesignGraph, failure: &CheckResult) -> Option<&'static str> {
     let is_named = |name: &&str| {
         let mut verbs = ["caused", "was one cause", "was a cause"].into_iter();
-        !name.is_empty() && verbs.any(|it| failure.summary.contains(&format!("{name} {it}")))
+        !name.is_empty() && verbs.any(|it| failure.summary().contains(&format!("{name} {it}")))
     };
     let is_made = |name: &str| {
         let mut choices = design_choices().iter().filter(|it| it.name == name);
@@ -578,7 +586,7 @@ fn ignores_quorums(graph: &DesignGraph, claim: &SystemClaim) -> bool {
 }
 
 /// Returns the failures that two rows give different percentages, although they describe the same run.
-fn conflicting_error_rates(found: &[ClaimFinding]) -> Vec<String> {
+fn conflicting_error_rates(found: &[CheckResult]) -> Vec<String> {
     let (mut rates, mut conflicts) = (BTreeMap::new(), Vec::new());
     for run in found.iter().filter_map(|it| it.example.as_ref()) {
         let Some((start, end)) = run.why.split_once("% of the ") else {
@@ -595,17 +603,17 @@ fn conflicting_error_rates(found: &[ClaimFinding]) -> Vec<String> {
     conflicts
 }
 
-fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
+fn broken_laws(drawing: &DesignDrawing, found: &[CheckResult]) -> Vec<String> {
     let design = Design::read(&drawing.to_toml()).unwrap();
     let graph = design.graph_at_scenario_load().unwrap();
     let mut broken = conflicting_error_rates(found);
     let requirements = Requirements::new(design.scenario, 0);
     for (check, finding) in requirements.checks().iter().zip(found) {
-        if finding.status == Held && check.claim().is_some_and(|it| ignores_quorums(&graph, it)) {
+        if finding.status == Holds && check.claim().is_some_and(|it| ignores_quorums(&graph, it)) {
             broken.push(format!("{} holds with R + W <= N", finding.claim));
         }
     }
-    for failure in found.iter().filter(|it| it.status == Fell) {
+    for failure in found.iter().filter(|it| it.status == Fails) {
         let run = failure.example.as_ref().unwrap();
         if let Some(line) = run.step {
             let replay = kvorum::script::run("", &run.script, &Default::default()).unwrap();
@@ -623,7 +631,7 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
         broken.extend(
             absent_cause(&graph, failure).map(|it| format!("{} blames: {it}", failure.claim)),
         );
-        let steps = run.script.matches("\"caption\":").count();
+        let steps = failure.steps.len();
         broken.extend((steps > STEPS_MAX).then(|| format!("{} has {steps} steps", failure.claim)));
         // A latency's row reports the errors of its operation.
         let words = run
@@ -633,7 +641,7 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
         let operation = words
             .and_then(|it| it.1.split_once(" requests fail"))
             .map(|it| it.0);
-        let rows = found.iter().filter(|it| it.status == Held);
+        let rows = found.iter().filter(|it| it.status == Holds);
         let mut denying = rows.filter(|it| {
             operation.is_some_and(|name| it.claim.starts_with(&format!("no {name} is refused")))
         });
@@ -648,7 +656,7 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
         if let Some((name, _)) = refused.filter(|_| ["zone", "system-zone"].contains(&&*run.fault))
         {
             let mut served = found.iter().filter(|it| {
-                it.status == Held
+                it.status == Holds
                     && it.claim.contains(&format!(" {name} "))
                     && it
                         .example
@@ -662,11 +670,11 @@ fn broken_laws(drawing: &DesignDrawing, found: &[ClaimFinding]) -> Vec<String> {
             );
         }
     }
-    let mut cures = found.iter().filter_map(|it| it.cure.as_ref());
+    let mut cures = found.iter().filter_map(|it| it.fix.as_ref());
     if let Some(cure) = cures.find(|it| !it.changes.is_empty()) {
         let fixed = apply(cure, drawing);
         for (before, after) in found.iter().zip(findings(&fixed, 0, |_| true)) {
-            if (before.status == Held || before.cure.is_some()) && after.status != Held {
+            if (before.status == Holds || before.fix.is_some()) && after.status != Holds {
                 broken.push(format!("{} doesn't hold after: {}", after.claim, cure.text));
             }
         }
@@ -681,11 +689,7 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
             .ok()
             .map(|it| it.parse::<u64>().unwrap())
     };
-    let count = number("DESIGNS").unwrap_or(if is_exhaustive() {
-        DESIGNS
-    } else {
-        SAMPLE_DESIGNS
-    });
+    let count = number("DESIGNS").unwrap_or(SAMPLE_DESIGNS);
     let seeds = (0..DESIGNS).one_in((DESIGNS / count.clamp(1, DESIGNS)) as usize);
     let seeds = number("SEED").map_or_else(|| Vec::from_iter(seeds), |it| vec![it]);
     let is_complete = seeds.len() as u64 == DESIGNS;
@@ -708,8 +712,8 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
                 .iter()
                 .map(|it| format!("{name}: {it}")),
         );
-        let failed = || found.iter().filter(|it| it.status == Fell);
-        let is_about_speed = |it: &ClaimFinding| {
+        let failed = || found.iter().filter(|it| it.status == Fails);
+        let is_about_speed = |it: &CheckResult| {
             it.claim.starts_with("p99") || is_load_run(it) && !it.claim.contains(" is refused")
         };
         for failure in failed().filter(|it| !is_about_speed(it)) {
@@ -723,7 +727,7 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
             }
         }
         if mistakes.len() == 1 && failed().next().is_some() {
-            fixed.push(failed().all(|it| it.cure.is_some()));
+            fixed.push(failed().all(|it| it.fix.is_some()));
             if fixed.ends_with(&[false]) {
                 println!("{name}: no complete fix");
             }

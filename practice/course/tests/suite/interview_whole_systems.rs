@@ -1,9 +1,9 @@
 //! Checks the requirements on designs with boxes and arrows: typical mistakes fail, and suggested answers can be drawn.
 
-use kvorum_lessons::interview::design::{Design, board};
-use kvorum_lessons::interview::requirements::{Requirements, reference_design};
-use kvorum_lessons::interview::scenario;
-use kvorum_lessons::interview::trial::ClaimStatus::{Fell, Held, Untested};
+use kvorum_course::interview::design::{Design, board};
+use kvorum_course::interview::requirements::{Requirements, reference_design};
+use kvorum_course::interview::scenario;
+use kvorum_course::interview::trial::ClaimVerdict::{Fails, Holds, Unknown};
 use serde_json::json;
 
 use crate::interview_requirements::{assert_requirement, merge, scenarios};
@@ -26,7 +26,7 @@ fn flawed_systems_fail_the_requirement_that_their_scenario_names() {
                 let finding = check
                     .expect(&fall.claim)
                     .run(&Design::read(sample.text).unwrap(), &mut |_| {});
-                assert_eq!(finding.status, Fell, "{}", sample.text);
+                assert_eq!(finding.status, Fails, "{}", sample.text);
                 assert_eq!(
                     finding.example.unwrap().fault,
                     fall.under,
@@ -45,7 +45,7 @@ fn workers_must_get_every_job_and_keep_up() {
         ("boxes.workers.nodes = 1", "keeps growing"),
         (sampled, "Draw a worker"),
     ] {
-        assert_requirement(&changed_system("jobs", change), 0, "workers", Fell, words);
+        assert_requirement(&changed_system("jobs", change), 0, "workers", Fails, words);
     }
 }
 
@@ -55,7 +55,7 @@ fn existing_servers_are_outside_the_budget_unless_they_coordinate() {
         &changed_system("limiter", ""),
         0,
         "budget",
-        Held,
+        Holds,
         "already exist",
     );
     for (id, change) in [
@@ -66,7 +66,7 @@ fn existing_servers_are_outside_the_budget_unless_they_coordinate() {
             &changed_system(id, change),
             0,
             "budget",
-            Fell,
+            Fails,
             "over the budget",
         );
     }
@@ -75,9 +75,9 @@ fn existing_servers_are_outside_the_budget_unless_they_coordinate() {
 #[test]
 fn callers_can_choose_a_read_level_unless_stale_reads_fill_a_shared_cache() {
     for (level, arrows, status, words) in [
-        ("leader", "", Held, "the reads of billing"),
-        ("replica", "", Fell, ""),
-        ("leader", "'billing -> cache', 'feed -> cache'", Fell, ""),
+        ("leader", "", Holds, "the reads of billing"),
+        ("replica", "", Fails, ""),
+        ("leader", "'billing -> cache', 'feed -> cache'", Fails, ""),
     ] {
         let text = format!(
                 "scenario = 'kv'
@@ -100,19 +100,15 @@ fn callers_can_choose_a_read_level_unless_stale_reads_fill_a_shared_cache() {
 #[test]
 fn a_cache_in_each_application_server_absorbs_the_celebrity_key() {
     let change = "arrows = ['apps -> near', 'apps -> config -> store']\nboxes.near = { kind = 'local-cache', ttl = '100ms' }";
-    assert_requirement(&changed_system("cache", change), 1, "throughput", Held, "");
+    assert_requirement(&changed_system("cache", change), 1, "throughput", Holds, "");
 }
 
 #[test]
 fn an_object_store_can_hold_the_large_values_once_the_candidate_says_how() {
     for (setting, status, words) in [
-        (
-            "blobs = true",
-            Untested,
-            "Choose a value for blobs.manifest",
-        ),
-        ("blobs.manifest = 'first'", Fell, "new1"),
-        ("blobs.manifest = 'last'", Held, ""),
+        ("blobs = true", Unknown, "Choose a value for blobs.manifest"),
+        ("blobs.manifest = 'first'", Fails, "new1"),
+        ("blobs.manifest = 'last'", Holds, ""),
     ] {
         let design = changed_system("chat", &format!("boxes.archive.{setting}"));
         assert_requirement(&design, 3, "blobs", status, words);
@@ -122,7 +118,7 @@ fn an_object_store_can_hold_the_large_values_once_the_candidate_says_how() {
 #[test]
 fn the_form_of_an_interview_preselects_no_migration_method() {
     let text = reference_design(scenario::find("chat").unwrap(), 0);
-    let view = board::call(&json!({ "scenario": "chat", "text": text })).unwrap();
+    let view = board::call("edit", &json!({ "scenario": "chat", "text": text })).unwrap();
     let mut fields = view["forms"]["store"].as_array().unwrap().iter();
     let method = fields.find(|it| it["name"] == "migration.method").unwrap();
     assert_eq!(method["default"], "undecided");

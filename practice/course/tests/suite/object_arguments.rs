@@ -1,8 +1,8 @@
 //! Tests that one learner object can be passed as an argument to another, in both languages.
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
-use kvorum_lessons::call;
-use kvorum_lessons::exercise::{Harness, Language, Value};
+use kvorum_course::call;
+use kvorum_course::exercise::{Harness, Language, Value};
 
 const PYTHON: &str = "
 class Counts:

@@ -1,20 +1,24 @@
-//! Checks that `quizzes/path.toml` matches the lessons, and that its generator reports each kind of mistake at its line.
+//! Checks that `quizzes/path.toml` and `quizzes/cards.toml` match the lessons, and that their generator reports each kind
+//! of mistake.
 //!
 //! The lessons and the bank are read from disk, so the generator's output doesn't depend on what was last compiled.
 
 use std::path::{Path, PathBuf};
 
-use kvorum_lessons::internal::units::{LessonSource, generate_path, step_text, summary_text};
-use kvorum_lessons::internal::{WORKED_PATH, expand_worked, moved_steps};
-use kvorum_lessons::interview::internal::WorkedInterview;
-use kvorum_lessons::{lesson, lessons};
-use kvorum_quiz::internal::path::{Unit, UnitStep, find_unit, units};
+use kvorum_course::interview::WorkedInterview;
+use kvorum_course::units::{LessonSource, generate_deck, generate_path, step_text, summary_text};
+use kvorum_course::{WORKED_PATH, expand_worked, moved_steps};
+use kvorum_course::{lesson, lessons};
+use kvorum_quiz::cards::Card;
+use kvorum_quiz::path::{Unit, UnitStep, find_unit, units};
 use kvorum_quiz::{Bank, BankFile};
 
 const ESSENTIALS: &str = "## Essentials";
 
 fn repository_file(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../..")
+        .join(path)
 }
 
 fn read(path: &str) -> String {
@@ -90,20 +94,43 @@ fn generated_unit(sources: &[LessonSource], id: &str) -> toml::Value {
     unit.unwrap().clone()
 }
 
-#[test]
+/// Generates the deck, after one edit to whichever of its sources has the old text.
+pub(crate) fn deck_with(old: &str, new: &str) -> Result<String, String> {
+    let edit = |text: &str| text.replacen(old, new, 1);
+    let mut lessons = sources();
+    lessons.iter_mut().for_each(|it| it.text = edit(&it.text));
+    let worked = WorkedInterview::parse(&edit(&read(&format!("lessons/{WORKED_PATH}"))))?;
+    let name = "quizzes/prompts.toml";
+    let text = &edit(&read(name));
+    let prompts = Card::load(&BankFile { name, text }).map_err(|it| it.to_string())?;
+    let diagrams = edit(&read("lessons/10-mock-interview/diagrams.toml"));
+    generate_deck(&lessons, &worked, prompts, &diagrams)
+}
+
 #[expect(
     clippy::disallowed_methods,
     reason = "BLESS=1 rewrites the generated file"
 )]
-fn the_list_of_units_is_current() {
-    let current = generate_path(&sources(), &bank()).unwrap_or_else(|error| panic!("{error}"));
-    if std::env::var_os("BLESS").is_some() && read("quizzes/path.toml") != current {
-        std::fs::write(repository_file("quizzes/path.toml"), &current).unwrap();
+fn assert_current(path: &str, current: &str) {
+    if std::env::var_os("BLESS").is_some() && read(path) != current {
+        std::fs::write(repository_file(path), current).unwrap();
     }
     assert!(
-        read("quizzes/path.toml") == current,
-        "run: BLESS=1 cargo test --release -p kvorum-lessons --test suite path_units"
+        read(path) == current,
+        "run: BLESS=1 cargo test --release -p kvorum-course --test suite path_units"
     );
+}
+
+#[test]
+fn the_list_of_units_is_current() {
+    let current = generate_path(&sources(), &bank()).unwrap_or_else(|error| panic!("{error}"));
+    assert_current("quizzes/path.toml", &current);
+}
+
+#[test]
+fn the_list_of_cards_is_current() {
+    let current = deck_with("", "").unwrap_or_else(|error| panic!("{error}"));
+    assert_current("quizzes/cards.toml", &current);
 }
 
 #[test]
@@ -185,8 +212,12 @@ fn every_step_of_the_essentials_must_be_in_a_unit() {
     rejects(&[(unit, &step)], "### Between", "outside any unit");
     let text = format!("Stray text.\n\n{unit}");
     rejects(&[(unit, &text)], "Stray text.", "is in no step");
-    let early = format!("{{{{#challenge drill}}}}\n\n{unit}");
-    rejects(&[(unit, &early)], "{{#challenge drill", "outside any unit");
+    let early = format!("{{{{#challenge dead-disk}}}}\n\n{unit}");
+    rejects(
+        &[(unit, &early)],
+        "{{#challenge dead-disk",
+        "outside any unit",
+    );
     let late = [("## Code\n", "## Code\n\n{{#summary}}\n")];
     rejects(&late, "{{#summary}}", "outside the essentials");
 }
@@ -208,11 +239,10 @@ fn a_unit_needs_its_own_id_and_a_follow_up_and_a_lesson_shows_its_summary_at_mos
 fn step_anchors(unit: &Unit) -> Vec<String> {
     Vec::from_iter(unit.steps.iter().map(|step| match step {
         UnitStep::Challenge { id, .. } => format!("challenge-{id}"),
-        UnitStep::Section { id } => id.clone(),
+        UnitStep::Section { id } | UnitStep::Card { id, .. } => id.clone(),
         UnitStep::Question { id } => format!("ask-{id}"),
         UnitStep::Puzzle { id } => format!("puzzle-{id}"),
         UnitStep::Summary => format!("summary-{}", unit.id),
-        UnitStep::Drill => format!("drill-{}", unit.id),
     }))
 }
 
@@ -308,6 +338,28 @@ fn a_follow_up_names_the_questions_that_come_next() {
 }
 
 #[test]
+fn a_unit_credits_only_questions_that_exist_and_that_it_no_longer_asks() {
+    let follow_up = "{{#follow-up 1384086f";
+    for id in ["00000000", "de6c4ec9"] {
+        let credited = format!("{follow_up} credited={id}");
+        rejects(&[(follow_up, &credited)], follow_up, "no longer asks");
+    }
+}
+
+/// Each line of the file has a unit, and the questions that counted for it in the last release.
+#[test]
+fn a_question_still_counts_for_the_unit_of_its_release() {
+    for line in include_str!("released-questions.txt").lines() {
+        let (id, released) = line.split_once(' ').unwrap();
+        let counted = Vec::from_iter(find_unit(id).unwrap().counted_questions());
+        for question in released.split(' ') {
+            let counts = counted.iter().any(|it| *it == question);
+            assert!(counts, "add {question} to credited= in unit '{id}'");
+        }
+    }
+}
+
+#[test]
 fn unknown_and_invalid_settings_are_rejected() {
     let unit = "{{#unit leader";
     for (setting, message) in [
@@ -336,9 +388,9 @@ fn unknown_and_invalid_settings_are_rejected() {
             "setting 'x=1'",
         ),
         (
-            "{{#follow-up 24da47d7 then=df4f59ec say",
+            "{{#follow-up 24da47d7 then=df4f59ec card",
             "{{#follow-up 24da47d7 then=df4f59ec tell",
-            "add the setting say=",
+            "add the setting card=",
         ),
         ("{{#optional", "{{#optional now", "takes no arguments"),
         (

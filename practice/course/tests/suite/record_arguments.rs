@@ -2,8 +2,8 @@
 //! generators, in both languages.
 #![expect(clippy::disallowed_methods, reason = "a learner's file is a real file")]
 
-use kvorum_lessons::exercise::{Harness, Language, Value};
-use kvorum_lessons::{call, record};
+use kvorum_course::exercise::{Harness, Language, Value};
+use kvorum_course::{call, record};
 
 const PYTHON: &str = "
 from dataclasses import dataclass

@@ -1,7 +1,7 @@
 //! Tests that shrinking can't produce a false counterexample. Set `FULL=1` to try more cases, and `SEED=n` for others.
 
-use kvorum_lessons::exercise::lint::lint;
-use kvorum_lessons::exercise::{Exercise, Language, Property, Wrong, exercises, find};
+use kvorum_course::exercise::lint::lint;
+use kvorum_course::exercise::{Exercise, Language, Property, Wrong, exercises, find};
 
 /// Returns the linter's findings about shrunk cases, for `exercise` with only these properties.
 fn findings(exercise: &Exercise, properties: Vec<Property>) -> Vec<String> {

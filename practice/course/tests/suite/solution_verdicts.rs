@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use kvorum_lessons::exercise::{Harness, JudgeScope, Language, find, judge};
+use kvorum_course::exercise::{Harness, JudgeScope, Language, find, judge};
 use serde::Deserialize;
 
 const FIXTURES: &str = concat!(

@@ -3,8 +3,8 @@
 
 use std::sync::{Arc, Mutex};
 
-use kvorum_lessons::call;
-use kvorum_lessons::exercise::{Done, Harness, JudgeScope, Language, Step, Value, find, judge};
+use kvorum_course::call;
+use kvorum_course::exercise::{Done, Harness, JudgeScope, Language, Step, Value, find, judge};
 
 /// Changes the Python solution of an exercise, and returns the report of its first failure.
 fn report(exercise: &str, from: &str, to: &str) -> String {

@@ -35,7 +35,7 @@ macro_rules! steps {
 pub(crate) use steps;
 
 impl CheckRunner<'_> {
-    /// Runs the exercise's directed rules and returns the first failure, shrunk. They are reported under the layer of
+    /// Runs the current level's directed rules and returns the first failure, shrunk. They are reported under the layer of
     /// the last property, and skipped if that layer is before `first`.
     pub(super) fn run_directed_rules(
         &mut self,
@@ -48,7 +48,9 @@ impl CheckRunner<'_> {
             return Ok(None);
         };
         let mut rng = Rng::from_seed(seed);
-        for rule in rules() {
+        let mut rules = rules();
+        rules.retain(|rule| self.exercise.level_of_rule(rule).0 == self.level);
+        for rule in rules {
             (self.on_progress)(rule.name);
             for (cases, steps) in (1..).zip(&rule.cases) {
                 if let Some(miss) = self.run_case(steps, &rule.judge)? {

@@ -221,7 +221,7 @@ impl Exercise {
                 .map(move |it| (it.name, it.judge, checks))
         });
         let directed = self.rules.iter().flat_map(|rules| rules());
-        let directed = directed.map(|it| (it.name, it.judge, &self.checks));
+        let directed = directed.map(|it| (it.name, it.judge, self.level_of_rule(&it).1));
         properties.chain(directed).collect()
     }
 

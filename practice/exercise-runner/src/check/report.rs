@@ -101,7 +101,7 @@ impl CheckRunner<'_> {
                 .substitute_enum_constants(self.language, &self.source, &text)
         };
         let mut calls = self.exercise.card.format_calls(&miss.steps, self.language);
-        if self.exercise.is_coding_round() && calls.len() > MANY {
+        if !self.exercise.is_in_lesson() && calls.len() > MANY {
             let hidden = END_CALLS..calls.len() - END_CALLS;
             let gap = self.format_comment(&format!("... and {} similar calls", hidden.len()));
             calls.splice(hidden, [gap]);

@@ -38,7 +38,7 @@ impl CheckRunner<'_> {
         judge: Judge<'_>,
         rng: &mut Rng,
     ) -> Result<Option<FailedCase>, ExerciseError> {
-        let fits = self.exercise.checks.fits;
+        let fits = self.level_checks().fits;
         for _ in 0..SIMPLIFICATIONS_MAX {
             let mut tries = (0..TRIES_MAX).filter_map(|_| simplify_at_random(&steps, rng));
             let Some(simpler) = tries.find(|steps| fits(steps)) else {

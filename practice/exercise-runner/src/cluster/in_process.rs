@@ -5,7 +5,6 @@
 //! objects. Its arguments and result are JSON, in the form that the harness uses.
 
 use std::collections::BTreeMap;
-use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use kvorum::Error;
@@ -26,8 +25,7 @@ const SHOWN_CHARS_MAX: usize = 200;
 pub(super) struct InProcessSolution {
     solves: PluggableExercise,
     language: Language,
-    /// A binding discards its cluster after a panic. The wrapper keeps `Stage` unwind safe, as it was released.
-    host: AssertUnwindSafe<Arc<dyn PartObject>>,
+    host: Arc<dyn PartObject>,
     stop: Stop,
     objects: Mutex<Objects>,
 }
@@ -66,7 +64,7 @@ impl InProcessSolution {
         Self {
             solves,
             language,
-            host: AssertUnwindSafe(host),
+            host,
             stop,
             objects: Mutex::default(),
         }

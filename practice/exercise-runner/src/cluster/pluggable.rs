@@ -32,8 +32,16 @@ pub struct PluggableExercise {
 macro_rules! programs {
     ($folder:literal) => {
         [
-            include_str!(concat!("../../../", $folder, "/python/in_cluster.py")),
-            include_str!(concat!("../../../", $folder, "/java/InCluster.java")),
+            include_str!(concat!(
+                "../../../../lessons/",
+                $folder,
+                "/python/in_cluster.py"
+            )),
+            include_str!(concat!(
+                "../../../../lessons/",
+                $folder,
+                "/java/InCluster.java"
+            )),
         ]
     };
 }

@@ -27,10 +27,12 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -71,6 +75,8 @@ public final class Harness {
     private static final long COMPILE_NANOS = 120_000_000_000L;
     /** How much longer than its time on the processor a call may take. */
     private static final int WAIT_FACTOR = 4;
+    /** An adapter that is slow to compile has these words in a comment, and its classes are then kept between checks. */
+    private static final String KEEP_CLASSES = "The harness keeps this file's classes";
     /** The name of the loader of the learner's classes: it tells their frames from all others. */
     private static final String LEARNER = "learner";
 
@@ -321,8 +327,21 @@ public final class Harness {
                     }
                 });
             }
+            Path kept = null;
+            if (adapterSource != null && adapterSource.contains(KEEP_CLASSES)) {
+                String ownWords = wrong.apply(own);
+                if (ownWords != null) {
+                    return ownWords;
+                }
+                kept = keptAdapterFolder(adapterSource, ownPackage);
+            }
+            Path compiled = classes.resolve(ownPackage.replace('.', '/'));
+            boolean isKept = kept != null && copyAdapterClasses(kept, compiled);
             // One call compiles both. Only where it fails a second one says whose fault that is.
-            String words = wrong.apply(all);
+            String words = isKept ? null : wrong.apply(all);
+            if (words == null && kept != null && !isKept) {
+                keepAdapterClasses(compiled, kept);
+            }
             if (words != null && adapterSource != null) {
                 String ownWords = wrong.apply(own);
                 return ownWords != null ? ownWords : source.getFileName() + " doesn't match the task:\n" + words;
@@ -344,6 +363,61 @@ public final class Harness {
         adapter = adapterSource == null ? null : Class.forName(prefix + "Adapter", true, loader);
         hasObjects = make != null;
         return null;
+    }
+
+    /**
+     * Returns the folder that keeps an adapter's classes, or null if they can't be kept. Its name covers the signatures
+     * of the learner's classes that the adapter mentions, so a kept adapter is never linked against other ones.
+     */
+    private Path keptAdapterFolder(String adapterSource, String ownPackage) throws Exception {
+        Set<String> words = new HashSet<>(Arrays.asList(adapterSource.split("\\W+")));
+        Set<String> signatures = new TreeSet<>();
+        try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, null);
+                var files = Files.newDirectoryStream(classes.resolve(ownPackage.replace('.', '/')), "*.class")) {
+            for (Path file : files) {
+                String name = file.getFileName().toString().replace(".class", "");
+                if (words.contains(name)) {
+                    Class<?> type = loader.loadClass(ownPackage.isEmpty() ? name : ownPackage + "." + name);
+                    signatures.add(type.toGenericString());
+                    List<Executable> members = new ArrayList<>(List.of(type.getDeclaredMethods()));
+                    members.removeIf(method -> !words.contains(method.getName()));
+                    members.addAll(List.of(type.getDeclaredConstructors()));
+                    members.forEach(it -> signatures.add(it.toGenericString().replace("synchronized ", "")));
+                }
+            }
+        } catch (IOException | LinkageError unreadable) {
+            return null;
+        }
+        String name = "adapter-" + Integer.toHexString(adapterSource.hashCode()) + "-"
+                + Integer.toHexString((ownPackage + signatures).hashCode());
+        return Path.of(System.getProperty("java.class.path")).toAbsolutePath().resolveSibling(name);
+    }
+
+    /** Returns whether the folder had the adapter's classes, and all of them were copied. */
+    private static boolean copyAdapterClasses(Path from, Path to) {
+        try (var files = Files.newDirectoryStream(from, "Adapter{,$*}.class")) {
+            for (Path file : files) {
+                Files.copy(file, to.resolve(file.getFileName()));
+            }
+            return Files.exists(from.resolve("Adapter.class"));
+        } catch (IOException failed) {
+            return false;
+        }
+    }
+
+    /** The folder appears all at once, because several checks may share it. */
+    private static void keepAdapterClasses(Path compiled, Path kept) {
+        Path staged = null;
+        try {
+            staged = Files.createTempDirectory(kept.getParent(), "staged");
+            if (copyAdapterClasses(compiled, staged)) {
+                Files.move(staged, kept, StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException failed) {
+            // The cache is read-only or another check came first, and neither affects this one.
+        } finally {
+            forget(staged, null);
+        }
     }
 
     /** Returns the package that a file declares, or "" for the default package. */

@@ -24,8 +24,9 @@ pub struct EmbeddedPython {
     pub clock: fn() -> Duration,
 }
 
-#[derive(serde::Serialize)]
-struct HarnessSetup {
+/// The harness's Python modules and limits.
+#[derive(Debug, serde::Serialize)]
+pub struct HarnessSetup {
     /// The source of each Python module, by its file's name.
     modules: BTreeMap<&'static str, &'static str>,
     call_seconds_max: u32,
@@ -36,8 +37,8 @@ struct HarnessSetup {
 impl EmbeddedPython {
     /// Returns the Python modules that the embedding program must install, and the limits that it must enforce.
     #[must_use]
-    pub fn setup() -> Json {
-        json!(HarnessSetup {
+    pub fn setup() -> HarnessSetup {
+        HarnessSetup {
             modules: BTreeMap::from([
                 ("kvorum_harness.py", PYTHON_HARNESS),
                 ("kvorum_embedded.py", include_str!("embedded.py")),
@@ -45,7 +46,7 @@ impl EmbeddedPython {
             call_seconds_max: SLOWDOWN * CALL_SECONDS_MAX,
             program_seconds_max: PROGRAM_SECONDS_MAX,
             memory_mib_max: MEMORY_MIB_MAX,
-        })
+        }
     }
 
     /// Runs `text` as a program, as [`Harness::run`](super::Harness::run) does for a file.

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use kvorum::base::stop::Stop;
 use serde_json::{Value as Json, json};
 
-pub use self::embedded::EmbeddedPython;
+pub use self::embedded::{EmbeddedPython, HarnessSetup};
 use self::jdk::Jdk;
 use self::process::{NoResponse, Process};
 pub use self::program::Ran;

@@ -70,6 +70,56 @@ impl LevelClock<'_> {
         )
     }
 
+    /// Returns whether the clock was started, and has reached its limit.
+    #[must_use]
+    pub fn has_run_out(self, settings: &Settings, now_ms: i64) -> bool {
+        let elapsed_ms = self.elapsed_ms(settings, now_ms);
+        elapsed_ms.is_some_and(|ms| ms >= self.limit_ms())
+    }
+
+    /// Returns a sentence on the time of each level that passed and, for a round, one on the pace. It is empty if the
+    /// clock hasn't been started.
+    #[must_use]
+    pub fn summary(self, settings: &Settings) -> Vec<String> {
+        if !settings.work.contains_key(&self.settings_key()) {
+            return Vec::new();
+        }
+        let (exercise, count) = (self.levels.exercise, self.levels.count());
+        let times = (1..=count).map_while(|level| self.level_time_ms(level, settings));
+        let times = Vec::from_iter(times);
+        let mut sentences = Vec::new();
+        for (at, end_ms) in times.iter().enumerate() {
+            let (level, start_ms) = (at + 1, at.checked_sub(1).map(|before| times[before]));
+            if start_ms == Some(*end_ms) {
+                sentences.push(format!("Level {level} passed together with level {at}."));
+                continue;
+            }
+            let seconds = end_ms.saturating_sub(start_ms.unwrap_or(0)) / 1000;
+            let allowed = exercise.extras.level_minutes.get(at);
+            sentences.push(format!(
+                "Level {level} took {}:{:02}{}.",
+                seconds / 60,
+                seconds % 60,
+                allowed.map_or(String::new(), |minutes| format!(
+                    ", of about {minutes} minutes"
+                ))
+            ));
+        }
+        if exercise.is_round() {
+            let in_time = times.iter().filter(|ms| **ms <= self.limit_ms()).count();
+            sentences.push(match count - in_time {
+                0 => "You passed the stretch level too, so you are ahead of pace.".to_owned(),
+                1 => format!("That is on pace. Level {count} is a stretch."),
+                _ => format!(
+                    "To be on pace, pass {} levels in {} minutes.",
+                    count - 1,
+                    self.minutes()
+                ),
+            });
+        }
+        sentences
+    }
+
     /// Records the elapsed time for each of the first `passed` levels, unless that level already has a time.
     pub(super) fn record_level_times(self, passed: usize, settings: &mut Settings, now_ms: i64) {
         let Some(spent_ms) = self.elapsed_ms(settings, now_ms) else {

@@ -25,7 +25,7 @@ def test(name):
 
 impl ExerciseLinter<'_> {
     /// Runs the starter's example with the reference solution and, in Python, the supplied tests too. The JUnit tests
-    /// need a Maven project, so they are left to `lessons/tests`.
+    /// need a Maven project, so they are left to `practice/course/tests`.
     pub(super) fn lint_examples(&self) -> Result<Report, ExerciseError> {
         let (exercise, language) = (self.exercise, self.language);
         let Some(example) = exercise.starter_example_code(language) else {

@@ -44,8 +44,13 @@ pub(super) fn lint_java_wording(exercise: &Exercise) -> Vec<String> {
     ];
     let hints = exercise.card.hints.iter();
     texts.extend(hints.map(|hint| ("hint", java.adapt_text(hint))));
-    let notes = exercise.notes().into_iter();
+    let notes = exercise.card.completion_notes();
     texts.extend(notes.map(|(_, note)| ("note", note.to_owned())));
+    texts.extend(
+        exercise
+            .follow_up_texts()
+            .map(|text| ("note", text.clone())),
+    );
     let examples = (exercise.checks.examples)().into_iter().map(|it| it.name);
     let names = examples.chain(exercise.checks.properties.iter().map(|it| it.name));
     texts.extend(names.map(|name| ("test name", name.to_owned())));

@@ -20,9 +20,7 @@ const TASK_COLUMNS_MAX: usize = 80;
 pub(super) fn lint_texts(exercise: &Exercise) -> Vec<String> {
     if let Some(levels) = ExerciseLevels::for_exercise(exercise) {
         let each = (1..=levels.count()).flat_map(|level| lint_texts(&levels.as_exercise(level)));
-        return Vec::from_iter(BTreeSet::from_iter(
-            each.chain(levels.lint_heading_and_hint_counts()),
-        ));
+        return Vec::from_iter(BTreeSet::from_iter(each.chain(levels.lint())));
     }
     let mut findings = lint_card(exercise);
     findings.extend(lint_task(exercise));
@@ -46,6 +44,15 @@ fn lint_card(exercise: &Exercise) -> Vec<String> {
     find_if(
         exercise.races.is_some() && !exercise.needs_threads(),
         "it has thread-safety tests, so it needs `threads = true`",
+    );
+    let follow_ups = exercise.follow_ups().len();
+    find_if(
+        follow_ups != exercise.follow_up_texts().count(),
+        "a follow-up must be a question in quotes, and then its answer",
+    );
+    find_if(
+        (follow_ups > 0) == exercise.is_round(),
+        "it needs either `follow_up` or `follow_up_cards`",
     );
     find_if(card.mutants.len() < 3, "it needs at least three mutants");
     find_if(

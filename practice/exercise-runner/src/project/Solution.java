@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
 /**
  * Calls your code as the checks do, and remembers the results. Kvorum keeps this package up to date, so don't edit it.
  *
- * <p>Methods are called by name, so a test accepts the same parameter and return types as the checks. Your code always
- * runs in the test's own JVM, where a debugger can stop it. When a test needs a simulated cluster or a rule from the
- * checks, {@code kvorum exercise attach} provides it from a child process.
+ * <p>A test uses this class to call a method by name if it needs fakes or a rule from the checks, or if your class didn't
+ * have the method's usual signature at the last check. Your code always runs in the test's own JVM, where a debugger can
+ * stop it. {@code kvorum exercise attach} provides the rules and the simulated cluster from a child process.
  */
 @SuppressWarnings("auxiliaryclass") // Json is in Harness.java, which is always compiled with this file.
 public final class Solution {
@@ -160,15 +160,18 @@ public final class Solution {
     }
 
     /** Returns a list that may contain null. */
-    public static List<Object> list(Object... items) {
-        return Arrays.asList(items);
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only copied.
+    public static <T> List<T> list(T... items) {
+        return new ArrayList<>(Arrays.asList(items));
     }
 
     /** Returns a map that keeps the order of its entries. */
-    public static Map<Object, Object> map(Object... keysAndValues) {
-        Map<Object, Object> map = new LinkedHashMap<>();
+    @SuppressWarnings("unchecked") // The caller alternates keys and values.
+    public static <K, V> Map<K, V> map(Object... keysAndValues) {
+        Map<K, V> map = new LinkedHashMap<>();
         for (int at = 0; at < keysAndValues.length; at += 2) {
-            map.put(keysAndValues[at], keysAndValues[at + 1]);
+            map.put((K) keysAndValues[at], (V) keysAndValues[at + 1]);
         }
         return map;
     }

@@ -26,10 +26,56 @@ enum RaceEventKind {
     Call,
     Return(Value),
     Raise(String, u32),
+    /// The call changed a collection of this class, which isn't thread-safe, while another thread could be inside it.
+    Share(String, u32, CollectionChange),
     Pause(u32),
     Wait(u32),
     Deadlock(u32),
     Spin(u32),
+}
+
+/// How a call changed a Java collection that isn't thread-safe.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum CollectionChange {
+    Resize,
+    Reorder,
+    Replace,
+}
+
+impl CollectionChange {
+    fn from_word(word: &str) -> Self {
+        match word {
+            "reorder" => Self::Reorder,
+            "replace" => Self::Replace,
+            _ => Self::Resize,
+        }
+    }
+
+    /// Explains the data race, for a collection whose class is `name`.
+    fn explain(self, name: &str) -> String {
+        let (change, danger) = match self {
+            Self::Resize => (
+                "added or removed an element",
+                "That class isn't thread-safe, even for different keys, so this can lose data.",
+            ),
+            Self::Reorder if name == "LinkedHashMap" => (
+                "moved an entry",
+                "In access order, even `get` changes the map, so a read lock isn't enough.",
+            ),
+            Self::Reorder => (
+                "reordered the elements",
+                "That class isn't thread-safe, so this can lose data.",
+            ),
+            Self::Replace => (
+                "replaced a value",
+                "Both calls were for that value, and no method of that class is atomic.",
+            ),
+        };
+        format!(
+            "One thread {change} while another was about to use the same {name}, and no lock kept them apart. \
+             {danger} Guard every use of it with the same lock, or use a collection from java.util.concurrent."
+        )
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -71,6 +117,10 @@ impl RaceHistory {
                 ("call", _) => RaceEventKind::Call,
                 ("return", _) => RaceEventKind::Return(detail.clone()),
                 ("raise", Some([text, at])) => RaceEventKind::Raise(text.text()?.into(), line(at)),
+                ("share", Some([name, at, change])) => {
+                    let change = CollectionChange::from_word(change.text()?);
+                    RaceEventKind::Share(name.text()?.into(), line(at), change)
+                }
                 ("pause", _) => RaceEventKind::Pause(line(detail)),
                 ("wait", _) => RaceEventKind::Wait(line(detail)),
                 ("spin", _) => RaceEventKind::Spin(line(detail)),
@@ -101,7 +151,7 @@ impl RaceHistory {
         own.any(|event| matches!(event.kind, RaceEventKind::Wait(_)))
     }
 
-    /// Returns the first exception or hang or, if all calls returned, the complaint of `judge`.
+    /// Returns the first exception or hang or, if all calls returned, the complaint of `judge` or a data race.
     pub(super) fn find_problem(
         &self,
         judge: fn(&[TimedCall]) -> Result<(), String>,
@@ -113,6 +163,7 @@ impl RaceHistory {
             is_hang,
         };
         let (mut calls, mut called, mut paused_at) = (Vec::new(), BTreeMap::new(), None);
+        let mut shared = None;
         for (time, RaceEvent { thread, step, kind }) in (1..).zip(&self.events) {
             match kind {
                 RaceEventKind::Call => drop(called.insert(thread, time)),
@@ -123,6 +174,9 @@ impl RaceHistory {
                     ended: time,
                 }),
                 RaceEventKind::Pause(line) => paused_at = paused_at.or(Some(*line)),
+                RaceEventKind::Share(name, line, change) => {
+                    shared = shared.or(Some((name, *line, change)))
+                }
                 RaceEventKind::Wait(_) => {}
                 RaceEventKind::Raise(text, line) => {
                     let why = "These calls work one at a time, so one thread probably saw a change that another \
@@ -142,9 +196,13 @@ impl RaceHistory {
             }
         }
         calls.sort_by_key(|call| call.called);
-        let why = judge(&calls).err()?;
-        let summary = "concurrent calls are not linearizable";
-        Some(problem(summary, &why, paused_at.unwrap_or(0), false))
+        if let Err(why) = judge(&calls) {
+            let summary = "concurrent calls are not linearizable";
+            return Some(problem(summary, &why, paused_at.unwrap_or(0), false));
+        }
+        let (name, line, change) = shared?;
+        let summary = format!("two threads can be inside one {name} at once");
+        Some(problem(&summary, &change.explain(name), line, false))
     }
 
     fn deadlock_advice(&self) -> &'static str {
@@ -185,6 +243,10 @@ impl RaceHistory {
                         next.thread == *thread && matches!(next.kind, RaceEventKind::Return(_))
                     };
                     match events.next_if(returns).map(|next| &next.kind) {
+                        Some(_) if step.method == "new" => {
+                            format!("creates the object with {}", with.join(", "))
+                        }
+                        Some(_) if step.method == "restart" => "restarts the store".to_owned(),
                         Some(RaceEventKind::Return(answer)) => {
                             format!(
                                 "calls {call}, which returns {}",
@@ -198,6 +260,7 @@ impl RaceHistory {
                     format!("resumes and returns {}", answer.format_for_report(language))
                 }
                 RaceEventKind::Raise(_, line) => format!("fails{}", at(line)),
+                RaceEventKind::Share(name, line, _) => format!("changes the {name}{}", at(line)),
                 RaceEventKind::Pause(line) => format!("is paused{}", at(line)),
                 RaceEventKind::Wait(line) => format!("waits{}", at(line)),
                 RaceEventKind::Deadlock(line) => format!("waits forever{}", at(line)),

@@ -42,7 +42,10 @@ class Run:
     """One object, and the log of the calls on it. An event is `[kind, thread, detail]`."""
 
     def __init__(self, kind: type) -> None:
-        self.target = kind()
+        self.kind = kind
+        self.target: object = None
+        # The constructor's arguments, which a restart passes again.
+        self.arguments: list[Any] = []
         self.file = sys.modules[kind.__module__].__file__ or ""
         self.folder = os.path.dirname(self.file) + os.sep
         self.events: list[list[Any]] = []
@@ -53,7 +56,7 @@ class Run:
         for name, *arguments in calls:
             self.events.append(["call", thread, None])
             try:
-                result = getattr(self.target, name)(*arguments)
+                result = self.invoke(name, arguments)
             except Exception as error:
                 stack = traceback.extract_tb(error.__traceback__)
                 lines = [frame.lineno for frame in stack if frame.filename == self.file]
@@ -61,6 +64,14 @@ class Run:
                 self.events.append(["raise", thread, [text, lines[-1] if lines else 0]])
                 return
             self.events.append(["return", thread, result])
+
+    def invoke(self, name: str, arguments: list[Any]) -> Any:
+        if name not in ("new", "restart"):
+            return getattr(self.target, name)(*arguments)
+        if name == "new":
+            self.arguments = arguments
+        self.target = self.kind(*self.arguments)
+        return None
 
     def has_news(self, timeout_s: float) -> bool:
         try:
@@ -159,7 +170,9 @@ def race(
     sample: object, before: list[Any], threads: list[Any], after: list[Any], schedule: list[list[int]]
 ) -> list[list[Any]]:
     """Runs the calls on a new object of `sample`'s class. Each turn in `schedule` is `[thread, points]`."""
-    run = Run(type(sample))
+    run = Run(type(getattr(sample, "learner_object", sample)))
+    if not before or before[0][0] != "new":
+        run.invoke("new", [])
     run.make_calls(MAIN, before)
     interval_s = sys.getswitchinterval()
     sys.setswitchinterval(SWITCH_INTERVAL_S)

@@ -20,7 +20,7 @@ pub use self::calls::{ShownCall, StepCalls};
 pub use self::run::{LineObserver, Replay, ReplayStep, ReplayStepKind, StoryPart};
 pub use self::verdict::{FailedPartCheck, ReplayChecks};
 use crate::catalogue::Exercise;
-use crate::internal::store_track;
+use crate::store_track;
 
 /// The ID of the story that runs several parts together.
 pub const WHOLE_STORE: &str = "store";
@@ -78,8 +78,10 @@ static STORIES: LazyLock<Vec<Story>> = LazyLock::new(|| {
     struct File {
         story: Vec<Story>,
     }
-    let file: File =
-        toml::from_str(include_str!("../../stories.toml")).expect("stories.toml must be valid");
+    let file: File = toml::from_str(kvorum_data_files::text(
+        "practice/exercise-runner/stories.toml",
+    ))
+    .expect("stories.toml must be valid");
     file.story
 });
 

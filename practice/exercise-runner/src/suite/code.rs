@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::java_calls::JavaCallWriter;
 use crate::catalogue::Exercise;
 use crate::code::wrap_line;
 use crate::form::{Example, Step};
@@ -15,17 +16,20 @@ pub(super) struct TestCode<'a> {
     /// The import lines, as pairs of a Python module or a Java class and a name in it.
     imports: BTreeSet<(String, String)>,
     tests: Vec<String>,
+    java_calls: JavaCallWriter<'a>,
     /// Whether all calls go through the helper, which enforces the time limit.
     pub(super) limits_time: bool,
 }
 
 impl<'a> TestCode<'a> {
-    pub(super) fn new(exercise: &'a Exercise, language: Language) -> Self {
+    /// A Java file will compile with each of `sources` as the learner's code.
+    pub(super) fn new(exercise: &'a Exercise, language: Language, sources: &[&str]) -> Self {
         Self {
             exercise,
             language,
             imports: BTreeSet::new(),
             tests: Vec::new(),
+            java_calls: JavaCallWriter::new(exercise, sources),
             limits_time: false,
         }
     }
@@ -80,18 +84,15 @@ impl<'a> TestCode<'a> {
 
     /// Returns the statements that run an example and compare its result.
     pub(super) fn format_example_statements(&mut self, example: &Example) -> Vec<String> {
-        let is_direct = self.language == Language::Python
-            && !self.limits_time
-            && self.exercise.checks.adapters.is_none()
-            && !example.steps.iter().any(|step| step.may_raise);
-        let mut lines = match is_direct {
-            true => self.format_direct_calls(&example.steps),
-            false => [
-                vec![self.format_solution_definition()],
-                self.format_calls(&example.steps, false),
-            ]
-            .concat(),
+        let direct = match self.limits_time {
+            true => None,
+            false => self.format_direct_calls(&example.steps),
         };
+        let (mut lines, has_result) = direct.unwrap_or_else(|| {
+            let definition = vec![self.format_solution_definition()];
+            let calls = self.format_calls(&example.steps, false);
+            ([definition, calls].concat(), true)
+        });
         let (assert, expected) = (
             self.import_helper("assert_result"),
             example.expected.with_records_as_lists(),
@@ -99,6 +100,7 @@ impl<'a> TestCode<'a> {
         let expected = self.format_value(&expected);
         let last = lines.pop().unwrap_or_default();
         lines.extend(match self.language {
+            _ if !has_result => vec![last],
             // A constructor has no result.
             _ if example.steps.last().is_none_or(|step| step.method == "new") => vec![last],
             Language::Python => vec![
@@ -132,8 +134,19 @@ impl<'a> TestCode<'a> {
             .with_result_comment(lines, example, self.language)
     }
 
-    /// Formats steps as plain Python calls to the learner's class or functions.
-    fn format_direct_calls(&mut self, steps: &[Step]) -> Vec<String> {
+    /// Formats steps as plain calls to the learner's code, and says whether the last one has a result. Returns `None` if
+    /// they need the harness.
+    fn format_direct_calls(&mut self, steps: &[Step]) -> Option<(Vec<String>, bool)> {
+        if self.language == Language::Java {
+            let calls = self.java_calls.format_calls(steps)?;
+            for helper in calls.helpers {
+                self.import_helper(helper);
+            }
+            return Some((calls.lines, calls.has_result));
+        }
+        if self.exercise.checks.adapters.is_some() || steps.iter().any(|step| step.may_raise) {
+            return None;
+        }
         let card = &self.exercise.card;
         let module = card.file_stem(Language::Python);
         for step in steps {
@@ -142,7 +155,7 @@ impl<'a> TestCode<'a> {
         for name in collect_record_type_names(steps) {
             self.add_import(if name == "Random" { "random" } else { module }, name);
         }
-        card.format_calls(steps, Language::Python)
+        Some((card.format_calls(steps, Language::Python), true))
     }
 
     /// Formats steps as calls through `solution`. If they are `numbered`, each object gets the number that it has in

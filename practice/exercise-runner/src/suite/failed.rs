@@ -16,14 +16,16 @@ const COMMENT_CHARS_MAX: usize = 88;
 const COMMENT_LINES_MAX: usize = 6;
 
 impl Exercise {
-    /// Returns a `pytest` or JUnit file with one test, which fails until `failure` is fixed.
+    /// Returns a `pytest` or JUnit file with one test, which fails until `failure` is fixed. `source` is the learner's code.
     pub(crate) fn render_failure_test(
         &self,
         language: Language,
+        source: &str,
         failure: &Failure,
         case: &FailingCase,
     ) -> String {
-        let mut code = TestCode::new(self, language);
+        // The test outlives a reset, so it must compile with the starter too.
+        let mut code = TestCode::new(self, language, &[source, self.starter_template(language)]);
         code.limits_time = failure.happened == Happened::Stuck;
         let call = |method: &str, argument: &str| {
             let end = if language == Language::Java { ";" } else { "" };
@@ -56,11 +58,11 @@ impl Exercise {
                 let format = "Each call is a method's name and its arguments. Each turn in the schedule is a thread and \
                               the number of accesses to shared state that it may make before it pauses.";
                 body.extend(format_comment(format, language));
+                body.push(code.format_solution_definition());
                 let names = ["before", "threads", "after", "schedule"];
                 for (name, value) in names.iter().zip(&race.with) {
                     body.extend(code.format_assignment(name, value));
                 }
-                body.push(code.format_solution_definition());
                 body.push(call("assert_thread_safe", &names.join(", ")));
             }
             FailingCase::Growth => {

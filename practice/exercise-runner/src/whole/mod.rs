@@ -30,9 +30,6 @@ pub(crate) use run::FinalPhase;
 pub use scenario::{Act, Scene};
 pub use world::USUAL;
 
-#[allow(deprecated)]
-pub use crate::compat::aliases::whole::{Ordeal, first_broken};
-
 /// The test suite for a whole-node exercise. The exercise's adapter must define `new`, `run`, `done` and `held`, as the
 /// adapter of `tiny-dynamo` does.
 #[derive(Clone, Copy, Debug)]

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use super::test_files::name_tests_for_level;
 use super::{Workshop, rename_to_backup, write_if_missing};
 use crate::catalogue::Exercise;
 use crate::error::ExerciseError;
@@ -14,6 +15,13 @@ impl Workshop {
     pub fn level_file(&self, exercise: &Exercise, level: usize, language: Language) -> PathBuf {
         let name = format!("level-{level}-{}.md", language.name());
         self.exercise_folder(exercise).join(name)
+    }
+
+    /// Returns whether the learner's file is still the starter.
+    #[must_use]
+    pub fn has_unchanged_starter(&self, exercise: &Exercise, language: Language) -> bool {
+        let text = std::fs::read_to_string(self.file(exercise, language));
+        text.is_ok_and(|text| text == exercise.starter(language))
     }
 
     /// Creates the missing files of the revealed levels.
@@ -44,16 +52,15 @@ impl Workshop {
         language: Language,
     ) -> String {
         let tests = self.example_tests(&levels.as_exercise(level), language);
-        let stem = exercise.card.file_stem(language);
-        let class = format!("class {stem}Level{level}Test");
-        match language {
-            Language::Python => tests,
-            Language::Java => tests.replace(&format!("class {stem}Test"), &class),
-        }
+        name_tests_for_level(exercise, level, language, tests)
     }
 
-    /// Returns to the first level. The later levels' tests become backups, because they don't fit the starter.
-    pub(super) fn reset_to_first_level(
+    /// Returns to the first level, and removes the tasks and the tests of the others. Tests that the learner has changed
+    /// become backups.
+    ///
+    /// # Errors
+    /// Returns [`ExerciseError::File`] if a file can't be removed or renamed.
+    pub fn reset_to_first_level(
         &mut self,
         exercise: &Exercise,
         language: Language,
@@ -62,11 +69,21 @@ impl Workshop {
             return Ok(());
         };
         levels.reset_to_first_level(&mut self.settings);
-        let tests =
-            (2..=levels.count()).map(|level| self.level_tests_path(exercise, level, language));
-        tests
-            .filter(|file| file.is_file())
-            .try_for_each(|file| rename_to_backup(&file).map(drop))
+        let unchanged = self.unchanged_example_tests(exercise, language);
+        let mut generated = Vec::from_iter(self.failure_test(exercise, language));
+        for level in 2..=levels.count() {
+            generated.extend(Language::ALL.map(|it| self.level_file(exercise, level, it)));
+            let tests = self.level_tests_path(exercise, level, language);
+            if unchanged.iter().any(|(path, _)| *path == tests) {
+                generated.push(tests);
+            } else if tests.is_file() {
+                rename_to_backup(&tests)?;
+            }
+        }
+        let mut files = generated.iter().filter(|file| file.is_file());
+        files.try_for_each(|file| {
+            std::fs::remove_file(file).map_err(ExerciseError::map_io_error(file))
+        })
     }
 
     pub(super) fn level_tests_path(

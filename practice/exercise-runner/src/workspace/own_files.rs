@@ -99,20 +99,13 @@ impl Workshop {
     }
 
     fn unchanged_paths(&self, exercise: &Exercise, language: Language) -> Vec<PathBuf> {
-        let mut paths = Vec::new();
-        let Some(examples) = self.example_tests_path(exercise, language) else {
-            return paths;
-        };
-        let mut tests = vec![(examples, self.example_tests(exercise, language))];
+        let tests = self.unchanged_example_tests(exercise, language);
+        let mut paths = Vec::from_iter(tests.into_iter().map(|it| it.0));
         if let Some(levels) = ExerciseLevels::for_exercise(exercise) {
-            for level in 2..=levels.count() {
-                paths.push(self.level_file(exercise, level, language));
-                let text = self.level_tests(exercise, levels, level, language);
-                tests.push((self.level_tests_path(exercise, level, language), text));
-            }
+            paths.extend(
+                (2..=levels.count()).map(|level| self.level_file(exercise, level, language)),
+            );
         }
-        tests.retain(|(path, text)| has_text(path, text));
-        paths.extend(tests.into_iter().map(|it| it.0));
         paths
     }
 }

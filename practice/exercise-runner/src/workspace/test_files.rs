@@ -1,7 +1,7 @@
 //! Writes the learner's tests, and the helpers and fakes that they use.
 //!
-//! The tests of the examples belong to the learner, and are written once. The other files are generated, and are
-//! replaced whenever they differ.
+//! The tests of the examples belong to the learner once they change them. Until then, Java's follow the signatures in the
+//! solution. The other files are generated, and are replaced whenever they differ.
 
 use std::path::{Path, PathBuf};
 
@@ -15,6 +15,7 @@ use crate::failure::Failure;
 use crate::growth::TIMERS;
 use crate::java_file::JavaFile;
 use crate::language::Language;
+use crate::levels::ExerciseLevels;
 
 /// The file name of the latest failing script, which is in the exercise's folder.
 pub(super) const SCRIPT: &str = "failure.kv";
@@ -69,9 +70,13 @@ impl Workshop {
         self.exercise_folder(exercise).join(name)
     }
 
+    fn read_source(&self, exercise: &Exercise, language: Language) -> String {
+        let source = std::fs::read(self.file(exercise, language)).unwrap_or_default();
+        String::from_utf8_lossy(&source).into_owned()
+    }
+
     pub(super) fn read_java_file(&self, exercise: &Exercise) -> JavaFile {
-        let source = std::fs::read(self.file(exercise, Language::Java)).unwrap_or_default();
-        exercise.parse_java_file(&String::from_utf8_lossy(&source))
+        exercise.parse_java_file(&self.read_source(exercise, Language::Java))
     }
 
     /// Writes the tests of the examples unless they exist.
@@ -96,11 +101,49 @@ impl Workshop {
 
     /// Returns the text that the tests of the examples start with.
     pub(super) fn example_tests(&self, exercise: &Exercise, language: Language) -> String {
-        let tests = exercise.tests(language);
+        self.example_tests_for_source(exercise, language, &self.read_source(exercise, language))
+    }
+
+    fn example_tests_for_source(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+        source: &str,
+    ) -> String {
+        let tests = exercise.tests_for_source(language, source);
         match language {
             Language::Python => tests,
             Language::Java => self.read_java_file(exercise).rewrite_package_line(&tests),
         }
+    }
+
+    /// Returns each level's tests that the learner hasn't changed, with the text that fits their solution now.
+    pub(super) fn unchanged_example_tests(
+        &self,
+        exercise: &Exercise,
+        language: Language,
+    ) -> Vec<(PathBuf, String)> {
+        let Some(first) = self.example_tests_path(exercise, language) else {
+            return Vec::new();
+        };
+        let mut files = vec![(first, 1, exercise.clone())];
+        if let Some(levels) = ExerciseLevels::for_exercise(exercise) {
+            files.extend((2..=levels.count()).map(|level| {
+                let path = self.level_tests_path(exercise, level, language);
+                (path, level, levels.as_exercise(level))
+            }));
+        }
+        let source = self.read_source(exercise, language);
+        let unchanged = files.into_iter().filter_map(|(path, level, part)| {
+            let text = std::fs::read_to_string(&path).ok()?;
+            let tests = |source| {
+                let tests = self.example_tests_for_source(&part, language, source);
+                name_tests_for_level(exercise, level, language, tests)
+            };
+            let is_unchanged = text == tests(exercise.solution(language)) || text == tests("");
+            is_unchanged.then(|| (path, tests(&source)))
+        });
+        unchanged.collect()
     }
 
     /// Returns the path of the tests of the examples, if they exist.
@@ -212,6 +255,9 @@ impl Workshop {
                 self.write_java_test_class(&java, &name, &text)?;
             }
         }
+        for (path, text) in self.unchanged_example_tests(exercise, Language::Java) {
+            write_if_changed(&path, &text)?;
+        }
         Ok(())
     }
 
@@ -257,7 +303,8 @@ impl Workshop {
         {
             write_if_changed(&self.failure_script(exercise), &(lines.join("\n") + "\n"))?;
         }
-        let text = exercise.render_failure_test(language, failure, case);
+        let source = self.read_source(exercise, language);
+        let text = exercise.render_failure_test(language, &source, failure, case);
         match language {
             _ if !self.supports_tests(exercise, language) => Ok(()),
             Language::Python => write_if_changed(&self.python_failure_test_path(exercise), &text),
@@ -266,6 +313,23 @@ impl Workshop {
                 self.write_java_test_class(&self.read_java_file(exercise), &name, &text)
             }
         }
+    }
+}
+
+/// Gives the Java tests of a later level a class of their own.
+pub(super) fn name_tests_for_level(
+    exercise: &Exercise,
+    level: usize,
+    language: Language,
+    tests: String,
+) -> String {
+    let stem = exercise.card.file_stem(language);
+    match language {
+        Language::Java if level > 1 => tests.replace(
+            &format!("class {stem}Test"),
+            &format!("class {stem}Level{level}Test"),
+        ),
+        _ => tests,
     }
 }
 

@@ -6,7 +6,7 @@
 pub(crate) mod questions;
 pub(crate) mod summary;
 
-use kvorum_design_check::internal::CheckEffort;
+use kvorum_design_check::CheckEffort;
 
 use crate::actions::{InterviewRefusal, TEXT_BYTES_MAX, check_length};
 use crate::design::Design;
@@ -16,7 +16,6 @@ use crate::session::Session;
 use crate::submission::check_hardware;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
-use crate::transcript::record::JournalRecord;
 use crate::trial::SearchProgress;
 
 /// What stands in for the fix of a failed check that has none.
@@ -24,8 +23,7 @@ pub const NO_FIX: &str = "Kvorum found no fix that keeps the other requirements.
 
 impl Session {
     pub(crate) fn is_held_by_assistant(&self) -> bool {
-        let marker = JournalRecord::Role(LineRole::HeldByAssistant).encode();
-        self.transcript.has(&marker)
+        self.transcript.has(&Event::HandedToAssistant)
     }
 
     /// Parses a design that the candidate has begun, for this interview's edition of the scenario.
@@ -53,8 +51,7 @@ pub fn is_held_by_assistant(session: &Session) -> bool {
 
 /// Hands a new interview to an assistant. The scripted interviewer then stays silent.
 pub fn hand_to_assistant(session: &mut Session, now_ms: i64) {
-    let marker = JournalRecord::Role(LineRole::HeldByAssistant).encode();
-    session.record_event(now_ms, marker);
+    session.record_event(now_ms, Event::HandedToAssistant);
 }
 
 /// Records the design for the next run. Returns false if the latest run tested it against the current requirements.

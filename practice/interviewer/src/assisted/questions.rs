@@ -1,7 +1,5 @@
 //! The questions about a design, for an interviewer who is an assistant.
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use crate::actions::InterviewRefusal;
 use crate::condition::{ConditionalQuestion, QuestionContext};
 use crate::deep_dive::DEEP_DIVES;

@@ -1,12 +1,11 @@
 //! The short forms that an assistant reads: how Kvorum understood a design, and what a run found.
 
-use kvorum_design_check::internal::caption_with_wait;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_check::{ClaimVerdict, caption_with_wait};
 use kvorum_estimator::Catalog;
 
 use crate::actions::InterviewRefusal;
 use crate::design::Design;
-use crate::measure::{self, RecordedRun};
+use crate::measure;
 use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::Claimed;
@@ -81,27 +80,25 @@ pub fn describe_assisted_design(
 }
 
 fn status_word(claim: &Claimed) -> &'static str {
-    match (claim.held, claim.is_refuted()) {
-        (true, _) => "HELD",
-        (_, true) => "FAILED",
-        _ => "NOT TESTED",
+    match claim.status {
+        ClaimVerdict::Holds => "HELD",
+        ClaimVerdict::Fails => "FAILED",
+        ClaimVerdict::Unknown => "NOT TESTED",
     }
 }
 
 fn claim_pieces(
-    run: &RecordedRun<'_>,
     claim: &Claimed,
     remark: &str,
     limits: Option<&String>,
 ) -> impl Iterator<Item = (Importance, String)> + use<> {
-    let reason = match claim.held {
+    let reason = match claim.holds() {
         true => Importance::EvidenceOfPass,
         false => Importance::Reason,
     };
-    let steps = run.steps(claim).filter(|_| claim.is_refuted());
-    let steps = steps.unwrap_or_default();
+    let steps = &claim.steps;
     let captions =
-        (0..steps.len()).map(|at| format!("  {}. {}\n", at + 1, caption_with_wait(&steps, at)));
+        (0..steps.len()).map(|at| format!("  {}. {}\n", at + 1, caption_with_wait(steps, at)));
     let verdict = format!("\n{}: {}{remark}\n", status_word(claim), claim.claim);
     [
         (Importance::Essential, verdict),
@@ -157,7 +154,7 @@ pub fn summarize_latest_run(session: &Session) -> Option<String> {
         Vec::from_iter(run.claims),
         describe_limits(session, run.claims),
     );
-    claims.sort_by_key(|it| (it.held, !it.is_refuted()));
+    claims.sort_by_key(|it| (it.holds(), !it.is_refuted()));
     for claim in claims {
         let mut remark = String::new();
         if !required.contains(&claim) {
@@ -171,7 +168,7 @@ pub fn summarize_latest_run(session: &Session) -> Option<String> {
         {
             remark += &format!(" ({} in run {})", word.to_lowercase(), earlier.len());
         }
-        pieces.extend(claim_pieces(run, claim, &remark, limits.get(&claim.claim)));
+        pieces.extend(claim_pieces(claim, &remark, limits.get(&claim.claim)));
     }
     pieces.push((Importance::Essential, format!("\n{LIMITS}")));
     Some(fit_pieces(pieces))

@@ -1,6 +1,8 @@
 //! Reads a typed answer, and grades it.
 
-use kvorum_design::internal::split_words;
+use serde::{Deserialize, Serialize};
+
+use kvorum_design::split_words;
 
 use super::BoardQuestion;
 use crate::estimates::parse_estimate;
@@ -21,8 +23,8 @@ const LEAD_INS: [&str; 8] = [
 const PUNCTUATION: [char; 9] = ['.', ',', ':', ';', '(', ')', '!', '-', '"'];
 
 /// The candidate's answer. Both parts are missing if they skipped the question.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct BoardAnswer {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct BoardAnswer {
     pub(crate) choice: Option<usize>,
     /// In requests per second.
     pub(crate) rate: Option<usize>,

@@ -6,7 +6,6 @@ use super::record::{AskedQuestion, asked_questions};
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
-use crate::transcript::record::{JournalRecord, StoredJson};
 
 /// The number of messages without a choice after which the interviewer gives the answer.
 const REMINDERS_MAX: usize = 3;
@@ -35,8 +34,10 @@ impl Session {
     }
 
     pub(crate) fn ask_board_question(&mut self, now_ms: i64, question: &BoardQuestion) {
-        let record = JournalRecord::BoardQuestion(StoredJson::new(question));
-        self.record_event(now_ms, record.encode());
+        let event = Event::BoardQuestion {
+            question: Box::new(question.clone()),
+        };
+        self.record_event(now_ms, event);
         self.ask(now_ms, question.full_text());
     }
 
@@ -76,7 +77,7 @@ impl Session {
         }
         self.record_event(now_ms, Event::Said { text });
         if let Some(answer) = answer {
-            self.record_event(now_ms, JournalRecord::BoardAnswer(answer).encode());
+            self.record_event(now_ms, Event::BoardAnswered { answer });
         }
         self.give_board_result(now_ms);
         true
@@ -94,7 +95,9 @@ impl Session {
         if last.answer.is_none() {
             self.record_event(
                 now_ms,
-                JournalRecord::BoardAnswer(BoardAnswer::default()).encode(),
+                Event::BoardAnswered {
+                    answer: BoardAnswer::default(),
+                },
             );
         }
         let result = last

@@ -1,19 +1,17 @@
 //! Turns a template into a question by running the design. A question without a clear result isn't asked.
 
-use kvorum_design::internal::{BoxIndex, DesignGraph, SettingsByName, SystemClaim};
-use kvorum_design_check::internal::{
-    CheckResult, CounterexampleStep, join_with_and, steps_on_open_store,
-};
+use kvorum_design::{BoxIndex, DesignGraph, SettingsByName, SystemClaim};
+use kvorum_design_check::{CheckResult, CounterexampleStep, join_with_and, steps_on_open_store};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 
 use super::subject::QuestionSubject;
 use super::template::{ClaimOption, Measurement, QuestionTemplate, TEMPLATES};
 use super::{BoardOption, BoardQuestion, QuestionRun};
 use crate::cause::{find_cause_of_run, harm_of};
 use crate::requirements::{LOAD_FAULT_PREFIX, with_health_checks};
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
 /// Between these error ratios, it isn't clear whether a kind of request fails.
 const UNCLEAR_ERROR_RATIOS: core::ops::Range<f64> = 0.0001..0.002;
@@ -207,7 +205,7 @@ fn counterexample(
 fn holds(subject: &QuestionSubject, graph: &DesignGraph, claim: &str) -> bool {
     subject
         .search(graph, claim)
-        .is_some_and(|it| it.status == ClaimStatus::Held)
+        .is_some_and(|it| it.status == ClaimVerdict::Holds)
 }
 
 fn find_first_that_holds(
@@ -232,7 +230,7 @@ fn find_first_that_holds(
                 claim = subject.fill(index, also)?;
             }
             let finding = subject.search(graph, &claim)?;
-            if finding.status == ClaimStatus::Fell {
+            if finding.status == ClaimVerdict::Fails {
                 let (story, run) = counterexample(subject, graph, finding)?;
                 if subject.finds_causes {
                     let harm = harm_of(SystemClaim::parse(&claim, graph).ok()?.guarantee);

@@ -17,10 +17,25 @@ mod prediction;
 mod record;
 mod subject;
 mod template;
+/// Returns the design file and the steps of the run behind a board question, if the entry at `index` gives its result.
+/// A load run has no steps.
+#[must_use]
+pub fn board_question_run(
+    session: &crate::session::Session,
+    index: usize,
+) -> Option<(String, Vec<kvorum_design_check::CounterexampleStep>)> {
+    let mut asked = asked_questions(&session.transcript).into_iter();
+    let run = asked
+        .find(|it| it.result_entry == Some(index))?
+        .question
+        .run?;
+    Some((run.design, run.steps))
+}
+
 #[cfg(test)]
 mod tests;
 
-use kvorum_design_check::internal::CounterexampleStep;
+use kvorum_design_check::CounterexampleStep;
 use serde::{Deserialize, Serialize};
 
 use crate::cause::NamedCause;
@@ -34,7 +49,7 @@ pub(crate) use tests::has_prediction;
 
 /// A question with its answer. The journal stores all of it, so a later change to the models can't change a score.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct BoardQuestion {
+pub struct BoardQuestion {
     /// The ID of the template.
     pub(crate) id: String,
     pub(crate) dimension: String,

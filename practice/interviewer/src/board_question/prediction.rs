@@ -9,7 +9,7 @@ use super::{BoardQuestion, asked_questions};
 use crate::cause::NamedCause;
 use crate::measure::{CheckedPrediction, OpenPrediction, PosedPrediction};
 use crate::session::Session;
-use crate::transcript::record::JournalRecord;
+use crate::transcript::Event;
 
 /// The most predictions before the run of a drill. A whole interview has one, because its deep dives have more.
 const DRILL_PREDICTIONS_MAX: usize = 3;
@@ -92,7 +92,7 @@ impl Session {
         let subject = QuestionSubject::new(self);
         match subject.and_then(|it| ids.iter().find_map(|id| build_prediction(&it, id))) {
             Some(question) => self.ask_board_question(now_ms, &question),
-            None => drop(self.record_event(now_ms, JournalRecord::NoBoardQuestion.encode())),
+            None => drop(self.record_event(now_ms, Event::NoBoardQuestion)),
         }
     }
 }

@@ -3,9 +3,7 @@
 use super::{BoardAnswer, BoardQuestion};
 use crate::cause::NamedCause;
 use crate::phase::Phase;
-use crate::session::Session;
 use crate::transcript::line_role::LineRole;
-use crate::transcript::record::JournalRecord;
 use crate::transcript::{Event, Transcript};
 
 /// A question in the transcript.
@@ -50,40 +48,21 @@ impl AskedQuestion {
     }
 }
 
-impl Session {
-    /// Returns whether the design offered no further question in a phase.
-    pub(crate) fn ran_out_of_questions(&self, phase: Phase) -> bool {
-        let start = Event::Phase { phase };
-        let later = self
-            .transcript
-            .events()
-            .skip_while(|it| **it != start)
-            .skip(1);
-        later
-            .take_while(|it| !matches!(it, Event::Phase { .. }))
-            .any(|it| matches!(it.record(), JournalRecord::NoBoardQuestion))
-    }
-}
-
 pub(crate) fn asked_questions(transcript: &Transcript) -> Vec<AskedQuestion> {
     let (mut asked, mut current) = (Vec::<AskedQuestion>::new(), Phase::Requirements);
-    for (index, (record, role)) in transcript
-        .records()
-        .zip(transcript.line_roles())
-        .enumerate()
-    {
-        match (record, asked.last_mut()) {
-            (JournalRecord::Plain(Event::Phase { phase }), _) => current = *phase,
-            (JournalRecord::BoardQuestion(stored), _) => {
-                asked.extend(stored.parse().map(|question| AskedQuestion {
-                    question,
+    for (index, (event, role)) in transcript.events().zip(transcript.line_roles()).enumerate() {
+        match (event, asked.last_mut()) {
+            (Event::Phase { phase }, _) => current = *phase,
+            (Event::BoardQuestion { question }, _) => {
+                asked.push(AskedQuestion {
+                    question: (**question).clone(),
                     phase: current,
                     entry: index + 1,
                     answer: None,
                     result_entry: None,
-                }));
+                });
             }
-            (JournalRecord::BoardAnswer(answer), Some(last)) => {
+            (&Event::BoardAnswered { answer }, Some(last)) => {
                 let chosen = answer.choice.and_then(|it| last.question.options.get(it));
                 let cause = chosen.and_then(|it| it.cause.clone());
                 if let Some((why, run)) = chosen.and_then(|it| it.refutation.clone()) {

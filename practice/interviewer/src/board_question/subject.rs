@@ -2,19 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{
+use kvorum_design::{
     BoxIndex, DesignDocument, DesignGraph, ManagedStore, OperationEffect, ReplicaLevel,
 };
-use kvorum_design::internal::{SettingsByName, SystemClaim};
-use kvorum_design_check::internal::{CheckEffort, CheckResult, FAULT_TABLE, FaultClass, check};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{SettingsByName, SystemClaim};
+use kvorum_design_check::{CheckEffort, CheckResult, FAULT_TABLE, FaultClass, check};
 
 use super::QuestionRun;
 use super::template::TEMPLATES;
 use crate::design::Design;
 use crate::requirements::format_request_rate;
 use crate::session::Session;
-use crate::trial::{ClaimStatus, scenario_context};
+use crate::trial::{ClaimVerdict, scenario_context};
 
 #[derive(Clone)]
 pub(super) struct QuestionSubject {
@@ -179,7 +178,7 @@ impl QuestionSubject {
     /// Searches the graph for a counterexample. Returns `None` if the result is unknown.
     pub(super) fn search(&self, graph: &DesignGraph, text: &str) -> Option<CheckResult> {
         let result = self.check(graph, text, CheckEffort::default());
-        result.filter(|it| it.status != ClaimStatus::Untested)
+        result.filter(|it| it.status != ClaimVerdict::Unknown)
     }
 
     pub(super) fn check(

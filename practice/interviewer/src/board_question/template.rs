@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::WrittenSettings;
+use kvorum_design::WrittenSettings;
 use serde::Deserialize;
 
 #[derive(Deserialize)]

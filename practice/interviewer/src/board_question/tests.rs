@@ -1,4 +1,5 @@
-use kvorum_design_check::internal::FAULT_TABLE;
+use crate::trial::ClaimVerdict;
+use kvorum_design_check::FAULT_TABLE;
 
 use super::experiment::build_question;
 use super::subject::QuestionSubject;
@@ -8,8 +9,6 @@ use crate::phase::{Length, Level, Phase};
 use crate::report::fixes::next_fixes;
 use crate::requirements::reference_design;
 use crate::session::Session;
-use crate::transcript::record::JournalRecord;
-use crate::transcript::rules::CURRENT_VERSION;
 use crate::transcript::{Claimed, Entry, Event};
 
 const QUEUED: &str = "scenario = 'cart'
@@ -85,89 +84,86 @@ fn the_predictions_are_about_the_whole_design() {
     }
 }
 
-fn restore(scenario: &str, length: Length, version: u8) -> Session {
+fn restore(scenario: &str, length: Length) -> Session {
     let began = Event::Began {
         scenario: scenario.to_owned(),
         level: Level::Staff,
         length,
     };
-    let entries =
-        [began, JournalRecord::Version(version).encode()].map(|event| Entry { at_ms: 0, event });
-    let mut session = Session::from_entries(entries.into()).unwrap();
+    let mut session = Session::from_entries(vec![Entry {
+        at_ms: 0,
+        event: began,
+    }])
+    .unwrap();
     session.advance(0);
     session
 }
 
 #[test]
-fn only_version_4_depends_on_the_wording_of_results_and_revisits() {
-    for version in [4, CURRENT_VERSION] {
-        let mut session = restore("cart", Length::Minutes45, version);
-        session.submit_design(0, Some(QUEUED)).unwrap();
-        session.record_event(
-            0,
-            Event::Phase {
-                phase: Phase::HighLevel,
-            },
-        );
-        session.ask_board_question(0, &BoardQuestion::default());
-        session.go_back(0, "requirements").unwrap();
-        for text in ["How many users are there?", "Search is out of scope."] {
-            assert_eq!(session.revisited_phase(), Some(Phase::Requirements));
-            session.say(0, text).unwrap();
-        }
-        session.say(0, "").unwrap();
-        for entry in &mut session.transcript.entries {
-            if let (Event::Told { say }, CURRENT_VERSION) = (&mut entry.event, version) {
-                say.clear();
-            }
-        }
-        assert_eq!(session.transcript.answers()[0].phase, Phase::Requirements);
-        assert!(
-            asked_questions(&session.transcript)[0]
-                .result_entry
-                .is_some()
-        );
-        assert!(session.revisited_phase().is_none() && !session.is_reviewing());
+fn nothing_depends_on_the_wording_of_results_and_revisits() {
+    let mut session = restore("cart", Length::Minutes45);
+    session.submit_design(0, Some(QUEUED)).unwrap();
+    session.record_event(
+        0,
+        Event::Phase {
+            phase: Phase::HighLevel,
+        },
+    );
+    session.ask_board_question(0, &BoardQuestion::default());
+    session.go_back(0, "requirements").unwrap();
+    for text in ["How many users are there?", "Search is out of scope."] {
+        assert_eq!(session.revisited_phase(), Some(Phase::Requirements));
+        session.say(0, text).unwrap();
     }
+    session.say(0, "").unwrap();
+    for entry in &mut session.transcript.entries {
+        if let Event::Told { say } = &mut entry.event {
+            say.clear();
+        }
+    }
+    assert_eq!(session.transcript.answers()[0].phase, Phase::Requirements);
+    assert!(
+        asked_questions(&session.transcript)[0]
+            .result_entry
+            .is_some()
+    );
+    assert!(session.revisited_phase().is_none() && !session.is_reviewing());
 }
 
 #[test]
-fn only_earlier_versions_depend_on_the_wording_of_twists_and_hints() {
-    for version in [5, CURRENT_VERSION] {
-        let mut session = restore("kv", Length::Drill(Phase::Failures), version);
-        session
-            .submit_design(0, Some(&reference_design(session.scenario, 0)))
-            .unwrap();
-        record_run(&mut session, None);
-        // When the time is up, only the agenda's prompt precedes the twist.
-        let late_ms = 3_600_000;
+fn nothing_depends_on_the_wording_of_twists_and_hints() {
+    let mut session = restore("kv", Length::Drill(Phase::Failures));
+    session
+        .submit_design(0, Some(&reference_design(session.scenario, 0)))
+        .unwrap();
+    record_run(&mut session, None);
+    // When the time is up, only the agenda's prompt precedes the twist.
+    let late_ms = 3_600_000;
+    session.advance(late_ms);
+    session.say(late_ms, "").unwrap();
+    for text in ["hint", "hint"] {
         session.advance(late_ms);
-        session.say(late_ms, "").unwrap();
-        for text in ["hint", "hint"] {
-            session.advance(late_ms);
-            session.say(late_ms, text).unwrap();
-        }
-        session.advance(late_ms);
-        for entry in &mut session.transcript.entries {
-            if let (Event::Told { say } | Event::Asked { say }, CURRENT_VERSION) =
-                (&mut entry.event, version)
-            {
-                say.clear();
-            }
-        }
-        assert_eq!(session.twist_count(), 1);
-        assert_eq!(crate::hint::hints_received(&session).len(), 1);
+        session.say(late_ms, text).unwrap();
     }
+    session.advance(late_ms);
+    for entry in &mut session.transcript.entries {
+        if let Event::Told { say } | Event::Asked { say } = &mut entry.event {
+            say.clear();
+        }
+    }
+    assert_eq!(session.twist_count(), 1);
+    assert_eq!(crate::hint::hints_received(&session).len(), 1);
 }
 
 #[test]
 fn a_double_charge_leads_to_the_lesson_on_concurrent_writes() {
-    let mut session = restore("payments", Length::Drill(Phase::Failures), CURRENT_VERSION);
+    let mut session = restore("payments", Length::Drill(Phase::Failures));
     let claims = vec![Claimed {
         claim: "two clients cannot both charge".to_owned(),
-        held: false,
+        status: ClaimVerdict::Fails,
         why: String::new(),
         script: "cluster nodes=3".to_owned(),
+        steps: Vec::new(),
         instead: None,
     }];
     session.record_event(
@@ -178,7 +174,7 @@ fn a_double_charge_leads_to_the_lesson_on_concurrent_writes() {
         },
     );
     assert_eq!(
-        crate::internal::next_fixes(&session)[0].read,
+        crate::next_fixes(&session)[0].read,
         "07-conflicts.html#concurrent-writes"
     );
 }
@@ -192,9 +188,14 @@ fn record_run(session: &mut Session, fix: Option<&str>) {
         .into_iter()
         .map(|claim| Claimed {
             claim,
-            held: fix.is_none(),
+            status: if fix.is_none() {
+                ClaimVerdict::Holds
+            } else {
+                ClaimVerdict::Unknown
+            },
             why: String::new(),
             script: String::new(),
+            steps: Vec::new(),
             instead: fix.map(str::to_owned),
         });
     session.record_event(
@@ -292,7 +293,7 @@ fn the_templates_name_only_known_faults() {
 #[test]
 fn a_choice_gets_its_result_at_once_and_a_wrong_one_is_a_thing_to_practice() {
     let question = ask("nodes = 60, architecture = 'raft'", "power");
-    let mut start = restore("kv", Length::Minutes45, CURRENT_VERSION);
+    let mut start = restore("kv", Length::Minutes45);
     start.record_event(
         0,
         Event::Phase {
@@ -327,7 +328,7 @@ fn a_choice_gets_its_result_at_once_and_a_wrong_one_is_a_thing_to_practice() {
             text: "A".to_owned(),
         },
     );
-    start.record_event(0, JournalRecord::BoardAnswer(answer).encode());
+    start.record_event(0, Event::BoardAnswered { answer });
     start.ask(0, EXPLAIN_CHOICE);
     say(&mut start, "The log is on the disk.");
     assert!(asked_questions(&start.transcript)[0].result_entry.is_some());

@@ -5,14 +5,16 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use kvorum_design_check::internal::is_canceled;
+use kvorum_design_check::is_canceled;
+use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::handlers::InterviewRunReply;
-use super::{optional_field, view};
+use super::requests::InterviewRunRequest;
+use super::view;
 use crate::actions::InterviewRefusal;
-use crate::internal::run_design_without_random_runs;
 use crate::phase::Phase;
+use crate::run_design_without_random_runs;
 use crate::session::Session;
 use crate::transcript::{Entry, Event};
 
@@ -28,8 +30,7 @@ static FINISHED: Mutex<Option<FinishedSearch>> = Mutex::new(None);
 /// Returns whether a call only searches. It stores nothing, so other calls needn't wait for it.
 #[must_use]
 pub fn is_search_call(name: &str, sent: &Value) -> bool {
-    name == "run"
-        && (sent["provisional"] == true || sent["full"] == true || !sent["check"].is_null())
+    name == "run" && InterviewRunRequest::deserialize(sent).is_ok_and(|it| it.only_searches())
 }
 
 /// Returns the entries that a run depends on: all those up to the latest design, prediction, run or twist.
@@ -39,7 +40,7 @@ fn run_inputs(session: &Session) -> &[Entry] {
         matches!(
             it.event,
             Event::Designed { .. } | Event::Predicted { .. } | Event::Tried { .. }
-        ) && it.event.is_plain()
+        )
     });
     &entries[..=last.unwrap_or(0).max(session.round_start())]
 }
@@ -47,7 +48,7 @@ fn run_inputs(session: &Session) -> &[Entry] {
 /// Handles a call for which [`is_search_call`] is true.
 pub(super) fn search<'a>(
     copy: &'a mut Session,
-    sent: &Value,
+    sent: &InterviewRunRequest,
     now_ms: i64,
 ) -> Result<InterviewRunReply<'a>, InterviewRefusal> {
     // The run is still due behind a question that was asked meanwhile.
@@ -60,11 +61,11 @@ pub(super) fn search<'a>(
         );
     }
     copy.require_run_due(now_ms)?;
-    if let Some(index) = optional_field(sent, "check", "an index")? {
+    if let Some(index) = sent.check {
         copy.run_check_early(index);
         return Ok(InterviewRunReply::Checked {});
     }
-    if sent["provisional"] == true {
+    if sent.provisional {
         run_design_without_random_runs(copy, now_ms)?;
     } else {
         let (inputs, known) = (run_inputs(copy).to_vec(), copy.transcript.entries.len());

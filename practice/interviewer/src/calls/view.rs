@@ -3,8 +3,7 @@
 mod line;
 mod step;
 
-use kvorum_design_board::internal::blank_file_text;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_board::blank_file_text;
 use serde::Serialize;
 
 use crate::facts::{self, SheetFact};
@@ -24,8 +23,8 @@ pub(super) struct InterviewLobby<'a> {
     phases: Vec<InterviewNamed>,
     levels: Vec<&'static str>,
     interview: Option<InterviewState<'a>>,
-    #[serde(flatten)]
-    past: PastInterviews<'a>,
+    /// The newest one is first.
+    past: Vec<InterviewSummary<'a>>,
 }
 
 #[derive(Serialize)]
@@ -33,12 +32,6 @@ struct LobbyScenario {
     id: &'static str,
     title: &'static str,
     designs_store: bool,
-}
-
-#[derive(Serialize)]
-pub(super) struct PastInterviews<'a> {
-    /// The newest one is first.
-    past: Vec<InterviewSummary<'a>>,
 }
 
 #[derive(Serialize)]
@@ -55,7 +48,7 @@ struct InterviewSummary<'a> {
     scored: usize,
     dimensions: usize,
     legacy: bool,
-    /// The last run and each reader's verdict, unless an earlier version scored the interview.
+    /// The last run and each reader's verdict, unless the interview has a stored report.
     outcome: Option<String>,
 }
 
@@ -79,8 +72,6 @@ pub(super) struct InterviewState<'a> {
     assistant: bool,
     drill: bool,
     practice: bool,
-    /// Whether self-assessments are checklists, as opposed to the scores of an older interview.
-    checklists: bool,
     phase: Option<CurrentPhase>,
     phases: Vec<TimedPhase>,
     left_ms: i64,
@@ -161,7 +152,7 @@ fn name_phase(phase: Phase) -> InterviewNamed {
     }
 }
 
-pub(super) fn list_past_interviews(sessions: &[(String, Session)]) -> PastInterviews<'_> {
+fn list_past_interviews(sessions: &[(String, Session)]) -> Vec<InterviewSummary<'_>> {
     let past = sessions.iter().map(|(id, session)| {
         let card = score::score_card(session);
         InterviewSummary {
@@ -176,13 +167,11 @@ pub(super) fn list_past_interviews(sessions: &[(String, Session)]) -> PastInterv
             verdict: card.verdict.filter(|_| session.has_ended()),
             scored: card.scores_by_dimension().len(),
             dimensions: card.scores.len(),
-            legacy: session.is_legacy(),
+            legacy: card.rests_on_keywords(),
             outcome: report::outline::describe_outcome(session),
         }
     });
-    PastInterviews {
-        past: past.collect(),
-    }
+    past.collect()
 }
 
 /// If `holds`, the interviewer hasn't responded yet.
@@ -225,7 +214,6 @@ pub(super) fn describe_interview<'a>(
         assistant: session.is_held_by_assistant(),
         drill: session.is_drill(),
         practice: practice::is_practice(session),
-        checklists: session.uses_checklists(),
         phase: current.map(|phase| CurrentPhase {
             named: name_phase(phase),
             board: phase.expected_whiteboard_summary(),

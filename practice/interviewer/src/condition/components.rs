@@ -1,7 +1,6 @@
 //! What a design consists of: its store's parts in a scenario that designs a store, and otherwise its kinds of box.
 
-use kvorum_design::internal::{CheckSubject, ManagedStore};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{CheckSubject, ManagedStore};
 use kvorum_estimator::Catalog;
 
 use super::Conditions;

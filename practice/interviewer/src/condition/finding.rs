@@ -1,11 +1,8 @@
 //! Finds the things on the candidate's board that an interviewer would point at.
 
-use kvorum_design::internal::{
-    BoxBehavior, DesignGraph, DrawnArrow, DrawnBox, GraphBox, HOLDS_SETTING,
-};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{BoxBehavior, DesignGraph, DrawnArrow, DrawnBox, GraphBox, HOLDS_SETTING};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::{review_tables, run_or_reuse};
+use kvorum_load_model::{review_tables, run_or_reuse};
 use serde::Deserialize;
 
 use crate::measure;

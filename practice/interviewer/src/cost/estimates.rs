@@ -1,7 +1,6 @@
 //! Checks a candidate's capacity estimates against the scenario's load and against their own design.
 
-use kvorum_design::internal::format_count;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::format_count;
 use kvorum_estimator::{
     Catalog, Hardware, Inputs, Worksheet, estimate, estimate_on_hardware, format_quantity,
 };
@@ -191,9 +190,7 @@ pub fn check_capacity(design: &Design, estimated_nodes: Option<f64>) -> Vec<Esti
     let assumed = design.estimator_inputs_for_load(scenario_workload(design.scenario));
     let (inputs, hardware) =
         apply_chosen_hardware(design, assumed).unwrap_or((assumed, assumed_hardware(&assumed)));
-    let Some(store) = design.store() else {
-        return Vec::new();
-    };
+    let store = design.store();
     let nodes = store.nodes as f64;
     let mut checks = Vec::new();
     let mut hardware_factor = 1.0;

@@ -1,6 +1,6 @@
 //! Fills a fact's placeholders from the scenario's `[load]`, so that the two can't disagree.
 
-pub(crate) use kvorum_design_scenarios::internal::{format_count, round_to_two_significant_digits};
+pub(crate) use kvorum_design_scenarios::{format_count, round_to_two_significant_digits};
 use kvorum_quiz::typed;
 
 use crate::scenario::Scenario;

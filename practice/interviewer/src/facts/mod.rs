@@ -21,8 +21,6 @@ use sheet::SheetTopic;
 pub(crate) use sheet::TopicRole;
 pub(crate) use twists::answer_after_twists;
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use crate::data::shared_file;
 use crate::phase::Phase;
 use crate::scenario::{self, Scenario};

@@ -1,16 +1,15 @@
 //! Updates a fact after the requirements have changed, as `twist-facts.toml` describes.
 
+use core::time::Duration;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design_scenarios::internal::methods::*;
-
+use kvorum_design::SystemGuarantee;
 use serde::Deserialize;
 
 use super::SheetFact;
 use super::figures::format_count;
-use crate::design::Claim;
-use crate::design::claim::released_claims;
+use crate::design::covered_operations;
 use crate::requirements::{RequirementTest, Requirements, scenario_twists};
 use crate::scenario::Scenario;
 
@@ -66,12 +65,15 @@ fn describe_latency(scenario: &Scenario, required: &Requirements) -> String {
         .checks()
         .iter()
         .filter_map(|it| it.claim())
-        .flat_map(|it| released_claims(scenario, it))
-        .filter_map(|claim| match claim {
-            Claim::Fast(name, limit) => {
-                Some(format!("{} ms for {name} requests", limit.as_millis()))
+        .filter_map(|claim| match claim.guarantee {
+            SystemGuarantee::Latency(limit) => {
+                Some((claim, Duration::from_secs_f64(limit).as_millis()))
             }
             _ => None,
+        })
+        .flat_map(|(claim, limit_ms)| {
+            let operations = covered_operations(scenario, claim).into_iter();
+            operations.map(move |it| format!("{limit_ms} ms for {} requests", it.name))
         });
     format!(
         "The p99 limit is now {}.",

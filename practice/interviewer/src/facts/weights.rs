@@ -18,7 +18,7 @@ use std::sync::LazyLock;
 const UNITS_PER_DOUBLING: i64 = 22;
 
 static RECORDS: LazyLock<Vec<(u32, &[u8])>> = LazyLock::new(|| {
-    let mut bytes = crate::data::INTERVIEW_DATA.bytes("lessons/interviewer/src/facts/weights.bin");
+    let mut bytes = kvorum_data_files::bytes("practice/interviewer/src/facts/weights.bin");
     let mut records = Vec::new();
     while let Some((hash, [low, high, rest @ ..])) = bytes.split_first_chunk() {
         let value;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-pub(super) use kvorum_design::internal::stem;
-use kvorum_design::internal::{Tokenizer, is_misspelling};
+pub(super) use kvorum_design::stem;
+use kvorum_design::{Tokenizer, is_misspelling};
 
 /// The word that stands for any number.
 const NUMBER: &str = "#";

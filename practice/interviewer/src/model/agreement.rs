@@ -11,15 +11,13 @@ use crate::rubric::{MARKS, rubric};
 use crate::session::Session;
 use crate::transcript::{Entry, Event};
 
-macro_rules! labelled {
-    ($($name:literal),*) => {
-        [$(($name, include_str!(concat!("../../labelled/", $name, ".toml")))),*]
-    };
+/// Returns the built-in transcripts, by name. They are model-written and model-labelled.
+#[must_use]
+pub fn built_in_transcripts() -> [(&'static str, &'static str); 5] {
+    let text =
+        |name| kvorum_data_files::text(&format!("practice/interviewer/labelled/{name}.toml"));
+    ["strong", "solid", "mediocre", "nonsense", "instructions"].map(|name| (name, text(name)))
 }
-
-/// The built-in transcripts, by name. They are model-written and model-labelled.
-pub const BUILT_IN: [(&str, &str); 5] =
-    labelled!("strong", "solid", "mediocre", "nonsense", "instructions");
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

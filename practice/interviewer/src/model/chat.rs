@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 pub use super::attempt::{ChatAttempt, REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX};
-use super::context::ContextWindow;
 pub use super::response::ChatResponse;
 use super::response::find_json_objects;
 use super::to_single_line;
@@ -19,14 +18,14 @@ pub const TIMEOUT_SECONDS_DEFAULT: u64 = 120;
 pub const TIMEOUT_SECONDS_MAX: u64 = 3600;
 /// The maximum size of a response body that isn't streamed, in bytes.
 pub const RESPONSE_BYTES_MAX: usize = 256 << 10;
-/// The longest `Retry-After` that is worth waiting for, in seconds. Most rate limits are per minute.
-const RETRY_SECONDS_MAX: u64 = 60;
 /// The maximum size of an endpoint's URL, in bytes.
 const URL_BYTES_MAX: usize = 2000;
 /// The maximum size of an API key, in bytes.
 pub const KEY_BYTES_MAX: usize = 8 << 10;
 /// The shortest part of a key that must not be shown, in bytes. A shorter key is a placeholder, such as `ollama`.
 const SECRET_BYTES_MIN: usize = 8;
+/// The length of the end of a key that a masked one still shows, in bytes.
+const MASK_SHOWS_BYTES: usize = 4;
 
 /// A validated chat completions URL, and the model to ask there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -88,12 +87,14 @@ impl ModelEndpoint {
     #[must_use]
     pub fn disclosure_of(&self, what: &str, has_key: bool) -> String {
         let place = match (self.is_local, self.is_hosted()) {
-            (true, _) => "That address is on this computer.",
+            (true, _) => {
+                "That address is on this computer, but its server may pass the text on, as Ollama does for a cloud model."
+            }
             (_, true) => "That service may store the text and charge for each request.",
             _ => "That address isn't on this computer, and the connection is not encrypted.",
         };
         let key = match has_key {
-            true => " Your API key goes only to that address, and Kvorum never saves it.",
+            true => " Kvorum sends your API key only to that address, and never saves it.",
             false => "",
         };
         let Self { url, model, .. } = self;
@@ -177,6 +178,12 @@ impl ApiKey {
                 || decoded.any(|text| text.contains(&escaped[1..escaped.len() - 1])))
     }
 
+    /// Returns whether `text` has the key's end, which services show when they mask the rest.
+    pub(super) fn ends_in(&self, text: &str) -> bool {
+        self.0.len() >= SECRET_BYTES_MIN
+            && text.contains(&self.0[self.0.len() - MASK_SHOWS_BYTES..])
+    }
+
     pub(super) fn partly_appears_in(&self, text: &str) -> bool {
         let mut parts = self.0.as_bytes().windows(SECRET_BYTES_MIN);
         parts.any(|part| text.as_bytes().windows(part.len()).any(|run| run == part))
@@ -221,30 +228,6 @@ pub struct ChatRequest {
     pub user: String,
     /// The JSON schema of the reply.
     pub schema: Value,
-}
-
-impl ChatRequest {
-    /// Returns the body of the HTTP request. Prefer [`ChatAttempt::request_body`], which also suits reasoning models.
-    #[must_use]
-    pub fn body(&self, model: &str, tries: ChatTries) -> String {
-        self.to_json(model, tries).to_string()
-    }
-
-    pub(super) fn to_json(&self, model: &str, tries: ChatTries) -> Value {
-        let mut body = json!({
-            "model": model,
-            "stream": false,
-            "messages": [{ "role": "system", "content": self.system }, { "role": "user", "content": self.user }],
-        });
-        if !tries.is_plain {
-            let schema = json!({ "name": "reply", "strict": true, "schema": self.schema });
-            body["response_format"] = json!({ "type": "json_schema", "json_schema": schema });
-            body["temperature"] = json!(0);
-            body["max_tokens"] =
-                json!(REPLY_TOKENS_DEFAULT.min(ContextWindow::default().reply_tokens_left(self)));
-        }
-        body
-    }
 }
 
 /// The result of one HTTP request. It never contains the API key.
@@ -296,16 +279,6 @@ impl ChatOutcome {
     }
 }
 
-/// What has already been tried for a request. [`ChatAttempt`] adds the parameters that a server rejected by name.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ChatTries {
-    /// Whether to leave out the schema and the other optional parameters, because the server rejected them.
-    pub is_plain: bool,
-    /// Whether a `Retry-After` has been waited for.
-    pub has_waited: bool,
-}
-
 /// What to do after a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ChatProgress {
@@ -313,53 +286,6 @@ pub enum ChatProgress {
     Retry(u64),
     /// The exchange is over.
     Done(Result<String, ModelFailure>),
-}
-
-impl ChatTries {
-    /// Decides whether to try again.
-    pub fn decide_retry(&mut self, outcome: ChatOutcome) -> ChatProgress {
-        let message = match outcome {
-            ChatOutcome::Reply { text } => return ChatProgress::Done(Ok(text)),
-            ChatOutcome::Status {
-                code: 429 | 503 | 529,
-                retry_seconds: Some(seconds @ ..=RETRY_SECONDS_MAX),
-                ..
-            } if !self.has_waited => {
-                self.has_waited = true;
-                return ChatProgress::Retry(seconds);
-            }
-            ChatOutcome::Status {
-                code: code @ (429 | 503 | 529),
-                retry_seconds: Some(seconds @ 1..),
-                detail,
-            } => {
-                format!(
-                    "{} It asks you to wait {seconds} s.",
-                    status_message(code, &detail)
-                )
-            }
-            ChatOutcome::Status { code, detail, .. } => {
-                let words = ["response_format", "schema", "grammar"];
-                let blames_format = words.iter().any(|word| detail.contains(word));
-                if !self.is_plain && (matches!(code, 400 | 422 | 501) || blames_format) {
-                    self.is_plain = true;
-                    return ChatProgress::Retry(0);
-                }
-                status_message(code, &detail)
-            }
-            ChatOutcome::Timeout { seconds } => {
-                format!("The model didn't reply within {seconds} s.")
-            }
-            ChatOutcome::Unreachable { detail } => {
-                format!("The model's server couldn't be reached. {detail}")
-            }
-            ChatOutcome::TooLarge => ModelFailure::unusable_reply("it was too large").0,
-            ChatOutcome::Malformed => {
-                ModelFailure::unusable_reply("it wasn't a valid chat completion").0
-            }
-        };
-        ChatProgress::Done(Err(ModelFailure(message)))
-    }
 }
 
 pub(super) fn status_message(code: u16, detail: &str) -> String {
@@ -374,10 +300,12 @@ pub(super) fn status_message(code: u16, detail: &str) -> String {
         300..=399 => {
             "redirected the request. Kvorum doesn't follow redirects, so configure the final URL"
         }
+        403 if !detail.is_empty() => "denied access",
         401 | 403 => "denied access. Check the API key",
         402 => "requires payment. Check your account's credit",
         404 => "doesn't have this path or model. Check the URL and the model's name",
         429 => "is limiting your requests",
+        503 | 529 => "is busy",
         500.. => "failed",
         _ => "rejected the request",
     };

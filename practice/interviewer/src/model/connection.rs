@@ -29,8 +29,10 @@ pub struct ModelProvider {
 #[must_use]
 pub fn model_providers() -> &'static [ModelProvider] {
     static FILE: LazyLock<BTreeMap<String, Vec<ModelProvider>>> = LazyLock::new(|| {
-        toml::from_str(crate::data::INTERVIEW_DATA.text("lessons/interviewer/providers.toml"))
-            .unwrap_or_else(|error| panic!("providers.toml: {error}"))
+        toml::from_str(kvorum_data_files::text(
+            "practice/interviewer/providers.toml",
+        ))
+        .unwrap_or_else(|error| panic!("providers.toml: {error}"))
     });
     &FILE["provider"]
 }

@@ -7,7 +7,6 @@ use super::chat::{ChatRequest, ModelFailure};
 use super::context::ContextWindow;
 use super::response::final_json_object;
 use super::{ModelTask, prompt};
-use crate::calls::to_text;
 use crate::session::Session;
 
 /// How far a task has come.
@@ -79,4 +78,11 @@ impl ModelExchange {
             ),
         }
     }
+}
+
+/// Returns a string without its quotes, and any other value as JSON.
+fn to_text(value: &serde_json::Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
 }

@@ -97,13 +97,12 @@ impl ModelTask {
             .then_some(Self::FollowUp)
     }
 
-    /// Returns the task of scoring a dimension. Returns `None` if its phase isn't over, if a model can't score it
-    /// or has already done so, or if the candidate said nothing that could be quoted.
+    /// Returns the task of scoring a dimension. Returns `None` if its phase isn't over, if a model has
+    /// already scored it, or if the candidate said nothing that could be quoted.
     #[must_use]
     pub fn scoring(session: &Session, id: &str) -> Option<Self> {
         let dimension = session.assessable_dimension(id).ok()?;
-        let is_open = score::takes_model_score(session, dimension)
-            && latest_model_score(session, id).is_none()
+        let is_open = latest_model_score(session, id).is_none()
             && score::score_dimension(session, dimension).source != Some(ScoreSource::Model);
         let answers = session.transcript.answers();
         let has_spoken = answers

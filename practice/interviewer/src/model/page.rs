@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use serde_json::Value;
 
 use super::chat::{
     ApiKey, ChatAttempt, ChatOutcome, ChatProgress, ChatResponse, ModelEndpoint,
@@ -18,7 +17,7 @@ use super::exchange::ModelExchange;
 use super::response::STREAM_BYTES_MAX;
 use super::{FAILURES_MAX, ModelTask};
 use crate::actions::{InterviewRefusal, validate_model_name};
-use crate::calls::{optional_field, required_field};
+use crate::calls::requests::{ModelReadRequest, ModelSetupRequest, ModelTurnRequest};
 use crate::session::Session;
 
 #[derive(Serialize)]
@@ -90,66 +89,77 @@ pub(crate) enum ModelReadReply {
     Outcome(ChatOutcome),
 }
 
-fn read_api_key(sent: &Value) -> Result<Option<ApiKey>, InterviewRefusal> {
-    let text = optional_field::<String>(sent, "key", "text")?;
-    ApiKey::new(&text.unwrap_or_default()).map_err(InterviewRefusal::invalid)
+fn read_api_key(typed: Option<&str>) -> Result<Option<ApiKey>, InterviewRefusal> {
+    ApiKey::new(typed.unwrap_or_default()).map_err(InterviewRefusal::invalid)
+}
+
+/// Turns anything but a positive whole number into 0, which no limit allows, so that it gets the message with the range.
+fn to_whole_number(typed: f64) -> u32 {
+    if typed.fract() == 0.0 {
+        typed as u32
+    } else {
+        0
+    }
 }
 
 /// Reads a limit from 1 to `max`. The error starts with the `requirement`.
 fn read_limit(
-    value: &Value,
+    typed: Option<f64>,
     default: u64,
     max: u64,
     requirement: &str,
 ) -> Result<u64, InterviewRefusal> {
-    let limit = value.as_u64().or(value.is_null().then_some(default));
+    let limit = typed.map_or(default, |it| to_whole_number(it).into());
     let invalid = || InterviewRefusal::invalid(format!("{requirement} from 1 to {max}"));
-    limit
+    Some(limit)
         .filter(|it| (1..=max).contains(it))
         .ok_or_else(invalid)
 }
 
-fn read_tokens_max(sent: &Value) -> Result<u32, InterviewRefusal> {
+fn read_tokens_max(typed: Option<f64>) -> Result<u32, InterviewRefusal> {
     let [default, max] = [REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX].map(u64::from);
     let requirement = "the token limit must be a whole number";
-    read_limit(&sent["tokens_max"], default, max, requirement).map(|it| it as u32)
+    read_limit(typed, default, max, requirement).map(|it| it as u32)
 }
 
 fn read_window(
-    sent: &Value,
+    typed: Option<f64>,
+    tokens_max: u32,
     endpoint: Option<&ModelEndpoint>,
 ) -> Result<ContextWindow, InterviewRefusal> {
-    // Anything but a whole number becomes 0, which gets the message with the range.
-    let tokens = optional_field(sent, "context_tokens", "").unwrap_or(Some(0));
-    ContextWindow::new(tokens, read_tokens_max(sent)?, endpoint).map_err(InterviewRefusal::invalid)
+    ContextWindow::new(typed.map(to_whole_number), tokens_max, endpoint)
+        .map_err(InterviewRefusal::invalid)
 }
 
 /// Handles `model-setup`, which validates the settings and returns what the candidate must agree to. It also lists
 /// the presets and tests the connection.
-pub(crate) fn handle_model_setup(sent: &Value) -> Result<ModelSetupReply, InterviewRefusal> {
-    if sent["providers"] == true {
+pub(crate) fn handle_model_setup(
+    sent: &ModelSetupRequest,
+) -> Result<ModelSetupReply, InterviewRefusal> {
+    if sent.providers {
         return Ok(ModelSetupReply::Providers {
             providers: model_providers(),
         });
     }
-    let text = |name| required_field::<String>(sent, name, "text");
-    let endpoint = ModelEndpoint::new(&text("url")?, &text("model")?);
+    let [url, model] = [&sent.url, &sent.model].map(|it| it.as_deref().unwrap_or_default());
+    let endpoint = ModelEndpoint::new(url, model);
     let endpoint = endpoint.map_err(InterviewRefusal::invalid)?;
-    if sent["test"] == true {
+    if sent.test {
         return test_connection(sent, &endpoint);
     }
-    let has_key = read_api_key(sent)?.is_some() || sent["has_key"] == true;
+    let has_key = read_api_key(sent.key.as_deref())?.is_some() || sent.has_key;
     let (default, max) = (TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX);
     let requirement = "the timeout must be a whole number of seconds";
-    let seconds = read_limit(&sent["timeout_seconds"], default, max, requirement)?;
+    let seconds = read_limit(sent.timeout_seconds, default, max, requirement)?;
+    let tokens_max = read_tokens_max(sent.tokens_max)?;
     Ok(ModelSetupReply::Settings(ValidModelSettings {
         url: endpoint.url().to_owned(),
         model: endpoint.model().to_owned(),
         headers: find_provider(&endpoint).map(|it| &it.browser_headers),
         disclosure: endpoint.disclosure(has_key),
         timeout_seconds: seconds,
-        tokens_max: read_tokens_max(sent)?,
-        context_tokens: read_window(sent, Some(&endpoint))?.tokens,
+        tokens_max,
+        context_tokens: read_window(sent.context_tokens, tokens_max, Some(&endpoint))?.tokens,
         response_bytes_max: RESPONSE_BYTES_MAX,
         failures_max: FAILURES_MAX,
     }))
@@ -157,14 +167,14 @@ pub(crate) fn handle_model_setup(sent: &Value) -> Result<ModelSetupReply, Interv
 
 /// Returns how to send a request next, and whether to, given the last attempt and its outcome.
 fn read_progress(
-    sent: &Value,
+    last: Option<ChatAttempt>,
+    outcome: Option<ChatOutcome>,
+    [tokens_max, context_tokens]: [Option<f64>; 2],
     wants_stream: bool,
 ) -> Result<(ChatAttempt, ChatProgress), InterviewRefusal> {
-    let tries = optional_field::<ChatAttempt>(sent, "tries", "the object from the last reply")?;
-    let mut tries = tries.unwrap_or_default();
-    (tries.tokens_max, tries.wants_stream) = (read_tokens_max(sent)?, wants_stream);
-    tries.window = read_window(sent, None)?;
-    let outcome = optional_field::<ChatOutcome>(sent, "outcome", "the outcome of a request")?;
+    let mut tries = last.unwrap_or_default();
+    (tries.tokens_max, tries.wants_stream) = (read_tokens_max(tokens_max)?, wants_stream);
+    tries.window = read_window(context_tokens, tries.tokens_max, None)?;
     let progress = outcome.map_or(ChatProgress::Retry(0), |outcome| {
         tries.decide_retry(outcome)
     });
@@ -173,39 +183,43 @@ fn read_progress(
 
 /// Returns the next request of a connection test, or the test's result.
 fn test_connection(
-    sent: &Value,
+    sent: &ModelSetupRequest,
     endpoint: &ModelEndpoint,
 ) -> Result<ModelSetupReply, InterviewRefusal> {
-    Ok(match read_progress(sent, false)? {
-        (tries, ChatProgress::Retry(seconds)) => {
-            let body = tries.request_body(&connection_test_request(), endpoint.model());
-            let send = ModelSend {
-                body,
-                wait_seconds: seconds,
-                tries,
-            };
-            ModelSetupReply::Send { send }
-        }
-        (_, ChatProgress::Done(reply)) => match explain_connection_test(endpoint, reply) {
-            Ok(message) => ModelSetupReply::Tested { ok: true, message },
-            Err(message) => ModelSetupReply::Tested { ok: false, message },
+    let limits = [sent.tokens_max, sent.context_tokens];
+    Ok(
+        match read_progress(sent.tries, sent.outcome.clone(), limits, false)? {
+            (tries, ChatProgress::Retry(seconds)) => {
+                let body = tries.request_body(&connection_test_request(), endpoint.model());
+                let send = ModelSend {
+                    body,
+                    wait_seconds: seconds,
+                    tries,
+                };
+                ModelSetupReply::Send { send }
+            }
+            (_, ChatProgress::Done(reply)) => match explain_connection_test(endpoint, reply) {
+                Ok(message) => ModelSetupReply::Tested { ok: true, message },
+                Err(message) => ModelSetupReply::Tested { ok: false, message },
+            },
         },
-    })
+    )
 }
 
 /// Handles `model-read`, which turns an HTTP response into a [`ChatOutcome`], or the start of one into a preview.
-pub(crate) fn handle_model_read(sent: &Value) -> Result<ModelReadReply, InterviewRefusal> {
-    let status = required_field(sent, "status", "an HTTP status code")?;
-    let key = read_api_key(sent)?;
+pub(crate) fn handle_model_read(
+    sent: &ModelReadRequest,
+) -> Result<ModelReadReply, InterviewRefusal> {
+    let key = read_api_key(sent.key.as_deref())?;
     let mut response = ChatResponse::default();
-    response.push(required_field::<String>(sent, "body", "text")?.as_bytes());
-    Ok(match sent["partial"] == true {
+    response.push(sent.body.as_bytes());
+    Ok(match sent.partial {
         true => ModelReadReply::Preview {
             preview: response.question_preview(key.as_ref()),
         },
         false => ModelReadReply::Outcome(response.into_outcome(
-            status,
-            sent["retry_after"].as_str(),
+            sent.status,
+            sent.retry_after.as_deref(),
             key.as_ref(),
         )),
     })
@@ -221,13 +235,13 @@ pub(crate) enum ModelTurn {
 
 /// Handles `model-turn`.
 pub(crate) fn handle_model_turn(
-    sent: &Value,
+    sent: &ModelTurnRequest,
     session: &mut Session,
     now_ms: i64,
 ) -> Result<ModelTurn, InterviewRefusal> {
-    let model = validate_model_name(&required_field::<String>(sent, "model", "text")?)?;
-    let task = match optional_field::<String>(sent, "dimension", "text")? {
-        Some(dimension) => ModelTask::scoring(session, &dimension),
+    let model = validate_model_name(&sent.model)?;
+    let task = match &sent.dimension {
+        Some(dimension) => ModelTask::scoring(session, dimension),
         None => ModelTask::for_last_message(session),
     };
     let Some(task) = task else {
@@ -236,11 +250,11 @@ pub(crate) fn handle_model_turn(
             failure: None,
         }));
     };
-    let wants_stream = sent["stream"] == true && task.is_streamable();
-    let (mut tries, mut progress) = read_progress(sent, wants_stream)?;
-    let exchange =
-        optional_field::<ModelExchange>(sent, "exchange", "the object from the last reply")?;
-    let mut exchange = exchange.unwrap_or_default();
+    let wants_stream = sent.stream && task.is_streamable();
+    let limits = [sent.tokens_max, sent.context_tokens];
+    let (mut tries, mut progress) =
+        read_progress(sent.tries, sent.outcome.clone(), limits, wants_stream)?;
+    let mut exchange = sent.exchange.clone().unwrap_or_default();
     let reply = loop {
         match (progress, exchange.request(&task, session, tries.window)) {
             (ChatProgress::Retry(seconds), Ok(request)) => {

@@ -9,6 +9,7 @@ use super::pasted::{REPLY_EXAMPLE, REPLY_FORMAT};
 use super::{FACTS_MAX, QUESTION_CHARS_MAX, REASON_CHARS_MAX, is_evidence_for};
 use crate::phase::Phase;
 use crate::practice::shown_answers;
+use crate::report::escape::replace_control_characters;
 use crate::rubric::Dimension;
 use crate::session::Session;
 use crate::transcript::Event;
@@ -200,7 +201,7 @@ fn result_lines(session: &Session, is_brief: bool) -> Vec<PromptLine> {
             add("measured", format!("{}: {}", cost.what, cost.value));
         }
         let (named, explained): (Vec<_>, Vec<_>) =
-            run.claims.iter().partition(|it| is_brief && it.held);
+            run.claims.iter().partition(|it| is_brief && it.holds());
         if !named.is_empty() {
             add(
                 "claims held",
@@ -410,8 +411,8 @@ pub fn export(session: &Session) -> String {
             &conversation_lines(session, true, |_| true),
             usize::MAX,
         ));
-    format!(
+    replace_control_characters(&format!(
         "{}\n\n# Your reply\n\n{REPLY_FORMAT}\n\n{REPLY_EXAMPLE}\n",
         text.trim_end()
-    )
+    ))
 }

@@ -138,8 +138,8 @@ impl ChatResponse {
             .or_else(|| retry_delay_seconds(&json));
         let status = |code, detail: &str| {
             // Some services repeat a rejected key with only its middle masked.
-            let is_secret =
-                matches!(code, 401 | 403) || key.is_some_and(|key| key.partly_appears_in(detail));
+            let has_key = |key: &ApiKey| key.partly_appears_in(detail) || key.ends_in(detail);
+            let is_secret = code == 401 || key.is_some_and(has_key);
             ChatOutcome::Status {
                 code,
                 retry_seconds,

@@ -10,12 +10,11 @@ use crate::reader::readings;
 use crate::rubric::rubric;
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::transcript::record::{JournalRecord, StoredJson};
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
 /// The figures of one attempt.
-#[derive(Serialize, Deserialize)]
-pub(crate) struct AttemptTally {
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AttemptTally {
     /// The scenario, with its edition.
     scenario: String,
     /// Each figure's name and value.
@@ -65,7 +64,7 @@ impl AttemptTally {
             }));
         }
         let checks = first.into_iter().flat_map(|it| it.checks);
-        let failed = checks.filter(|it| it.status == ClaimStatus::Fell);
+        let failed = checks.filter(|it| it.status == ClaimVerdict::Fails);
         Self {
             scenario: session.scenario.name(),
             figures,
@@ -78,12 +77,14 @@ impl AttemptTally {
 pub(crate) fn record_last_attempt(earlier: &[&Session], length: Length) -> Option<Event> {
     let is_comparable = |it: &&&Session| it.has_ended() && it.length.phases() == length.phases();
     let last = earlier.iter().rfind(is_comparable)?;
-    Some(JournalRecord::LastAttempt(StoredJson::new(&AttemptTally::new(last))).encode())
+    Some(Event::LastAttempt {
+        tally: AttemptTally::new(last),
+    })
 }
 
 pub(super) fn describe_changes(session: &Session) -> Option<ReportSection> {
-    let before = session.transcript.records().find_map(|it| match it {
-        JournalRecord::LastAttempt(stored) => stored.parse(),
+    let before = session.transcript.events().find_map(|it| match it {
+        Event::LastAttempt { tally } => Some(tally),
         _ => None,
     })?;
     let now = AttemptTally::new(session);
@@ -95,10 +96,10 @@ pub(super) fn describe_changes(session: &Session) -> Option<ReportSection> {
     let first = runs::recorded_runs(session).into_iter().next();
     for (status, text) in [
         (
-            ClaimStatus::Held,
+            ClaimVerdict::Holds,
             "Failed in the first run then, and held in the first run now:",
         ),
-        (ClaimStatus::Fell, "Failed in the first run both times:"),
+        (ClaimVerdict::Fails, "Failed in the first run both times:"),
     ] {
         let checks = first.iter().flat_map(|it| &it.checks);
         let checks = checks.filter(|it| it.status == status && before.failed.contains(&it.name));

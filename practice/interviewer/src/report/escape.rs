@@ -1,4 +1,5 @@
-//! Escapes text so that a Markdown viewer shows it as it was typed, and never as HTML or formatting.
+//! Escapes text so that a Markdown viewer shows it as it was typed, and never as HTML or formatting, and so that a
+//! terminal that prints the file obeys no escape sequence in it.
 
 /// The characters that can start markup anywhere in a line, in CommonMark or in GitHub's extensions.
 const INLINE_MARKUP: &str = "\\`*_[]<>&~|$";
@@ -35,6 +36,15 @@ fn escape_line(line: &str) -> String {
     escaped
 }
 
+/// Keeps the line feeds, turns each tab into a space, and turns any other control character into U+FFFD.
+pub(crate) fn replace_control_characters(text: &str) -> String {
+    String::from_iter(text.chars().map(|it| match it {
+        '\t' => ' ',
+        _ if it.is_control() && it != '\n' => char::REPLACEMENT_CHARACTER,
+        _ => it,
+    }))
+}
+
 /// Escapes text for use inside a line. Line breaks become spaces.
 pub(super) fn escape_inline(text: &str) -> String {
     escape_line(&split_lines(text).collect::<Vec<_>>().join(" "))
@@ -50,7 +60,8 @@ pub(super) fn escape_paragraphs(text: &str) -> String {
 pub(super) fn fenced_code_block(language: &str, text: &str) -> String {
     let runs = text.split(|character| character != '`').map(str::len);
     let fence = "`".repeat(runs.fold(2, usize::max) + 1);
-    format!("{fence}{language}\n{}\n{fence}", text.trim_end())
+    let lines = Vec::from_iter(split_lines(text.trim_end()));
+    format!("{fence}{language}\n{}\n{fence}", lines.join("\n"))
 }
 
 /// Indents text as a code block inside a top-level list item.

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_design::internal::{DrawnBox, PARTS_SETTING};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::{DrawnBox, PARTS_SETTING};
 use kvorum_estimator::Catalog;
 
 use super::outline::{ReportItem, ReportSection};
@@ -130,11 +129,11 @@ pub(super) fn describe_store(session: &Session) -> Option<ReportSection> {
             " The runs test only this drawing, and not a design that you described in words.";
     }
     let drawing = design.written_drawing();
-    let boxes = drawing.iter().flat_map(|it| &it.boxes).map(describe_box);
+    let boxes = drawing.boxes.iter().map(describe_box);
     // A box without settings, such as the client, appears only among the arrows.
     let mut items =
         Vec::from_iter(boxes.filter(|it| it.text.contains(": ") || !it.details.is_empty()));
-    items.extend(drawing.filter(|it| !it.arrows.is_empty()).map(|drawing| {
+    items.extend((!drawing.arrows.is_empty()).then(|| {
         let name = |id: &'_ str| {
             let found = drawing.boxes.iter().find(|it| it.id == id);
             found.map_or(id, DrawnBox::name).to_owned()

@@ -4,11 +4,10 @@
 use std::cmp::Reverse;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::SystemGuarantee;
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design::SystemGuarantee;
 use kvorum_quiz::anchor_heading;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{UnitStep, find_puzzle, find_unit};
+use kvorum_quiz::path::{UnitStep, find_puzzle, find_unit};
 use serde::{Deserialize, Serialize};
 
 use crate::board_question::asked_questions;
@@ -21,9 +20,11 @@ use crate::run_review::{FixHelp, ReviewedRun, reviewed_runs};
 use crate::session::Session;
 use crate::show_me::{PuzzleOutcome, shown_puzzles};
 use crate::transcript::{Claimed, Event};
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
-const FIXES_MAX: usize = 3;
+pub(crate) const FIXES_MAX: usize = 3;
+/// No challenge practices asking questions, and this topic suggests none.
+pub(crate) const UNASKED_SUBJECT: &str = "rubric-requirements";
 const PUZZLE_PREFIX: &str = "puzzle/";
 /// A reader's score below this, which the rubric calls "hire", is something to practice.
 const PASSING_POINTS: f64 = 3.0;
@@ -72,7 +73,7 @@ pub struct NextFix {
     pub read: String,
     /// The step's heading.
     pub section: String,
-    /// The unit of the path that teaches it. The report of an earlier release has none.
+    /// The unit of the path that teaches it. A stored report has none.
     pub unit: Option<FixUnit>,
     /// The ID of the challenge to solve, or nothing.
     pub challenge: &'static str,
@@ -104,7 +105,7 @@ pub struct FixUnit {
 
 /// The kinds of mistake, most urgent first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum MistakeRank {
+pub(crate) enum MistakeRank {
     UnmetRequirement,
     /// A reader gave this score.
     LowScore(u8),
@@ -116,24 +117,27 @@ enum MistakeRank {
     Omission,
 }
 
-struct InterviewMistake {
-    rank: MistakeRank,
+pub(crate) struct InterviewMistake {
+    pub(crate) rank: MistakeRank,
     /// An ID that leads to a [`FixTopic`], or a puzzle's ID after [`PUZZLE_PREFIX`].
+    pub(crate) subject: String,
+    pub(crate) cause: Option<NamedCause>,
+    pub(crate) evidence: String,
+    pub(crate) entry: Option<usize>,
+}
+
+/// What a [`NextFix`] says about the interview, without the course's titles and links.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ChosenFix {
+    /// As in [`InterviewMistake`].
     subject: String,
-    cause: Option<NamedCause>,
     evidence: String,
+    mistakes: Vec<String>,
     entry: Option<usize>,
 }
 
-/// Returns the most urgent mistakes, each on another topic. An interview under earlier rules keeps its report.
-#[must_use]
-pub fn next_fixes(session: &Session) -> Vec<NextFix> {
-    let mut mistakes = if session.rules().lists_fixes {
-        find_mistakes(session)
-    } else {
-        Vec::new()
-    };
-    mistakes.extend(find_low_scores(session));
+/// Groups the mistakes that share a cause, most urgent first.
+pub(crate) fn group_by_cause(mut mistakes: Vec<InterviewMistake>) -> Vec<Vec<InterviewMistake>> {
     mistakes.sort_by_key(|it| it.rank);
     let mut groups: Vec<Vec<InterviewMistake>> = Vec::new();
     for mistake in mistakes {
@@ -149,34 +153,40 @@ pub fn next_fixes(session: &Session) -> Vec<NextFix> {
             None => groups.push(vec![mistake]),
         }
     }
+    groups.sort_by_key(|it| (it[0].rank, it[0].cause.is_none(), Reverse(it.len())));
+    groups
+}
+
+/// Returns the most urgent mistakes, each on another topic.
+#[must_use]
+pub fn next_fixes(session: &Session) -> Vec<NextFix> {
+    if let Some(stored) = session.stored_report() {
+        return stored.next_fixes(session);
+    }
+    let mut mistakes = find_mistakes(session);
+    mistakes.extend(find_low_scores(session));
+    let mut groups = group_by_cause(mistakes);
     // A check can fail in two runs, and have a known cause in only one of them.
     let explained = groups.iter().flatten().filter(|it| it.cause.is_some());
     let explained = Vec::from_iter(explained.map(|it| it.evidence.clone()));
-    if session.rules().reports_facts {
-        groups.retain(|it| it[0].cause.is_some() || !explained.contains(&it[0].evidence));
-    }
-    groups.sort_by_key(|it| (it[0].rank, it[0].cause.is_none(), Reverse(it.len())));
-    if session.rules().compares_answers {
-        // A second cause of the same failures comes after the failures that have no advice yet.
-        let (mut covered, mut repeats) = (Vec::new(), Vec::new());
-        for group in std::mem::take(&mut groups) {
-            let subjects = Vec::from_iter(group.iter().map(|it| it.subject.clone()));
-            match subjects.iter().all(|it| covered.contains(it)) && group[0].cause.is_some() {
-                true => repeats.push(group),
-                false => groups.push(group),
-            }
-            covered.extend(subjects);
+    groups.retain(|it| it[0].cause.is_some() || !explained.contains(&it[0].evidence));
+    // A second cause of the same failures comes after the failures that have no advice yet.
+    let (mut covered, mut repeats) = (Vec::new(), Vec::new());
+    for group in std::mem::take(&mut groups) {
+        let subjects = Vec::from_iter(group.iter().map(|it| it.subject.clone()));
+        match subjects.iter().all(|it| covered.contains(it)) && group[0].cause.is_some() {
+            true => repeats.push(group),
+            false => groups.push(group),
         }
-        groups.extend(repeats);
-        groups.sort_by_key(|it| it[0].rank);
+        covered.extend(subjects);
     }
+    groups.extend(repeats);
+    groups.sort_by_key(|it| it[0].rank);
     let mut fixes: Vec<NextFix> = Vec::new();
-    for fix in groups.iter().filter_map(|it| describe_fix(session, it)) {
-        let is_repeat = |it: &NextFix| match session.rules().reports_facts {
-            true => it.title == fix.title,
-            false => it.challenge == fix.challenge,
-        };
-        if fixes.len() < FIXES_MAX && !fixes.iter().any(is_repeat) {
+    // A design can fail a check after a twist without any mistake by its author.
+    let chosen = groups.iter().filter_map(|it| summarize_group(it, "result"));
+    for fix in chosen.filter_map(|it| it.describe(session)) {
+        if fixes.len() < FIXES_MAX && fixes.iter().all(|it| it.title != fix.title) {
             fixes.push(fix);
         }
     }
@@ -204,16 +214,14 @@ fn find_low_scores(session: &Session) -> Vec<InterviewMistake> {
     }))
 }
 
-fn name_mistakes(session: &Session, group: &[InterviewMistake]) -> String {
+fn name_mistakes(group: &[InterviewMistake], noun: &str) -> String {
     // A choice in the design can be sound, and still have a result that the candidate didn't expect.
     let noun = match group
         .iter()
         .all(|it| matches!(it.rank, MistakeRank::WrongAnswer(_)))
     {
         true => "unexpected result",
-        // A design can fail a check after a twist without any mistake by its author.
-        false if session.rules().reports_facts => "result",
-        false => "mistake",
+        false => noun,
     };
     let count = group.len();
     let words = ["three", "four", "five", "six", "seven", "eight", "nine"];
@@ -225,13 +233,14 @@ fn name_mistakes(session: &Session, group: &[InterviewMistake]) -> String {
     }
 }
 
-fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix> {
+/// `noun` is the word for one of the mistakes.
+pub(crate) fn summarize_group(group: &[InterviewMistake], noun: &str) -> Option<ChosenFix> {
     let mistake = group.first()?;
     let causes = || group.iter().filter_map(|it| it.cause.as_ref());
     let (subject, evidence, mistakes) = match causes().min_by_key(|it| it.others.is_empty()) {
         Some(cause) => (
             &cause.topic,
-            cause.explain_requirement(&name_mistakes(session, group)),
+            cause.explain_requirement(&name_mistakes(group, noun)),
             Vec::from_iter(
                 (group.iter().zip(causes()))
                     .map(|(it, cause)| it.evidence.clone() + &cause.describe_others()),
@@ -239,58 +248,69 @@ fn describe_fix(session: &Session, group: &[InterviewMistake]) -> Option<NextFix
         ),
         None => (&mistake.subject, mistake.evidence.clone(), Vec::new()),
     };
-    let (title, unit, read, challenge) = match subject.strip_prefix(PUZZLE_PREFIX) {
-        Some(id) => {
-            let (unit, _) = find_puzzle(id)?;
-            let heading = unit.steps.iter().find_map(|it| match it {
-                UnitStep::Section { id } => Some(id),
-                _ => None,
-            })?;
-            (
-                &unit.title,
-                &unit.id,
-                format!("{}#{heading}", unit.page),
-                "",
-            )
-        }
-        None => {
-            let topic = TOPICS
-                .iter()
-                .find(|it| it.id == *subject || it.covers.contains(subject));
-            let topic = topic.or(TOPICS.last())?;
-            (
-                &topic.title,
-                &topic.unit,
-                topic.read.clone(),
-                topic.challenge.as_str(),
-            )
-        }
-    };
-    let challenge = challenge_outlines().iter().find(|it| it.id == challenge);
-    let unit = find_unit(unit).filter(|_| session.rules().reports_facts);
-    // An interview without phases took place elsewhere, so Kvorum's clock says nothing about it.
-    let entry = mistake
-        .entry
-        .filter(|_| session.transcript.phase().is_some());
-    let moment = entry.and_then(|it| session.transcript.timed_entries().nth(it));
-    Some(NextFix {
-        title,
+    Some(ChosenFix {
+        subject: subject.clone(),
         evidence,
         mistakes,
-        entry: entry.unwrap_or_default(),
-        time: moment.map_or_else(String::new, |it| super::format_clock(it.1)),
-        lesson: read.split('-').next()?.parse().ok()?,
-        read: read.replacen('#', ".html#", 1),
-        section: anchor_heading(&read).unwrap_or_default(),
-        unit: unit.map(|it| FixUnit {
-            id: &it.id,
-            number: it.number,
-            title: &it.title,
-            href: it.href(),
-        }),
-        challenge: challenge.map_or("", |it| &it.id),
-        challenge_title: challenge.map_or("", |it| &it.title),
+        entry: mistake.entry,
     })
+}
+
+impl ChosenFix {
+    /// Adds the topic's title, and where the course teaches it.
+    pub(crate) fn describe(&self, session: &Session) -> Option<NextFix> {
+        let subject = &self.subject;
+        let (title, unit, read, challenge) = match subject.strip_prefix(PUZZLE_PREFIX) {
+            Some(id) => {
+                let (unit, _) = find_puzzle(id)?;
+                let heading = unit.steps.iter().find_map(|it| match it {
+                    UnitStep::Section { id } => Some(id),
+                    _ => None,
+                })?;
+                (
+                    &unit.title,
+                    &unit.id,
+                    format!("{}#{heading}", unit.page),
+                    "",
+                )
+            }
+            None => {
+                let topic = TOPICS
+                    .iter()
+                    .find(|it| it.id == *subject || it.covers.contains(subject));
+                let topic = topic.or(TOPICS.last())?;
+                (
+                    &topic.title,
+                    &topic.unit,
+                    topic.read.clone(),
+                    topic.challenge.as_str(),
+                )
+            }
+        };
+        let challenge = challenge_outlines().iter().find(|it| it.id == challenge);
+        let unit = find_unit(unit);
+        // An interview without phases took place elsewhere, so Kvorum's clock says nothing about it.
+        let entry = self.entry.filter(|_| session.transcript.phase().is_some());
+        let moment = entry.and_then(|it| session.transcript.timed_entries().nth(it));
+        Some(NextFix {
+            title,
+            evidence: self.evidence.clone(),
+            mistakes: self.mistakes.clone(),
+            entry: entry.unwrap_or_default(),
+            time: moment.map_or_else(String::new, |it| super::format_clock(it.1)),
+            lesson: read.split('-').next()?.parse().ok()?,
+            read: read.replacen('#', ".html#", 1),
+            section: anchor_heading(&read).unwrap_or_default(),
+            unit: unit.map(|it| FixUnit {
+                id: &it.id,
+                number: it.number,
+                title: &it.title,
+                href: it.href(),
+            }),
+            challenge: challenge.map_or("", |it| &it.id),
+            challenge_title: challenge.map_or("", |it| &it.title),
+        })
+    }
 }
 
 /// Returns the subject of a failed requirement. Under load, the kind of run says more than the requirement does.
@@ -331,17 +351,17 @@ fn describe_failed_check(runs: &[ReviewedRun], name: &str) -> String {
             .iter()
             .any(|it| it.name == name && it.status == status)
     };
-    let when = match runs.iter().find(|it| has(it, ClaimStatus::Fell)) {
+    let when = match runs.iter().find(|it| has(it, ClaimVerdict::Fails)) {
         Some(run) if run.round > 0 => format!(" after twist {}", run.round),
         _ => String::new(),
     };
     let later = match runs.last() {
-        Some(run) if has(run, ClaimStatus::Held) => " It held in the last run.",
+        Some(run) if has(run, ClaimVerdict::Holds) => " It held in the last run.",
         // A twist renames a check whose figure it changes.
         _ if runs
             .iter()
-            .rfind(|it| has(it, ClaimStatus::Held) || has(it, ClaimStatus::Fell))
-            .is_some_and(|it| has(it, ClaimStatus::Held)) =>
+            .rfind(|it| has(it, ClaimVerdict::Holds) || has(it, ClaimVerdict::Fails))
+            .is_some_and(|it| has(it, ClaimVerdict::Holds)) =>
         {
             " It held in a later run."
         }
@@ -357,7 +377,7 @@ fn is_answered_in_words(session: &Session, question_entry: usize) -> bool {
     matches!(reply, Some(Event::Said { text }) if !text.is_empty() && !session.is_conversational_remark(text))
 }
 
-fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
+pub(crate) fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
     use MistakeRank::{FixedRequirement, Omission, UnmetRequirement, WrongAnswer};
 
     let mut mistakes = Vec::new();
@@ -419,9 +439,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             Event::Tried { .. } if let Some(run) = runs.next() => {
                 let rank = if runs.len() == 0 {
                     UnmetRequirement
-                } else if session.rules().reports_facts
-                    && session.help_after_run(entry) != FixHelp::None
-                {
+                } else if session.help_after_run(entry) != FixHelp::None {
                     MistakeRank::HelpedRequirement
                 } else {
                     FixedRequirement
@@ -459,7 +477,7 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             }
             // The check at the end of a drill has no line in the transcript, so it has no moment to show.
             _ if let Some(review) = review => {
-                for it in review.unmet().filter(|it| it.status == ClaimStatus::Fell) {
+                for it in review.unmet().filter(|it| it.status == ClaimVerdict::Fails) {
                     add(
                         UnmetRequirement,
                         &it.requirement,
@@ -482,24 +500,8 @@ fn find_mistakes(session: &Session) -> Vec<InterviewMistake> {
             }
             Event::Phase {
                 phase: Phase::Requirements,
-            } if let names @ [_, ..] = &session.unasked_essentials()[..] => {
-                let unheard = super::facts::describe_unasked(session);
-                if session.rules().reports_facts && unheard.is_none() {
-                    continue;
-                }
-                let unheard = unheard.filter(|_| session.rules().reports_facts);
-                // No challenge practices asking questions, and this topic suggests none.
-                let subject = unheard
-                    .as_ref()
-                    .map_or("requirements", |_| "rubric-requirements");
-                add(
-                    Omission,
-                    subject,
-                    unheard
-                        .unwrap_or_else(|| format!("You didn't ask about {}.", names.join(" or "))),
-                    Some(entry),
-                    None,
-                );
+            } if let Some(unheard) = super::facts::describe_unasked(session) => {
+                add(Omission, UNASKED_SUBJECT, unheard, Some(entry), None);
             }
             _ => {}
         }

@@ -1,8 +1,9 @@
 //! Renders an interview's report as Markdown.
 
-use kvorum_design_scenarios::internal::methods::*;
-
-use super::escape::{escape_inline, escape_paragraphs, fenced_code_block, indented_code_block};
+use super::escape::{
+    escape_inline, escape_paragraphs, fenced_code_block, indented_code_block,
+    replace_control_characters,
+};
 use super::fixes::NextFix;
 use super::outline::{ReportSection, ScoreSheet, SheetScore, report_outline};
 use crate::design::Design;
@@ -63,10 +64,10 @@ pub fn markdown(session: &Session) -> String {
         );
     }
     page += "\n## Transcript\n";
-    if session.rules().reports_facts && !session.is_held_by_assistant() {
+    if !session.is_held_by_assistant() {
         page += "\nKvorum doesn't correct spoken answers, so an answer that drew no objection can still be wrong.\n";
     }
-    page + &render_transcript(session)
+    replace_control_characters(&(page + &render_transcript(session)))
 }
 
 fn render_paragraph(text: &str) -> String {
@@ -149,7 +150,7 @@ fn render_sheet(sheet: &ScoreSheet) -> String {
 /// Returns the table of requirements from the last run. Each failure links to its counterexample in the transcript.
 fn render_requirements(session: &Session) -> String {
     let runs = measure::runs(session);
-    let Some(run) = runs.last().filter(|_| session.rules().checks_requirements) else {
+    let Some(run) = runs.last() else {
         return String::new();
     };
     let mut table =
@@ -206,7 +207,8 @@ fn render_transcript(session: &Session) -> String {
     let mut runs = (1..).zip(&runs);
     let mut text = String::new();
     let mut strong = strong_answers(session);
-    strong.retain(|_| session.rules().compares_answers);
+    // A stored report doesn't record which of them the candidate saw.
+    strong.retain(|_| session.stored_report().is_none());
     let label = match is_practice(session) {
         true => "The candidate then saw this strong answer",
         false => "A strong answer, which the candidate didn't see",
@@ -239,7 +241,7 @@ fn render_transcript(session: &Session) -> String {
             Event::Kept => "The design was not changed.\n\n".to_owned(),
             Event::Tried { .. } => {
                 runs.next()
-                    .map(|(number, run)| render_run(session, number, run))
+                    .map(|(number, run)| render_run(number, run))
                     .unwrap_or_default()
                     + "\n"
             }
@@ -253,10 +255,13 @@ fn render_transcript(session: &Session) -> String {
     text
 }
 
-fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String {
+fn render_run(number: usize, run: &RecordedRun<'_>) -> String {
     let (mut text, mut failures) = (String::new(), 0);
     for claim in run.claims {
-        let outcome = session.claim_outcome_label(claim);
+        let outcome = match claim.is_refuted() {
+            true => "failed",
+            false => claim.outcome(),
+        };
         text += &format!(
             "- **{outcome}**: {}. {}",
             escape_inline(&claim.claim),
@@ -266,14 +271,14 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
             text += &format!(" Possible fix: {}", escape_inline(cure));
         }
         text += "\n";
-        if let Some(steps) = run.steps(claim) {
+        if !claim.steps.is_empty() {
             failures += 1;
             text += &format!(
                 "\n  #### Counterexample {failures} of run {number}\n\n{}\n",
                 indented_code_block(
                     &Vec::from_iter(
                         (1..)
-                            .zip(&steps)
+                            .zip(&claim.steps)
                             .map(|(number, it)| format!("{number}. {}\n", it.caption))
                     )
                     .concat()
@@ -281,7 +286,7 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
             );
             continue;
         }
-        if claim.is_refuted() && session.rules().checks_requirements {
+        if claim.is_refuted() {
             failures += 1;
             let command = if run.is_load_model_outcome(claim) {
                 "design"
@@ -292,13 +297,11 @@ fn render_run(session: &Session, number: usize, run: &RecordedRun<'_>) -> String
                 "\n  #### Counterexample {failures} of run {number}\n\n  To replay it, save these lines in a file, and run `kvorum {command} FILE`.\n"
             );
             let line = run.search(claim).and_then(|it| it.step);
-            if let Some(line) = line.filter(|_| command == "run" && session.rules().reports_facts) {
+            if let Some(line) = line.filter(|_| command == "run") {
                 text += &format!(
                     "  Line {line} states what the check expects, and fails because the store does something else.\n"
                 );
             }
-        }
-        if claim.is_refuted() {
             text += &format!("\n{}\n", indented_code_block(&claim.script));
         }
     }

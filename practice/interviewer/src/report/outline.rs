@@ -1,12 +1,12 @@
 //! Decides what a report says, and in which order. The terminal, the page and the Markdown file only format this.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::fixes::{NextFix, next_fixes};
 use super::{StudyPointer, changes, facts, runs};
 use crate::reader::{InterviewReader, Reading, readings};
-use crate::score::{self, DimensionScore};
+use crate::score::DimensionScore;
 use crate::session::Session;
 
 const IN_REVIEW: &str =
@@ -30,12 +30,10 @@ pub struct ReportOutline {
     pub facts: Vec<ReportSection>,
     /// The scores, with one sheet for each reader.
     pub sheets: Vec<ScoreSheet>,
-    /// What follows the scores in the report of an earlier release.
+    /// What follows the scores in a stored report.
     pub remarks: Vec<ReportSection>,
-    /// The lessons and exercises that the report of an earlier release suggests.
+    /// The lessons and exercises that a stored report suggests.
     pub study: Vec<StudyPointer>,
-    /// Whether [`crate::internal::record_reader_scores`] takes any reader's scores.
-    pub takes_readers: bool,
 }
 
 /// A titled list of statements.
@@ -50,7 +48,7 @@ pub struct ReportSection {
 }
 
 /// One statement.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReportItem {
     /// The statement.
     pub text: String,
@@ -61,7 +59,7 @@ pub struct ReportItem {
 /// One reader's scores.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ScoreSheet {
-    /// Who gave the scores. The report of an earlier release names the source of each score instead.
+    /// Who gave the scores. A stored report names the source of each score instead.
     pub reader: Option<InterviewReader>,
     /// The heading, which names the reader.
     pub title: String,
@@ -178,11 +176,15 @@ pub fn report_sections(session: &Session) -> Vec<ReportSection> {
 /// Lays out an interview's report.
 #[must_use]
 pub fn report_outline(session: &Session) -> ReportOutline {
-    if !session.rules().reports_facts {
-        return score::build_earlier_outline(session, &super::build(session));
+    let readings = readings(session).into_iter();
+    if let Some(stored) = session.stored_report() {
+        let mut outline = stored.outline(session);
+        outline
+            .sheets
+            .extend(readings.map(|it| build_sheet(session, it)));
+        return outline;
     }
     let fixes = next_fixes(session);
-    let readings = readings(session).into_iter();
     ReportOutline {
         store: facts::describe_store(session),
         fixes_title: "What to practice",
@@ -194,7 +196,6 @@ pub fn report_outline(session: &Session) -> ReportOutline {
         fixes,
         facts: list_facts(session),
         sheets: readings.map(|it| build_sheet(session, it)).collect(),
-        takes_readers: true,
         ..ReportOutline::default()
     }
 }
@@ -208,10 +209,10 @@ pub fn report_json(session: &Session) -> Value {
 }
 
 /// Sums up a finished interview for a list of past ones: its last run, and each reader's verdict. Returns `None` for an
-/// interview that began under earlier rules.
+/// interview with a stored report.
 #[must_use]
 pub fn describe_outcome(session: &Session) -> Option<String> {
-    if !session.rules().reports_facts {
+    if session.stored_report().is_some() {
         return None;
     }
     let readings = readings(session).into_iter();

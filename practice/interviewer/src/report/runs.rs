@@ -5,14 +5,14 @@ use crate::measure;
 use crate::run_review::{FixHelp, reviewed_runs};
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
 const EVIDENCE_NOT_PROOF: &str =
     "A check that held survived the runs that Kvorum tried, which is evidence but not proof.";
 
 pub(crate) struct CheckOutcome {
     pub(crate) name: String,
-    pub(crate) status: ClaimStatus,
+    pub(crate) status: ClaimVerdict,
     /// False for a claim that only the candidate made.
     is_required: bool,
     has_fix: bool,
@@ -27,7 +27,7 @@ pub(crate) struct RunOutcome {
 }
 
 impl RunOutcome {
-    fn count(&self, status: ClaimStatus) -> usize {
+    fn count(&self, status: ClaimVerdict) -> usize {
         self.checks.iter().filter(|it| it.status == status).count()
     }
 
@@ -35,19 +35,19 @@ impl RunOutcome {
     pub(crate) fn describe_tally(&self) -> String {
         let held = format!(
             "{} of {} checks held",
-            self.count(ClaimStatus::Held),
+            self.count(ClaimVerdict::Holds),
             self.checks.len()
         );
-        match self.count(ClaimStatus::Untested) {
+        match self.count(ClaimVerdict::Unknown) {
             0 => held,
             count => format!(
                 "{held} ({count} not tested, {} failed)",
-                self.count(ClaimStatus::Fell)
+                self.count(ClaimVerdict::Fails)
             ),
         }
     }
 
-    fn status(&self, name: &str) -> Option<ClaimStatus> {
+    fn status(&self, name: &str) -> Option<ClaimVerdict> {
         let found = self.checks.iter().find(|it| it.name == name);
         found.map(|it| it.status)
     }
@@ -64,11 +64,7 @@ pub(crate) fn recorded_runs(session: &Session) -> Vec<RunOutcome> {
                 let required = measure::requirement_outcomes(session, &run);
                 let checks = run.claims.iter().map(|it| CheckOutcome {
                     name: it.claim.clone(),
-                    status: match (it.held, it.is_refuted()) {
-                        (true, _) => ClaimStatus::Held,
-                        (_, true) => ClaimStatus::Fell,
-                        _ => ClaimStatus::Untested,
-                    },
+                    status: it.status,
                     is_required: required.contains(&it),
                     has_fix: it.instead.is_some(),
                 });
@@ -102,43 +98,43 @@ pub(crate) fn has_untested_change(session: &Session, last: &RunOutcome) -> bool 
 
 /// Says what became of a check in the runs of one round, unless it held in all of them.
 fn describe_fate(session: &Session, runs: &[&RunOutcome], name: &str) -> Option<&'static str> {
-    use ClaimStatus::{Fell, Held};
+    use ClaimVerdict::{Fails, Holds};
 
     let last = runs.last()?.status(name);
-    let Some(failed_at) = runs.iter().position(|it| it.status(name) == Some(Fell)) else {
+    let Some(failed_at) = runs.iter().position(|it| it.status(name) == Some(Fails)) else {
         return last
-            .filter(|&it| it != Held)
+            .filter(|&it| it != Holds)
             .map(|_| "Not tested, which is neither a pass nor a failure");
     };
     // Help with an earlier try still counts.
     let failed = runs[failed_at..]
         .iter()
-        .filter(|it| it.status(name) != Some(Held));
+        .filter(|it| it.status(name) != Some(Holds));
     let has_fix = |run: &RunOutcome| run.checks.iter().any(|it| it.name == name && it.has_fix);
     let help = Vec::from_iter(failed.map(|it| (session.help_after_run(it.entry), *it)));
     let shown = || help.iter().filter(|it| it.0 == FixHelp::Fixes);
-    let has_held = |runs: &[&RunOutcome]| runs.iter().any(|it| it.status(name) == Some(Held));
+    let has_held = |runs: &[&RunOutcome]| runs.iter().any(|it| it.status(name) == Some(Holds));
     Some(match last {
-        Some(Held) if help.iter().any(|it| it.0 == FixHelp::Hint) => {
+        Some(Holds) if help.iter().any(|it| it.0 == FixHelp::Hint) => {
             "Failed, and you fixed them after a hint"
         }
-        Some(Held) if shown().any(|it| has_fix(it.1)) => {
+        Some(Holds) if shown().any(|it| has_fix(it.1)) => {
             "Failed, and you fixed them after Kvorum suggested a fix"
         }
-        Some(Held) if shown().any(|it| it.1.checks.iter().any(|it| it.has_fix)) => {
+        Some(Holds) if shown().any(|it| it.1.checks.iter().any(|it| it.has_fix)) => {
             "Failed, and you fixed them after Kvorum suggested a fix for another check"
         }
-        Some(Held) => "Failed, and you fixed them without asking for a hint or a fix",
-        Some(Fell) if has_held(&runs[..failed_at]) => {
+        Some(Holds) => "Failed, and you fixed them without asking for a hint or a fix",
+        Some(Fails) if has_held(&runs[..failed_at]) => {
             "Held, and then failed after you changed the design"
         }
-        Some(Fell) if has_held(&runs[failed_at..]) => {
+        Some(Fails) if has_held(&runs[failed_at..]) => {
             "Failed, then held, and failed again in the last run"
         }
-        Some(Fell) if failed_at + 1 < runs.len() => {
+        Some(Fails) if failed_at + 1 < runs.len() => {
             "Failed, and still failed after you changed the design"
         }
-        Some(Fell) => "Failed",
+        Some(Fails) => "Failed",
         Some(_) => "Failed, and couldn't be tested after you changed the design",
         None => "Failed, and you withdrew them",
     })
@@ -210,7 +206,7 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
             [first, ref between @ .., last] => format!(
                 "In the first of {} runs{}, {}.{} In the last of them, {}.",
                 runs.len(),
-                match session.rules().compares_answers && round < session.twist_count() {
+                match round < session.twist_count() {
                     true => " before the next requirement",
                     false => "",
                 },
@@ -253,8 +249,8 @@ pub(crate) fn describe_unmet_checks(session: &Session) -> Vec<String> {
     };
     let is_outdated = last.round < session.twist_count();
     let sentences = [
-        required(ClaimStatus::Fell).map(|(count, names)| format!("In {run}, the design failed {count}: {names}.")),
-        required(ClaimStatus::Untested).map(|(count, _)| format!("In {run}, the design couldn't be tested on {count}, which doesn't mean that it is wrong.")),
+        required(ClaimVerdict::Fails).map(|(count, names)| format!("In {run}, the design failed {count}: {names}.")),
+        required(ClaimVerdict::Unknown).map(|(count, _)| format!("In {run}, the design couldn't be tested on {count}, which doesn't mean that it is wrong.")),
         is_outdated.then(|| "The design didn't run after the last twist.".to_owned()),
     ];
     sentences.into_iter().flatten().collect()

@@ -1,9 +1,8 @@
 //! Builds a run's review, by running variants of the design.
 
-use kvorum_design_check::internal::{CheckEffort, CheckResult, DesignHarm, LoadDemand};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_check::{CheckEffort, CheckResult, DesignHarm, LoadDemand};
 use kvorum_estimator::Catalog;
-use kvorum_load_model::internal::run_or_reuse;
+use kvorum_load_model::run_or_reuse;
 use kvorum_load_model::{BoxLoad, MachineTier};
 
 use super::{ReviewedCheck, RunReview, reviewed_runs};
@@ -14,7 +13,8 @@ use crate::design::board::RunnableDesign;
 use crate::measure;
 use crate::requirements::{LOAD_FAULT_PREFIX, RequirementCheck, RequirementTest, scenario_twists};
 use crate::session::Session;
-use crate::trial::{ClaimStatus, ExampleRun};
+use crate::transcript::Event;
+use crate::trial::{ClaimVerdict, ExampleRun};
 
 /// A design is wasteful if it costs more than this multiple of the budget.
 const WASTEFUL_FACTOR: f64 = 2.0;
@@ -28,13 +28,10 @@ pub(crate) fn review_run(
     findings: &[CheckResult],
     effort: &CheckEffort,
 ) -> RunReview {
-    let mut review = RunReview {
-        is_product: session.drawn_product().is_some(),
-        ..RunReview::default()
-    };
+    let mut review = RunReview::default();
     let is_final = *effort != CheckEffort::WithoutRandomRuns;
     let find = |name: &str| findings.iter().find(|it| it.claim == name);
-    let lacks_disk = find(DISK_CLAIM).is_some_and(|it| it.status == ClaimStatus::Fell);
+    let lacks_disk = find(DISK_CLAIM).is_some_and(|it| it.status == ClaimVerdict::Fails);
     let is_peak = |it: &&CheckResult| {
         let fault = it
             .example
@@ -50,7 +47,7 @@ pub(crate) fn review_run(
         let Some(finding) = find(check.name()) else {
             continue;
         };
-        let has_failed = finding.status == ClaimStatus::Fell;
+        let has_failed = finding.status == ClaimVerdict::Fails;
         if is_irrelevant_cost(session, design, check) {
             continue;
         }
@@ -85,7 +82,7 @@ fn is_irrelevant_cost(session: &Session, design: &Design, check: &RequirementChe
         .last();
     let generous = check.with_test(RequirementTest::Budget(WASTEFUL_FACTOR * dollars));
     twist.is_none_or(|it| it.1.kind() != "half-the-budget")
-        && generous.run(design, &mut |_| {}).status != ClaimStatus::Fell
+        && generous.run(design, &mut |_| {}).status != ClaimVerdict::Fails
 }
 
 /// The judge has named the cause of any counterexample that isn't a load run, and of some that are.
@@ -167,20 +164,17 @@ fn find_shortage(case: &str, example: &ExampleRun, lacks_disk: bool) -> Option<N
 impl Session {
     /// Checks the design at the end of a drill that has no run, because answers alone can't score it.
     pub(crate) fn review_drill_design(&mut self, now_ms: i64) {
-        let is_due = self.rules().reviews_runs
-            && self.is_drill()
-            && !self.has_given_design()
-            && reviewed_runs(self).is_empty();
+        let is_due = self.is_drill() && !self.has_given_design() && reviewed_runs(self).is_empty();
         if let Some(design) = self.design().filter(|_| is_due) {
             let requirements = self.requirements();
             let findings = Vec::from_iter(
                 requirements
                     .checks()
                     .iter()
-                    .map(|it| it.explain(&design, &mut |_| {})),
+                    .map(|it| it.run(&design, &mut |_| {})),
             );
             let review = review_run(self, &design, &findings, &CheckEffort::default());
-            self.record_event(now_ms, review.encode());
+            self.record_event(now_ms, Event::RunReviewed { review });
         }
     }
 }

@@ -24,20 +24,17 @@ impl Session {
         let mut after = lines[entry..]
             .iter()
             .take_while(|it| !matches!(it.0, Event::Designed { .. }));
-        let waits_for_request = self.rules().shows_fixes_on_request;
-        let gives_up = |event: &Event| match event {
-            Event::Said { .. } if waits_for_request => false,
-            Event::Said { text } => text.is_empty() || self.is_conversational_remark(text),
-            _ => matches!(event, Event::Kept | Event::Passed) || event.ends_questions(),
+        let sees_fixes = |event: &Event| {
+            matches!(event, Event::Kept | Event::Passed | Event::FixesShown)
+                || event.ends_questions()
         };
-        // Under earlier rules, a round's later runs show their fixes.
-        let has_shown_fixes = |it: &(&Event, Option<LineRole>)| match self.is_held_by_assistant() {
-            true => it.1 == Some(LineRole::Hint),
-            false => !waits_for_request && matches!(it.0, Event::Tried { .. }),
+        // An assistant sees the fixes of every later run, once it has asked for a hint.
+        let has_shown_fixes = |it: &(&Event, Option<LineRole>)| {
+            self.is_held_by_assistant() && it.1 == Some(LineRole::Hint)
         };
         if after.clone().any(|it| it.1 == Some(LineRole::Hint)) {
             FixHelp::Hint
-        } else if after.any(|it| gives_up(it.0)) || before.any(has_shown_fixes) {
+        } else if after.any(|it| sees_fixes(it.0)) || before.any(has_shown_fixes) {
             FixHelp::Fixes
         } else {
             FixHelp::None
@@ -50,8 +47,7 @@ impl Session {
         let last = entries
             .iter()
             .rposition(|it| matches!(it.event, Event::Tried { .. }) || it.event.ends_questions());
-        self.rules().reviews_runs
-            && last.is_some_and(|at| {
+        last.is_some_and(|at| {
                 matches!(&entries[at].event, Event::Tried { claims, .. } if claims.iter().any(Claimed::is_refuted))
                     && self.help_after_run(at) == FixHelp::None
             })

@@ -1,6 +1,6 @@
 //! Answers "Why?" after a run.
 
-use kvorum_design_check::internal::join_with_and;
+use kvorum_design_check::join_with_and;
 
 use super::{ReviewedRun, reviewed_runs};
 use crate::board_question::asked_questions;
@@ -48,7 +48,7 @@ fn asks_why(text: &str) -> bool {
 impl Session {
     /// Explains the latest result, if `text` asks for that and the conversation hasn't moved on.
     pub(crate) fn explain_last_result(&self, text: &str) -> Option<String> {
-        if !self.rules().reviews_runs || !asks_why(text) {
+        if !asks_why(text) {
             return None;
         }
         let answers_since = |entry: usize| {
@@ -71,7 +71,7 @@ impl Session {
 
     fn explain_run(&self, reviewed: &ReviewedRun) -> Option<String> {
         let (run, review) = (measure::runs(self).pop()?, &reviewed.review);
-        let failed = run.claims.iter().filter(|it| !it.held).map(|claim| {
+        let failed = run.claims.iter().filter(|it| !it.holds()).map(|claim| {
             let check = review.checks.iter().find(|it| it.name == claim.claim);
             (
                 check.and_then(|it| it.cause.as_ref()),

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_design_scenarios::internal::scenario::{self, Scenario, validate_problem};
+use kvorum_design_scenarios::scenario::{self, Scenario, validate_problem};
 
 use crate::facts::{self, FactSheet};
 use crate::requirements::scenario_twists;

@@ -1,6 +1,7 @@
 //! Tests feedback on spoken answers: practice mode, a pasted reply, and a model that reads a long transcript.
 
-use kvorum_interviewer::calls::{self, StoredJournal};
+use kvorum_interviewer::calls;
+use kvorum_interviewer::stored::StoredJournal;
 use kvorum_interviewer::transcript::{Entry, Event};
 use serde_json::{Value, json};
 
@@ -15,10 +16,7 @@ impl PageJournal {
             .unwrap()
             .change
             .unwrap();
-        Self(vec![StoredJournal {
-            id: change.id,
-            entries: change.entries,
-        }])
+        Self(vec![StoredJournal::new(change.id, change.entries)])
     }
 
     fn try_call(&mut self, name: &str, mut sent: Value) -> Result<Value, String> {
@@ -230,7 +228,7 @@ fn a_malformed_reply_says_what_is_wrong() {
 #[test]
 fn a_pasted_score_counts_as_given_and_changes_no_fact() {
     let mut page = answered_drill("estimation");
-    page.call("estimate", json!({ "values": { "peak_reads": 1 } }));
+    page.call("estimate", json!({ "values": { "peak_reads": "1" } }));
     let before = page.end();
     let reply = json!({ "scores": [item("estimation", ANSWER), item("api", ANSWER)] });
     let after = page.paste(&reply.to_string()).unwrap();
@@ -320,5 +318,26 @@ fn the_context_window_must_hold_a_request_and_its_reply() {
         (2048, json!(-1), None),
     ] {
         assert_eq!(window("http://localhost", tokens_max, typed), expected);
+    }
+}
+
+#[test]
+fn a_mistyped_model_setting_gets_a_message_with_its_range() {
+    for (field, words) in [
+        (
+            "timeout_seconds",
+            "the timeout must be a whole number of seconds from 1 to",
+        ),
+        (
+            "tokens_max",
+            "the token limit must be a whole number from 1 to",
+        ),
+        ("context_tokens", "the context window"),
+    ] {
+        for typed in [0.0, -5.0, 5000.5, 1e30] {
+            let sent = json!({ "url": "http://127.0.0.1:1/v1", "model": "m", field: typed });
+            let refusal = calls::call("model-setup", &sent, Vec::new(), &|| 0).unwrap_err();
+            assert!(refusal.message.contains(words), "{typed}: {refusal}");
+        }
     }
 }

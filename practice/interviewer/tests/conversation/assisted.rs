@@ -1,16 +1,17 @@
 //! Tests the interview that an assistant holds.
 
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_design_scenarios::internal::requirements::scenario_twists;
-use kvorum_interviewer::internal::{
-    announce_assisted_twist, describe_assisted_design, fitting_questions, hand_to_assistant,
-    next_fixes, run_assisted_design, submit_assisted_design, summarize_latest_run,
-};
+use kvorum_design_check::CheckEffort;
+use kvorum_design_scenarios::requirements::scenario_twists;
 use kvorum_interviewer::measure;
 use kvorum_interviewer::phase::{Length, Level};
 use kvorum_interviewer::scenario;
 use kvorum_interviewer::session::Session;
+use kvorum_interviewer::transcript::line_role::LineRole;
 use kvorum_interviewer::transcript::{Entry, Event};
+use kvorum_interviewer::{
+    announce_assisted_twist, describe_assisted_design, fitting_questions, hand_to_assistant,
+    next_fixes, run_assisted_design, submit_assisted_design, summarize_latest_run,
+};
 
 const SUMMARY_BYTES_LIMIT: usize = 10_000;
 
@@ -20,12 +21,7 @@ fn held_interview(scenario: &str) -> Session {
         level: Level::Staff,
         length: Length::Minutes45,
     };
-    let rules = Event::Marked {
-        dimension: "rules".to_owned(),
-        mark: 8,
-    };
-    let entries = [event, rules].map(|event| Entry { at_ms: 0, event });
-    let mut session = Session::from_entries(entries.to_vec()).unwrap();
+    let mut session = Session::from_entries(vec![Entry { at_ms: 0, event }]).unwrap();
     hand_to_assistant(&mut session, 0);
     session
 }
@@ -49,6 +45,12 @@ fn every_scenarios_result_is_short_and_has_every_verdict() {
         let mut session = held_interview(&scenario.id);
         // All the twists give the most checks, and one copy of the data fails most of them.
         for (words, _) in scenario_twists(scenario) {
+            session.record_event(
+                0,
+                Event::Role {
+                    role: LineRole::Twist,
+                },
+            );
             let say = format!("Now a requirement changes. {words}");
             session.record_event(0, Event::Asked { say });
         }
@@ -121,8 +123,8 @@ fn unknown_hardware_is_rejected_before_it_costs_a_run() {
             .starts_with("line 5: db: there is no hardware profile '4 TB'"),
         "{refusal:?}"
     );
-    assert!(kvorum_interviewer::internal::read_submission(&design).is_err());
-    assert!(kvorum_interviewer::internal::read_submission(&design.replace("4 TB", "NVMe")).is_ok());
+    assert!(kvorum_interviewer::read_submission(&design).is_err());
+    assert!(kvorum_interviewer::read_submission(&design.replace("4 TB", "NVMe")).is_ok());
 }
 
 #[test]
@@ -139,7 +141,7 @@ fn a_protocol_that_does_not_run_is_neither_described_by_defaults_nor_forgotten()
     for design in [chain.clone(), chain.replace("chain replication", "raft")] {
         submit_assisted_design(&mut session, 0, &design).unwrap();
     }
-    let store = kvorum_interviewer::internal::report_sections(&session).remove(0);
+    let store = kvorum_interviewer::report_sections(&session).remove(0);
     assert!(
         store.summary.contains("them: 'chain replication'."),
         "{store:?}"

@@ -3,20 +3,21 @@
 use std::collections::BTreeSet;
 use std::env;
 
-use kvorum_design::internal::{PartLookup, find_part, find_preset, look_up_part};
-use kvorum_design_check::internal::CheckEffort;
-use kvorum_design_scenarios::internal::methods::*;
-use kvorum_interviewer::calls::{self, StoredJournal};
+use kvorum_design::{PartLookup, find_part, find_preset, look_up_part};
+use kvorum_design_check::CheckEffort;
+use kvorum_interviewer::calls;
 use kvorum_interviewer::design::Design;
-use kvorum_interviewer::internal::{run_design_without_random_runs, validated_editions};
-use kvorum_interviewer::measure::{self, OpenPrediction, PosedPrediction};
+use kvorum_interviewer::measure;
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::{Requirements, reference_design, scenario_twists};
 use kvorum_interviewer::scenario::{self, Scenario};
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::stored::StoredJournal;
+use kvorum_interviewer::transcript::line_role::LineRole;
 use kvorum_interviewer::transcript::{Claimed, Event};
-use kvorum_interviewer::trial::ClaimStatus;
+use kvorum_interviewer::trial::ClaimVerdict;
 use kvorum_interviewer::{estimates, facts, probe, review};
+use kvorum_interviewer::{run_design_without_random_runs, validated_editions};
 use serde_json::{Value, json};
 
 const STORES: [&str; 4] = ["kv", "cache", "cart", "locks"];
@@ -36,9 +37,11 @@ fn chosen_scenarios() -> impl Iterator<Item = &'static Scenario> {
 }
 
 fn call(name: &str, sent: &Value, past: &[Session]) -> calls::InterviewReply {
-    let journals = (1..).zip(past).map(|(number, it)| StoredJournal {
-        id: format!("{}-{number}", it.scenario.id),
-        entries: it.transcript.entries.clone(),
+    let journals = (1..).zip(past).map(|(number, it)| {
+        StoredJournal::new(
+            format!("{}-{number}", it.scenario.id),
+            it.transcript.entries.clone(),
+        )
     });
     calls::call(name, sent, journals.collect(), &|| past.len() as i64).unwrap()
 }
@@ -63,29 +66,16 @@ fn store(scenario: &str, settings: &str) -> String {
 
 /// Lets the interviewer go on, as if no run of the design gave a question.
 fn advance_without_runs(session: &mut Session) {
-    let id = match session.step(0) {
+    let none_left = match session.step(0) {
         Step::Ask(_) if session.unanswered_question().is_none() && session.design().is_some() => {
-            Some("board")
+            Event::NoBoardQuestion
         }
-        Step::Run => None,
+        Step::Run => Event::Posed {
+            predictions: Vec::new(),
+        },
         _ => return session.advance(0),
     };
-    let none_left = id.map(|id| PosedPrediction {
-        open: OpenPrediction {
-            id: id.to_owned(),
-            question: String::new(),
-            options: vec![String::new()],
-        },
-        actual: 0,
-        why: String::new(),
-        script: "null".to_owned(),
-    });
-    session.record_event(
-        0,
-        Event::Posed {
-            predictions: Vec::from_iter(none_left),
-        },
-    );
+    session.record_event(0, none_left);
     session.advance(0);
 }
 
@@ -147,9 +137,10 @@ fn answer_everything(session: &mut Session, with_runs: bool) -> Vec<String> {
                     .into_iter()
                     .map(|claim| Claimed {
                         claim,
-                        held: true,
+                        status: ClaimVerdict::Holds,
                         why: String::new(),
                         script: String::new(),
+                        steps: Vec::new(),
                         instead: None,
                     });
                 session.record_event(
@@ -269,7 +260,7 @@ fn unmet_requirements(
         .filter(|it| only.is_empty() || only.contains(&it.requirement_id()));
     let findings = checks
         .map(|it| it.run(&design, &mut |_| {}))
-        .filter(|it| it.status != ClaimStatus::Held);
+        .filter(|it| it.status != ClaimVerdict::Holds);
     findings
         .map(|it| (it.claim.clone(), it.explanation()))
         .collect()
@@ -447,7 +438,9 @@ fn a_store_starts_without_parts_and_a_product_is_no_answer() {
         assert_eq!(
             Design::read(&session.starting_design())
                 .unwrap()
-                .number("replication"),
+                .store()
+                .options
+                .replication,
             1
         );
         let view = call("look", &json!({}), &[session]).body;
@@ -478,6 +471,19 @@ fn a_store_starts_without_parts_and_a_product_is_no_answer() {
 }
 
 #[test]
+fn a_converted_design_is_a_closed_store_too() {
+    let mut session = drill("kv", Phase::HighLevel);
+    submit(
+        &mut session,
+        "scenario = 'kv'\nclaims = ['durable']\nnodes = 60",
+    );
+    if (session.unanswered_question().unwrap()).ends_with("Is that right?") {
+        say(&mut session, "Yes.");
+    }
+    assert!(session.unanswered_question().unwrap().contains(INSIDE));
+}
+
+#[test]
 fn the_interviewer_and_the_report_say_what_runs_differently() {
     let mut session = drill("kv", Phase::HighLevel);
     submit(
@@ -498,7 +504,7 @@ fn the_interviewer_and_the_report_say_what_runs_differently() {
             .iter()
             .any(|it| check.name().contains(it));
         assert_eq!(
-            finding.status == ClaimStatus::Untested,
+            finding.status == ClaimVerdict::Unknown,
             !is_about_one_node,
             "{finding:?}"
         );
@@ -566,10 +572,10 @@ fn deep_dives_follow_the_parts_that_are_drawn_and_missing() {
         );
     }
     let mut file: toml::Table = toml::from_str(include_str!(
-        "../../../10-mock-interview/interview/deep-dives.toml"
+        "../../../../lessons/10-mock-interview/interview/deep-dives.toml"
     ))
     .unwrap();
-    let parts = &kvorum_design::internal::part_table().parts;
+    let parts = &kvorum_design::part_table().parts;
     file["part"]
         .as_array_mut()
         .unwrap()
@@ -774,8 +780,8 @@ fn ordinary_words_for_a_store_with_leaders_run() {
         let design = Design::read(&store("kv", &parts)).unwrap();
         assert_eq!(design.unrun_notes(), [""; 0]);
         assert_eq!(
-            ["replication", "partitions"].map(|it| design.number(it)),
-            [3, 4096]
+            ["replication", "partitions"].map(|it| design.store().setting(it)),
+            ["3", "4096"]
         );
     }
     for (entry, advice) in [
@@ -851,6 +857,12 @@ fn the_board_and_the_costs_follow_a_tenfold_twist() {
         for (words, _) in scenario_twists(session.scenario).take(twists) {
             session.record_event(
                 0,
+                Event::Role {
+                    role: LineRole::Twist,
+                },
+            );
+            session.record_event(
+                0,
                 Event::Asked {
                     say: format!("Now a requirement changes. {words}"),
                 },
@@ -890,13 +902,6 @@ fn a_deep_dive_lets_a_product_be_a_comparison() {
     }
     assert!(session.is_past(Phase::DeepDive), "{heard}");
     assert!(!heard.contains(INSIDE), "{heard}");
-}
-
-#[test]
-fn a_reworded_question_of_an_earlier_journal_keeps_its_strong_answer() {
-    let earlier =
-        "We're almost out of time. Can you summarize the design for someone who just walked in?";
-    assert!(probe::strong_answer(&drill("kv", Phase::WrapUp), earlier).is_some());
 }
 
 #[test]
@@ -944,7 +949,7 @@ fn the_starting_design_shows_how_one_read_gets_its_own_level() {
         "parts = ['3 replicas', 'quorums', 'R = 1']\nnodes = 6",
     );
     let design = Design::read(&edited).unwrap();
-    let store = design.store().unwrap();
+    let store = design.store();
     assert_eq!(
         [store.level("page"), store.level("checkout")].map(|it| it == "2"),
         [false, true]

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use kvorum_interviewer::WorkedInterview;
 use kvorum_interviewer::facts::{self, AskedIn, ClarificationKind, Clarified, FactSheet};
-use kvorum_interviewer::internal::WorkedInterview;
 use kvorum_interviewer::phase::Phase;
 use kvorum_interviewer::scenario;
 
@@ -24,10 +24,10 @@ fn read(path: &str) -> String {
 
 /// Loads every sheet from disk, so that an author can edit patterns without rebuilding.
 fn sheets() -> BTreeMap<&'static str, &'static FactSheet> {
-    let shared = read("../10-mock-interview/interview/topics.toml");
+    let shared = read("../../lessons/10-mock-interview/interview/topics.toml");
     let load = |scenario: &'static scenario::Scenario| {
         let own = read(&format!(
-            "../10-mock-interview/interview/{}/facts.toml",
+            "../../lessons/10-mock-interview/interview/{}/facts.toml",
             scenario.id
         ));
         let sheet = FactSheet::read(scenario, &shared, &own).unwrap();
@@ -150,9 +150,9 @@ fn the_plainest_questions_work_in_every_scenario() {
 
 #[test]
 fn a_new_topic_needs_only_a_pattern() {
-    let own = read("../10-mock-interview/interview/cart/facts.toml")
+    let own = read("../../lessons/10-mock-interview/interview/cart/facts.toml")
         + "[[topic]]\nid = 'gifts'\nname = 'gifts'\nsay = 'No gifts.'\nexact = 'gift wrap|card'";
-    let shared = read("../10-mock-interview/interview/topics.toml");
+    let shared = read("../../lessons/10-mock-interview/interview/topics.toml");
     let sheet = FactSheet::read(scenario::find("cart").unwrap(), &shared, &own).unwrap();
     let text = "Do we offer gift wrapping? How long do we keep a cart?";
     assert_eq!(

@@ -1,15 +1,16 @@
 //! The interviewer responds to remarks, to missing answers and to the board, and is honest about self-assessment.
 
+use kvorum_design_check::ClaimVerdict;
 use std::collections::BTreeMap;
 
-use kvorum_interviewer::actions::ModelScore;
 use kvorum_interviewer::design::Design;
 use kvorum_interviewer::measure::{OpenPrediction, PosedPrediction};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::transcript::line_role::LineRole;
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
 use kvorum_interviewer::{
-    cost, facts, model_answer, probe, report, requirements, review, scenario, score,
+    cost, facts, model_answer, probe, report, requirements, review, scenario,
 };
 
 const ANSWER: &str = "I'd keep three replicas of each key, in different zones.";
@@ -281,19 +282,14 @@ fn no_key_point_can_be_ticked_without_an_answer() {
         session.end(0).unwrap();
         let ticked = session.assess(0, "api", Some(vec!["api-1".to_owned()]));
         assert_eq!(ticked.is_ok(), is_allowed, "{text}");
-        assert_eq!(session.assess_directly(0, "api", 4).is_ok(), is_allowed);
     }
 }
 
 #[test]
-fn only_a_drill_or_an_older_interview_shows_a_model_answer_after_its_phase() {
+fn only_a_drill_shows_a_model_answer_after_its_phase() {
     let phase = Phase::Requirements;
-    for (length, events, is_shown) in [
-        (Length::Minutes45, vec![], false),
-        (Length::Drill(phase), vec![], true),
-        (Length::Minutes45, vec![Event::Phase { phase }], true),
-    ] {
-        let mut session = restore("kv", length, events);
+    for (length, is_shown) in [(Length::Minutes45, false), (Length::Drill(phase), true)] {
+        let mut session = restore("kv", length, Vec::new());
         session.skip(0).unwrap();
         session.advance(0);
         assert_eq!(session.step(0) == Step::Mark("requirements"), is_shown);
@@ -304,45 +300,6 @@ fn only_a_drill_or_an_older_interview_shows_a_model_answer_after_its_phase() {
         assert_eq!(session.assess(0, "requirements", None).is_ok(), is_shown);
         session.end(0).unwrap();
         assert!(review::review_dimension(&session, "requirements").is_some());
-    }
-}
-
-#[test]
-fn an_older_interview_mixes_its_sources_and_limits_the_verdict() {
-    let old = vec![Event::Phase {
-        phase: Phase::Requirements,
-    }];
-    let with_checklists = vec![Event::Marked {
-        dimension: "rules".to_owned(),
-        mark: 7,
-    }];
-    for (events, is_old) in [(old, true), (with_checklists, false)] {
-        let mut session = restore("kv", Length::Minutes45, events);
-        for phase in Phase::ALL {
-            session.record_event(0, Event::Phase { phase });
-            let text = ANSWER.to_owned();
-            session.record_event(0, Event::Said { text });
-        }
-        session.end(0).unwrap();
-        for dimension in session.dimensions() {
-            session.assess_directly(0, &dimension.id, 4).unwrap();
-        }
-        assert_eq!(
-            report::markdown(&session).contains("Your checklist"),
-            !is_old
-        );
-        for dimension in session.dimensions() {
-            assert_eq!(score::score_card(&session).verdict.is_some(), is_old);
-            let scored = ModelScore {
-                model: "m",
-                dimension: &dimension.id,
-                score: 3,
-                quote: ANSWER,
-                reason: "It has replicas.",
-            };
-            session.record_model_score(0, scored).unwrap();
-        }
-        assert_eq!(score::score_card(&session).verdict, Some("lean no hire"));
     }
 }
 
@@ -459,9 +416,10 @@ fn the_interviewer_blames_a_claim_only_if_the_candidate_made_it() {
         say(&mut session, ANSWER);
         let claims = vec![Claimed {
             claim: failed.to_owned(),
-            held: false,
+            status: ClaimVerdict::Fails,
             why: String::new(),
             script: "cluster nodes=3".to_owned(),
+            steps: Vec::new(),
             instead: None,
         }];
         session.record_event(
@@ -475,8 +433,6 @@ fn the_interviewer_blames_a_claim_only_if_the_candidate_made_it() {
         let question = session.unanswered_question().unwrap();
         assert!(question.starts_with(opening), "{question}");
         assert!(probe::strong_answer(&session, question).is_some());
-        let earlier = probe::EXPLAIN.replace("failed", "fell");
-        assert!(probe::strong_answer(&session, &earlier).is_some());
     }
 }
 
@@ -543,6 +499,12 @@ fn a_number_is_withheld_until_its_estimate_is_graded() {
 fn after_twists(id: &str, count: usize) -> Session {
     let mut session = at(id, Phase::DeepDive);
     for (words, _) in requirements::scenario_twists(session.scenario).take(count) {
+        session.record_event(
+            0,
+            Event::Role {
+                role: LineRole::Twist,
+            },
+        );
         let say = format!("Now a requirement changes. {words}");
         session.record_event(0, Event::Asked { say });
     }
@@ -592,7 +554,7 @@ fn the_candidate_talks_while_drawing_and_needs_no_claims() {
     let titles = session.requirement_titles();
     assert_eq!(titles[0], "durable (no acknowledged put is lost)");
     session
-        .submit_design(0, Some("scenario = 'kv'\nclaims = []"))
+        .submit_design(0, Some("scenario = 'kv'\nclaims = []\narrows = ['users -> db']\nboxes = { users = 'client', db = 'store' }"))
         .unwrap();
 }
 

@@ -1,7 +1,9 @@
 //! Tests what is sent to a language model, and which of its replies are accepted.
 
-use kvorum_interviewer::internal::{ContextWindow, ModelExchange};
-use kvorum_interviewer::model::agreement::{BUILT_IN, LabelledTranscript, ModelAgreement};
+use kvorum_design_check::ClaimVerdict;
+use kvorum_interviewer::model::agreement::{
+    LabelledTranscript, ModelAgreement, built_in_transcripts,
+};
 use kvorum_interviewer::model::chat::{
     ApiKey, ChatAttempt, ChatOutcome, ChatProgress, ChatResponse, ModelEndpoint,
 };
@@ -9,6 +11,7 @@ use kvorum_interviewer::model::{ModelTask, export};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::Session;
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
+use kvorum_interviewer::{ContextWindow, ModelExchange};
 use kvorum_interviewer::{calls, facts, score};
 use serde_json::{Value, json};
 
@@ -111,7 +114,9 @@ fn a_score_needs_a_substantial_quote_in_the_candidates_words() {
 
 #[test]
 fn a_quote_from_another_phase_is_no_evidence() {
-    let mut session = LabelledTranscript::read(BUILT_IN[0].1).unwrap().session;
+    let mut session = LabelledTranscript::read(built_in_transcripts()[0].1)
+        .unwrap()
+        .session;
     let reply = quoting("Get returns the value with a version", 4);
     for (dimension, is_accepted) in [
         ("deep-dives", false),
@@ -156,9 +161,10 @@ fn the_model_sees_the_run_but_not_its_fixes() {
     let mut session = drill(Phase::Failures);
     let claim = Claimed {
         claim: "no acknowledged put is lost".to_owned(),
-        held: false,
+        status: ClaimVerdict::Fails,
         why: "The primary crashed first.".to_owned(),
         script: "put k v".to_owned(),
+        steps: Vec::new(),
         instead: Some("Wait for a replica.".to_owned()),
     };
     session.record_event(
@@ -280,7 +286,7 @@ fn an_endpoint_is_normalized_or_rejected_without_being_repeated() {
         assert!(!endpoint.is_at(other), "{other}");
     }
     for (url, place) in [
-        ("http://[::1]:1/v1", "is on this computer"),
+        ("http://[::1]:1/v1", "may pass the text on"),
         ("http://localhost.example/v1", "not encrypted"),
         ("https://models.example/v1", "may store"),
     ] {
@@ -319,6 +325,7 @@ fn an_outcome_never_contains_the_key() {
             401,
             json!({ "error": { "message": "Wrong key: sk-012***cdef" } }),
         ),
+        (403, json!({ "error": "The key sk-012***cdef is revoked" })),
         (500, json!({ "error": "Bad header sk-0123456789a..." })),
         (
             502,
@@ -373,7 +380,7 @@ fn agreement_is_counted_over_the_valid_scores() {
         ("\"kv\"", "\"x\""),
     ] {
         assert!(
-            LabelledTranscript::read(&BUILT_IN[0].1.replace(from, to)).is_err(),
+            LabelledTranscript::read(&built_in_transcripts()[0].1.replace(from, to)).is_err(),
             "{to}"
         );
     }
@@ -404,9 +411,10 @@ fn a_follow_up_sees_only_the_last_run_and_whether_it_is_outdated() {
     for why in ["The first reason.", "The second reason."] {
         let claim = Claimed {
             claim: "no acknowledged put is lost".to_owned(),
-            held: false,
+            status: ClaimVerdict::Fails,
             why: why.to_owned(),
             script: "put k v".to_owned(),
+            steps: Vec::new(),
             instead: None,
         };
         session.record_event(
@@ -636,8 +644,22 @@ fn a_wait_or_a_reason_inside_the_body_is_used() {
     let upstream = json!({ "error": { "message": "No capacity" } });
     for raw in [json!("No capacity"), upstream.to_string().into(), upstream] {
         assert!(
-            matches!(decide(None, &routed(raw)), ChatProgress::Done(Err(it)) if it.to_string().contains("error: No capacity)"))
+            matches!(decide(Some("61"), &routed(raw)), ChatProgress::Done(Err(it)) if it.to_string().contains("error: No capacity)"))
         );
+    }
+}
+
+#[test]
+fn a_busy_server_is_retried_twice_with_backoff() {
+    for code in [429, 503, 529] {
+        let mut attempt = ChatAttempt::default();
+        for _request in 0..2 {
+            let mut decide =
+                || attempt.decide_retry(ChatOutcome::from_response(code, None, b"", None));
+            assert_eq!([decide(), decide()], [1, 2].map(ChatProgress::Retry));
+            assert!(matches!(decide(), ChatProgress::Done(Err(_))));
+            attempt = attempt.for_next_request();
+        }
     }
 }
 
@@ -666,9 +688,10 @@ fn a_long_interview_fits_a_small_context_with_its_reply() {
         let text = format!("Answer {number}. {}", ANSWER.repeat(20));
         let claim = Claimed {
             claim: format!("claim {number}"),
-            held: false,
+            status: ClaimVerdict::Fails,
             why: text.clone(),
             script: "put k v".to_owned(),
+            steps: Vec::new(),
             instead: None,
         };
         session.record_event(0, Event::Designed { text: text.clone() });

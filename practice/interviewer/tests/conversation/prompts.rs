@@ -1,12 +1,14 @@
 //! An interview has about 20 prompts, which follow the candidate's board, and each spoken one has a strong answer.
 
-use kvorum_interviewer::calls::{self, StoredJournal};
-use kvorum_interviewer::internal::{open_puzzle, strong_answers};
+use kvorum_design_check::ClaimVerdict;
+use kvorum_interviewer::calls;
 use kvorum_interviewer::phase::Phase;
 use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::stored::StoredJournal;
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
 use kvorum_interviewer::{measure, model, probe, report, scenario};
+use kvorum_interviewer::{open_puzzle, strong_answers};
 use serde_json::{Value, json};
 
 const PROMPTS_MAX: usize = 25;
@@ -15,9 +17,8 @@ const LSM: &str =
 const RAFT: &str = "'LSM tree', 'partition map', '3 replicas', 'zones', 'Raft'";
 
 fn call(name: &str, sent: &Value, sessions: &[Session]) -> Result<Vec<Entry>, String> {
-    let journals = (1..).zip(sessions).map(|(number, it)| StoredJournal {
-        id: format!("kv-{number}"),
-        entries: it.transcript.entries.clone(),
+    let journals = (1..).zip(sessions).map(|(number, it)| {
+        StoredJournal::new(format!("kv-{number}"), it.transcript.entries.clone())
     });
     let reply = calls::call(name, sent, journals.collect(), &|| sessions.len() as i64);
     let change = reply.map_err(|it| it.message)?.change;
@@ -64,9 +65,10 @@ fn play(session: &mut Session, design: &str, last: Phase, at_ms: i64) -> Vec<Str
                 let claims = measure::required_claims(session.scenario).into_iter();
                 let claims = Vec::from_iter(claims.map(|claim| Claimed {
                     claim,
-                    held: false,
+                    status: ClaimVerdict::Fails,
                     why: String::new(),
                     script: "cluster nodes=3".to_owned(),
+                    steps: Vec::new(),
                     instead: None,
                 }));
                 let changes = Vec::new();
@@ -191,7 +193,7 @@ fn a_reader_is_told_which_strong_answers_the_candidate_saw() {
         );
         session.end(0).unwrap();
         let (report, prompt) = (report::markdown(&session), model::export(&session));
-        let strong = "Delete takes a key and a version.";
+        let strong = "A delete is a put without a value.";
         let line = report.lines().rfind(|it| it.contains(strong)).unwrap();
         assert_eq!(line.contains("then saw"), is_practice, "{line}");
         assert_eq!(
@@ -228,7 +230,7 @@ fn the_report_lists_the_points_that_were_not_ticked() {
         ),
         (
             json!({ "answer": answer.entry, "ticked": [], "skip": true }),
-            "alone",
+            "either",
         ),
     ] {
         let message = call("assess", &sent, std::slice::from_ref(&session)).unwrap_err();
@@ -262,11 +264,13 @@ fn an_unfinished_interview_of_an_earlier_release_goes_on_from_its_phase() {
         json!({ "event": "said", "text": "I'd build the log first." }),
         json!({ "event": "asked", "say": "Noted. Is there anything else you'd like to add?" }),
     ];
-    let entries = lines.map(|it| Entry {
-        at_ms: 0,
-        event: serde_json::from_value(it).unwrap(),
+    let lines = lines.map(|mut it| {
+        it["at_ms"] = json!(0);
+        it
     });
-    let mut session = Session::from_entries(entries.into()).unwrap();
+    let mut session = StoredJournal::read(String::new(), &lines)
+        .into_session()
+        .unwrap();
     assert!(probe::strong_answer(&session, retired).is_some());
     session.say(0, "No.").unwrap();
     session.advance(0);

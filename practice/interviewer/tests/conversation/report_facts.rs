@@ -1,12 +1,16 @@
 //! Tests that the report's facts are what happened in the interview.
 
-use kvorum_interviewer::calls::{self, StoredJournal};
-use kvorum_interviewer::internal::{ReportSection, next_fixes, report_sections};
+use kvorum_design_check::ClaimVerdict;
+use kvorum_interviewer::calls;
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
+use kvorum_interviewer::stored::StoredJournal;
 use kvorum_interviewer::transcript::{Claimed, Event};
-use kvorum_interviewer::{measure, scenario};
+use kvorum_interviewer::{
+    InterviewReader, ReaderScore, ReportSection, next_fixes, record_reader_scores, report_sections,
+};
+use kvorum_interviewer::{measure, model, report, scenario};
 use serde_json::json;
 
 use crate::scoring::{cart, drill};
@@ -50,7 +54,7 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
         let item = runs.items.iter().find(|it| it.details.contains(&lost));
         assert!(item.unwrap().text.contains(fate), "{runs:#?}");
         for run in measure::runs(&candidate.session) {
-            let held = run.claims.iter().filter(|it| it.held).count();
+            let held = run.claims.iter().filter(|it| it.holds()).count();
             let tally = format!("{held} of {} checks held", run.claims.len());
             assert!(runs.summary.contains(&tally), "{tally}: {runs:#?}");
         }
@@ -76,9 +80,14 @@ fn the_history_of_a_check_follows_the_order_of_its_runs() {
         for result in runs.chars() {
             let claims = vec![Claimed {
                 claim: "no acknowledged put is lost".to_owned(),
-                held: result == 'h',
+                status: match result {
+                    'h' => ClaimVerdict::Holds,
+                    'f' => ClaimVerdict::Fails,
+                    _ => ClaimVerdict::Unknown,
+                },
                 why: String::new(),
                 script: if result == 'f' { "kill n1" } else { "" }.to_owned(),
+                steps: Vec::new(),
                 instead: None,
             }];
             session.record_event(
@@ -149,10 +158,7 @@ fn a_second_attempt_is_compared_with_the_last_one_of_its_kind() {
             ("estimate", json!({ "values": { "nodes": nodes } })),
             ("end", json!({})),
         ] {
-            let own = StoredJournal {
-                id: id.clone(),
-                entries: entries.clone(),
-            };
+            let own = StoredJournal::new(id.clone(), entries.clone());
             let all = journals
                 .iter()
                 .cloned()
@@ -164,10 +170,7 @@ fn a_second_attempt_is_compared_with_the_last_one_of_its_kind() {
                 entries.extend(change.entries);
             }
         }
-        journals.push(StoredJournal {
-            id,
-            entries: entries.clone(),
-        });
+        journals.push(StoredJournal::new(id, entries.clone()));
         Session::from_entries(entries).unwrap()
     };
     let first = attempt("estimation", "900000");
@@ -256,9 +259,10 @@ fn a_request_for_a_fix_is_not_reported_as_a_hint_about_the_design() {
         session.record_event(0, Event::Designed { text });
         let claims = vec![Claimed {
             claim: "no acknowledged put is lost".to_owned(),
-            held: false,
+            status: ClaimVerdict::Fails,
             why: String::new(),
             script: "cluster".to_owned(),
+            steps: Vec::new(),
             instead: Some("Set W = 2.".to_owned()),
         }];
         let changes = Vec::new();
@@ -278,9 +282,14 @@ fn a_second_failed_run_shows_its_fixes_only_on_request() {
     let run = |session: &mut Session, held: bool| {
         let claims = vec![Claimed {
             claim: "no acknowledged put is lost".to_owned(),
-            held,
+            status: if held {
+                ClaimVerdict::Holds
+            } else {
+                ClaimVerdict::Fails
+            },
             why: String::new(),
             script: "cluster".to_owned(),
+            steps: Vec::new(),
             instead: (!held).then(|| "Set W = 2.".to_owned()),
         }];
         let text = reference_design(session.scenario, 0);
@@ -298,4 +307,33 @@ fn a_second_failed_run_shows_its_fixes_only_on_request() {
     run(&mut session, true);
     let runs = section(&session, "The runs of your design");
     assert!(runs.items[0].text.contains("without asking"), "{runs:#?}");
+}
+
+#[test]
+fn no_control_character_reaches_the_report_or_the_prompt() {
+    const PASTED: &str = "My log said \u{1b}[31mtimeout\u{9b}0m\0\u{7}\u{8}\u{7f}\tat\rnoon.";
+    let design = format!("# A\tcomment with \u{9b}.\n{}", cart(6, "lww")).replace('\n', "\r\n");
+    let mut candidate = drill("cart", Level::Junior, Phase::WrapUp, &design);
+    let session = &mut candidate.session;
+    session
+        .record_model_message(0, PASTED, PASTED, false)
+        .unwrap();
+    session.say(0, PASTED).unwrap();
+    session.end(0).unwrap();
+    let score = ReaderScore {
+        dimension: "trade-offs".to_owned(),
+        score: 2.0,
+        quote: PASTED.to_owned(),
+        comment: PASTED.to_owned(),
+    };
+    let advice = [PASTED.to_owned()];
+    record_reader_scores(session, 0, InterviewReader::Friend, &[score], &advice).unwrap();
+    for text in [report::markdown(session), model::export(session)] {
+        assert!(text.contains("31mtimeout\u{fffd}0m"), "{text}");
+        assert!(
+            !text.contains(|it: char| it.is_control() && it != '\n'),
+            "{text:?}"
+        );
+    }
+    assert!(report::markdown(session).contains("# A comment with \u{fffd}.\nscenario"));
 }

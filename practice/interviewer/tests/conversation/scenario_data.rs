@@ -1,7 +1,7 @@
 //! A scenario supplies the data, and a design only says where it is.
 
-use kvorum_design::internal::{AccessKind, DesignDrawing, DesignGraph};
-use kvorum_design_scenarios::internal::design::graph::with_scenario_operations;
+use kvorum_design::{AccessKind, DesignDrawing, DesignGraph};
+use kvorum_design_scenarios::design::graph::with_scenario_operations;
 
 fn read(scenario: &str, tables: &str) -> DesignGraph {
     let text = format!(

@@ -1,16 +1,17 @@
 //! Tests that scores come only from readers, and that mistakes are traced to their causes.
 
-use kvorum_design::internal::DesignDocument;
-use kvorum_design_check::internal::DrawingEdits;
+use kvorum_design::DesignDocument;
+use kvorum_design_check::ClaimVerdict;
+use kvorum_design_check::DrawingEdits;
 use kvorum_interviewer::actions::ModelScore;
-use kvorum_interviewer::internal::{
-    InterviewReader, ReaderScore, describe_outcome, next_fixes, offers_topics,
-    record_reader_scores, report_outline,
-};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::transcript::{Claimed, Entry, Event};
+use kvorum_interviewer::{
+    InterviewReader, ReaderScore, describe_outcome, next_fixes, record_reader_scores,
+    report_outline,
+};
 use kvorum_interviewer::{measure, report, scenario, score};
 
 use crate::scripted_candidate::ScriptedCandidate;
@@ -87,7 +88,13 @@ fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     candidate.play();
     assert_eq!(candidate.session.scores_by_dimension(), []);
     // The drill's review is stored in the same form as an offer of topics.
-    assert!(!candidate.session.transcript.events().any(offers_topics));
+    assert!(
+        !candidate
+            .session
+            .transcript
+            .events()
+            .any(|it| matches!(it, Event::Offered { .. }))
+    );
     let fixes = next_fixes(&candidate.session);
     assert!(
         fixes.iter().any(|it| it
@@ -97,26 +104,21 @@ fn right_answers_earn_no_score_and_a_drill_still_checks_the_design() {
     );
 }
 
-/// Returns a finished interview of these rules whose only run failed a requirement.
-fn failed_interview(version: u8) -> Session {
+/// Returns a finished interview whose only run failed a requirement.
+fn failed_interview() -> Session {
     let claim = Claimed {
         claim: "no acknowledged add is lost".to_owned(),
-        held: false,
+        status: ClaimVerdict::Fails,
         why: String::new(),
         script: "put k v".to_owned(),
+        steps: Vec::new(),
         instead: None,
     };
-    let mut events = vec![
-        Event::Began {
-            scenario: "cart".to_owned(),
-            level: Level::Junior,
-            length: Length::Minutes45,
-        },
-        Event::Marked {
-            dimension: "rules".to_owned(),
-            mark: version,
-        },
-    ];
+    let mut events = vec![Event::Began {
+        scenario: "cart".to_owned(),
+        level: Level::Junior,
+        length: Length::Minutes45,
+    }];
     for phase in Phase::ALL {
         let text = "Gossip commits the Merkle tree.".to_owned();
         events.extend([Event::Phase { phase }, Event::Said { text }]);
@@ -129,7 +131,11 @@ fn failed_interview(version: u8) -> Session {
     .unwrap()
 }
 
-fn give(session: &mut Session, reader: InterviewReader, points: &[f64]) -> Result<(), u16> {
+pub(crate) fn give(
+    session: &mut Session,
+    reader: InterviewReader,
+    points: &[f64],
+) -> Result<(), u16> {
     let scores = Vec::from_iter(
         session
             .dimensions()
@@ -146,7 +152,7 @@ fn give(session: &mut Session, reader: InterviewReader, points: &[f64]) -> Resul
 
 #[test]
 fn a_report_without_a_reader_has_no_scores_and_mentions_no_verdict() {
-    let session = failed_interview(8);
+    let session = failed_interview();
     let page = report::markdown(&session);
     let page = page
         .split("## Model answers")
@@ -162,7 +168,7 @@ fn a_report_without_a_reader_has_no_scores_and_mentions_no_verdict() {
 
 #[test]
 fn each_reader_keeps_their_own_scores_beside_the_failed_requirement() {
-    let mut session = failed_interview(8);
+    let mut session = failed_interview();
     give(&mut session, InterviewReader::Candidate, &[4.0; 8]).unwrap();
     give(&mut session, InterviewReader::Assistant, &[1.0; 5]).unwrap();
     // Rounding each of these down would give "lean no hire".
@@ -195,7 +201,7 @@ fn each_reader_keeps_their_own_scores_beside_the_failed_requirement() {
             .all(|it| it.unmet[0].contains("no acknowledged add is lost"))
     );
     assert!(report::markdown(&session).contains("**API: 3.5** (assessed by a friend)"));
-    // The released card has one reader's scores, and nobody else fills its gaps.
+    // The card has one reader's scores, and nobody else fills its gaps.
     let card = score::score_card(&session);
     assert_eq!(
         (card.scores_by_dimension(), card.verdict),
@@ -211,7 +217,7 @@ fn each_reader_keeps_their_own_scores_beside_the_failed_requirement() {
 
 #[test]
 fn a_readers_lowest_score_becomes_something_to_practice() {
-    let mut session = failed_interview(8);
+    let mut session = failed_interview();
     give(
         &mut session,
         InterviewReader::Friend,
@@ -231,7 +237,7 @@ fn a_readers_lowest_score_becomes_something_to_practice() {
 
 #[test]
 fn invalid_scores_change_nothing() {
-    let mut session = failed_interview(8);
+    let mut session = failed_interview();
     let before = session.transcript.clone();
     for points in [&[][..], &[3.0, 0.5], &[4.5], &[f64::NAN]] {
         assert_eq!(
@@ -248,20 +254,6 @@ fn invalid_scores_change_nothing() {
 }
 
 #[test]
-fn an_earlier_interview_keeps_its_checked_scores_and_its_limited_verdict() {
-    let mut session = failed_interview(7);
-    assert_eq!(
-        give(&mut session, InterviewReader::Friend, &[4.0; 8]),
-        Err(409)
-    );
-    give(&mut session, InterviewReader::Assistant, &[4.0; 8]).unwrap();
-    let card = score::score_card(&session);
-    assert_eq!(card.verdict, Some("lean no hire"));
-    assert_eq!(card.scores[5].source, Some(score::ScoreSource::Checked));
-    assert!(report::markdown(&session).contains("(4 of 4, but the checked score counts)"));
-}
-
-#[test]
 fn cost_counts_only_if_the_design_is_wasteful() {
     for (nodes, is_wasteful) in [(21, false), (60, true)] {
         let mut candidate = drill(
@@ -272,7 +264,7 @@ fn cost_counts_only_if_the_design_is_wasteful() {
         );
         candidate.play();
         let run = measure::runs(&candidate.session).remove(0);
-        let failed = Vec::from_iter(run.claims.iter().filter(|it| !it.held));
+        let failed = Vec::from_iter(run.claims.iter().filter(|it| !it.holds()));
         assert!(
             matches!(failed[..], [it] if it.claim.starts_with("costs at most")),
             "{failed:?}"

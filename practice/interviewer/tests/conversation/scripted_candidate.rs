@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::transcript::{Entry, Event};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The most steps of an interview.
 const STEPS_MAX: usize = 300;
@@ -19,6 +19,24 @@ pub(crate) struct KeyedQuestion {
     pub(crate) right: Vec<usize>,
     pub(crate) rate: Option<f64>,
     pub(crate) why: String,
+}
+
+impl KeyedQuestion {
+    fn from_board(board: &Value) -> Self {
+        let text = |it: &Value| it.as_str().unwrap().to_owned();
+        let [options, given] = ["options", "given"].map(|it| board[it].as_array().unwrap());
+        Self {
+            id: text(&board["id"]),
+            text: Vec::from_iter([&board["question"]].into_iter().chain(given).map(text))
+                .join("\n"),
+            options: options.iter().map(|it| text(&it["text"])).collect(),
+            right: (0..options.len())
+                .filter(|&it| options[it]["is_right"] == true)
+                .collect(),
+            rate: board["rate"].as_f64(),
+            why: text(&board["why"]),
+        }
+    }
 }
 
 /// Returns the index of an option and any rate, or `None` to skip the question.
@@ -75,41 +93,32 @@ impl ScriptedCandidate<'_> {
     /// Reads the latest questions and their keys from the journal.
     pub(crate) fn posed(&self) -> Vec<KeyedQuestion> {
         let mut events = self.session.transcript.events();
-        let Some(Event::Posed { predictions }) =
-            events.rfind(|it| matches!(it, Event::Posed { .. } | Event::Predicted { .. }))
-        else {
-            return Vec::new();
-        };
-        let text = |it: &Value| it.as_str().unwrap().to_owned();
-        Vec::from_iter(predictions.iter().cloned().filter_map(|it| {
-            let Ok(board) = serde_json::from_str::<Value>(&it.script) else {
-                return Some(KeyedQuestion {
+        let last = events.rfind(|it| {
+            matches!(
+                it,
+                Event::Posed { .. }
+                    | Event::Predicted { .. }
+                    | Event::BoardQuestion { .. }
+                    | Event::NoBoardQuestion
+                    | Event::BoardAnswered { .. }
+            )
+        });
+        match last {
+            Some(Event::Posed { predictions }) => {
+                Vec::from_iter(predictions.iter().cloned().map(|it| KeyedQuestion {
                     id: it.open.id,
                     text: it.open.question,
                     options: it.open.options,
                     right: vec![it.actual],
                     rate: None,
                     why: it.why,
-                });
-            };
-            let options = board["options"].as_array()?;
-            Some(KeyedQuestion {
-                id: text(&board["id"]),
-                text: Vec::from_iter(
-                    [&board["question"]]
-                        .into_iter()
-                        .chain(board["given"].as_array()?)
-                        .map(text),
-                )
-                .join("\n"),
-                options: options.iter().map(|it| text(&it["text"])).collect(),
-                right: (0..options.len())
-                    .filter(|&it| options[it]["is_right"] == true)
-                    .collect(),
-                rate: board["rate"].as_f64(),
-                why: text(&board["why"]),
-            })
-        }))
+                }))
+            }
+            Some(Event::BoardQuestion { question }) => {
+                vec![KeyedQuestion::from_board(&json!(question))]
+            }
+            _ => Vec::new(),
+        }
     }
 
     pub(crate) fn say(&mut self, text: &str) {

@@ -1,10 +1,11 @@
 //! A store's deep dive has puzzles for its architecture, and only the engine's runs decide them.
 
-use kvorum_challenges::internal::Puzzle;
-use kvorum_interviewer::calls::{self, StoredJournal};
-use kvorum_interviewer::internal::open_puzzle;
+use kvorum_challenges::Puzzle;
+use kvorum_interviewer::calls;
+use kvorum_interviewer::open_puzzle;
 use kvorum_interviewer::phase::{Length, Level, Phase};
 use kvorum_interviewer::session::Session;
+use kvorum_interviewer::stored::StoredJournal;
 use kvorum_interviewer::transcript::{Entry, Event};
 use serde_json::{Value, json};
 
@@ -20,7 +21,7 @@ fn say(session: &mut Session, text: &str) -> String {
 }
 
 /// Returns a deep dive under these rules, after the question that opens the topic of replication.
-fn after_opening(scenario: &str, parts: &str, version: u8, at_ms: i64) -> Session {
+fn after_opening(scenario: &str, parts: &str, at_ms: i64) -> Session {
     let text = format!(
         "scenario = '{scenario}'\narrows = ['users -> db']\nboxes = {{ users = {{}}, db = {{ nodes = 9, parts = [{parts}] }} }}"
     );
@@ -30,10 +31,6 @@ fn after_opening(scenario: &str, parts: &str, version: u8, at_ms: i64) -> Sessio
             scenario: scenario.to_owned(),
             level: Level::Senior,
             length: Length::Drill(phase),
-        },
-        Event::Marked {
-            dimension: "rules".to_owned(),
-            mark: version,
         },
         Event::Designed { text },
         Event::Phase { phase },
@@ -58,10 +55,7 @@ fn solution(id: &str) -> String {
 
 /// Sends a request as the page does, and keeps only what the call asks to store.
 fn play(session: &mut Session, puzzle: &Value) -> Result<Value, u16> {
-    let journal = StoredJournal {
-        id: "kv-1".to_owned(),
-        entries: session.transcript.entries.clone(),
-    };
+    let journal = StoredJournal::new("kv-1".to_owned(), session.transcript.entries.clone());
     let reply = calls::call("say", &json!({ "puzzle": puzzle }), vec![journal], &|| 0);
     let reply = reply.map_err(|it| it.status)?;
     let added = reply.change.into_iter().flat_map(|it| it.entries);
@@ -87,7 +81,7 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
         ("cache", "'hash ring', 'LRU'", &["stale"]),
         ("chat", "'Raft'", &[]),
     ] {
-        let (mut session, mut posed) = (after_opening(scenario, parts, 8, 0), Vec::new());
+        let (mut session, mut posed) = (after_opening(scenario, parts, 0), Vec::new());
         while let Some(question) = session.unanswered_question() {
             let Some(id) = open_id(&session) else {
                 say(&mut session, "");
@@ -100,12 +94,11 @@ fn each_architecture_gets_its_puzzles_on_the_interviewers_store() {
         }
         assert_eq!(posed, expected, "{parts}");
     }
-    assert_eq!(open_id(&after_opening("kv", "'Raft'", 7, 0)), None);
 }
 
 #[test]
 fn the_journal_keeps_the_moves_and_the_hints() {
-    let mut session = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 8, 0);
+    let mut session = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 0);
     for (request, status) in [
         (json!({ "id": "sloppy" }), 409),
         (json!({ "id": "stale", "picked": ["A"] }), 422),
@@ -139,7 +132,7 @@ fn the_journal_keeps_the_moves_and_the_hints() {
 
 #[test]
 fn typed_moves_are_played_and_words_are_not_judged() {
-    let posed = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 8, 0);
+    let posed = after_opening("kv", "'3 replicas', 'W = 2', 'R = 1'", 0);
     let mut session = posed.clone();
     for (text, expected) in [
         ("What's the latency target?", "10 ms"),
@@ -179,7 +172,7 @@ fn a_puzzle_that_is_answered_in_words_is_not_a_thing_to_practice() {
             false,
         ),
     ] {
-        let mut session = after_opening("kv", "'LSM tree', '3 replicas'", 8, 0);
+        let mut session = after_opening("kv", "'LSM tree', '3 replicas'", 0);
         assert!(
             session
                 .unanswered_question()
@@ -192,7 +185,7 @@ fn a_puzzle_that_is_answered_in_words_is_not_a_thing_to_practice() {
                 text: text.to_owned(),
             },
         );
-        let fixes = kvorum_interviewer::internal::next_fixes(&session);
+        let fixes = kvorum_interviewer::next_fixes(&session);
         let has_puzzle = fixes.iter().any(|it| it.evidence.contains("puzzle"));
         assert_eq!(has_puzzle, is_listed, "{fixes:#?}");
     }

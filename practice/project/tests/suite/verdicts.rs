@@ -5,9 +5,9 @@ use core::ops::RangeInclusive;
 use kvorum::NodeId;
 use kvorum_exercise_runner::RaftSafetyCheck;
 use kvorum_project::check::Failure;
-use kvorum_project::internal::{node_to_replay, skip_determinism_check, summary_lines};
 use kvorum_project::protocol::Effect;
 use kvorum_project::stages::{ProjectStage, STAGES};
+use kvorum_project::{node_to_replay, skip_determinism_check, summary_lines};
 use serde::Deserialize;
 
 use crate::programs::Reference;

@@ -5,8 +5,9 @@ mod small_bank;
 
 use self::small_bank::{ALL, MISCONCEPTIONS, POLL, completed, exists, found, read};
 use super::{LintReport, check_spelling, find_misspellings};
+use crate::Bank;
+use crate::cards::cards;
 use crate::lint::{lint, lint_prompts, written};
-use crate::{Bank, Prompt};
 
 fn lint_after_replacing(find: &str, put: &str) -> LintReport {
     // Prediction questions run the simulator, which is slow.
@@ -42,8 +43,8 @@ fn a_cited_title_keeps_its_british_spelling() {
 
 #[test]
 fn a_typo_in_a_speaking_prompt_is_reported() {
-    let (bank, mut prompts) = (Bank::embedded().unwrap(), Prompt::embedded().unwrap());
-    prompts[0].points[0] = "Thier copies agree.".to_owned();
+    let (bank, mut prompts) = (Bank::embedded().unwrap(), cards().to_vec());
+    prompts[0].points[0].text = "Thier copies agree.".to_owned();
     let mut report = LintReport::for_bank(&bank);
     lint_prompts(&prompts, &bank, &|_| true, &mut report);
     found(&report, "spelling", "'Thier' should be");
@@ -54,7 +55,7 @@ fn the_shipped_bank_has_no_misspellings() {
     let bank = Bank::embedded().unwrap();
     let mut report = LintReport::for_bank(&bank);
     check_spelling(written::all_texts(&bank), &mut report);
-    lint_prompts(&Prompt::embedded().unwrap(), &bank, &|_| true, &mut report);
+    lint_prompts(cards(), &bank, &|_| true, &mut report);
     assert!(report.is_clean(), "{}", report.render(80));
 }
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_quiz::internal::concepts::{concept_for, concepts};
-use kvorum_quiz::internal::syllabus::LessonPart;
+use kvorum_quiz::concepts::{concept_for, concepts};
+use kvorum_quiz::syllabus::LessonPart;
 
 #[test]
 fn every_core_concept_has_three_sources_a_place_in_the_essentials_and_a_question() {
-    let (bank, syllabus) = (super::bank(), kvorum_lessons::internal::syllabus());
+    let (bank, syllabus) = (super::bank(), kvorum_course::syllabus());
     for concept in concepts() {
         assert!(concept.named_by.len() >= 3, "{concept:?}");
         for section in &concept.sections {

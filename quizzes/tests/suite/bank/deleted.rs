@@ -1,8 +1,8 @@
 //! Checks that a stored answer to a question that has left the bank still counts, and is never asked again.
 
-use kvorum_quiz::internal::path::ProgressReport;
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::path::ProgressReport;
 use kvorum_quiz::{Attempt, AttemptKind, MemoryStudyStore, StudyStore};
 
 use super::bank;

@@ -61,12 +61,7 @@ fn staff_chapter_key(id: &str, given: &[f64]) -> Option<f64> {
 fn of_far_parts(id: &str, given: &[f64]) -> Option<f64> {
     let whole = |at: usize| given[at] as u64;
     Some(match id {
-        // Count the rounds of concurrent reads for 1/1000 of the records. Their time in milliseconds equals the time
-        // for all records in seconds.
-        "613f6fff" => {
-            let rounds = (0..whole(0) * 1000).step_by(whole(3) as usize).count();
-            rounds as f64 * given[2]
-        }
+        "613f6fff" => (0..whole(1)).fold(-given[0], |late, _| late + given[2]),
         "fbcef632" => given[0] * 1e12 / (given[1] * 1e9 / 8.0) / 60.0,
         "bf76a8c9" => {
             let slow = given[2] / 100.0;
@@ -140,13 +135,6 @@ fn of_copies(id: &str, given: &[f64]) -> Option<f64> {
             (0..100_000)
                 .map(|tick| f64::from(tick) / 1000.0)
                 .find(|at| phi(*at) >= given[2])?
-        }
-        "a0cd503d" => {
-            let [first, left, right] = [whole(0), whole(1), whole(2)];
-            let [one, other] = [[first, left, 0], [first, 0, right]];
-            let mut joined = [0, 1, 2].map(|server| one[server].max(other[server]));
-            joined[0] += 1;
-            joined.iter().sum::<u64>() as f64
         }
         "42a87f8e" => (1..=25).filter(|put| put * whole(1) < whole(0)).count() as f64,
         "36be10d3" => {

@@ -1,6 +1,6 @@
 //! Tests the validation and linting of speaking prompts, which the learner answers aloud.
 
-use kvorum_quiz::Prompt;
+use kvorum_quiz::cards::Card;
 use kvorum_quiz::lint::{lint, lint_prompts};
 use tempfile::TempDir;
 
@@ -17,17 +17,17 @@ anchor = "03-replication"
 "#;
 
 /// Writes `text` to a temporary `prompts.toml` and loads the prompts from it.
-fn written(text: &str) -> Result<Vec<Prompt>, String> {
+fn written(text: &str) -> Result<Vec<Card>, String> {
     let folder = TempDir::new().unwrap();
     #[expect(clippy::disallowed_methods, reason = "a test makes a real folder")]
     std::fs::write(folder.path().join("prompts.toml"), text).unwrap();
-    Prompt::from_folder(folder.path()).map_err(|error| error.to_string())
+    Card::from_folder(folder.path()).map_err(|error| error.to_string())
 }
 
 #[test]
 fn a_prompt_error_names_the_invalid_field() {
     let none = TempDir::new().unwrap();
-    assert_eq!(Prompt::from_folder(none.path()), Ok(Vec::new()));
+    assert_eq!(Card::from_folder(none.path()), Ok(Vec::new()));
     assert_eq!(written(PROMPTS).unwrap().len(), 1);
     for (find, put, expected) in [
         ("-4a0e-", "-1a0e-", "field 'id': not a random"),
@@ -42,6 +42,17 @@ fn a_prompt_error_names_the_invalid_field() {
             "field 'points': expected 3 to 5 points",
         ),
         ("Three is more than two.", " ", "field 'weak': it is empty"),
+        (
+            "\"Two are left.\"",
+            "{ id = \"1\", text = \"Two are left.\" }",
+            "two points have the same id",
+        ),
+        (
+            "\"Two are left.\"",
+            "{ text = \"Two are left.\" }",
+            "a table with its id and text",
+        ),
+        ("weak =", "unit = 3\nweak =", "field 'unit': remove it"),
         ("weak =", "week =", "unknown field `week`"),
     ] {
         let refused = written(&PROMPTS.replace(find, put)).unwrap_err();
@@ -49,6 +60,16 @@ fn a_prompt_error_names_the_invalid_field() {
     }
     let twice = written(&PROMPTS.repeat(2)).unwrap_err();
     assert!(twice.contains("prompt 2 (7a4e2f0c-"), "{twice}");
+}
+
+#[test]
+fn a_prompt_needs_no_weak_answer_and_its_points_are_its_strong_one() {
+    let text = PROMPTS.replace("weak = \"Three is more than two.\"", "");
+    let card = written(&text).unwrap().remove(0);
+    assert_eq!(card.strong, "A disk dies. Two are left. They still agree.");
+    assert_eq!((card.name.as_str(), card.weak), ("7a4e2f0c", None));
+    let point = &card.points[1];
+    assert_eq!((point.id.as_str(), &point.anchor), ("2", &card.anchor));
 }
 
 #[test]
@@ -102,7 +123,7 @@ fn architectures_in(text: &str) -> Vec<&'static str> {
 }
 
 fn model_answer(lesson: u8) -> &'static str {
-    let text = kvorum_lessons::lesson(lesson).unwrap().text().unwrap();
+    let text = kvorum_course::lesson(lesson).unwrap().text().unwrap();
     let (_, rest) = text.split_once("### A 60-second answer").unwrap();
     rest.split("\n#").next().unwrap()
 }
@@ -110,9 +131,9 @@ fn model_answer(lesson: u8) -> &'static str {
 #[test]
 fn prompts_credit_the_architectures_of_their_lessons_model_answer() {
     let mut uncredited = Vec::new();
-    for prompt in Prompt::embedded().unwrap() {
+    for prompt in Card::from_folder(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap() {
         let model = model_answer(prompt.lesson);
-        let credited = architectures_in(&prompt.points.join(" "));
+        let credited = architectures_in(&prompt.strong);
         let mut expected = architectures_in(model);
         // A prompt that picks no architecture must not assume a leaderless store if the lesson presents a choice.
         let assumes_leaderless = credited.contains(&"leaderless")

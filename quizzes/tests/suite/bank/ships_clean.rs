@@ -1,9 +1,10 @@
 //! Checks that the built-in question bank passes the linter. Run with `--nocapture` to see the bank's statistics.
 
-use kvorum_lessons::anchor_exists;
+use kvorum_course::anchor_exists;
 use kvorum_quiz::bank::Body;
+use kvorum_quiz::cards::cards;
 use kvorum_quiz::lint::{lint, lint_prompts, measure_guessing_advantage};
-use kvorum_quiz::{AnswerInput, DrawnQuestion, Prompt};
+use kvorum_quiz::{AnswerInput, DrawnQuestion};
 
 use super::{bank, question};
 
@@ -18,8 +19,7 @@ fn every_question_variant_can_be_generated() {
 #[test]
 fn the_shipped_bank_passes_lint() {
     let mut report = lint(&bank(), &anchor_exists);
-    let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
-    lint_prompts(&prompts, &bank(), &anchor_exists, &mut report);
+    lint_prompts(cards(), &bank(), &anchor_exists, &mut report);
     println!("{}", report.render(80));
     assert!(report.whole, "every lesson has questions");
     assert!(report.is_clean(), "{}", report.render(80));

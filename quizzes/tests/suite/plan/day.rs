@@ -1,11 +1,11 @@
 //! Checks that a day's plan stays fixed, checks off exactly what was done, and survives travel and a move between stores.
 
 use kvorum_quiz::choose::QuestionPool;
-use kvorum_quiz::internal::path::units;
-use kvorum_quiz::internal::path_plan::{PathPlan, Task, TaskKind, TaskStatus};
 use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::path::{ProgressReport, units};
+use kvorum_quiz::path_plan::{PathPlan, Task, TaskKind, TaskStatus};
 use kvorum_quiz::store::{ParsedExport, export_lines};
-use kvorum_quiz::{Progress, Record, StudyStore};
+use kvorum_quiz::{Record, StudyStore};
 
 use super::follower::{BANK, Follower, START_MS, ids, names};
 
@@ -17,14 +17,17 @@ fn outline(tasks: &[Task]) -> Vec<(String, u32, TaskStatus)> {
 }
 
 fn streak(follower: &Follower) -> u32 {
-    let progress = follower.in_zone(|| Progress::gather(&follower.store, &BANK, follower.now_ms));
-    progress.unwrap().trend.streak_days
+    let progress =
+        follower.in_zone(|| ProgressReport::load(&follower.store, &BANK, follower.now_ms));
+    progress.unwrap().history.streak_days
 }
 
-/// Returns a learner on a day that has a review, a spoken answer, a drawing and units.
+/// Returns a learner on a day that has questions, cards, the drawing and units.
 fn on_a_full_day() -> Follower {
-    let mut follower = Follower::new(41, 45);
-    follower.finish_day(0);
+    let mut follower = Follower::new(42, 60);
+    // The last units ask earlier cards again, which would take them out of the day's review.
+    let played = units()[..23].iter().chain(&units()[26..]);
+    played.for_each(|unit| follower.play(unit));
     follower.go_to(5);
     assert_eq!(
         names(&follower.look().today)[..4],
@@ -71,14 +74,14 @@ fn a_review_keeps_its_remaining_questions_and_does_not_come_back_on_the_same_day
         assert!(!matches!(plan.next_task().kind, TaskKind::Review));
         follower.complete(&plan.after_today);
     }
-    follower.go_to(6);
+    follower.go_to(7);
     assert!(matches!(follower.look().next_task().kind, TaskKind::Review));
 }
 
 #[test]
 fn a_task_that_was_left_unanswered_waits_until_tomorrow() {
     let mut follower = on_a_full_day();
-    for expected in ["review", "speaking/1", "drawing"] {
+    for expected in ["review", "cards", "drawing"] {
         let (next, at_ms) = (follower.look().next_task(), follower.tick());
         assert_eq!(next.task.id, expected);
         next.task.leave(&follower.store, at_ms).unwrap();
@@ -89,9 +92,11 @@ fn a_task_that_was_left_unanswered_waits_until_tomorrow() {
     ));
     assert_eq!(streak(&follower), 0, "skipping is no study");
     follower.go_to(6);
+    assert_eq!(ids(&follower.look().today)[..2], ["run-through", "drawing"]);
+    follower.go_to(7);
     assert_eq!(
         ids(&follower.look().today)[..3],
-        ["review", "speaking/1", "drawing"]
+        ["review", "cards", "drawing"]
     );
 }
 

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use kvorum_quiz::challenges::{self, ChallengeAttempt};
 use kvorum_quiz::exercise::{ExerciseOutline, available_exercises};
-use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
-use kvorum_quiz::internal::path_plan::{Task, TaskStatus};
-use kvorum_quiz::internal::syllabus::{Syllabus, mark_deep_dive_read, section_id};
-use kvorum_quiz::internal::{PlanLevel, set_plan_level};
 use kvorum_quiz::interview::{Mark, save_score};
 use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::path_plan::{Task, TaskStatus};
 use kvorum_quiz::plan::Offer;
-use kvorum_quiz::{lesson_read_attempt, mock_completed, set_coding_round, set_project_planned};
+use kvorum_quiz::syllabus::{Syllabus, mark_deep_dive_read, section_id};
+use kvorum_quiz::{PlanLevel, set_plan_level};
+use kvorum_quiz::{lesson_read_attempt, mock_completed, set_project_planned};
 
 use super::follower::{BANK, Follower, START_MS, ids, names};
 
@@ -47,7 +47,7 @@ fn the_level_decides_the_deep_dives_and_the_staff_chapter() {
 }
 
 #[test]
-fn the_coding_round_and_the_project_come_after_the_drills_and_before_the_optional_depth() {
+fn the_coding_rounds_track_and_the_project_come_after_the_drills_and_before_the_optional_depth() {
     for is_on in [false, true] {
         let mut follower = Follower::new(30, 120);
         follower.offers.push(Offer {
@@ -55,13 +55,17 @@ fn the_coding_round_and_the_project_come_after_the_drills_and_before_the_optiona
             command: "kvorum project show 1".to_owned(),
             ..follower.offers[0].clone()
         });
-        set_coding_round(&follower.store, is_on, START_MS).unwrap();
+        if is_on {
+            follower = follower.with_coding_round();
+        }
         set_project_planned(&follower.store, is_on, START_MS).unwrap();
         let tasks = all_tasks(&follower);
         let first = |name| names(&tasks).iter().position(|it| *it == name).unwrap();
         assert!(first("interview") < first("drill") && first("drill") < first("exercise"));
         assert_eq!(first("exercise") < first("deep_dive"), is_on);
         assert_eq!(tasks.iter().any(|it| it.href == "project-1.html"), is_on);
+        let mut early = tasks[..first("deep_dive")].iter();
+        assert_eq!(early.any(|it| it.id == "exercise/track-4.4"), is_on);
     }
 }
 
@@ -112,8 +116,7 @@ fn the_coding_round_is_offered_whole_and_in_its_order() {
 
 #[test]
 fn a_passed_exercise_stays_checked_off_and_nothing_takes_its_place() {
-    let mut follower = Follower::after_path(40, 120);
-    set_coding_round(&follower.store, true, START_MS).unwrap();
+    let mut follower = Follower::after_path(40, 120).with_coding_round();
     let before = follower.look().today;
     let exercise = before
         .iter()
@@ -181,7 +184,7 @@ fn a_mock_interview_is_offered_until_it_is_done_and_again_before_the_real_one() 
         }
         assert_eq!(status(&follower, "mock"), Some(TaskStatus::Done));
         assert_eq!(
-            status(&follower, "speaking/1"),
+            status(&follower, "run-through"),
             Some(TaskStatus::Open),
             "a score is no spoken answer"
         );
@@ -224,7 +227,7 @@ fn a_challenge_from_an_interview_report_is_planned_until_it_is_passed() {
 #[test]
 fn a_deep_dive_that_was_read_under_its_old_address_stays_read() {
     let syllabus = Syllabus::for_bank(&BANK);
-    let moved = kvorum_lessons::internal::moved_sections().iter();
+    let moved = kvorum_course::moved_sections().iter();
     let moved = BTreeSet::from_iter(moved.map(|it| section_id(&it.from)));
     let is_renamed = |id: &&String| syllabus.deep_dive(id).is_some_and(|it| it.id != **id);
     let old = moved.iter().find(is_renamed).unwrap();

@@ -1,32 +1,32 @@
-//! A simulated learner who does the plan's tasks, and gets two of three questions right.
+//! A simulated learner who does the plan's tasks, and gets two of three questions right. Half of their first answers
+//! to a card make every point, and so do three quarters of their repeats.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
+use kvorum::base::rng::Rng;
+use kvorum_quiz::cards::{Card, choose_cards, chosen_branch, finish_run_through, save_answer};
+use kvorum_quiz::challenges::{self, ChallengeAttempt};
 use kvorum_quiz::choose::{Chooser, QuestionPool};
-use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
-use kvorum_quiz::internal::drills::drill_attempt;
-use kvorum_quiz::internal::path::{PathProgress, Unit, find_question, mark_follow_up_asked};
-use kvorum_quiz::internal::path_plan::{Activity, PathPlan, Task};
-use kvorum_quiz::internal::syllabus::prompts_to_practice;
+use kvorum_quiz::drills::drill_attempt;
+use kvorum_quiz::exercise::{ExerciseOutline, available_exercises};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
+use kvorum_quiz::path::{PathProgress, Unit, mark_follow_up_asked};
+use kvorum_quiz::path_plan::{Activity, PathPlan, Task};
 use kvorum_quiz::plan::Offer;
-use kvorum_quiz::speak::{self, SpokenMark};
 use kvorum_quiz::store::InterviewPlan;
 use kvorum_quiz::typed::at_utc_offset;
 use kvorum_quiz::{
-    Attempt, AttemptKind, Bank, Circumstances, MemoryStudyStore, Prompt, Question, StudyStore,
-    mock_completed,
+    Attempt, AttemptKind, Bank, Circumstances, MemoryStudyStore, Question, StudyStore,
+    mock_completed, set_coding_round,
 };
 
 /// 2026-11-28 at 12:00 UTC.
 pub const START_MS: i64 = 1_795_867_200_000;
 const HOUR_MS: i64 = 3_600_000;
 
-pub static BANK: LazyLock<Bank> =
-    LazyLock::new(|| kvorum_lessons::internal::course_bank().unwrap());
-static PROMPTS: LazyLock<Vec<Prompt>> = LazyLock::new(|| Prompt::embedded().unwrap());
+pub static BANK: LazyLock<Bank> = LazyLock::new(|| kvorum_course::course_bank().unwrap());
 
 pub struct Follower {
     pub store: MemoryStudyStore,
@@ -38,8 +38,9 @@ pub struct Follower {
     spent: BTreeMap<u8, u32>,
     /// The tasks that were completed, each with its day.
     pub done: Vec<(i64, Task)>,
-    /// The anchors of the prompts that were answered aloud.
-    pub spoken: Vec<String>,
+    /// The days on which each card was answered, by its name.
+    pub spoken: BTreeMap<String, BTreeSet<i64>>,
+    pub rng: Rng,
 }
 
 pub fn names<'t>(tasks: impl IntoIterator<Item = &'t Task>) -> Vec<&'static str> {
@@ -58,6 +59,8 @@ impl Follower {
             name: format!("{lesson}.1"),
             minutes: 25,
             is_begun: false,
+            is_coding_round: false,
+            is_timed_round: false,
             command: format!("kvorum exercise watch {lesson}.1"),
         });
         Self {
@@ -68,7 +71,8 @@ impl Follower {
             answers: 0,
             spent: BTreeMap::new(),
             done: Vec::new(),
-            spoken: Vec::new(),
+            spoken: BTreeMap::new(),
+            rng: Rng::from_seed(1),
         }
     }
 
@@ -78,15 +82,43 @@ impl Follower {
         follower
     }
 
-    /// Creates a learner who read every lesson and did a mock interview on the day before the plan starts.
+    /// Creates a learner who read every lesson, and did the drawing and a mock interview on the day before the plan starts.
     pub fn after_path(days: i64, minutes: u32) -> Self {
         let follower = Self::new(days, minutes);
         let at_ms = START_MS - DAY_MS;
         let lessons = (1..=10).map(|lesson| kvorum_quiz::lesson_read_attempt(lesson, at_ms));
-        for attempt in lessons.chain([mock_completed("kv", false, at_ms, at_ms + 1)]) {
+        let drawing = drill_attempt("cart", 8, at_ms + 1);
+        for attempt in lessons.chain([drawing, mock_completed("kv", false, at_ms, at_ms + 2)]) {
             follower.store.append(&attempt).unwrap();
         }
         follower
+    }
+
+    /// Adds the coding round's track to the plan.
+    pub fn with_coding_round(mut self) -> Self {
+        let track = [
+            ("4.7", 45),
+            ("9.8", 45),
+            ("1.4", 45),
+            ("4.4", 25),
+            ("9.6", 90),
+        ];
+        let outlines = track.map(|(number, minutes)| ExerciseOutline {
+            id: format!("track-{number}"),
+            number: number.to_owned(),
+            title: "A store".to_owned(),
+            lesson: 4,
+            difficulty: 3,
+            minutes,
+            concepts: Vec::new(),
+            builds_on: Vec::new(),
+            is_coding_round: true,
+        });
+        let offers = available_exercises(&outlines, true, |_| false, |_| false);
+        self.offers.splice(..0, offers);
+        let at_ms = self.tick();
+        set_coding_round(&self.store, true, at_ms).unwrap();
+        self
     }
 
     pub fn choose(&mut self, days: i64, minutes: u32) {
@@ -179,13 +211,14 @@ impl Follower {
             Activity::Review => self.take_quiz(QuestionPool::Review, task),
             Activity::Practice => self.take_quiz(QuestionPool::Practice, task),
             Activity::Exam => self.take_quiz(QuestionPool::Exam, task),
-            Activity::Speaking => self.speak(lesson),
+            Activity::Cards => self.review_cards(task.count as usize),
+            Activity::RunThrough => self.rehearse(),
             Activity::Drawing => self.save(drill_attempt("cart", lesson, at_ms)),
             Activity::Mock => self.save(mock_completed("kv", false, at_ms, at_ms)),
             Activity::InterviewDrill => self.save(mock_completed("kv", true, at_ms, at_ms)),
             Activity::Reading(_) | Activity::DeepDive => task.leave(&self.store, at_ms).unwrap(),
             Activity::Challenge(challenge) => self.pass(&challenge.id, lesson),
-            Activity::Exercise => self.code(task),
+            Activity::Exercise | Activity::Sitting => self.code(task),
         }
         self.done
             .push(((self.now_ms - START_MS) / DAY_MS, task.clone()));
@@ -208,8 +241,9 @@ impl Follower {
         }
         let at_ms = self.tick();
         mark_follow_up_asked(&self.store, unit, at_ms).unwrap();
-        for id in &unit.questions[..2] {
-            self.answer(find_question(&BANK, id).unwrap());
+        self.answer(unit.find_follow_up(&BANK).unwrap());
+        for card in unit.required_cards() {
+            self.speak(card);
         }
     }
 
@@ -238,16 +272,37 @@ impl Follower {
         }
     }
 
-    fn speak(&mut self, lesson: u8) {
-        let (store, at_ms) = (&self.store, self.now_ms);
-        let prompts = prompts_to_practice(&PROMPTS, &BANK, store, Some(lesson), 1).unwrap();
-        let prompt = speak::choose(&prompts, store, Some(lesson), 1, at_ms).unwrap()[0].prompt;
+    /// Answers `card` with only its first `count` points.
+    pub fn say(&mut self, card: &Card, count: usize) {
         let circumstances = Circumstances {
-            at_ms,
+            at_ms: self.tick(),
             ..Circumstances::default()
         };
-        speak::save_score(store, prompt, SpokenMark::Good, &circumstances).unwrap();
-        self.spoken.push(prompt.anchor.clone());
+        let said = (1..=count).collect();
+        self.in_zone(|| save_answer(&self.store, card, &said, &circumstances).unwrap());
+        let days = self.spoken.entry(card.name.clone()).or_default();
+        days.insert((self.now_ms - START_MS) / DAY_MS);
+    }
+
+    fn speak(&mut self, card: &Card) {
+        let is_repeat = self.spoken.contains_key(&card.name);
+        let is_complete = self.rng.chance(if is_repeat { 0.75 } else { 0.5 });
+        self.say(card, card.points.len() - usize::from(!is_complete));
+    }
+
+    fn review_cards(&mut self, count: usize) {
+        let picks = self.in_zone(|| choose_cards(&self.store, &BANK, None, count, self.now_ms));
+        for pick in picks.unwrap() {
+            self.speak(pick.card);
+        }
+    }
+
+    fn rehearse(&mut self) {
+        let branch = chosen_branch(&self.store).unwrap();
+        for card in self.progress().run_through(branch).cards {
+            self.speak(card);
+        }
+        finish_run_through(&self.store, self.now_ms).unwrap();
     }
 
     fn code(&mut self, task: &Task) {
@@ -263,7 +318,7 @@ impl Follower {
             ..Attempt::new(AttemptKind::Exercise, offer.item, offer.lesson, 0)
         });
         self.offers[at].is_begun = true;
-        if !task.is_split {
+        if !task.is_split && !offer.is_timed_round {
             self.offers.remove(at);
         }
     }

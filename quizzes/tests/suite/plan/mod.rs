@@ -1,8 +1,11 @@
 //! Tests the study plan, with learners who follow it.
 
+mod cards;
 mod day;
 mod depth;
 mod follower;
-mod forecast;
+mod practice;
 mod promises;
-mod released;
+mod rehearsal;
+mod sittings;
+mod stored;

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use kvorum::base::rng::Rng;
 use kvorum_quiz::design_challenges::challenge_outlines;
-use kvorum_quiz::internal::path::{Unit, units};
-use kvorum_quiz::internal::path_plan::{
+use kvorum_quiz::path::{Unit, units};
+use kvorum_quiz::path_plan::{
     Activity, PathPlan, Task, TaskKind, leave_task, next_task, set_short_path, total_minutes,
 };
-use kvorum_quiz::internal::{PlanLevel, set_plan_level};
+use kvorum_quiz::{PlanLevel, set_plan_level};
 use kvorum_quiz::{set_coding_round, set_project_planned};
 
 use super::follower::{BANK, Follower, START_MS, names};
@@ -50,7 +50,7 @@ fn review_minutes(tasks: &[Task]) -> u32 {
     total_minutes(
         tasks
             .iter()
-            .filter(|it| matches!(it.activity, Activity::Review | Activity::Speaking)),
+            .filter(|it| matches!(it.activity, Activity::Review | Activity::Cards)),
     )
 }
 
@@ -62,14 +62,18 @@ fn fits(tasks: &[Task], minutes: u32) -> bool {
         minutes
     };
     total_minutes(tasks) <= most
-        && 3 * review_minutes(tasks) <= minutes
+        && (5 * review_minutes(tasks) <= minutes)
         && tasks.iter().all(|it| it.minutes > 0)
 }
 
 #[test]
 fn every_plan_keeps_its_promises() {
-    let (all, short) = (minutes_of(|_| true), minutes_of(|it| it.is_short) + 5);
-    let short_first = [numbers(|it| it.is_short), numbers(|it| !it.is_short)].concat();
+    let (all, short) = (minutes_of(|_| true), minutes_of(|it| it.is_short) + 9);
+    let is_core = |it: &Unit| it.is_short || [3, 27, 28].contains(&it.number);
+    let next = [9, 14, 29, 30];
+    let rest = numbers(|it| !is_core(it) && !next.contains(&it.number));
+    let core_first = [&numbers(is_core), &next[..], &rest].concat();
+    let short_first = [&numbers(|it| it.is_short), &[3, 27, 28][..], &next, &rest].concat();
     let horizons = (0..=30_u32).chain([45, 60, 120, 400]);
     let sizes = Vec::from_iter(match is_exhaustive() {
         true => (1..=130).collect(),
@@ -89,11 +93,11 @@ fn every_plan_keeps_its_promises() {
             names(before.iter().copied()),
         );
         let (drawings, mocks) = (days_with(&plan, "drawing"), days_with(&plan, "interview"));
-        // The time for units if the last day is kept for the mock interview, and each drawing takes five minutes.
-        let room = (days.saturating_sub(1) * minutes).saturating_sub(15);
+        // The time for units if the last day is kept for the mock interview, and the drawing takes five minutes.
+        let room = (days.saturating_sub(1) * minutes).saturating_sub(5);
         let last_unit = activities.iter().rposition(|it| *it == "unit");
         let is_routine =
-            |name: &&str| ["unit", "review", "speaking", "drawing", "overview"].contains(name);
+            |name: &&str| ["unit", "review", "speaking", "drawing", "run_through"].contains(name);
         let promises = [
             (
                 "a day for each date",
@@ -107,20 +111,31 @@ fn every_plan_keeps_its_promises() {
             ),
             (
                 "short path first",
-                !plan.is_short_first || short_first.starts_with(&played),
+                !plan.is_short_first
+                    || short_first.starts_with(&played)
+                    || core_first.starts_with(&played) && played.len() >= 15,
             ),
             ("short path", days * minutes < short || played.len() >= 12),
             (
-                "overview",
-                days * minutes < short || activities.contains(&"overview") == plan.is_short_first,
+                "run-through",
+                days * minutes < short || minutes < 12 || activities.contains(&"run_through"),
             ),
             (
-                "drawings",
-                room < short || days < 4 || minutes < 5 || drawings.len() >= 3,
+                "run-through before the mock",
+                plan.days().all(|tasks| {
+                    let mock = names(tasks).iter().position(|it| *it == "interview");
+                    mock.is_none_or(|at| at > 0 && names(tasks)[at - 1] == "run_through")
+                }),
             ),
             (
-                "spaced drawings",
-                days < 12 || minutes < 15 || drawings.windows(2).all(|it| it[1] - it[0] >= 2),
+                "one drawing",
+                drawings.len() == 1 || drawings.is_empty() && (room < all + 5 || minutes < 5),
+            ),
+            (
+                "only units and depth are split",
+                plan.days().flatten().all(|it| {
+                    !it.is_split || it.unit().is_some() || !is_routine(&it.activity.name())
+                }),
             ),
             (
                 "mock interview",
@@ -146,7 +161,7 @@ fn every_plan_keeps_its_promises() {
                 room < 2 * all
                     || minutes < 10
                     || days < 3
-                    || names(&plan.later_days[0]).contains(&"review"),
+                    || ["review", "run_through"].contains(&names(&plan.later_days[0])[0]),
             ),
         ];
         let broken = promises.iter().filter(|(_, is_kept)| !is_kept);
@@ -200,15 +215,10 @@ fn two_weeks_of_half_hours_have_all_challenges_and_a_mock_interview_on_one_longe
             mocks.len() == 1 && mocks.last() >= follower.days_with("unit").last(),
             "{mocks:?}"
         );
-        assert!(
-            drawings.len() >= 3 && drawings.windows(2).all(|it| it[1] - it[0] >= 2),
-            "{drawings:?}"
-        );
-        assert!(
-            follower.days_with("review").len() >= 10,
-            "{:?}",
-            follower.days_with("review")
-        );
+        assert_eq!(drawings.len(), 1, "{drawings:?}");
+        let reviews = ["review", "speaking", "run_through"].map(|it| follower.days_with(it));
+        let days = BTreeSet::from_iter(reviews.concat());
+        assert!(days.len() >= 12, "{days:?}");
     }
 }
 
@@ -227,7 +237,7 @@ fn reviews_shrink_so_that_the_path_fits() {
     };
     let needed = i64::from((minutes_of(|it| it.number > 10) + 15).div_ceil(30)) + 1;
     let [tight, roomy] = [8 + needed, 60].map(review);
-    assert!(tight <= 3 && roomy == 10, "{tight} and {roomy}");
+    assert!(tight <= 3 && roomy == 6, "{tight} and {roomy}");
 }
 
 #[test]
@@ -253,7 +263,7 @@ fn a_learner_who_follows_any_plan_finishes_the_path_and_each_day() {
             .iter()
             .filter_map(|(_, task)| Some(task.unit()?.number));
         assert_eq!(Vec::from_iter(played), numbers(|_| true), "{told}");
-        assert!(follower.days_with("drawing").len() >= 3, "{told}");
+        assert_eq!(follower.days_with("drawing").len(), 1, "{told}");
         assert!(!follower.days_with("interview").is_empty(), "{told}");
     }
 }
@@ -299,7 +309,7 @@ fn continue_alone_leads_through_every_unit_to_the_mock_interview() {
                 "review",
                 "speaking",
                 "drawing",
-                "overview",
+                "run_through",
                 "sheet",
                 "interview",
             ];
@@ -320,7 +330,7 @@ fn continue_alone_leads_through_every_unit_to_the_mock_interview() {
 }
 
 #[test]
-fn two_hours_are_the_twelve_short_units_and_then_the_overview() {
+fn two_hours_are_the_twelve_short_units_and_then_a_run_through() {
     for mut follower in [
         Follower::without_date(),
         Follower::new(1, 30),
@@ -329,7 +339,7 @@ fn two_hours_are_the_twelve_short_units_and_then_the_overview() {
         set_short_path(&follower.store, true, START_MS).unwrap();
         let plan = follower.look();
         assert_eq!(finished(&plan.today), numbers(|it| it.is_short));
-        assert_eq!(names(&plan.today)[11..], ["unit", "overview"]);
+        assert_eq!(names(&plan.today)[11..], ["unit", "run_through"]);
         assert_eq!(plan.minutes_left(), total_minutes(&plan.today));
         assert!((110..=140).contains(&total_minutes(&plan.today)));
         follower.finish_day(0);
@@ -379,41 +389,9 @@ fn missed_days_put_the_short_path_first() {
     );
     assert_eq!(
         (
-            follower.days_with("overview").len(),
+            follower.days_with("run_through"),
             follower.days_with("interview")
         ),
-        (1, vec![13])
+        (vec![13], vec![13])
     );
-}
-
-#[test]
-fn each_finished_chapter_gets_its_spoken_answer_and_again_when_it_is_due() {
-    let mut follower = Follower::new(40, 45);
-    (0..20).for_each(|day| follower.finish_day(day));
-    for lesson in 1..=10 {
-        let days = |name| {
-            let done = follower
-                .done
-                .iter()
-                .filter(|it| it.1.activity.name() == name && it.1.lesson == Some(lesson));
-            Vec::from_iter(done.map(|it| it.0))
-        };
-        let (spoken, end) = (days("speaking"), *days("unit").last().unwrap());
-        assert!(
-            (end + 1..=end + 2).contains(&spoken[0]),
-            "lesson {lesson}: {end}, {spoken:?}"
-        );
-        assert!(
-            (2..=4).contains(&spoken.len()) && spoken[1] - spoken[0] >= 2,
-            "lesson {lesson}: {spoken:?}"
-        );
-        let first = follower
-            .spoken
-            .iter()
-            .find(|it| it.starts_with(&format!("{lesson:02}-")));
-        assert!(
-            lesson == 10 || first.unwrap().ends_with("#a-60-second-answer"),
-            "{first:?}"
-        );
-    }
 }

@@ -1,63 +1,36 @@
-//! Checks the plan's released types, and the records of earlier releases.
+//! Checks how the plan reads its marks, and the records of earlier releases.
 
-use kvorum_quiz::internal::path::units;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{DailyPlan, ReadingLength, StudyKind, mark_reading_task_done, render_plan};
+use kvorum_quiz::path::{mark_unit_read, units};
 use kvorum_quiz::{Attempt, AttemptKind, StudyStore, lesson_read_attempt};
 
-use super::follower::{BANK, Follower, START_MS, ids};
-
-fn daily(follower: &Follower) -> DailyPlan {
-    let saved = follower.store.plan().unwrap().unwrap();
-    let (date, now_ms) = (Some(saved.interview_ms), follower.now_ms);
-    let gather = || {
-        DailyPlan::from_store(
-            &follower.store,
-            &BANK,
-            date,
-            saved.minutes,
-            now_ms,
-            &follower.offers,
-        )
-    };
-    follower.in_zone(gather).unwrap()
-}
+use super::follower::{Follower, START_MS, ids, names};
 
 #[test]
-fn a_program_that_checks_off_each_reading_completes_the_plan() {
+fn checking_off_each_unit_and_reading_completes_the_plan() {
     let mut follower = Follower::new(21, 60);
-    let first = daily(&follower).plan;
-    assert_eq!(first.lessons, Vec::from_iter(1..=10));
-    assert!(first.on_the_day_with > first.on_the_day_without + 0.05);
-    assert_eq!(first.next_step(), follower.look().next_step());
-    assert!(render_plan(&first, 80, false).contains("do unit 1, Requirements"));
-    let (mut percent, mut kinds) = (0, Vec::new());
+    let (mut minutes_left, mut kinds) = (follower.look().minutes_left(), Vec::new());
     for day in 0..=21 {
         follower.go_to(day);
-        for (block, task) in daily(&follower)
-            .plan
-            .today
-            .iter()
-            .zip(follower.look().today)
-        {
-            match block.is_reading() {
-                true => mark_reading_task_done(&follower.store, block, follower.now_ms).unwrap(),
-                false => follower.complete(&task),
+        let today = follower.look().today;
+        for task in &today {
+            match task.unit() {
+                Some(unit) => mark_unit_read(&follower.store, unit, follower.now_ms).unwrap(),
+                None => follower.complete(task),
             }
-            kinds.push(block.work);
         }
-        let after = daily(&follower);
-        assert_eq!(after.plan.next(), None, "day {day}");
+        kinds.extend(names(&today));
+        let after = follower.look();
+        assert!(after.is_day_done(), "day {day}");
         assert!(
-            percent == 100 || after.completion.percent_gained_today() > 0,
+            minutes_left == 0 || after.minutes_left() < minutes_left,
             "day {day}"
         );
-        percent += after.completion.percent_gained_today();
-        assert_eq!(after.completion.percent(), percent);
+        minutes_left = after.minutes_left();
     }
-    assert_eq!(percent, 100);
-    for kind in [StudyKind::Reading, StudyKind::ModelAnswer, StudyKind::Sheet] {
-        assert!(kinds.contains(&kind), "{kind:?}");
+    assert_eq!(minutes_left, 0);
+    for kind in ["unit", "model_answer", "sheet"] {
+        assert!(kinds.contains(&kind), "{kind}");
     }
 }
 
@@ -68,9 +41,10 @@ fn lessons_that_were_read_in_an_earlier_release_keep_their_credit() {
         let read = lesson_read_attempt(lesson, START_MS - DAY_MS);
         follower.store.append(&read).unwrap();
     }
-    let percent = daily(&follower).completion.percent();
-    assert!((70..90).contains(&percent), "{percent}");
+    let later = units().iter().filter(|unit| unit.lesson > 8);
+    let minutes_left: u32 = later.map(|unit| unit.minutes).sum();
     let plan = follower.look();
+    assert_eq!(plan.minutes_left(), minutes_left);
     assert!(
         plan.days()
             .flatten()
@@ -79,8 +53,8 @@ fn lessons_that_were_read_in_an_earlier_release_keep_their_credit() {
     );
     follower.go_to(11);
     assert_eq!(
-        daily(&follower).completion.percent(),
-        percent,
+        follower.look().minutes_left(),
+        minutes_left,
         "missed days change nothing"
     );
 }
@@ -117,14 +91,4 @@ fn a_plan_that_an_earlier_release_saved_keeps_its_time_zone() {
             "{today:?}"
         );
     }
-}
-
-#[test]
-fn a_lessons_released_length_is_the_time_of_its_units() {
-    let lessons = (1..=10).map(|lesson| ReadingLength::essentials(lesson).minutes());
-    assert_eq!(
-        lessons.sum::<u32>(),
-        units().iter().map(|it| it.minutes).sum::<u32>()
-    );
-    assert!(ReadingLength::essentials(11).minutes() > 0);
 }

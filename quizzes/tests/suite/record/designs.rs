@@ -1,7 +1,7 @@
 //! Tests the saved designs and the challenge attempts, in both stores.
 
-use kvorum_quiz::internal::challenges::{self, ChallengeAttempt};
-use kvorum_quiz::internal::designs::{
+use kvorum_quiz::challenges::{self, ChallengeAttempt};
+use kvorum_quiz::designs::{
     self, DESIGN_BYTES_MAX, DESIGN_NAME_CHARS_MAX, DESIGNS_MAX, DesignError, SaveMode,
 };
 use kvorum_quiz::learner::memory::DAY_MS;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::{StudyPlan, render_plan};
+use kvorum_quiz::path_plan::PathPlan;
 use kvorum_quiz::record::{AT_MS_MAX, InterviewPlan, Reset};
 use kvorum_quiz::{Attempt, AttemptKind, Record, RecordError};
 use proptest::prelude::*;
@@ -376,10 +376,10 @@ fn extreme_timestamps_do_not_break_progress_or_planning() {
     for now_ms in [0, DAY_MS, AT_MS_MAX] {
         let text = kvorum_quiz::render_progress(&record, &bank, now_ms, 80, false).unwrap();
         assert!(text.contains("0 of 30 learned"), "{text}");
-        let interview_ms = record.plan().unwrap().map(|plan| plan.interview_ms);
-        let outlook = StudyPlan::gather(&record, &bank, interview_ms, 20, now_ms, &[]).unwrap();
-        let text = render_plan(&outlook, 80, false);
-        assert!(text.contains("Next: "), "{text}");
+        let plan = PathPlan::load(&record, &bank, now_ms, &[]).unwrap();
+        let text = plan.render(80, false);
+        assert!(text.contains("20 minutes per day"), "{text}");
+        assert!(plan.next_step().command.starts_with("kvorum"));
     }
 }
 

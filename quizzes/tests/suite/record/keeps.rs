@@ -139,7 +139,7 @@ fn sql_statements_cannot_update_or_delete_answers() {
         "DELETE FROM attempt",
         "INSERT OR REPLACE INTO attempt SELECT id, at_ms, kind, 'forged', revision, lesson, seed, answer,
              is_right, elapsed_ms, hints, confidence,
-             misconceptions, difficulty, guess, forecast, exam FROM attempt",
+             misconceptions, difficulty, guess, forecast, exam, missed FROM attempt",
         "UPDATE plan SET minutes = 1",
         "DELETE FROM reset_mark",
     ] {

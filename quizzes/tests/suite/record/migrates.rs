@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use kvorum_quiz::{Attempt, AttemptKind, Record};
+use kvorum_quiz::path::PathProgress;
+use kvorum_quiz::{Attempt, AttemptKind, Bank, Record};
 use tempfile::TempDir;
 
 use super::{all, exported};
@@ -35,6 +36,10 @@ const RELEASE_53F1C7C: &[u8] = include_bytes!("../../fixtures/record-53f1c7c.sql
 
 /// The output of that release's `kvorum progress export`.
 const RELEASE_53F1C7C_LINES: &str = include_str!("../../fixtures/record-53f1c7c.jsonl");
+
+/// Written by release 18a8fc54, which imported two or more right answers for each unit, and then showed "30 of 30 learned".
+/// Wherever a unit has questions that it no longer asks, those are its latest answers.
+const RELEASE_18A8FC54: &[u8] = include_bytes!("../../fixtures/record-18a8fc54.sqlite");
 
 fn in_v1(at_ms: i64) -> Attempt {
     let item = "0c2d8d1e-8f0b-4b3e-9f5e-2f6f0a1b7c11";
@@ -140,6 +145,15 @@ fn a_progress_database_of_release_53f1c7c_opens_complete_and_accepts_answers() {
 }
 
 #[test]
+fn every_unit_that_release_18a8fc54_counted_as_learned_still_is() {
+    let (_folder, path) = placed(RELEASE_18A8FC54, 3);
+    let record = Record::open(&path).unwrap();
+    let now_ms = all(&record).last().unwrap().at_ms;
+    let progress = PathProgress::load(&record, &Bank::embedded().unwrap(), now_ms).unwrap();
+    assert_eq!(progress.learned_count(), 30);
+}
+
+#[test]
 fn a_migrated_database_has_the_same_schema_as_a_new_one() {
     let folder = TempDir::new().unwrap();
     let climbed = folder.path().join("climbed.sqlite");
@@ -153,10 +167,17 @@ fn a_migrated_database_has_the_same_schema_as_a_new_one() {
         let rows = select.query_map([], |row| row.get(0)).unwrap();
         rows.collect::<Result<_, _>>().unwrap()
     };
-    for older in [V1, V2, V3, RELEASE_53F1C7C] {
+    for older in [V1, V2, V3, RELEASE_53F1C7C, RELEASE_18A8FC54] {
         fs::write(&climbed, older).unwrap();
         assert_eq!(schema(&climbed), schema(&fresh));
     }
+}
+
+#[test]
+fn answers_are_salvaged_from_a_database_that_was_never_migrated() {
+    let (folder, path) = placed(RELEASE_53F1C7C, 3);
+    let next = Record::open(&folder.path().join("next.sqlite")).unwrap();
+    assert_eq!(next.salvage(&path).unwrap(), 10);
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod designs;
 mod follows;
 mod keeps;
 mod migrates;
+mod plans;
 #[cfg(unix)]
 mod processes;
 mod refuses;

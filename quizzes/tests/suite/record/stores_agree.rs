@@ -1,15 +1,17 @@
 //! The database and the browser's in-memory store give the same results for the same history.
 
 use kvorum::base::rng::Rng;
+use kvorum_quiz::cards::{cards, choose_cards};
 use kvorum_quiz::choose::{Chooser, QuestionPool};
-use kvorum_quiz::internal::work::{PlannedReset, WorkItems, export_work};
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::plan::StudyPlan;
+use kvorum_quiz::path::{ProgressReport, units};
+use kvorum_quiz::path_plan::PathPlan;
 use kvorum_quiz::store::{InterviewPlan, ParsedExport, Reset, export_lines};
+use kvorum_quiz::work::{PlannedReset, WorkItems, export_work};
 use kvorum_quiz::{
-    Attempt, AttemptKind, Bank, MemoryStudyStore, Progress, Prompt, Readiness, StudyStore,
-    finished_lessons, mark_lesson_read, regrade_as_correct, speak,
+    Attempt, AttemptKind, Bank, MemoryStudyStore, StudyStore, finished_lessons, mark_lesson_read,
+    regrade_as_correct,
 };
 use serde_json::{Value, json};
 
@@ -35,17 +37,16 @@ fn seeds() -> std::ops::Range<u64> {
 /// answers are dated before the previous one.
 fn study(store: &dyn StudyStore, bank: &Bank, seed: u64, is_clock_unsteady: bool) {
     let mut rng = Rng::from_seed(seed);
-    let prompts = Prompt::embedded().unwrap();
     let mut saved = Vec::new();
     for step in 0..STEPS {
         let back_ms = i64::from(is_clock_unsteady && rng.chance(0.1)) * (2 * DAY_MS + 1);
         let at_ms = START_MS + step * (END_MS - START_MS) / STEPS - back_ms;
         let question = &bank.questions()[7 * rng.index(bank.questions().len() / 7)];
         let (lesson, right) = (question.lesson, rng.chance(0.6));
-        let prompt = &prompts[rng.index(prompts.len())];
+        let card = &cards()[rng.index(cards().len())];
         let (kind, item, lesson) = match rng.below(20) {
             0 => (AttemptKind::Exercise, format!("exercise-{lesson}"), lesson),
-            1 => (AttemptKind::Mock, prompt.id.to_string(), prompt.lesson),
+            1 => (AttemptKind::Mock, card.id.to_string(), card.lesson),
             2 => (AttemptKind::Mock, format!("interview/cart/{lesson}"), 10),
             3 => (AttemptKind::Poll, format!("lab/{lesson}.kv#get"), lesson),
             4 => {
@@ -86,10 +87,18 @@ fn study(store: &dyn StudyStore, bank: &Bank, seed: u64, is_clock_unsteady: bool
     }
 }
 
+/// Returns the estimated probability that the learner knows each question.
+fn knowledge(store: &dyn StudyStore, bank: &Bank) -> Vec<f64> {
+    let (learner, questions) = (store.learner().unwrap(), bank.questions().iter());
+    Vec::from_iter(questions.map(|it| learner.probability_known(it, END_MS)))
+}
+
 /// Returns everything that the learner sees. The calibration is rounded, because the stores add it up differently.
 fn told(store: &dyn StudyStore, bank: &Bank) -> Value {
-    let mut progress = Progress::gather(store, bank, END_MS).unwrap();
-    for bucket in &mut progress.calibration {
+    let progress = ProgressReport::load(store, bank, END_MS).unwrap();
+    let plan = PathPlan::load(store, bank, END_MS, &[]).unwrap();
+    let mut calibration = store.calibration().unwrap();
+    for bucket in &mut calibration {
         bucket.foretold = (bucket.foretold * 1e9).round();
     }
     let next = [
@@ -103,13 +112,18 @@ fn told(store: &dyn StudyStore, bank: &Bank) -> Value {
             .next(END_MS)
             .map(|pick| (pick.question.id, pick.reason))
     });
-    let prompts = Prompt::embedded().unwrap();
-    let spoken = speak::choose(&prompts, store, None, 5, END_MS).unwrap();
+    let spoken = choose_cards(store, bank, None, 5, END_MS).unwrap();
     json!({
-        "progress": progress,
-        "plan": StudyPlan::current(store, bank, END_MS, &[]).unwrap(),
+        "figure": progress.figure.to_string(),
+        "units": Vec::from_iter(units().iter().map(|unit| progress.path.status(unit))),
+        "lessons": progress.lessons,
+        "history": progress.history,
+        "weak": progress.weak,
+        "calibration": calibration,
+        "knowledge": knowledge(store, bank),
+        "plan": plan.render(80, false),
         "next": next,
-        "prompts": Vec::from_iter(spoken.iter().map(|pick| pick.prompt.id)),
+        "cards": Vec::from_iter(spoken.iter().map(|pick| pick.card.id)),
         "finished": finished_lessons(store).unwrap(),
     })
 }
@@ -122,7 +136,7 @@ fn text(store: &dyn StudyStore) -> String {
 }
 
 #[test]
-fn the_same_history_gives_the_same_readiness_plan_and_next_question() {
+fn the_same_history_gives_the_same_progress_plan_and_next_question() {
     let bank = Bank::embedded().unwrap();
     for seed in seeds() {
         let ((_folder, record), memory) = (fresh(), MemoryStudyStore::default());
@@ -138,17 +152,18 @@ fn the_same_history_gives_the_same_readiness_plan_and_next_question() {
 }
 
 #[test]
-fn an_export_from_either_store_gives_the_other_the_same_readiness() {
+fn an_export_from_either_store_gives_the_other_the_same_progress() {
     let bank = Bank::embedded().unwrap();
-    let readiness = |store: &dyn StudyStore| {
-        Readiness::for_learner(&store.learner().unwrap(), &bank, None, END_MS)
-    };
     for seed in seeds() {
         let (browser, (_folder, record)) = (MemoryStudyStore::default(), fresh());
         study(&browser, &bank, seed, false);
-        assert_ne!(readiness(&browser), readiness(&record));
+        assert_ne!(knowledge(&browser, &bank), knowledge(&record, &bank));
         record.import(&mut text(&browser).as_bytes()).unwrap();
-        assert_eq!(readiness(&record), readiness(&browser), "SEED={seed}");
+        assert_eq!(
+            knowledge(&record, &bank),
+            knowledge(&browser, &bank),
+            "SEED={seed}"
+        );
 
         let other = MemoryStudyStore::default();
         let export = ParsedExport::parse(&super::exported(&record));

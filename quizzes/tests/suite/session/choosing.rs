@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use kvorum_quiz::choose::{Chooser, QuestionPool, recall_gain, recall_target_ms};
-use kvorum_quiz::internal::concepts::is_core;
+use kvorum_quiz::concepts::is_core;
 use kvorum_quiz::learner::Learner;
 use kvorum_quiz::learner::memory::DAY_MS;
 use kvorum_quiz::{Bank, Question};

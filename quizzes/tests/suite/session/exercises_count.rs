@@ -1,15 +1,15 @@
-//! Tests how exercise results affect the readiness estimate and the choice of quiz questions.
+//! Tests how exercise results affect the estimated ability and the choice of quiz questions.
 
 use kvorum_quiz::choose::{Chooser, ExerciseCall, QuestionPool};
 use kvorum_quiz::learner::Learner;
 use kvorum_quiz::learner::ability::Challenge;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::{Attempt, AttemptKind, Bank, Progress};
+use kvorum_quiz::{Attempt, AttemptKind, Bank};
 
 use super::desk::Desk;
 
 #[test]
-fn a_passed_exercise_raises_readiness_for_its_lesson() {
+fn a_passed_exercise_raises_the_ability_for_its_lesson() {
     let ready = |checks: &[(bool, u8, u32, bool)]| {
         let Desk { bank, record, .. } = Desk::new();
         for (at, &(right, difficulty, hints, exam)) in (1..).zip(checks) {
@@ -25,12 +25,18 @@ fn a_passed_exercise_raises_readiness_for_its_lesson() {
             };
             record.append(&check).unwrap();
         }
-        let progress = Progress::gather(&record, &bank, 9 * DAY_MS).unwrap();
+        let learner = record.learner().unwrap();
         assert!(
-            progress.calibration.is_empty(),
+            record.calibration().unwrap().is_empty(),
             "nothing is foretold of exercises"
         );
-        let share = |lesson: usize| progress.lessons[lesson - 1].readiness.share;
+        let share = |lesson| {
+            let questions = bank.lesson_questions(lesson);
+            let correct = questions
+                .iter()
+                .map(|it| learner.probability_correct(it, 9 * DAY_MS));
+            correct.sum::<f64>() / questions.len() as f64
+        };
         (share(2), share(3))
     };
     let (before, other) = ready(&[]);

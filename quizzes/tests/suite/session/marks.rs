@@ -58,7 +58,7 @@ fn proposed_and_self_assessed_scores_are_both_saved_and_the_latter_counts() {
     desk.record.export(&mut lines).unwrap();
     let other = Desk::new();
     let imported = other.record.import(&mut lines.as_slice()).unwrap();
-    assert_eq!(imported.answers, 2);
+    assert_eq!(imported.answers, 1, "a regrade is the same answer");
     assert!(
         other
             .record

@@ -1,12 +1,11 @@
 //! Checks that the placement test announces its length correctly, and that its result affects the path and the
-//! released estimate.
+//! estimated ability.
 
 use kvorum::base::rng::Rng;
 use kvorum_quiz::choose::next_placement;
-use kvorum_quiz::internal::path::{PathProgress, units};
 use kvorum_quiz::learner::Learner;
-use kvorum_quiz::plan::StudyPlan;
-use kvorum_quiz::{Bank, Mode, Progress, Readiness, SessionOptions};
+use kvorum_quiz::path::{PathProgress, units};
+use kvorum_quiz::{Bank, Mode, SessionOptions};
 
 use super::desk::{Desk, Player, options, right_line};
 
@@ -58,38 +57,10 @@ fn a_perfect_placement_test_ticks_off_the_short_path_and_shows_a_strong_learner(
     let path = PathProgress::load(&desk.record, &desk.bank, now_ms).unwrap();
     assert!(units().iter().all(|it| path.is_done(it) == it.is_short));
     assert_eq!(path.ready_count(), 0);
-    let plan = StudyPlan::current(&desk.record, &desk.bank, now_ms, &[]).unwrap();
-    println!(
-        "now {}, without {}, with {}",
-        plan.now, plan.on_the_day_without, plan.on_the_day_with
-    );
-    assert!(plan.now > 0.75, "{plan:#?}");
-    assert!(
-        plan.on_the_day_with > plan.on_the_day_without + 0.025,
-        "{plan:#?}"
-    );
-    let progress = Progress::gather(&desk.record, &desk.bank, now_ms).unwrap();
-    assert_eq!(
-        (progress.next, progress.readiness.share),
-        (plan.next_step(), plan.now)
-    );
-}
-
-/// The estimate corrects for depth and for the number of answers, which may cost a fraction of a point within a
-/// lesson that is already mastered. It must never undo a run of right answers.
-#[test]
-fn right_answers_never_lower_the_estimate_by_a_point() {
-    let bank = Bank::embedded().unwrap();
-    let bank = bank.without_staff_chapter();
-    let (mut learner, mut before) = (Learner::default(), 0.0);
-    let practice: Vec<_> = bank.questions().iter().filter(|one| !one.is_exam).collect();
-    for questions in practice.chunks(5) {
-        for question in questions {
-            learner.record_answer(question, true, 0, NOW_MS);
-        }
-        let share = Readiness::for_learner(&learner, &bank, None, NOW_MS).share;
-        assert!(share > before - 0.01, "{share} after {before}");
-        before = share.max(before);
-    }
-    assert!(before > 0.9, "{before}");
+    let (learner, questions) = (desk.record.learner().unwrap(), desk.bank.questions());
+    let correct = questions
+        .iter()
+        .map(|it| learner.probability_correct(it, now_ms));
+    let mean = correct.sum::<f64>() / questions.len() as f64;
+    assert!(mean > 0.75, "{mean}");
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use kvorum_quiz::path::ProgressReport;
 use kvorum_quiz::{
     AttemptKind, DrawnQuestion, Ending, Line, Lines, Mode, QuizError, SessionOptions, Terminal,
     render_progress,
@@ -521,14 +522,9 @@ fn progress_shows_both_exercises_and_quiz_answers() {
     assert!(text.ends_with("\n    kvorum\n"), "{text}");
     let coloured = render_progress(&desk.record, &desk.bank, NOW_MS, 80, true).unwrap();
     assert!(coloured.contains("\u{1b}[") && !text.contains('\u{1b}'));
-    let progress = kvorum_quiz::Progress::gather(&desk.record, &desk.bank, NOW_MS).unwrap();
-    let json = serde_json::to_value(&progress).unwrap();
-    let lessons = json["lessons"].as_array().unwrap();
-    let second = lessons.iter().find(|lesson| lesson["lesson"] == 2).unwrap();
-    assert_eq!(
-        (&second["known"], &second["exercises_passed"]),
-        (&5.into(), &1.into())
-    );
+    let progress = ProgressReport::load(&desk.record, &desk.bank, NOW_MS).unwrap();
+    let second = &progress.lessons[1];
+    assert_eq!((second.right, second.exercises_passed), (5, 1));
 }
 
 proptest! {

@@ -1,4 +1,4 @@
-//! Tests speaking practice: the choice of prompts, how a spoken answer ends, and what the progress database stores.
+//! Tests speaking practice: the choice of cards, how a spoken answer ends, and what the progress database stores.
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -6,11 +6,15 @@ use std::io;
 use std::rc::Rc;
 use std::time::Duration;
 
+use kvorum_quiz::cards::{
+    Branch, Card, CardRound, SpokenMark, cards, choose_cards, find_card, run_speaking, save_rating,
+    speaking_sheet,
+};
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::speak::{SpokenMark, choose, save_score};
+use kvorum_quiz::path::{mark_unit_read, units};
 use kvorum_quiz::{
-    AttemptFilter, AttemptKind, Circumstances, Clock, Ending, Line, Lines, Prompt, SessionOptions,
-    Terminal, run_speaking, speaking_sheet,
+    AttemptFilter, AttemptKind, Bank, Circumstances, Clock, Ending, Line, Lines, SessionOptions,
+    Terminal,
 };
 
 use super::desk::Desk;
@@ -18,30 +22,34 @@ use super::desk::Desk;
 const START_MS: i64 = 1_000_000;
 const MINUTE: Duration = Duration::from_secs(60);
 
-/// A `Desk` fixture together with the built-in speaking prompts.
+/// A `Desk` fixture with the built-in bank.
 struct Lectern {
     desk: Desk,
-    prompts: Vec<Prompt>,
+    bank: Bank,
+    round: CardRound,
 }
 
 impl Lectern {
     fn new() -> Self {
-        let prompts = Prompt::embedded().unwrap_or_else(|error| panic!("{error}"));
-        let desk = Desk::new();
-        Self { desk, prompts }
+        Self {
+            desk: Desk::new(),
+            bank: Bank::embedded().unwrap(),
+            round: CardRound::Practice,
+        }
     }
 
-    fn chosen(&self, lesson: Option<u8>, count: usize, now_ms: i64) -> Vec<&Prompt> {
-        let picks = choose(&self.prompts, &self.desk.record, lesson, count, now_ms).unwrap();
-        picks.into_iter().map(|pick| pick.prompt).collect()
+    fn chosen(&self, lesson: Option<u8>, count: usize, now_ms: i64) -> Vec<&'static Card> {
+        let picks = choose_cards(&self.desk.record, &self.bank, lesson, count, now_ms).unwrap();
+        picks.into_iter().map(|pick| pick.card).collect()
     }
 
-    fn says(&self, prompt: &Prompt, said: SpokenMark, at_ms: i64) -> f32 {
+    fn says(&self, card: &Card, said: SpokenMark, at_ms: i64) -> u32 {
         let circumstances = Circumstances {
             at_ms,
             ..Circumstances::default()
         };
-        save_score(&self.desk.record, prompt, said, &circumstances).unwrap()
+        let saved = save_rating(&self.desk.record, card, said, &circumstances);
+        saved.unwrap().due_days
     }
 }
 
@@ -85,9 +93,9 @@ impl Speaker {
         run_speaking(
             self,
             &clock,
-            &lectern.prompts,
+            &lectern.bank,
             &lectern.desk.record,
-            MINUTE,
+            (lectern.round, MINUTE),
             options,
         )
         .unwrap()
@@ -145,20 +153,21 @@ fn options(count: usize) -> SessionOptions<'static> {
 #[test]
 fn a_spoken_answer_ends_on_enter_or_timeout_and_its_score_is_saved() {
     let lectern = Lectern::new();
-    let mut speaker = Speaker::new(&[(40, ""), (5, "g"), (90, "x"), (1, "h"), (2, "q")]);
+    let mut speaker = Speaker::new(&[(40, ""), (5, "g"), (90, "x"), (1, "h"), (2, "q"), (0, "")]);
     assert_eq!(speaker.speaks(&lectern, &options(3)), Ending::Stopped);
     let screen = &speaker.screen;
     for part in [
         "Kvorum speak: lesson 3, Replication, 3 questions",
         "Question 1 of 3  (lesson 3)",
         "You took 40 s.",
-        "A strong answer:",
-        "A weak answer: \"",
-        "Read more: lesson 3, Replication: \"",
-        "Type g for good, h for hard, a for again.",
-        "Saved. This question is due again in 2 days.",
+        "Which of these did you say?",
+        "You made every point.",
+        "Saved. This card is due in 2 days.",
         "Time is up.",
-        "2 answered aloud: 1 good, 1 hard, 0 again.",
+        "The points have the numbers 1 to ",
+        "see lesson 3, Replication: \"",
+        "Saved. This card is due tomorrow.",
+        "You answered 2, and made every point in 1.",
     ] {
         assert!(screen.contains(part), "no '{part}' in {screen}");
     }
@@ -201,9 +210,9 @@ fn plain_mode_announces_the_remaining_time() {
     };
     assert_eq!(speaker.speaks(&lectern, &plain), Ending::Done);
     assert!(speaker.screen.contains("30 seconds left.\n"));
-    assert!(speaker.screen.contains("Time is up.\n"));
+    assert!(speaker.screen.contains("Time is up."));
     assert!(speaker.screen.contains("Point 1: "));
-    assert!(speaker.screen.contains("Again 1: "));
+    assert!(speaker.screen.contains("Missed: "));
     assert!(speaker.bars.iter().all(String::is_empty));
 }
 
@@ -216,22 +225,22 @@ fn with_line_buffered_input_enter_ends_a_spoken_answer() {
     let ending = run_speaking(
         &mut lines,
         &clock,
-        &lectern.prompts,
+        &lectern.bank,
         &lectern.desk.record,
-        MINUTE,
+        (lectern.round, MINUTE),
         &options(1),
     );
     assert_eq!(ending.unwrap(), Ending::Done);
     let screen = String::from_utf8(screen).unwrap();
-    assert!(screen.contains("then press Enter"), "{screen}");
+    assert!(screen.contains("Then press Enter"), "{screen}");
     assert_eq!(lectern.desk.record.count().unwrap(), 1);
 }
 
 #[test]
-fn prompts_due_for_review_come_before_new_ones() {
+fn cards_due_for_review_come_before_new_ones() {
     let lectern = Lectern::new();
     let first = lectern.chosen(None, 3, START_MS);
-    assert!(first.iter().all(|prompt| prompt.lesson == 1), "{first:?}");
+    assert!(first.iter().all(|card| card.lesson == 1), "{first:?}");
     let [good, missed, hard] = first[..] else {
         panic!("three were asked for");
     };
@@ -239,10 +248,10 @@ fn prompts_due_for_review_come_before_new_ones() {
         lectern.says(good, SpokenMark::Good, START_MS)
             > lectern.says(hard, SpokenMark::Hard, START_MS)
     );
-    lectern.says(missed, SpokenMark::Again, START_MS);
-    let soon = lectern.chosen(None, 99, START_MS + 1000);
+    lectern.says(missed, SpokenMark::Again, START_MS - 1);
+    let soon = lectern.chosen(None, 999, START_MS + 1000);
     assert!(!soon[..9].contains(&good), "it is fresh, and comes last");
-    let in_course = lectern.prompts.iter().filter(|prompt| prompt.lesson <= 10);
+    let in_course = cards().iter().filter(|card| card.lesson <= 10);
     assert_eq!(soon.len(), in_course.count());
     let later = lectern.chosen(None, 4, START_MS + 10 * DAY_MS);
     assert_eq!(later[..3], [missed, hard, good]);
@@ -250,16 +259,16 @@ fn prompts_due_for_review_come_before_new_ones() {
 }
 
 #[test]
-fn prompts_alternate_between_started_lessons() {
+fn cards_alternate_between_started_lessons() {
     let lectern = Lectern::new();
     for lesson in [2, 5] {
-        let prompt = lectern.chosen(Some(lesson), 1, START_MS)[0];
-        lectern.says(prompt, SpokenMark::Good, START_MS);
+        let card = lectern.chosen(Some(lesson), 1, START_MS)[0];
+        lectern.says(card, SpokenMark::Good, START_MS);
     }
     let lessons: Vec<u8> = lectern
         .chosen(None, 4, START_MS)
         .iter()
-        .map(|prompt| prompt.lesson)
+        .map(|card| card.lesson)
         .collect();
     assert_eq!(lessons, [2, 5, 2, 5]);
 }
@@ -268,15 +277,84 @@ fn prompts_alternate_between_started_lessons() {
 fn piped_output_lists_questions_and_key_points_and_saves_nothing() {
     let lectern = Lectern::new();
     let sheet = speaking_sheet(
-        &lectern.prompts,
+        &lectern.bank,
         &lectern.desk.record,
+        lectern.round,
         &options(99),
         START_MS,
     )
     .unwrap();
-    let of_it = lectern.prompts.iter().filter(|prompt| prompt.lesson == 3);
+    let of_it = cards().iter().filter(|card| card.lesson == 3);
     assert_eq!(sheet.matches("A strong answer:").count(), of_it.count());
     assert!(sheet.starts_with("Question 1 of "));
     assert!(!sheet.contains("Why now"));
     assert_eq!(lectern.desk.record.count().unwrap(), 0);
+}
+
+#[test]
+fn a_typed_answer_stops_the_timer_and_only_its_ticks_are_saved() {
+    let lectern = Lectern::new();
+    let card = lectern.chosen(Some(3), 1, START_MS)[0];
+    // Neither the q nor the s of a sentence is a command.
+    let mut speaker = Speaker::new(&[
+        (5, "q"),
+        (200, "uorums secretly"),
+        (1, "w"),
+        (1, "9"),
+        (1, "1, 3"),
+    ]);
+    assert_eq!(speaker.speaks(&lectern, &options(1)), Ending::Done);
+    let screen = &speaker.screen;
+    assert!(
+        screen.contains("The whole answer") && !screen.contains("Time is up"),
+        "{screen}"
+    );
+    let saved = lectern
+        .desk
+        .record
+        .attempts(&AttemptFilter::default())
+        .unwrap();
+    let missed = card
+        .points
+        .iter()
+        .enumerate()
+        .filter(|(at, _)| ![0, 2].contains(at));
+    assert_eq!(
+        saved[0].attempt.missed,
+        Vec::from_iter(missed.map(|it| it.1.id.clone()))
+    );
+    assert!(saved.len() == 1 && !format!("{saved:?}").contains("secretly"));
+}
+
+#[test]
+fn the_run_through_draws_only_what_was_answered_and_dashes_a_miss() {
+    let mut lectern = Lectern::new();
+    lectern.round = CardRound::Interview(Branch::Dynamo);
+    let mut speaker = Speaker::new(&[]);
+    assert_eq!(speaker.speaks(&lectern, &options(1)), Ending::Done);
+    assert!(speaker.screen.contains("no questions yet"));
+
+    for number in [1, 15, 23] {
+        mark_unit_read(&lectern.desk.record, &units()[number - 1], START_MS).unwrap();
+    }
+    let mut speaker = Speaker::new(&[(1, ""), (1, "g"), (1, "s"), (0, ""), (1, ""), (1, "1 2 4")]);
+    assert_eq!(speaker.speaks(&lectern, &options(1)), Ending::Done);
+    let (asked, board) = speaker.screen.split_once("Your answer so far").unwrap();
+    let asked = Vec::from_iter(asked.split_whitespace()).join(" ");
+    let places = ["scope", "node", "repair"].map(|it| asked.find(&find_card(it).unwrap().ask));
+    assert!(places[0].is_some() && places.is_sorted(), "{asked}");
+    let sign = |words: &str| {
+        board
+            .lines()
+            .find(|it| it.contains(words))?
+            .trim()
+            .chars()
+            .next()
+    };
+    assert_eq!(
+        [sign("Read repair"), sign("Merkle"), sign("Memtable")],
+        [Some('✓'), Some('?'), None],
+        "{board}"
+    );
+    assert!(board.contains("You can say 1 of 3 answers."), "{board}");
 }

@@ -24,7 +24,7 @@ class Design:
     its ID or its label. ``Kind``, ``Claim`` and ``Example`` have constants for the names.
     """
 
-    # The drawing as its author wrote it, with its notes and other diagrams, until the design changes.
+    # The drawing as its author wrote it, with its groups and other diagrams, until the design changes.
     _source: str | None = None
 
     def __init__(self, text: str = "") -> None:
@@ -171,9 +171,10 @@ class Design:
         return decode(ReviewQuestions, self._ask("questions", {**(answers or {}), **named}))
 
     def review(self, answers: Mapping[str, Setting] | None = None, /, **named: Setting) -> DesignReview:
-        """Finds the worst failures, as in ``review({"path.get": "users,api,db"}, problem="kv", rate="20k")``.
+        """Finds the worst failures, as in ``review({"db.write": 2}, problem="kv", values="db", rate="20k")``.
 
-        A question without an answer gets its suggested one, and the review lists what it assumed.
+        A drawing gets no findings until each field of ``questions`` with ``is_required`` has an answer. Any other
+        field gets its suggested one, and the review lists what it assumed.
         """
         return decode(DesignReview, self._ask("review", {**(answers or {}), **named}))
 

@@ -132,9 +132,12 @@ class BoxSettings(TypedDict, total=False):
     diskrate: Setting
     durability: Setting
     election: Setting
+    evenzones: Setting
     eviction: Setting
+    failfast: Setting
     failure: Setting
     fencing: Setting
+    fsync: Setting
     gossip: Setting
     grace: Setting
     hardware: Setting

@@ -462,15 +462,20 @@ class AnswerField:
     """One value that a question asks for."""
 
     name: str
-    """The answer's name, such as `problem`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`."""
+    """The answer's name, such as `problem`, `values`, `rate`, `path.get`, `part.write-ahead-log` or `db.write`."""
     label: str
     """What the value means."""
     value: str
-    """The given answer, or else the suggested one. A path is a list of box IDs with commas, or `none`."""
+    """The given answer, or else the suggested one, or else empty. A path and `values` are lists of box IDs with
+    commas."""
     text: str
     """That answer in words."""
     is_stated: bool
-    """Whether an answer or a design file gave the value. A drawing and its notes only suggest one."""
+    """Whether an answer or a design file gave the value. A drawing only suggests one."""
+    is_required: bool
+    """Whether the review checks nothing until this value is stated."""
+    quotes: list[str]
+    """The drawing's labels that state the value. If they disagree, nothing is suggested."""
     choices: list[AnswerChoice]
     """The possible answers. For traffic these are only offers, and for a path they are the boxes."""
 
@@ -480,7 +485,8 @@ class DrawingQuestion:
     """One question about a drawing."""
 
     id: str
-    """`diagram`, `problem`, `kinds`, `replication`, `paths`, `waits`, `traffic`, `parts` or `details`."""
+    """`diagram`, `problem`, `kinds`, `values`, `replication`, `copies`, `quorums`, `paths`, `waits`, `traffic`,
+    `parts` or `details`."""
     text: str
     """The question."""
     fields: list[AnswerField]
@@ -576,8 +582,7 @@ class DesignReview:
     standard_questions: list[str]
     """The questions that an interviewer asks about any design for this problem."""
     is_confirmed: bool
-    """Whether the problem, the kinds, the replication, the rate and the data are confirmed. A design file confirms
-    them."""
+    """Whether the required answers, the kinds, the rate and the data are confirmed. A design file confirms them."""
 
 
 class CapacityInputs(TypedDict, total=False):

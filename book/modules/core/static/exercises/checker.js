@@ -1,5 +1,6 @@
 // Controls the worker that runs checks in the static site. Python interrupts a slow call by itself. If that fails, or
 // if the learner presses Stop, the worker is terminated and the next request starts a new one.
+import { file } from "../../files.js";
 import { queue } from "../../turns.js";
 import { moduleAddress } from "../wasm.js";
 
@@ -20,7 +21,7 @@ const silenceSecondsMax = (call, needsPython, limits) => {
 
 /** @type {ExerciseExchange} */
 const send = async (request, { needsPython, signal, onProgress }) => {
-  const module = worker ? undefined : await moduleAddress("study");
+  const [module, dataFiles] = worker ? [] : await Promise.all([moduleAddress("study"), file("data")]);
   if (signal?.aborted) throw new Error("Stopped.");
   worker ??= new Worker("modules/core/static/exercises/worker.js", { type: "module" });
   const running = worker;
@@ -49,7 +50,7 @@ const send = async (request, { needsPython, signal, onProgress }) => {
         if (silentSeconds > secondsMax) fail(`Your code was stopped after ${secondsMax} seconds. ${advice}`);
       }, 1000);
     };
-    running.postMessage({ module, needsPython, request });
+    running.postMessage({ module, dataFiles, needsPython, request });
   });
   clearInterval(watchdog);
   signal?.removeEventListener("abort", stop);

@@ -73,8 +73,11 @@ const HANDLERS = {
     return stored === version ? { version } : { found: found(taskOf(exercise), stored) };
   },
   async "exercise/save"(_call, { exercise, text, version }) {
-    const stored = (await swap(draftKey(taskOf(exercise)), version ?? undefined, text)).found ?? null;
-    return stored === text ? { version: text } : { found: found(taskOf(exercise), stored) };
+    const task = taskOf(exercise);
+    // The starter isn't work, so it mustn't reach an export and replace another device's solution.
+    const draft = text === task.starter ? null : text;
+    const stored = (await swap(draftKey(task), version ?? undefined, draft ?? undefined)).found ?? null;
+    return stored === draft ? { version: draft } : { found: found(task, stored) };
   },
   async "exercise/replay-store"(_call, _request, signal, { onProgress }) {
     const problem = await pythonObstacle();

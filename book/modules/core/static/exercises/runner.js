@@ -45,7 +45,7 @@ const limitMemory = (bytesMax) => {
 };
 
 /** @type {StartRunner} */
-export const startRunner = async ({ wasm, loadPyodide, onTest, onCall }) => {
+export const startRunner = async ({ wasm, dataFiles, loadPyodide, onTest, onCall }) => {
   const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
   /** @type {((line: string) => string) | undefined} */
   let respond;
@@ -81,6 +81,7 @@ export const startRunner = async ({ wasm, loadPyodide, onTest, onCall }) => {
     const length = exports.stage_call();
     return JSON.parse(decoder.decode(bytesAt(exports.stage_room(length), length)));
   };
+  exchange({ call: "data/install", sent: dataFiles });
   const setup = exchange({ call: "exercise/setup" });
 
   const startPython = async () => {

@@ -26,13 +26,14 @@ const loadPyodide = (options) =>
       .then(resolve, reject);
   });
 
-/** @param {string} url The gzipped study module. */
-const start = async (url) => {
+/** @param {string} url The gzipped study module. @param {object} dataFiles */
+const start = async (url, dataFiles) => {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`HTTP status ${response.status}`);
   const unzipped = response.body?.pipeThrough(new DecompressionStream("gzip"));
   return startRunner({
     wasm: await new Response(unzipped).arrayBuffer(),
+    dataFiles,
     loadPyodide,
     onTest: (test) => postMessage({ test }),
     onCall() {
@@ -45,9 +46,9 @@ const start = async (url) => {
 
 /** @type {ExerciseRunner} */
 let runner;
-self.onmessage = async ({ data: { module, needsPython, request } }) => {
+self.onmessage = async ({ data: { module, dataFiles, needsPython, request } }) => {
   try {
-    runner ??= await start(module);
+    runner ??= await start(module, dataFiles);
     if (needsPython) await runner.startPython();
   } catch (error) {
     const advice = "Check your network connection, and try again.";

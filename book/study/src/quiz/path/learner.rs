@@ -1,13 +1,17 @@
 //! A simulated learner who plays the path through the study calls, as the pages do.
 
 use kvorum::base::rng::Rng;
+use kvorum_labs::Declined;
+use kvorum_quiz::Circumstances;
 use kvorum_quiz::bank::Body;
-use kvorum_quiz::internal::path::{Unit, UnitStep, find_question};
+use kvorum_quiz::cards::save_answer;
+use kvorum_quiz::challenges;
 use kvorum_quiz::learner::memory::DAY_MS;
-use kvorum_quiz::{Bank, DrawnQuestion, MemoryStudyStore, Prompt};
-use kvorum_stage::Declined;
+use kvorum_quiz::path::{Unit, UnitStep, find_question};
+use kvorum_quiz::{Bank, DrawnQuestion, MemoryStudyStore};
 use serde_json::{Value, json};
 
+use crate::quiz::tests::challenge_pass;
 use crate::quiz::{StudyCoach, with_request_time_zone};
 
 /// 2026-11-28 at 06:00 UTC.
@@ -24,9 +28,9 @@ pub(super) enum Reply {
 }
 
 pub(super) fn coach() -> StudyCoach {
-    let syllabus = kvorum_lessons::internal::syllabus();
+    let syllabus = kvorum_course::syllabus();
     let bank = syllabus.attach_to(Bank::embedded().unwrap());
-    StudyCoach::new(bank, Prompt::embedded().unwrap(), Vec::new())
+    StudyCoach::new(bank, Vec::new())
 }
 
 pub(super) struct Learner<'c> {
@@ -140,12 +144,12 @@ impl<'c> Learner<'c> {
 
     pub(super) fn pass_challenges(&mut self, unit: &Unit) {
         for id in unit.challenges() {
-            let pass = json!({ "id": id, "lesson": unit.lesson, "passed": true });
-            self.call("record-challenge", pass);
+            self.now_ms += 5000;
+            challenges::record(&self.store, &challenge_pass(id), self.now_ms).unwrap();
         }
     }
 
-    /// Passes the unit's challenges, and answers all its questions in the same way.
+    /// Passes the unit's challenges, and answers all its questions in the same way. Only `Right` makes its card's points.
     pub(super) fn play(&mut self, unit: &Unit, reply: Reply) {
         self.pass_challenges(unit);
         for step in &unit.steps {
@@ -156,6 +160,24 @@ impl<'c> Learner<'c> {
             }
         }
         self.follow_ups(unit, &[reply]);
+        let card = unit.own_card();
+        let said = (1..=card.points.len()).filter(|_| reply == Reply::Right);
+        let circumstances = Circumstances {
+            at_ms: self.now_ms,
+            ..Circumstances::default()
+        };
+        save_answer(&self.store, card, &said.collect(), &circumstances).unwrap();
+    }
+
+    /// Answers the unit's follow-up with the first reply, and practices its next questions with the others.
+    pub(super) fn practice(&mut self, unit: &Unit, replies: &[Reply]) -> Vec<String> {
+        let mut asked = self.follow_ups(unit, replies);
+        let others = unit.questions.iter().filter(|id| **id != unit.follow_up);
+        for (id, reply) in others.zip(&replies[1..]) {
+            self.answer(id, *reply);
+            asked.push(id.clone());
+        }
+        asked
     }
 }
 

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use kvorum_quiz::internal::drills::{drill_attempt, trace_attempt};
-use kvorum_quiz::internal::path::{
-    UNIT_QUESTIONS_MAX, Unit, UnitStep, find_question, find_unit, units,
-};
+use kvorum_quiz::cards::{Branch, Card, cards, find_card};
+use kvorum_quiz::drills::{drill_attempt, trace_attempt};
+use kvorum_quiz::path::{Unit, UnitStep, find_question, find_unit, units};
 use kvorum_quiz::{Attempt, AttemptKind, StudyStore, mock_completed};
 use serde_json::{Value, json};
 
@@ -138,7 +137,7 @@ fn todays_review_names_its_part_of_the_queue_and_ends_when_that_part_is_done() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     for unit in &units()[..15] {
-        learner.play(unit, Right);
+        learner.play(unit, DontKnow);
     }
     learner.wait_days(10);
     for answered in 0.. {
@@ -156,19 +155,18 @@ fn todays_review_names_its_part_of_the_queue_and_ends_when_that_part_is_done() {
 }
 
 #[test]
-fn a_unit_asks_until_it_is_learned_or_has_asked_enough() {
+fn without_its_card_a_unit_is_learned_by_two_right_answers_in_a_row() {
     let (coach, unit) = (coach(), unit("leader"));
-    for (replies, count, status) in [
-        (&[Right][..], 2, "learned"),
-        (&[DontKnow, Right], 3, "learned"),
-        (&[RightWithHint, Right], 3, "learned"),
-        (&[Right, RightWithHint, Right], 3, "done"),
-        (&[DontKnow], UNIT_QUESTIONS_MAX, "done"),
+    for (replies, status) in [
+        (&[Right][..], "done"),
+        (&[Right, Right], "learned"),
+        (&[DontKnow, Right, Right], "learned"),
+        (&[RightWithHint, Right, Right], "learned"),
+        (&[Right, RightWithHint, Right], "done"),
+        (&[DontKnow], "done"),
     ] {
         let mut learner = Learner::new(&coach, 1);
-        let asked = learner.follow_ups(unit, replies);
-        assert_eq!(asked[0], unit.follow_up);
-        assert_eq!(BTreeSet::from_iter(&asked).len(), count, "{replies:?}");
+        learner.practice(unit, replies);
         assert_eq!(learner.state(unit), state(status, true), "{replies:?}");
     }
     let mut learner = Learner::new(&coach, 1);
@@ -177,16 +175,23 @@ fn a_unit_asks_until_it_is_learned_or_has_asked_enough() {
 }
 
 #[test]
-fn every_unit_can_ask_as_many_questions_as_it_may() {
+fn every_unit_asks_its_follow_up_once_and_has_more_questions_for_a_review() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     for unit in units() {
         let asked = learner.follow_ups(unit, &[DontKnow]);
-        assert_eq!(asked.len(), UNIT_QUESTIONS_MAX, "{}", unit.id);
-        for id in asked {
-            let question = find_question(&coach.bank, &id).unwrap();
-            assert!(!question.is_exam, "{id}");
-        }
+        assert_eq!(asked, [unit.follow_up.as_str()]);
+        let all = unit
+            .questions
+            .iter()
+            .map(|id| find_question(&coach.bank, id).unwrap());
+        let is_optional = |anchor: &str| {
+            unit.optional
+                .iter()
+                .any(|it| anchor.ends_with(&format!("#{it}")))
+        };
+        let askable = all.filter(|it| !it.is_exam && !is_optional(&it.anchor));
+        assert!(askable.count() >= 3, "{}", unit.id);
     }
 }
 
@@ -194,7 +199,7 @@ fn every_unit_can_ask_as_many_questions_as_it_may() {
 fn a_repeated_question_counts_only_on_a_later_day() {
     let (coach, unit) = (coach(), unit("leader"));
     let mut learner = Learner::new(&coach, 1);
-    let asked = learner.follow_ups(unit, &[DontKnow]);
+    let asked = learner.practice(unit, &[DontKnow; 3]);
     for id in &asked {
         learner.answer(id, Right);
     }
@@ -223,7 +228,7 @@ fn a_passed_challenge_or_a_follow_up_met_in_practice_hides_no_unit() {
     assert_eq!(path["units"][9]["challenges"][0]["is_passed"], true);
     assert_eq!(path["units"][9]["href"], "03-replication.html#unit-quorums");
     learner.answer(&unit.questions[1], Right);
-    assert_eq!(learner.state(unit), state("learned", false));
+    assert_eq!(learner.state(unit), state("new", false));
     assert_eq!(learner.follow_ups(unit, &[Right]).len(), 1);
     assert_eq!(learner.state(unit), state("learned", true));
 }
@@ -303,7 +308,7 @@ fn placement_asks_the_short_paths_follow_ups_and_only_a_right_answer_skips_a_uni
 fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
     let (coach, unit) = (coach(), unit("leader"));
     let mut learner = Learner::new(&coach, 1);
-    let mut asked = learner.follow_ups(unit, &[Right]);
+    let mut asked = learner.practice(unit, &[Right; 2]);
     learner.wait_days(1);
     assert!(learner.review(&[Right]).is_empty(), "nothing is due yet");
     learner.wait_days(2);
@@ -326,7 +331,7 @@ fn a_review_rotates_a_units_questions_and_waits_a_day_after_a_miss() {
 fn a_missed_question_returns_the_next_day_although_its_unit_is_learned() {
     let (coach, unit) = (coach(), unit("leader"));
     let mut learner = Learner::new(&coach, 1);
-    learner.follow_ups(unit, &[DontKnow, Right]);
+    learner.practice(unit, &[DontKnow, Right, Right]);
     learner.wait_days(1);
     assert_eq!(learner.learned(), 1);
     assert_eq!(learner.review(&[Right]), [unit.follow_up.as_str()]);
@@ -354,7 +359,7 @@ fn a_review_starts_with_the_units_that_are_not_learned() {
     for unit in &units()[..6] {
         learner.play(unit, Right);
     }
-    let missed = learner.follow_ups(unit("merging"), &[DontKnow]);
+    let missed = learner.practice(unit("merging"), &[DontKnow; 3]);
     learner.wait_days(3);
     let asked = learner.review(&[Right]);
     assert_eq!((&asked[..2], asked.len()), (&missed[..2], 8));
@@ -365,10 +370,8 @@ fn speaking_asks_about_the_units_that_are_done() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     learner.play(unit("compaction"), Right);
-    let prompt = learner.call("prompts", json!({ "count": 1 }))["prompts"][0].take();
-    let (page, heading) = prompt["anchor"].as_str().unwrap().split_once('#').unwrap();
-    let steps = format!("{:?}", unit("compaction").steps);
-    assert!(page == "05-lsm-tree" && steps.contains(heading), "{prompt}");
+    let round = learner.call("cards", json!({ "mode": "due", "count": 1 }));
+    assert_eq!(round["cards"][0]["lesson"], 5, "{round}");
 }
 
 #[test]
@@ -451,4 +454,75 @@ fn a_bad_request_about_a_unit_is_declined_and_marks_nothing() {
         assert!(learner.try_call("next", sent.clone()).is_err(), "{sent}");
     }
     assert_eq!(learner.call("path", json!({}))["is_new"], true);
+}
+
+#[test]
+fn only_a_closing_vote_of_an_earlier_release_ticks_off_its_units() {
+    let (coach, bank) = (coach(), kvorum_quiz::Bank::embedded().unwrap());
+    let mut learner = Learner::new(&coach, 1);
+    let (poll, closing) = (bank.poll(3).unwrap(), kvorum_quiz::PollRound::Closing);
+    let circumstances = kvorum_quiz::Circumstances {
+        at_ms: learner.now_ms,
+        ..Default::default()
+    };
+    kvorum_quiz::vote(&learner.store, poll, closing, 0, &circumstances).unwrap();
+    assert_eq!(done_units(&mut learner), [""; 0]);
+    let item = format!("{}/closing", poll.id);
+    let earlier = Attempt::new(AttemptKind::Poll, item, 3, learner.now_ms);
+    learner.store.append(&earlier).unwrap();
+    assert_eq!(done_units(&mut learner).len(), 4);
+}
+
+#[test]
+fn the_calendar_and_the_list_of_days_have_only_what_is_left_of_today() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    learner.call("plan", json!({ "date": "2026-12-19" }));
+    let today = |learner: &mut Learner<'_>| {
+        let file = learner.call("export", json!({ "calendar": true }));
+        let text = file["text"].as_str().unwrap().replace("\r\n ", "");
+        let event = text.split("BEGIN:VEVENT").nth(1).unwrap().to_owned();
+        (event, learner.call("path", json!({}))["days"][0].take())
+    };
+    assert!(today(&mut learner).0.contains("unit 1 ("));
+    learner.play(&units()[0], Right);
+    let (event, day) = today(&mut learner);
+    assert!(
+        !event.contains("unit 1 (") && event.contains("unit 2 ("),
+        "{event}"
+    );
+    assert!(
+        day["work"][0].as_str().unwrap().starts_with("unit 2 ("),
+        "{day}"
+    );
+    for unit in &units()[1..15] {
+        learner.play(unit, Right);
+    }
+    let (event, day) = today(&mut learner);
+    assert!(event.contains("SUMMARY:Kvorum: done for today"), "{event}");
+    assert_eq!(day["minutes"], 0);
+}
+
+#[test]
+fn no_board_shows_a_cards_own_marks_or_those_of_a_later_unit_before_the_answer() {
+    let coach = coach();
+    let mut learner = Learner::new(&coach, 1);
+    for unit in units() {
+        let probes = unit.probes.iter().filter_map(|it| find_card(&it.card));
+        for card in unit.required_cards().into_iter().chain(probes) {
+            let sent = json!({ "mode": "one", "card": card.name, "unit": unit.id });
+            let asked = learner.call("cards", sent)["cards"][0].take();
+            let is_shown = |card: &Card| {
+                let mut marks = card.points.iter().flat_map(|it| &it.marks);
+                marks.any(|name| asked["board"].get(name).is_some())
+            };
+            assert!(!is_shown(card), "{} in {}", card.name, unit.id);
+            let mut later = cards().iter().filter(|it| it.unit > Some(unit.number));
+            assert!(!later.any(is_shown), "{} in {}", card.name, unit.id);
+            assert_eq!(
+                asked["branch"] == "raft",
+                unit.number == 29 || card.branch == Some(Branch::Raft)
+            );
+        }
+    }
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 
 use kvorum::base::stop::Stop;
-use kvorum_lessons::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check};
+use kvorum_course::exercise::{Checked, ExerciseError, Harness, Language, Sheet, check};
 
 /// A handle to the check thread. It reports results only for the most recently requested check.
 pub(super) struct CheckWorker {

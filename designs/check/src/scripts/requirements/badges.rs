@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::run::{Halt, Played, StoreRun};
-use crate::finding::ClaimStatus;
+use crate::finding::ClaimVerdict;
 
 pub(super) const CLIENT: &str = "client";
 
@@ -33,7 +33,7 @@ pub struct StepGauge {
 /// A badge that a step gets only if the whole run ends with this status.
 pub(super) struct OutcomeBadge {
     pub(super) step: usize,
-    pub(super) status: ClaimStatus,
+    pub(super) status: ClaimVerdict,
     pub(super) badge: StepBadge,
 }
 
@@ -95,8 +95,8 @@ impl StoreRun<'_> {
             _ => self.outcome_badges.push(OutcomeBadge {
                 step,
                 status: match sign {
-                    "=+" => ClaimStatus::Held,
-                    _ => ClaimStatus::Fell,
+                    "=+" => ClaimVerdict::Holds,
+                    _ => ClaimVerdict::Fails,
                 },
                 badge,
             }),

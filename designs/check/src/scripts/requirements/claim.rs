@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{BoxIndex, DesignGraph, SystemClaim};
-use kvorum_design_search::internal::{FAULT_TABLE, FaultClass};
+use kvorum_design::{BoxIndex, DesignGraph, SystemClaim};
+use kvorum_design_search::{FAULT_TABLE, FaultClass};
 use serde::Deserialize;
 
 use crate::check::{CheckContext, draw_store_alone, search};
+use crate::products::CheckedGuarantee;
 use crate::scripts::store::ScriptedStore;
 use crate::verdict::CheckResult;
 
@@ -33,18 +34,26 @@ impl SearchedClaim {
             Ok(subject) => subject,
             Err(problem) => return Some(CheckResult::untested(&problem)),
         };
-        let find =
-            |id: &String| FaultClass::named(id).expect("requirements.toml must name known faults");
-        let (named, mut context) = (
-            Vec::from_iter(self.faults.iter().map(find)),
-            context.clone(),
-        );
+        let (named, mut context) = (self.named_faults(), context.clone());
         let others = FAULT_TABLE.iter().map(|it| it.kind);
         let waived = &mut context.rules.waived;
         waived.extend(others.filter(|it| !named.contains(it)));
         context.rules.loses_only_region = false;
         context.rules.is_about_settled_value = self.is_about_settled_value;
         search(&alone, &claim, &context, progress)
+    }
+
+    fn named_faults(&self) -> Vec<FaultClass> {
+        let find =
+            |id: &String| FaultClass::named(id).expect("requirements.toml must name known faults");
+        self.faults.iter().map(find).collect()
+    }
+
+    pub(super) fn checked(&self, graph: &DesignGraph, index: BoxIndex) -> Option<CheckedGuarantee> {
+        Some(CheckedGuarantee {
+            guarantee: self.isolate_store(graph, index).ok()?.1.guarantee,
+            faults: self.named_faults(),
+        })
     }
 
     /// Returns the store with a client that uses it as its callers do, and the claim about that design.

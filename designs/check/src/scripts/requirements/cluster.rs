@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use kvorum_design::internal::{BoxIndex, DesignGraph};
+use kvorum_design::{BoxIndex, DesignGraph};
 use serde::Serialize;
 
 use super::StoreScript;

@@ -3,14 +3,14 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::{BoxIndex, DesignGraph};
-use kvorum_scene::internal::CLIENT_ROUND_TRIP_MS;
+use kvorum_design::{BoxIndex, DesignGraph};
+use kvorum_scene::CLIENT_ROUND_TRIP_MS;
 use serde::Serialize;
 
 use super::badges::{CLIENT, StepBadge, StepGauge};
 use super::requests::VALUE_BYTES;
 use super::run::{Halt, Played, StoreRun};
-use super::{FILE, RequirementResult, StoreScript};
+use super::{FILE, StoreScript};
 use crate::scripts::run_spec::RunSpec;
 use crate::scripts::store::ScriptedStore;
 use crate::unrun::hidden_figure_reason;
@@ -217,18 +217,17 @@ pub fn store_figures_with_seed(
     Vec::from_iter(FIGURES.iter().map(|it| StoreFigure::new(it, &values)))
 }
 
-/// Measures one figure, and returns the run that ends with it. The run fails unless the figure is within `limit`.
+/// Measures one figure, with a story that ends with it. The check fails unless the figure is within `limit`.
 #[must_use]
 pub fn measure_figure(
     graph: &DesignGraph,
     store: BoxIndex,
     id: &str,
     limit: f64,
-) -> Option<(StoreFigure, RequirementResult)> {
+) -> Option<CheckResult> {
     let row = FIGURES.iter().find(|it| it.0 == id)?;
     if let Some(reason) = hidden_figure_reason(&graph.boxes[store], id) {
-        let result = RequirementResult::from_search(&CheckResult::untested(&reason));
-        return Some((StoreFigure::new(row, &BTreeMap::new()), result));
+        return Some(CheckResult::untested(&reason));
     }
     let last_line = format!("@measure {id}\n");
     let script = FILE.measurement.iter().find_map(|it| {
@@ -264,7 +263,7 @@ pub fn measure_figure(
         Some(gauge) => run.observe_gauge(gauge, &sentence),
         None => run.observe(false, &sentence),
     });
-    Some((figure, run.into_result(outcome, &sentence)))
+    Some(CheckResult::from_story(run.into_result(outcome, &sentence)))
 }
 
 fn client_latency_ms(inside_store: Duration) -> f64 {

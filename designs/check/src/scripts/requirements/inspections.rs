@@ -8,8 +8,8 @@ use kvorum::blocking::internal::{StorageUsage, storage_usage};
 use kvorum::blocking::sample_keys;
 use kvorum::check::CheckVerdict;
 use kvorum::script::StepResult;
-use kvorum_design::internal::join_with_and;
-use kvorum_scene::internal::share_sample_size;
+use kvorum_design::join_with_and;
+use kvorum_scene::share_sample_size;
 
 use super::badges::{StepBadge, StepGauge};
 use super::requests::{OTHER_VALUE, VALUE_BYTES, describe_answer};

@@ -24,10 +24,8 @@ mod run;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use kvorum_design::internal::{
-    BoxIndex, DesignGraph, STORE_REQUIREMENTS_FILE, StoreClaim, SystemGuarantee,
-};
-use kvorum_scene::internal::SceneLens;
+use kvorum_design::{BoxIndex, DesignGraph, STORE_REQUIREMENTS_FILE, StoreClaim, SystemGuarantee};
+use kvorum_scene::SceneLens;
 use serde::{Deserialize, Serialize};
 
 use badges::{StepBadge, StepGauge};
@@ -41,12 +39,12 @@ use crate::check::CheckContext;
 use crate::choice::{DesignChoice, DesignHarm, EditPrice, find_cause};
 use crate::difference::compare_with_script;
 use crate::effort::{CheckEffort, is_canceled};
-use crate::finding::ClaimStatus::{self, Fell, Held, Untested};
+use crate::finding::ClaimVerdict::{self, Fails, Holds, Unknown};
 use crate::finding::{ExampleRun, FaultFootprint};
 use crate::verdict::{
     CheckResult, CounterexampleStep, RefutingRun, SYSTEM_FAULT_PREFIX, StoreMoment,
 };
-use kvorum_design_search::internal::node_name_prefix;
+use kvorum_design_search::node_name_prefix;
 
 pub const SCALE_NOTE: &str = "These runs use a few nodes in one region, and scale sizes and times down: kilobytes stand for gigabytes, and a day takes about a minute.";
 /// The number of seeds in a full check.
@@ -54,7 +52,8 @@ const SEEDS: u64 = 5;
 const OUTAGE: &str = "an outage";
 
 static FILE: LazyLock<RequirementFile> = LazyLock::new(|| {
-    toml::from_str(STORE_REQUIREMENTS_FILE).expect("requirements.toml must be valid")
+    toml::from_str(kvorum_data_files::text(STORE_REQUIREMENTS_FILE))
+        .expect("requirements.toml must be valid")
 });
 
 #[derive(Deserialize)]
@@ -103,11 +102,13 @@ pub struct StoreRequirement {
     run: StoreScript,
 }
 
+/// One run of a store, told step by step for a scene.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct RequirementResult {
-    pub status: ClaimStatus,
+pub struct StoreStory {
+    /// The verdict that it shows.
+    pub status: ClaimVerdict,
+    /// That verdict in words, with the nodes named as in the script.
     pub summary: String,
-    pub runs: u32,
     /// The failing run or else a passing one, for `kvorum run` and the player.
     pub script: String,
     /// The line, from 1, whose assertion fails. There is none if the violation is a measurement.
@@ -118,9 +119,9 @@ pub struct RequirementResult {
     /// The mechanism that its scene shows.
     #[serde(default)]
     pub lens: Option<SceneLens>,
-    /// The ID of the story that it tells in place of the run that decides.
+    /// Its ID in `requirements.toml`, if it is told in place of the run that decides.
     #[serde(default)]
-    pub story: Option<String>,
+    pub id: Option<String>,
     #[serde(skip)]
     is_narrated: bool,
     /// Whether a failed write ended the run, which then shows an outage, whatever its requirement is about.
@@ -167,42 +168,46 @@ pub fn check_requirement(
     store: BoxIndex,
     requirement: &'static StoreRequirement,
     effort: &CheckEffort,
-) -> RequirementResult {
-    let (mut result, _) = search_requirement(graph, store, requirement, effort);
-    result.narrate();
+) -> CheckResult {
+    let mut result = search_requirement(graph, store, requirement, effort);
+    if let Some(story) = &mut result.story {
+        story.narrate();
+    }
     result
 }
 
-/// Like [`check_requirement`], but also returns the search's own result, and leaves it to the caller to narrate the story.
+/// Like [`check_requirement`], but leaves it to the caller to narrate the story.
 #[must_use]
 pub fn search_requirement(
     graph: &DesignGraph,
     store: BoxIndex,
     requirement: &'static StoreRequirement,
     effort: &CheckEffort,
-) -> (RequirementResult, CheckResult) {
+) -> CheckResult {
     let context = CheckContext {
         effort: effort.clone(),
         ..CheckContext::default()
     };
     let (verdict, told) = requirement.judge(graph, store, &context, &mut || {});
-    let told = told.filter(|it| verdict.status != Fell || it.status == Fell);
+    let told = told.filter(|it| verdict.status != Fails || it.status == Fails);
     let mut account = verdict.account.clone();
     // A story's last step says what went wrong.
-    if let Some(story) = told.as_ref().filter(|it| it.status == Fell) {
+    if let Some(story) = told.as_ref().filter(|it| it.status == Fails) {
         (account.violation, account.evidence) = (None, vec![story.summary.clone()]);
     }
     let summary = account.summary_beside_cluster();
-    let told = told.unwrap_or_else(|| RequirementResult::from_search(&verdict));
-    let result = RequirementResult {
+    let told = told.unwrap_or_else(|| StoreStory::from_search(&verdict));
+    let story = StoreStory {
         status: verdict.status,
         summary: name_nodes_as_in_script(&summary, graph.boxes[store].name()),
-        runs: verdict.runs,
         lens: requirement.run.lens,
         ..told
     };
-    let claim = requirement.claim.clone();
-    (result, CheckResult { claim, ..verdict })
+    CheckResult {
+        claim: requirement.claim.clone(),
+        story: Some(story),
+        ..verdict
+    }
 }
 
 /// Retells a result with the story that has this ID. A story decides nothing, so there is none if it ends differently.
@@ -213,8 +218,8 @@ pub fn retell_with_story(
     graph: &DesignGraph,
     store: BoxIndex,
     id: &str,
-    (result, is_figure): (&RequirementResult, bool),
-) -> Option<RequirementResult> {
+    (result, is_figure): (&StoreStory, bool),
+) -> Option<StoreStory> {
     let store = ScriptedStore::new(graph, store, None);
     let mut run = run::StoreRun::new(&store, FILE.stories.get(id)?, RunSpec::PLAIN.seed);
     let mut outcome = run.play();
@@ -225,18 +230,11 @@ pub fn retell_with_story(
         run.move_number += 1;
         outcome = run.observe_gauge(gauge, &result.summary);
     }
-    let told = RequirementResult {
-        story: Some(id.to_owned()),
+    let told = StoreStory {
+        id: Some(id.to_owned()),
         ..run.into_result(outcome, &result.summary)
     };
-    match (told.status, result.status) {
-        (Held, Held) => Some(RequirementResult {
-            runs: result.runs,
-            ..told
-        }),
-        (Fell, Fell) => Some(told),
-        _ => None,
-    }
+    (told.status == result.status && told.status != Unknown).then_some(told)
 }
 
 impl StoreRequirement {
@@ -246,9 +244,9 @@ impl StoreRequirement {
         &'static self,
         graph: &DesignGraph,
         store: BoxIndex,
-        told: &mut RequirementResult,
+        told: &mut StoreStory,
     ) {
-        let play = |graph: &DesignGraph| match told.story.as_ref() {
+        let play = |graph: &DesignGraph| match told.id.as_ref() {
             Some(id) => FILE.stories.get(id).map(|script| {
                 let store = ScriptedStore::new(graph, store, None);
                 let mut run = run::StoreRun::new(&store, script, RunSpec::PLAIN.seed);
@@ -258,7 +256,7 @@ impl StoreRequirement {
             None => Some(self.run_with_seed(graph, store, RunSpec::PLAIN.seed)),
         };
         // Another seed or the search may have found this failure.
-        if told.status != Fell || play(graph).is_none_or(|it| it.script != told.script) {
+        if told.status != Fails || play(graph).is_none_or(|it| it.script != told.script) {
             return;
         }
         let expected = DesignHarm::of(SystemGuarantee::Store(StoreClaim(&self.id)));
@@ -269,8 +267,8 @@ impl StoreRequirement {
         };
         let cause = find_cause(graph, &is_suspect, &mut |changed| {
             play(changed).is_some_and(|it| match it.status {
-                Fell => harm != expected && !it.is_outage,
-                status => status == Held,
+                Fails => harm != expected && !it.is_outage,
+                status => status == Holds,
             })
         });
         if let Some((cause, last)) = cause.zip(told.steps.last_mut()) {
@@ -278,7 +276,7 @@ impl StoreRequirement {
         }
     }
 
-    fn anomaly_of(&'static self, failed: &RequirementResult) -> &'static str {
+    fn anomaly_of(&'static self, failed: &StoreStory) -> &'static str {
         let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
         match failed.is_outage {
             true => OUTAGE,
@@ -293,12 +291,7 @@ impl StoreRequirement {
 
     /// Runs the script once.
     #[must_use]
-    pub fn run_with_seed(
-        &self,
-        graph: &DesignGraph,
-        store: BoxIndex,
-        seed: u64,
-    ) -> RequirementResult {
+    pub fn run_with_seed(&self, graph: &DesignGraph, store: BoxIndex, seed: u64) -> StoreStory {
         let store = ScriptedStore::new(graph, store, None);
         let mut run = run::StoreRun::new(&store, &self.run, seed);
         let mut outcome = run.play();
@@ -318,7 +311,7 @@ impl StoreRequirement {
         store: BoxIndex,
         context: &CheckContext<'_>,
         progress: &mut dyn FnMut(),
-    ) -> (CheckResult, Option<RequirementResult>) {
+    ) -> (CheckResult, Option<StoreStory>) {
         let guarantee = SystemGuarantee::Store(StoreClaim(&self.id));
         if let Some(verdict) = crate::unrun::decline_requirement(graph, store, guarantee) {
             return (verdict, None);
@@ -329,12 +322,12 @@ impl StoreRequirement {
             CheckEffort::Replay(RefutingRun::Script { seed, .. }) => (*seed, 1),
             _ => (first, 1),
         };
-        let (mut shown, mut runs) = (None::<(u64, RequirementResult)>, 0);
+        let (mut shown, mut runs) = (None::<(u64, StoreStory)>, 0);
         for seed in (first..first + count).take_while(|_| !is_canceled()) {
             let result = self.run_with_seed(graph, store, seed);
             runs += 1;
             progress();
-            if result.status != Held {
+            if result.status != Holds {
                 shown = Some((seed, result));
                 break;
             }
@@ -344,7 +337,7 @@ impl StoreRequirement {
             return (CheckResult::untested("The search was canceled."), None);
         };
         // Only a full check's steps are shown as they are.
-        if shown.status == Fell && matches!(context.effort, CheckEffort::Full { .. }) {
+        if shown.status == Fails && matches!(context.effort, CheckEffort::Full { .. }) {
             shown.narrate();
         }
         let mut verdict = CheckResult {
@@ -353,31 +346,35 @@ impl StoreRequirement {
         };
         verdict.faults.iter_mut().for_each(|it| it.runs = runs);
         if let Some(claim) = &self.search
-            && verdict.status == Held
+            && verdict.status == Holds
             && context.effort != CheckEffort::WithoutRandomRuns
             && let Some(found) = claim.search(graph, store, context, progress)
         {
             verdict = verdict.and(found);
         }
-        if let Some(assumption) = self.assumes.as_ref().filter(|_| verdict.status == Held) {
+        if let Some(assumption) = self.assumes.as_ref().filter(|_| verdict.status == Holds) {
             verdict.account.caveats.push(assumption.clone());
         }
-        crate::unrun::qualify_requirement(graph, store, guarantee, (verdict, Some(shown)))
+        let (status, checked) = (verdict.status, || {
+            self.search.as_ref()?.checked(graph, store)
+        });
+        let verdict = crate::products::qualify_products(graph, &[store], &checked, verdict);
+        let shown = (verdict.status == status).then_some(shown);
+        crate::unrun::qualify_requirement(graph, store, guarantee, (verdict, shown))
     }
 
     fn to_verdict(
         &'static self,
-        result: &RequirementResult,
+        result: &StoreStory,
         graph: &DesignGraph,
         store: BoxIndex,
         seed: u64,
     ) -> CheckResult {
         let differences = compare_with_script(graph, store, &result.script);
-        let (store, has_failed) = (&graph.boxes[store], result.status == Fell);
-        let Some(last) = result.steps.last().filter(|_| result.status != Untested) else {
+        let (store, has_failed) = (&graph.boxes[store], result.status == Fails);
+        let Some(last) = result.steps.last().filter(|_| result.status != Unknown) else {
             return CheckResult::untested(&result.summary);
         };
-        // The prefix tells a report that the run has steps.
         let fault = format!(
             "{}{}",
             if has_failed { SYSTEM_FAULT_PREFIX } else { "" },
@@ -434,7 +431,7 @@ fn name_nodes_as_in_script(text: &str, store: &str) -> String {
     text.replace(&node_name_prefix(store), "n")
 }
 
-impl RequirementResult {
+impl StoreStory {
     /// Retells a counterexample of the search, with one step for each line at which something happens.
     #[must_use]
     pub fn from_search(verdict: &CheckResult) -> Self {
@@ -474,13 +471,12 @@ impl RequirementResult {
             summary: moments().next().map_or(summary.clone(), |it| {
                 name_nodes_as_in_script(&summary, &it.1.store)
             }),
-            runs: verdict.runs,
             script,
             failing_line: None,
             key: "key".to_owned(),
             steps,
             lens: None,
-            story: None,
+            id: None,
             is_narrated: true,
             is_outage: false,
         }

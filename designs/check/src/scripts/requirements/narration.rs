@@ -3,12 +3,12 @@
 use kvorum::blocking::internal::NodeNames;
 use kvorum::script::internal::narrate_steps;
 
-use super::RequirementResult;
+use super::StoreStory;
 
 /// A phone has room for three lines. A longer caption leaves out who leads and who is down, which the picture shows.
 const CAPTION_CHARS_MAX: usize = 150;
 
-impl RequirementResult {
+impl StoreStory {
     /// Plays the script again, and adds what happened to its key to each step's caption, unless the captions say so already.
     pub fn narrate(&mut self) {
         if core::mem::replace(&mut self.is_narrated, true) {

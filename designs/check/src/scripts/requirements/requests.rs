@@ -2,7 +2,7 @@
 
 use kvorum::script::StepResult;
 use kvorum::{Code, NodeId};
-use kvorum_design::internal::{capitalize, join_with_and};
+use kvorum_design::{capitalize, join_with_and};
 
 use super::badges::{CLIENT, StepBadge};
 use super::run::{Played, StoreRun};
@@ -288,7 +288,7 @@ impl StoreRun<'_> {
             self.writes_for_each_node(kilobytes)
         ))?;
         self.act("run 1s")?;
-        let switches = &self.cluster().config().leaders.switches;
+        let switches = &self.cluster().config().switches;
         if let Some(load) = self.load.as_ref().filter(|_| switches.memory_bytes > 0) {
             let text = match load.errors {
                 0 => format!("all {} puts accepted", load.ok),

@@ -6,13 +6,13 @@ use kvorum::NodeId;
 use kvorum::blocking::{Cluster, LoadReport};
 use kvorum::script::ScriptError;
 use kvorum::sim::trace::TraceKeep;
-use kvorum_design::internal::capitalize;
+use kvorum_design::capitalize;
 
 use super::badges::OutcomeBadge;
 use super::cluster::STORY_KEY;
 use super::figures::Counters;
-use super::{RequirementResult, RequirementStep, StoreScript};
-use crate::finding::ClaimStatus::{Fell, Held, Untested};
+use super::{RequirementStep, StoreScript, StoreStory};
+use crate::finding::ClaimVerdict::{Fails, Holds, Unknown};
 use crate::scripts::fault::format_duration;
 use crate::scripts::placeholders::{Placeholders, fullest_zone};
 use crate::scripts::setup::SmallCluster;
@@ -297,18 +297,18 @@ impl<'a> StoreRun<'a> {
         is_allowed.then_some(()).ok_or(Halt::Violation)
     }
 
-    pub(super) fn into_result(mut self, outcome: Played, goal: &str) -> RequirementResult {
+    pub(super) fn into_result(mut self, outcome: Played, goal: &str) -> StoreStory {
         let mut end = self.recorder.line_count();
         for step in self.steps.iter_mut().rev() {
             (step.last_line, end) = (end, step.first_line - 1);
         }
         let (status, summary) = match (outcome, self.steps.last()) {
-            (Ok(()), _) => (Held, goal.to_owned()),
+            (Ok(()), _) => (Holds, goal.to_owned()),
             (Err(Halt::Violation), last) => {
-                (Fell, last.map(|it| it.caption.clone()).unwrap_or_default())
+                (Fails, last.map(|it| it.caption.clone()).unwrap_or_default())
             }
             (Err(Halt::Broken(why)), _) => (
-                Untested,
+                Unknown,
                 format!(
                     "The simulator couldn't finish this run: {why}. That is a bug in Kvorum, and says nothing about your design."
                 ),
@@ -319,16 +319,15 @@ impl<'a> StoreRun<'a> {
                 self.steps[it.step].badges.push(it.badge);
             }
         }
-        RequirementResult {
+        StoreStory {
             status,
             summary,
-            runs: 1,
             script: self.recorder.script(),
             failing_line: self.recorder.fell,
             key: self.key,
             steps: self.steps,
             lens: self.script.lens,
-            story: None,
+            id: None,
             is_narrated: false,
             is_outage: self.is_outage,
         }

@@ -1,8 +1,8 @@
-//! The boxes and arrows of a drawing, and the zones and replicas that they add up to.
+//! The boxes and arrows of a `[board]`, and the zones and replicas that they add up to.
 
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 /// The maximum number of boxes in a drawing.
 const BOXES_MAX: usize = 100;
@@ -16,9 +16,9 @@ const LABEL_CHARS_MAX: usize = 200;
 const COORDINATE_PIXELS_MAX: u32 = 10_000;
 
 /// What a box stands for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum BoxKind {
+pub(super) enum BoxKind {
     Client,
     Balancer,
     Cache,
@@ -40,7 +40,7 @@ pub enum BoxKind {
 
 impl BoxKind {
     /// Returns the kind's name in the file, and its name on the board.
-    pub fn id_and_title(self) -> (&'static str, &'static str) {
+    pub(super) fn id_and_title(self) -> (&'static str, &'static str) {
         match self {
             Self::Client => ("client", "Client"),
             Self::Balancer => ("balancer", "Load balancer"),
@@ -61,46 +61,43 @@ impl BoxKind {
         }
     }
 
-    pub fn is_service(self) -> bool {
+    pub(super) fn is_service(self) -> bool {
         kvorum_load_model::SERVICE_SECTIONS.contains(&self.id_and_title().0)
     }
 
-    pub fn holds_data(self) -> bool {
+    pub(super) fn holds_data(self) -> bool {
         matches!(self, Self::Partition | Self::Replica)
     }
 
-    pub fn is_part_of_store(self) -> bool {
+    pub(super) fn is_part_of_store(self) -> bool {
         self.holds_data() || self.is_service() || self == Self::Region
     }
 
     /// Returns whether an arrow to such a box can be a request.
-    pub fn passes_requests(self) -> bool {
+    pub(super) fn passes_requests(self) -> bool {
         !matches!(self, Self::Client | Self::Note)
     }
 
-    pub fn is_free_form(self) -> bool {
+    pub(super) fn is_free_form(self) -> bool {
         matches!(self, Self::Box | Self::Note)
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct BoardBox {
-    pub id: String,
-    pub kind: BoxKind,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub label: Option<String>,
+pub(super) struct BoardBox {
+    pub(super) id: String,
+    pub(super) kind: BoxKind,
+    pub(super) label: Option<String>,
     /// The ID of the zone that a replica is in.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub zone: Option<String>,
+    pub(super) zone: Option<String>,
     /// The top left corner, if the candidate has placed the box by hand.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub at: Option<[i32; 2]>,
+    pub(super) at: Option<[i32; 2]>,
 }
 
 impl BoardBox {
     /// Returns the box's label, or else a name derived from its ID, such as `Zone B` for `zone-2`.
-    pub fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         if let Some(label) = self.label.as_ref().filter(|label| !label.trim().is_empty()) {
             return label.clone();
         }
@@ -118,35 +115,24 @@ impl BoardBox {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct BoardArrow {
-    pub from: String,
-    pub to: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub label: Option<String>,
+pub(super) struct BoardArrow {
+    pub(super) from: String,
+    pub(super) to: String,
+    pub(super) label: Option<String>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
-pub struct BoardGraph {
-    pub boxes: Vec<BoardBox>,
-    pub arrows: Vec<BoardArrow>,
+pub(super) struct BoardGraph {
+    pub(super) boxes: Vec<BoardBox>,
+    pub(super) arrows: Vec<BoardArrow>,
 }
 
 impl BoardGraph {
-    /// Returns the request path that a generated drawing starts with.
-    pub fn with_default_request_path() -> Self {
-        let mut board = Self::default();
-        let path = [BoxKind::Client, BoxKind::Coordinator, BoxKind::Partition];
-        let [client, coordinator, partition] = path.map(|kind| board.add_box(kind));
-        board.add_arrow(&client, &coordinator);
-        board.add_arrow(&coordinator, &partition);
-        board
-    }
-
     /// Checks the limits, and that every ID refers to a box of a suitable kind.
-    pub fn validate(&self) -> Result<(), String> {
+    pub(super) fn validate(&self) -> Result<(), String> {
         if self.boxes.len() > BOXES_MAX || self.arrows.len() > ARROWS_MAX {
             return Err(format!(
                 "A drawing can have at most {BOXES_MAX} boxes and {ARROWS_MAX} arrows. Delete some first."
@@ -212,25 +198,32 @@ impl BoardGraph {
         }
     }
 
-    pub fn find_box(&self, id: &str) -> Option<&BoardBox> {
+    pub(super) fn find_box(&self, id: &str) -> Option<&BoardBox> {
         self.boxes.iter().find(|each| each.id == id)
     }
 
-    pub fn boxes_of_kind(&self, kind: BoxKind) -> impl DoubleEndedIterator<Item = &BoardBox> {
+    pub(super) fn boxes_of_kind(
+        &self,
+        kind: BoxKind,
+    ) -> impl DoubleEndedIterator<Item = &BoardBox> {
         self.boxes.iter().filter(move |each| each.kind == kind)
     }
 
-    pub fn has_kind(&self, kind: BoxKind) -> bool {
+    pub(super) fn has_kind(&self, kind: BoxKind) -> bool {
         self.boxes_of_kind(kind).next().is_some()
     }
 
-    pub fn has_arrow(&self, from: &BoardBox, to: &BoardBox) -> bool {
+    pub(super) fn has_arrow(&self, from: &BoardBox, to: &BoardBox) -> bool {
         let mut arrows = self.arrows.iter();
         arrows.any(|arrow| arrow.from == from.id && arrow.to == to.id)
     }
 
     /// Returns the boxes that arrows lead to from `start`, entering only boxes whose kind `passes`.
-    pub fn reachable_boxes(&self, start: &str, passes: fn(BoxKind) -> bool) -> Vec<&BoardBox> {
+    pub(super) fn reachable_boxes(
+        &self,
+        start: &str,
+        passes: fn(BoxKind) -> bool,
+    ) -> Vec<&BoardBox> {
         let mut reached = BTreeSet::new();
         let mut pending = vec![start];
         while let Some(id) = pending.pop() {
@@ -248,7 +241,7 @@ impl BoardGraph {
     }
 
     /// Returns the boxes that a client's requests can reach.
-    pub fn served_boxes(&self) -> Vec<&BoardBox> {
+    pub(super) fn served_boxes(&self) -> Vec<&BoardBox> {
         let clients = self.boxes_of_kind(BoxKind::Client);
         clients
             .flat_map(|it| self.reachable_boxes(&it.id, BoxKind::passes_requests))
@@ -256,7 +249,7 @@ impl BoardGraph {
     }
 
     /// Returns the kind of box that stands for `kind`. Without a partition, the replicas stand for the store.
-    pub fn kind_shown_for(&self, kind: BoxKind) -> BoxKind {
+    pub(super) fn kind_shown_for(&self, kind: BoxKind) -> BoxKind {
         match kind {
             BoxKind::Partition if !self.has_kind(kind) => BoxKind::Replica,
             _ => kind,
@@ -265,7 +258,7 @@ impl BoardGraph {
 
     /// Returns the replicas that a partition points to, directly or through other replicas. The only partition also has
     /// those that get their requests from another box.
-    pub fn replicas_of(&self, partition: &BoardBox) -> Vec<&BoardBox> {
+    pub(super) fn replicas_of(&self, partition: &BoardBox) -> Vec<&BoardBox> {
         let mut own = self.reachable_boxes(&partition.id, |kind| kind == BoxKind::Replica);
         if self.boxes_of_kind(BoxKind::Partition).count() == 1 {
             own.extend(self.served_boxes());
@@ -276,7 +269,7 @@ impl BoardGraph {
     }
 
     /// Returns the first box that sends requests to a replica.
-    pub fn replica_caller(&self) -> Option<&BoardBox> {
+    pub(super) fn replica_caller(&self) -> Option<&BoardBox> {
         let mut callers = self
             .boxes
             .iter()
@@ -305,14 +298,14 @@ impl BoardGraph {
     }
 
     /// Returns the number of zones and the replication factor.
-    pub fn zone_and_replica_counts(&self) -> [usize; 2] {
+    pub(super) fn zone_and_replica_counts(&self) -> [usize; 2] {
         let zones = self.boxes_of_kind(BoxKind::Zone).count();
         [zones, self.replicas_by_partition()[0].1.len()]
     }
 
     /// Adds and removes boxes until [`Self::zone_and_replica_counts`] returns `wanted`, and spreads the replicas evenly
     /// over the zones.
-    pub fn set_zone_and_replica_counts(&mut self, wanted: [usize; 2]) {
+    pub(super) fn set_zone_and_replica_counts(&mut self, wanted: [usize; 2]) {
         let ([zones, replicas], drawn) = (wanted, self.zone_and_replica_counts());
         if wanted == drawn {
             return;
@@ -352,7 +345,7 @@ impl BoardGraph {
     }
 
     /// Adds or removes boxes of one kind until there are `count`. Returns whether that changed anything.
-    pub fn set_box_count(&mut self, kind: BoxKind, count: usize) -> bool {
+    pub(super) fn set_box_count(&mut self, kind: BoxKind, count: usize) -> bool {
         let ids: Vec<String> = self
             .boxes_of_kind(kind)
             .map(|each| each.id.clone())
@@ -387,7 +380,7 @@ impl BoardGraph {
         id
     }
 
-    pub fn add_arrow(&mut self, from: &str, to: &str) {
+    pub(super) fn add_arrow(&mut self, from: &str, to: &str) {
         self.arrows.push(BoardArrow {
             from: from.to_owned(),
             to: to.to_owned(),
@@ -395,7 +388,7 @@ impl BoardGraph {
         });
     }
 
-    pub fn remove_box(&mut self, id: &str) {
+    pub(super) fn remove_box(&mut self, id: &str) {
         self.boxes.retain(|each| each.id != id);
         self.arrows
             .retain(|arrow| arrow.from != id && arrow.to != id);

@@ -1,11 +1,9 @@
 //! Converts a [`SystemDesign`] into the drawing that it stands for.
 
-use kvorum_design::internal::{
-    DesignDrawing, DrawnBox, MachineOptions, SettingsByName, WrittenSettings,
-};
+use kvorum_design::{DesignDrawing, DrawnBox, MachineOptions, SettingsByName, WrittenSettings};
+use kvorum_load_model::SERVICE_SECTIONS;
 
-use super::design::{SystemDesign, find_setting};
-use crate::services::SERVICE_SECTIONS;
+use super::system::{SystemDesign, find_setting};
 
 /// The store's settings that have another name in a drawing.
 const RENAMED: [(&str, &str); 4] = [
@@ -16,7 +14,7 @@ const RENAMED: [(&str, &str); 4] = [
 ];
 
 /// Returns the written settings of one box or section of the drawing.
-pub(super) fn settings_of(design: &SystemDesign, id: &str) -> WrittenSettings {
+fn settings_of(design: &SystemDesign, id: &str) -> WrittenSettings {
     let locate =
         |name: &'static str| match (RENAMED.iter().find(|it| it.0 == name), name.split_once('.')) {
             (Some((_, key)), _) => ("store", *key),
@@ -59,8 +57,8 @@ fn complete_store(design: &SystemDesign, settings: &mut WrittenSettings) {
 }
 
 /// Draws a design with the boxes `client`, `balancer`, `metadata`, `coordinator`, `cache` and `store`, if it has them.
-#[must_use]
-pub fn to_drawing(design: &SystemDesign) -> DesignDrawing {
+pub(super) fn draw(design: &SystemDesign) -> DesignDrawing {
+    let coordinators = settings_of(design, "coordinator");
     let mut drawing = DesignDrawing {
         workload: settings_of(design, "workload"),
         regions: settings_of(design, "regions"),
@@ -69,7 +67,7 @@ pub fn to_drawing(design: &SystemDesign) -> DesignDrawing {
     };
     let has = |id: &&str| match *id {
         "client" | "store" => true,
-        "coordinator" => design.number("coordinator.nodes") > 0.0,
+        "coordinator" => !matches!(coordinators.text("nodes"), "" | "0"),
         _ => design.has_section(id),
     };
     for id in [

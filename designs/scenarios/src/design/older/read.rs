@@ -1,15 +1,17 @@
-//! Parses a file in the older format, and reports all of its errors at once.
+//! Parses an older file with a scenario, and reports all of its errors at once.
 
 use core::ops::Range;
 use std::collections::BTreeMap;
 
-use kvorum_design::internal::line_number_at;
-use kvorum_load_model::SystemDesign;
+use kvorum_design::line_number_at;
 use toml::de::DeTable;
 
-use super::{DrawnBoard, OlderDesign, OlderFormat, SETTINGS, sections, setting, system};
+use super::answer::OlderAnswer;
+use super::store_setting::{self, SETTINGS};
+use super::system::SystemDesign;
+use super::system_setting;
 use crate::design::read::{DesignReader, Value, scalar_to_text, unknown_name_message};
-use crate::design::{Design, Problem, find_setting_line_number, load};
+use crate::design::{Problem, find_setting_line_number, load};
 use crate::scenario::Scenario;
 
 /// The top-level keys of a design file that aren't settings.
@@ -18,71 +20,66 @@ const PARTS: [&str; 4] = ["scenario", "claims", "levels", "load"];
 /// The line number of each setting and each consistency level.
 type KeyLines = BTreeMap<String, usize>;
 
-impl OlderFormat {
-    /// Reads a file in the older format, and converts it to a drawing.
-    pub(crate) fn open(
-        reader: &mut DesignReader<'_>,
-        table: &DeTable<'_>,
-        scenario: Option<&'static Scenario>,
-    ) -> Option<Design> {
-        sections::check_board_version(reader.text)
-            .map_err(|it| reader.problems.push(it))
-            .ok()?;
-        let outline = reader.read_outline(table, scenario)?;
-        let (mut design, mut lines) = (OlderDesign::new(&outline), KeyLines::new());
-        let system_keys = system::load_model_keys();
-        for (name, value) in table.iter() {
-            let span = name.span();
-            match name.get_ref().as_ref() {
-                "scenario" | "board" | "claims" => {}
-                name if system_keys.contains(&name) => {}
-                "levels" => reader.read_consistency_levels(&mut lines, &mut design, value),
-                "load" => reader.read_load_section(&mut design, value),
-                name => reader.read_setting(&mut lines, &mut design, name, span, value),
-            }
+/// Reads `text`. `file` has its values, and the sections that its drawing implies.
+pub(super) fn read_answer(
+    text: &str,
+    file: &toml::Table,
+    scenario: Option<&'static Scenario>,
+) -> Result<OlderAnswer, Vec<Problem>> {
+    let (mut reader, table) = (
+        DesignReader::new(text),
+        DeTable::parse_recoverable(text).0.into_inner(),
+    );
+    let Some(scenario) = scenario.or_else(|| reader.read_scenario(&table)) else {
+        return Err(reader.problems);
+    };
+    let (mut design, mut lines) = (OlderAnswer::new(scenario), KeyLines::new());
+    let system_keys = system_setting::own_keys();
+    for (name, value) in table.iter() {
+        let span = name.span();
+        match name.get_ref().as_ref() {
+            "scenario" | "board" | "claims" => {}
+            name if system_keys.contains(&name) => {}
+            "levels" => reader.read_consistency_levels(&mut lines, &mut design, value),
+            "load" => reader.read_load_section(&mut design, value),
+            name => reader.read_setting(&mut lines, &mut design, name, span, value),
         }
-        reader.read_sections(&mut lines, &mut design, &system_keys);
-        // Check the combination of settings. Individually invalid settings were discarded above, so they aren't
-        // reported again.
-        if let Err((name, message)) = design.check_compatibility() {
-            let line = lines.get(&name).copied().unwrap_or(1);
-            reader.problems.push(Problem { line, message });
-        }
-        reader.problems.is_empty().then(|| design.convert(outline))
     }
+    for (name, value) in file
+        .iter()
+        .filter(|it| system_keys.contains(&it.0.as_str()))
+    {
+        reader.read_section(&mut lines, &mut design, name, value);
+    }
+    // Check the combination of settings. Individually invalid settings were discarded above, so they aren't
+    // reported again.
+    if let Err((name, message)) = design.check_compatibility() {
+        let line = lines.get(&name).copied().unwrap_or(1);
+        reader.problems.push(Problem { line, message });
+    }
+    reader.finish(Some(design))
 }
 
 impl DesignReader<'_> {
-    /// Reads the load model's sections, including those that the drawing implies.
-    fn read_sections(&mut self, lines: &mut KeyLines, design: &mut OlderDesign, keys: &[&str]) {
-        let mut file: toml::Table = match toml::from_str(self.text) {
-            Ok(file) => file,
-            // A number that is too large for TOML may already have a better message.
-            Err(_) if !self.problems.is_empty() => return,
+    fn read_section(
+        &mut self,
+        lines: &mut KeyLines,
+        design: &mut OlderAnswer,
+        name: &str,
+        value: &toml::Value,
+    ) {
+        lines.extend(find_setting_line_number(self.text, name).map(|line| (name.to_owned(), line)));
+        let mut system = SystemDesign::default();
+        match system.set_from_toml(name, value) {
+            Ok(()) => drop(design.sections.insert(name.to_owned(), value.clone())),
             Err(error) => {
-                return self.add_problem(error.span().unwrap_or_default(), error.message());
-            }
-        };
-        design.board = DrawnBoard::from_table(&file);
-        design.free_form = sections::replace_drawing_with_sections(&mut file);
-        for (name, value) in file
-            .into_iter()
-            .filter(|(name, _)| keys.contains(&name.as_str()))
-        {
-            lines.extend(
-                find_setting_line_number(self.text, &name).map(|line| (name.clone(), line)),
-            );
-            match SystemDesign::default().set_from_toml(&name, &value) {
-                Ok(()) => drop(design.sections.insert(name, value)),
-                Err(error) => self.problems.push(Problem {
-                    line: find_setting_line_number(self.text, &error.setting).unwrap_or(1),
-                    message: error
-                        .setting
-                        .split_once('.')
-                        .filter(|_| SystemDesign::default().get(&error.setting).is_none())
-                        .and_then(|(_, key)| misplaced_setting_message(key))
-                        .unwrap_or(error.message),
-                }),
+                let mut problem = error.locate(self.text);
+                let unknown = (error.setting.split_once('.'))
+                    .filter(|_| system.get(&error.setting).is_none());
+                if let Some(advice) = unknown.and_then(|(_, key)| misplaced_setting_message(key)) {
+                    problem.message = advice;
+                }
+                self.problems.push(problem);
             }
         }
     }
@@ -90,13 +87,13 @@ impl DesignReader<'_> {
     fn read_setting(
         &mut self,
         lines: &mut KeyLines,
-        design: &mut OlderDesign,
+        design: &mut OlderAnswer,
         name: &str,
         span: Range<usize>,
         value: &Value<'_>,
     ) {
         let line = line_number_at(self.text, span.start);
-        let Some(setting) = setting::find(name) else {
+        let Some(setting) = store_setting::find(name) else {
             let operation = design.scenario.operation(name).is_some();
             let message = match operation {
                 true => format!("the consistency level for {name} belongs in the [levels] section"),
@@ -105,7 +102,8 @@ impl DesignReader<'_> {
                 }
                 false => {
                     let names = SETTINGS.iter().map(|setting| setting.name);
-                    let names = Vec::from_iter(names.chain(PARTS).chain(system::load_model_keys()));
+                    let names =
+                        Vec::from_iter(names.chain(PARTS).chain(system_setting::own_keys()));
                     unknown_name_message("setting", name, &names)
                 }
             };
@@ -114,9 +112,9 @@ impl DesignReader<'_> {
         let Some(text) = scalar_to_text(value.get_ref()) else {
             return self.add_problem(value.span(), format!("{name} must be a word or a number"));
         };
-        let text = setting::normalize_value(name, &text);
+        let text = store_setting::normalize_value(name, &text);
         lines.insert(name.to_owned(), line);
-        // `OlderDesign::check_compatibility` validates `conflict` later, because the valid policies depend on the scenario's
+        // `OlderAnswer::check_compatibility` validates `conflict` later, because the valid policies depend on the scenario's
         // data.
         if name != "conflict"
             && let Err(message) = setting.validate_value(&text)
@@ -129,7 +127,7 @@ impl DesignReader<'_> {
     fn read_consistency_levels(
         &mut self,
         lines: &mut KeyLines,
-        design: &mut OlderDesign,
+        design: &mut OlderAnswer,
         value: &Value<'_>,
     ) {
         let operations = design.scenario.operations.iter();
@@ -157,14 +155,15 @@ impl DesignReader<'_> {
                 Some(text) => {
                     let line = line_number_at(self.text, name.span().start);
                     lines.insert(operation.to_owned(), line);
-                    let level = setting::normalize_value(&format!("levels.{operation}"), &text);
+                    let level =
+                        store_setting::normalize_value(&format!("levels.{operation}"), &text);
                     design.levels.insert(operation.to_owned(), level);
                 }
             }
         }
     }
 
-    fn read_load_section(&mut self, design: &mut OlderDesign, value: &Value<'_>) {
+    fn read_load_section(&mut self, design: &mut OlderAnswer, value: &Value<'_>) {
         let Some(inputs) = value.get_ref().as_table() else {
             return self.add_problem(
                 value.span(),
@@ -186,13 +185,13 @@ impl DesignReader<'_> {
 
 /// Returns advice if `key`, which its section doesn't have, is a top-level key that was added at the end of the file.
 fn misplaced_setting_message(key: &str) -> Option<String> {
-    (key == "claims" || setting::find(key).is_some())
+    (key == "claims" || store_setting::find(key).is_some())
         .then(|| format!("{key} doesn't belong in this section; move it above the first section"))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Design, Problem};
+    use crate::design::{Design, Problem};
 
     fn read(lines: &str) -> Result<Design, Vec<Problem>> {
         Design::read(&format!("scenario = 'kv'\n{lines}"))
@@ -225,7 +224,7 @@ mod tests {
     #[test]
     fn the_advice_keeps_what_the_author_meant() {
         for (lines, advice) in [
-            ("mode = 'raft'", "did you mean 'architecture'"),
+            ("nodes = 3\nmode = 'raft'", "did you mean 'architecture'"),
             ("[cache]\nconflict = 'lww'", "above the first section"),
             ("[levels]\nnodes = 5", "above the first section"),
             ("nodes = 1.5k", "nodes = \"1.5k\""),

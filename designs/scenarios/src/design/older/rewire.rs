@@ -1,16 +1,14 @@
 //! Converts the boxes and arrows of a `[board]` section into those of the graph that runs.
 //!
 //! The file's sections supply the settings. Partitions, replicas, further regions and data services are all parts of the
-//! one store. An arrow's label is only a caption here, because released drawings could have any label.
+//! one store. An arrow's label is only a caption here, because it could be any text.
 
-use kvorum_design::internal::{
+use kvorum_design::{
     DesignDrawing, DrawnArrow, DrawnBox, SettingsByName, WorkloadOptions, WrittenSettings,
 };
 use kvorum_estimator::{Catalog, HardwareRole};
-use toml::Table;
 
-use super::graph::{BoardBox, BoardGraph, BoxKind};
-use super::{sections, wiring};
+use super::board::{BoardBox, BoardGraph, BoxKind};
 
 const STORE: &str = "store";
 /// The boxes that a file's sections can describe. Each ID is also the box's kind.
@@ -28,53 +26,15 @@ const NEW_TIER_UTILIZATION: f64 = 0.5;
 const NEW_TIER_NODES_MAX: f64 = 10_000.0;
 
 /// Returns a number of servers that can carry `rate` requests per second.
-pub fn servers_for_rate(rate: f64) -> String {
+fn servers_for_rate(rate: f64) -> String {
     let server = Catalog::built_in().default_hardware(HardwareRole::App);
     let count = rate / server.requests_per_second / NEW_TIER_UTILIZATION;
     count.ceil().clamp(2.0, NEW_TIER_NODES_MAX).to_string()
 }
 
-/// A file's drawing, if it has one in which requests reach the store.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct DrawnBoard(Option<BoardGraph>);
-
-impl DrawnBoard {
-    pub fn from_table(file: &Table) -> Self {
-        let stored = file
-            .get("board")
-            .and_then(|it| it.clone().try_into::<BoardGraph>().ok());
-        let board = stored
-            .filter(|it| it.validate().is_ok())
-            .map(|it| sections::drawing_synced_to_settings(Some(&it), file, true));
-        Self(board.filter(|it| it.served_boxes().iter().any(|it| it.kind.holds_data())))
-    }
-
-    /// Gives the drawing of a file's sections the boxes and arrows that were drawn.
-    pub fn apply(&self, drawing: &mut DesignDrawing) {
-        if let Some(board) = &self.0 {
-            board.rewire(drawing);
-        }
-    }
-
-    /// Returns whether requests take the route that the sections alone would give them.
-    pub fn is_usual(&self) -> bool {
-        self.0.as_ref().is_none_or(|board| {
-            let mut usual = BoardGraph {
-                boxes: board.boxes.clone(),
-                arrows: Vec::new(),
-            };
-            wiring::redraw_arrows(&BoardGraph::default(), &mut usual);
-            let [drawn, usual] = [board, &usual].map(BoardGraph::with_default_settings);
-            drawn.arrows.len() == usual.arrows.len()
-                && drawn.arrows.iter().all(|it| usual.arrows.contains(it))
-                && drawn.boxes.iter().all(|it| it.id == it.kind)
-        })
-    }
-}
-
 impl BoardGraph {
     /// Returns the ID of the graph's box that a drawn box is, or is part of.
-    pub fn graph_id(&self, each: &BoardBox) -> Option<String> {
+    pub(super) fn graph_id(&self, each: &BoardBox) -> Option<String> {
         let is_first = self.boxes_of_kind(each.kind).next() == Some(each);
         Some(match each.kind {
             BoxKind::Zone | BoxKind::Note => return None,
@@ -86,17 +46,8 @@ impl BoardGraph {
         })
     }
 
-    pub fn with_default_settings(&self) -> DesignDrawing {
-        let mut drawing = DesignDrawing::default();
-        for id in SECTION_BOXES {
-            drawing.add_box(id, id, &[]);
-        }
-        self.rewire(&mut drawing);
-        drawing
-    }
-
     /// Replaces the boxes and arrows of `drawing` with the drawn ones. Those that it already has keep their order.
-    pub fn rewire(&self, drawing: &mut DesignDrawing) {
+    pub(super) fn rewire(&self, drawing: &mut DesignDrawing) {
         let mut boxes: Vec<DrawnBox> = Vec::new();
         for each in self
             .boxes

@@ -1,91 +1,39 @@
-//! The settings that a file in the older format can contain.
+//! The top-level settings of an older file with a scenario.
 
 use kvorum::base::internal::units;
 use kvorum::node::Level;
-use kvorum_load_model::SystemDesign;
 
-use crate::design::DesignArchitecture;
-use crate::design::store_check::{setting_has_effect, validate_script_line};
-use crate::scenario::Scenario;
+use super::system::SystemDesign;
+use crate::design::store_check::validate_script_line;
 
 /// The highest number of nodes or partitions that a design may have.
 const COUNT_MAX: u32 = 100_000;
 
-/// The definition of a setting in a design file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DesignSetting {
-    /// The setting's name. Store settings have the same names as in a script's `cluster` line.
-    pub name: &'static str,
+pub(super) struct DesignSetting {
+    pub(super) name: &'static str,
     /// The default value.
-    pub usual: &'static str,
-    /// A short description, which is shown in forms.
-    pub about: &'static str,
+    pub(super) usual: &'static str,
     /// The allowed values. This is empty for the settings that the engine validates.
-    pub among: &'static [&'static str],
-    /// Whether the setting appears in the template of every scenario.
-    pub always: bool,
+    among: &'static [&'static str],
 }
 
-const fn free_value_setting(
-    name: &'static str,
-    usual: &'static str,
-    about: &'static str,
-) -> DesignSetting {
+const fn free_value_setting(name: &'static str, usual: &'static str) -> DesignSetting {
     DesignSetting {
         name,
         usual,
-        about,
         among: &[],
-        always: true,
     }
 }
 
-const fn choice_setting(
-    name: &'static str,
-    among: &'static [&'static str],
-    about: &'static str,
-) -> DesignSetting {
+const fn choice_setting(name: &'static str, among: &'static [&'static str]) -> DesignSetting {
     DesignSetting {
         name,
         usual: among[0],
-        about,
         among,
-        always: false,
     }
 }
 
 impl DesignSetting {
-    const fn only_in_some_templates(self) -> Self {
-        Self {
-            always: false,
-            ..self
-        }
-    }
-
-    const fn in_every_template(self) -> Self {
-        Self {
-            always: true,
-            ..self
-        }
-    }
-
-    /// Returns whether this setting has an effect in an architecture.
-    #[must_use]
-    pub fn applies_to(&self, architecture: DesignArchitecture) -> bool {
-        setting_has_effect(self.name, architecture, false)
-    }
-
-    /// Returns whether a scenario's template shows this setting.
-    pub(super) fn applies_to_scenario(&self, scenario: &Scenario) -> bool {
-        self.always || scenario.settings.iter().any(|name| name == self.name)
-    }
-
-    /// Returns whether this setting configures the store, as opposed to its clients.
-    #[must_use]
-    pub fn is_of_store(&self) -> bool {
-        self.among.is_empty() || matches!(self.name, "architecture" | "partitioning")
-    }
-
     /// Validates a value for this setting, ignoring all other settings.
     pub(super) fn validate_value(&self, value: &str) -> Result<(), String> {
         if !self.among.is_empty() {
@@ -121,9 +69,9 @@ impl DesignSetting {
     }
 }
 
-/// Returns the one spelling of a value that the rest of the crate compares, such as `raft` for `Raft` and `4000` for
+/// Returns the one spelling of a value that the converter compares, such as `raft` for `Raft` and `4000` for
 /// `4k`. `name` includes its section. An invalid value stays invalid.
-pub fn normalize_value(name: &str, text: &str) -> String {
+pub(super) fn normalize_value(name: &str, text: &str) -> String {
     let word = text.trim().to_ascii_lowercase();
     let as_system_setting = || {
         let mut system = SystemDesign::default();
@@ -150,88 +98,28 @@ pub fn normalize_value(name: &str, text: &str) -> String {
     normalized.unwrap_or_else(|| text.to_owned())
 }
 
-/// All settings, in the order in which the template lists them.
-pub const SETTINGS: &[DesignSetting] = &[
-    choice_setting(
-        "architecture",
-        &["leaderless", "raft", "primary"],
-        "leaderless, raft (per partition) or primary",
-    )
-    .in_every_template(),
-    choice_setting(
-        "partitioning",
-        &["hash", "range"],
-        "how keys are partitioned: by hash or by range",
-    )
-    .in_every_template(),
-    free_value_setting("nodes", "5", "total number of nodes"),
-    free_value_setting(
-        "zones",
-        "1",
-        "failure domains, such as racks or data centers",
-    ),
-    free_value_setting("replication", "3", "replication factor (N)"),
-    free_value_setting(
-        "partitions",
-        "64",
-        "number of partitions, each with its own leader",
-    ),
-    free_value_setting(
-        "minreplicas",
-        "0",
-        "replicas that a primary needs to accept writes",
-    ),
-    free_value_setting("conflict", "siblings", "how concurrent writes are resolved"),
-    free_value_setting(
-        "sloppy",
-        "off",
-        "sloppy quorum: fallback nodes serve reads and writes",
-    ),
-    free_value_setting("placement", "ring", "how keys are mapped to nodes")
-        .only_in_some_templates(),
-    free_value_setting("tokens", "16", "virtual nodes per node").only_in_some_templates(),
-    free_value_setting("ttl", "", "time until a value expires").only_in_some_templates(),
-    free_value_setting(
-        "purge",
-        "safe",
-        "tombstone purge: safe (all confirm) or grace (age)",
-    )
-    .only_in_some_templates(),
-    free_value_setting(
-        "grace",
-        "60s",
-        "minimum age of a tombstone before it is purged",
-    )
-    .only_in_some_templates(),
-    choice_setting(
-        "durability",
-        &["synced", "memory"],
-        "acknowledge after fsync (synced), or from memory",
-    ),
-    choice_setting(
-        "retries",
-        &["plain", "token"],
-        "plain, or token to send an idempotency key",
-    ),
-    choice_setting(
-        "writers",
-        &["any", "one"],
-        "which node coordinates a hot item: any or one",
-    ),
-    choice_setting(
-        "fencing",
-        &["off", "on"],
-        "whether the resource checks fencing tokens",
-    ),
-    choice_setting(
-        "split",
-        &["1", "4", "16", "64"],
-        "number of keys that a hot item is split across",
-    ),
+pub(super) const SETTINGS: &[DesignSetting] = &[
+    choice_setting("architecture", &["leaderless", "raft", "primary"]),
+    choice_setting("partitioning", &["hash", "range"]),
+    free_value_setting("nodes", "5"),
+    free_value_setting("zones", "1"),
+    free_value_setting("replication", "3"),
+    free_value_setting("partitions", "64"),
+    free_value_setting("minreplicas", "0"),
+    free_value_setting("conflict", "siblings"),
+    free_value_setting("sloppy", "off"),
+    free_value_setting("placement", "ring"),
+    free_value_setting("tokens", "16"),
+    free_value_setting("ttl", ""),
+    free_value_setting("purge", "safe"),
+    free_value_setting("grace", "60s"),
+    choice_setting("durability", &["synced", "memory"]),
+    choice_setting("retries", &["plain", "token"]),
+    choice_setting("writers", &["any", "one"]),
+    choice_setting("fencing", &["off", "on"]),
+    choice_setting("split", &["1", "4", "16", "64"]),
 ];
 
-/// Finds a setting by name.
-#[must_use]
-pub fn find(name: &str) -> Option<&'static DesignSetting> {
+pub(super) fn find(name: &str) -> Option<&'static DesignSetting> {
     SETTINGS.iter().find(|setting| setting.name == name)
 }

@@ -7,10 +7,10 @@
 //! The coordinator calls the cache and the metadata service. If there is no coordinator, the client does.
 //! Transactions and large values are further routes from that caller to the partition, which feeds the other services.
 
-use super::graph::{BoardBox, BoardGraph, BoxKind};
+use super::board::{BoardBox, BoardGraph, BoxKind};
 
 /// The boxes that a request passes through, in order. The load balancer and the coordinator are optional.
-pub const REQUEST_PATH: [BoxKind; 4] = [
+const REQUEST_PATH: [BoxKind; 4] = [
     BoxKind::Client,
     BoxKind::Balancer,
     BoxKind::Coordinator,
@@ -18,7 +18,7 @@ pub const REQUEST_PATH: [BoxKind; 4] = [
 ];
 
 /// Returns the kind of box that calls the cache and the metadata service.
-pub fn cache_caller_kind(board: &BoardGraph) -> BoxKind {
+fn cache_caller_kind(board: &BoardGraph) -> BoxKind {
     match board.has_kind(BoxKind::Coordinator) {
         true => BoxKind::Coordinator,
         false => BoxKind::Client,
@@ -69,7 +69,7 @@ fn arrow_targets<'a>(board: &'a BoardGraph, from: &BoardBox) -> Vec<&'a BoardBox
 }
 
 /// Changes the arrows that the boxes added or removed since `before` affect. All others stay as they were drawn.
-pub fn redraw_arrows(before: &BoardGraph, board: &mut BoardGraph) {
+pub(super) fn redraw_arrows(before: &BoardGraph, board: &mut BoardGraph) {
     let (old, new) = (usual_arrows(before), usual_arrows(board));
     board.arrows.retain(|arrow| {
         let ends = (arrow.from.clone(), arrow.to.clone());
@@ -81,24 +81,4 @@ pub fn redraw_arrows(before: &BoardGraph, board: &mut BoardGraph) {
             board.add_arrow(from, to);
         }
     }
-}
-
-/// Returns the free-form boxes that a request can reach, or that send requests of their own.
-pub fn free_form_boxes_on_request_path(board: &BoardGraph) -> Vec<&BoardBox> {
-    let clients = board.boxes_of_kind(BoxKind::Client);
-    // No request waits for what comes after the change stream.
-    let visited: Vec<&BoardBox> = clients
-        .flat_map(|it| {
-            board.reachable_boxes(&it.id, |kind| {
-                !matches!(kind, BoxKind::Note | BoxKind::Stream)
-            })
-        })
-        .collect();
-    let is_on_path = |each: &&BoardBox| {
-        visited.iter().any(|it| it.id == each.id) || !arrow_targets(board, each).is_empty()
-    };
-    board
-        .boxes_of_kind(BoxKind::Box)
-        .filter(is_on_path)
-        .collect()
 }

@@ -25,7 +25,7 @@ use core::cmp::Ordering;
 use core::ops::Range;
 
 use bytes::{Buf as _, Bytes};
-use kvorum::base::codec::{Reader, put_varint};
+use kvorum_base::codec::{Reader, put_varint};
 use smallvec::SmallVec;
 
 use super::{corruption_error, names, numbered_key, read_required_element};

@@ -14,7 +14,7 @@
 use core::ops::Range;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_varint, varint_len};
+use kvorum_base::codec::{Reader, put_varint, varint_len};
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
 use super::{corruption_error, names, read_required_element, tagged_key};

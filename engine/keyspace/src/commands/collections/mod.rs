@@ -26,7 +26,7 @@ pub(super) mod sorted;
 pub(super) mod table;
 
 use bytes::Bytes;
-use kvorum::Error;
+use kvorum_base::Error;
 
 use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};
 use crate::limits::{COMBINE_BYTES_MAX, REPLY_BYTES_MAX, SCAN_PAGE_BYTES_MAX};

@@ -9,7 +9,7 @@
 //! key. SHA-1 has published collisions, so the XXH3 hash is added to give colliding names different keys.
 
 use bytes::Bytes;
-use kvorum::base::hash::hash64;
+use kvorum_base::hash::hash64;
 
 use super::{read_required_element, tagged_key};
 use crate::data::{DataKey, Fallible, KeyRecord, Keyspace};

@@ -20,7 +20,7 @@
 use core::ops::Range;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_varint};
+use kvorum_base::codec::{Reader, put_varint};
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
 use super::run::ElementRangeCursor;

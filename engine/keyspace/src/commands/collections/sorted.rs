@@ -12,7 +12,7 @@
 use core::ops::{Bound, Range};
 
 use bytes::{Buf as _, Bytes};
-use kvorum::base::codec::Reader;
+use kvorum_base::codec::Reader;
 
 use super::index::{IndexStorage, OrderedScore, RankIndex};
 use super::{

@@ -15,7 +15,7 @@
 //! lower slots, so a scan can return a name twice, as in Redis, but it never misses one.
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_varint, varint_len};
+use kvorum_base::codec::{Reader, put_varint, varint_len};
 
 use super::run::ElementRangeCursor;
 use super::{

@@ -18,7 +18,7 @@ use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use kvorum::base::rng::Rng;
+use kvorum_base::rng::Rng;
 use mlua::chunk::ChunkMode;
 use mlua::{
     Error, Function, HookTriggers, Lua, LuaOptions, MultiValue, Result, StdLib, Table, Value,

@@ -11,7 +11,7 @@
 //! are varints.
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_signed, put_slice, put_varint};
+use kvorum_base::codec::{Reader, put_signed, put_slice, put_varint};
 
 use super::id::StreamEntryId;
 use super::stored::{BLOCK_ENTRIES, StoredStream, StreamEntry, StreamHistory};

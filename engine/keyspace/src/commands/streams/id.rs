@@ -3,7 +3,7 @@
 use core::fmt;
 
 use bytes::Buf as _;
-use kvorum::base::codec::Reader;
+use kvorum_base::codec::Reader;
 
 use crate::data::Fallible;
 use crate::resp::{Resp, whole_number};

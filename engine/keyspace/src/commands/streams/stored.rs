@@ -11,7 +11,7 @@
 use core::ops::{Range, RangeInclusive};
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_slice, put_varint};
+use kvorum_base::codec::{Reader, put_slice, put_varint};
 
 use super::id::StreamEntryId;
 use crate::commands::collections::maps::OrderedMaps;

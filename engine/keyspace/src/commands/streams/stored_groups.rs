@@ -12,7 +12,7 @@
 use core::ops::Range;
 
 use bytes::Bytes;
-use kvorum::base::codec::{Reader, put_signed, put_varint};
+use kvorum_base::codec::{Reader, put_signed, put_varint};
 
 use super::id::StreamEntryId;
 use super::stored::StoredStream;

@@ -12,7 +12,7 @@ use crate::Result;
 use crate::base::codec::Reader;
 
 /// The version of the wire format, which covers the encodings of all messages.
-pub const WIRE_VERSION: u32 = 2;
+pub const WIRE_VERSION: u32 = 3;
 
 /// A type that can be serialized to and deserialized from the wire format.
 pub(crate) trait Wire: Sized {

@@ -6,6 +6,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, VecDeque};
 
+use super::heartbeats;
 use crate::NodeId;
 use crate::base::id::Nodes;
 use crate::base::limits::FORWARDS_REMEMBERED;
@@ -40,48 +41,71 @@ pub(super) struct PartitionDirectory {
     assignment: PartitionAssignment,
     mode: ReplicationMode,
     partitions: u32,
+    ticks_per_round: u32,
     /// The time without a heartbeat after which a node or a leader counts as down.
     timeout: Duration,
     started: Mono,
     changed: bool,
 }
 
-/// Returns the members and the replication factor that the partitions should have. During a topology change, those are
-/// the new ones, without the members that the change has stopped waiting for.
-fn desired_members_and_replication(cx: &NodeContext) -> (Vec<Member>, usize) {
+/// Returns the member lists and the replication factor that decide the assignment. During a topology change, they end
+/// with the new members, and then those without the members that the change has stopped waiting for.
+fn member_history_and_replication(cx: &NodeContext) -> (Vec<Vec<Member>>, usize) {
     let (topology, replication) = (&cx.view.topology, cx.tables.table_for_key(&[0]).replication);
+    let mut history = topology.member_history();
     let Some(pending) = &topology.coming else {
-        return (topology.members.clone(), cx.view.copies(&[0], replication));
+        return (history, cx.view.copies(&[0], replication));
     };
     let replication = pending.copies.get(&0).copied().unwrap_or(replication);
     let mut live = pending.members.clone();
     live.retain(|member| !pending.dead.contains(&member.node));
-    match live.len() >= replication {
-        true => (live, replication),
-        false => (pending.members.clone(), replication),
+    history.push(pending.members.clone());
+    history.extend((live.len() >= replication).then_some(live));
+    history.dedup();
+    (history, replication)
+}
+
+/// Returns the time without a heartbeat after which a node counts as down. It spans as many of that node's heartbeats in
+/// a large cluster as in a small one. In primary mode, the nodes whose health matters send one on each tick.
+fn silence_timeout(settings: &LeaderSettings, ticks_per_round: u32) -> Duration {
+    match settings.mode {
+        ReplicationMode::Primary => settings.election,
+        _ => settings.election * ticks_per_round,
     }
 }
 
 impl PartitionDirectory {
     pub(super) fn new(cx: &NodeContext, settings: &LeaderSettings) -> Self {
-        let (members, replication) = desired_members_and_replication(cx);
+        let (history, replication) = member_history_and_replication(cx);
+        let is_zone_aware = cx.settings.switches.is_zone_aware;
+        let ticks_per_round = heartbeats::ticks_per_round(&cx.view.topology);
         Self {
             routes: BTreeMap::new(),
             peers: BTreeMap::new(),
-            assignment: PartitionAssignment::new(members, replication, settings),
+            assignment: PartitionAssignment::new(history, replication, settings, is_zone_aware),
             mode: settings.mode,
             partitions: settings.partitions,
-            timeout: settings.election,
+            ticks_per_round,
+            timeout: silence_timeout(settings, ticks_per_round),
             started: cx.now.mono,
             changed: false,
         }
     }
 
-    pub(super) fn reassign_partitions(&mut self, cx: &NodeContext, settings: &LeaderSettings) {
-        let (members, replication) = desired_members_and_replication(cx);
-        if !self.assignment.was_computed_from(&members, replication) {
-            self.assignment = PartitionAssignment::new(members, replication, settings);
+    pub(super) fn adopt_topology(&mut self, cx: &NodeContext, settings: &LeaderSettings) {
+        let (history, replication) = member_history_and_replication(cx);
+        let is_zone_aware = cx.settings.switches.is_zone_aware;
+        if !self.assignment.was_computed_from(&history, replication) {
+            self.assignment =
+                PartitionAssignment::new(history, replication, settings, is_zone_aware);
         }
+        self.ticks_per_round = heartbeats::ticks_per_round(&cx.view.topology);
+        self.timeout = silence_timeout(settings, self.ticks_per_round);
+    }
+
+    /// Returns the number of ticks within which every node sends a heartbeat to every other node.
+    pub(super) fn ticks_per_round(&self) -> u32 {
+        self.ticks_per_round
     }
 
     /// Returns the nodes that should host a partition, preferred leader first.
@@ -131,6 +155,13 @@ impl PartitionDirectory {
     pub(super) fn route_for_point(&self, point: PartitionId) -> Option<&KnownRoute> {
         let (_, known) = self.routes.range(..=point).next_back()?;
         known.route.range.covers(point).then_some(known)
+    }
+
+    /// Returns the partition that contains `point`, or its initial partition if no leader has announced it.
+    pub(super) fn partition_for_point(&self, point: PartitionId) -> PartitionId {
+        let initial = PartitionId { offset: 0, ..point };
+        self.route_for_point(point)
+            .map_or(initial, |known| known.route.range.id)
     }
 
     /// Returns the leader of the partition that contains `point`, if it has announced itself recently.

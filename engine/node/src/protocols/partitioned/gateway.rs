@@ -265,6 +265,13 @@ impl Gateway {
         }
     }
 
+    /// Returns the points of the calls that have no leader to go to, were rejected, or had to be sent again.
+    pub(super) fn stalled_points(&self) -> impl Iterator<Item = PartitionId> {
+        let calls = self.calls.values();
+        let stalled = calls.filter(|call| call.unanswered.is_none() || call.attempts > 1);
+        stalled.map(|call| call.point)
+    }
+
     pub(super) fn on_reply(
         &mut self,
         io: &mut PartitionIo<'_>,
@@ -483,23 +490,25 @@ impl OpenCall {
 
     fn timeout_error(&self, io: &PartitionIo<'_>, host: &ReplicaHost) -> Error {
         let (here, timeout) = (io.cx.id, Pretty(self.timeout));
-        let known = io.shared.directory.route_for_point(self.point);
-        let partition = known.map_or(
-            PartitionId {
-                offset: 0,
-                ..self.point
-            },
-            |known| known.route.range.id,
-        );
+        let partition = io.shared.directory.partition_for_point(self.point);
+        let election = Pretty(io.shared.settings.election);
         let asked = self.unanswered.map(|sent| sent.to).or(self.silent);
         let mut detail = match (asked, self.refusal, &self.work) {
             (Some(node), _, CallWork::Write(..)) => format!(
-                "{node} did not confirm the write to {partition} within {timeout}, but it may still take effect; to retry a \
-                 write safely, give it an idempotency key"
+                "{node}, the leader of {partition}, did not confirm the write within {timeout}, but it may still take \
+                 effect; to retry a write safely, give it an idempotency key"
             ),
-            (Some(node), _, _) => {
+            (Some(node), _, CallWork::EventualRead(_)) => {
                 format!("{node} did not answer a read of {partition} within {timeout}; try again")
             }
+            (Some(node), _, _) if self.silent.is_some_and(|earlier| earlier != node) => format!(
+                "an election made {node} the leader of {partition}, but it did not answer a read within {timeout}; try again"
+            ),
+            // This node can't tell a dead leader from a slow one, or see the election until it has a winner.
+            (Some(node), _, _) => format!(
+                "{node}, the leader of {partition}, did not answer a read within {timeout}; if it has failed, an election \
+                 starts after {election} or more, so try again or use a longer timeout"
+            ),
             (None, Some((node, refusal)), _) => {
                 format!("{node} {}; try again", refusal.reason_phrase())
             }

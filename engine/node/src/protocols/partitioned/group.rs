@@ -13,6 +13,7 @@ use crate::NodeId;
 use crate::base::limits::{APPLIED_LOG_BYTES_MAX, REQUESTS_PENDING_MAX};
 use crate::base::time::{Mono, Wall};
 use crate::causal::{Actor, Dot};
+use crate::context::{Note, ReplicaNote};
 use crate::facts::{ChangeCause, CountedReplies, FactEvent};
 use crate::messages::{
     CallId, CallRejection, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Route,
@@ -135,9 +136,10 @@ impl HostedGroup {
                 next_deadline: stored.next_deadline,
             },
             core: match settings.mode {
-                ReplicationMode::Primary => {
-                    Box::new(Primary::new(stored.id, options, stored.state, now))
-                }
+                ReplicationMode::Primary => Box::new(
+                    Primary::new(stored.id, options, stored.state, now)
+                        .with_volatile_log(!io.cx.settings.switches.has_wal),
+                ),
                 _ => Box::new(Raft::new(stored.id, options, stored.state, now)),
             },
             leadership: None,
@@ -182,7 +184,7 @@ impl HostedGroup {
     /// Tells all nodes about a new leader or range now, instead of with the next heartbeat.
     fn announce_route(&self, io: &mut PartitionIo<'_>) {
         if let Some(route) = self.route_if_leader() {
-            super::host::broadcast_routes(io, [route].into());
+            super::heartbeats::broadcast_routes(io, &[route].into());
         }
     }
 
@@ -304,9 +306,9 @@ impl HostedGroup {
         );
         if write.is_some() || take_snapshot || !self.ready.committed.is_empty() {
             if let Some(snapshot) = write.as_ref().and_then(|write| write.snapshot.as_ref()) {
-                io.cx.add_trace_note(format!(
-                    "{partition}: installs a snapshot at index {}",
-                    snapshot.last.index
+                io.cx.add_trace_note(Note::Replica(
+                    partition,
+                    ReplicaNote::SnapshotInstalled(snapshot.last.index),
                 ));
             }
             let cause = match write.as_ref().is_some_and(|write| write.snapshot.is_some()) {
@@ -361,13 +363,12 @@ impl HostedGroup {
             counted_since: io.cx.now.mono,
             ..Leadership::default()
         });
-        io.cx.add_trace_note(match (term, io.shared.settings.mode) {
-            (Some(term), ReplicationMode::Raft) => {
-                format!("{partition}: elected leader in term {term}")
-            }
-            (Some(epoch), _) => format!("{partition}: primary in epoch {epoch}"),
-            (None, _) => format!("{partition}: steps down"),
-        });
+        let note = match (term, io.shared.settings.mode) {
+            (Some(term), ReplicationMode::Raft) => ReplicaNote::Elected(term),
+            (Some(epoch), _) => ReplicaNote::Promoted(epoch),
+            (None, _) => ReplicaNote::SteppedDown,
+        };
+        io.cx.add_trace_note(Note::Replica(partition, note));
         self.announce_route(io);
     }
 
@@ -410,9 +411,9 @@ impl HostedGroup {
         }
         match progress.snapshot {
             Some(Ok(snapshot)) => self.core.offer_snapshot(now, snapshot),
-            Some(Err(error)) => io.cx.add_trace_note(format!(
-                "{}: cannot send a snapshot: {error}",
-                self.partition()
+            Some(Err(error)) => io.cx.add_trace_note(Note::Replica(
+                self.partition(),
+                ReplicaNote::SnapshotFailed(error),
             )),
             None => {}
         }
@@ -460,7 +461,7 @@ impl HostedGroup {
         if before.range != self.machine.range {
             for child in &progress.children {
                 io.cx
-                    .add_trace_note(format!("{partition}: splits off {}", child.range.id));
+                    .add_trace_note(Note::Replica(partition, ReplicaNote::Split(child.range.id)));
             }
             // Send heartbeats now, because the followers create their replicas of the new partition only when they
             // learn that the split is committed.

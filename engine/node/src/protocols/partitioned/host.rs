@@ -7,9 +7,10 @@ use kvorum_replication::primary::{FailoverRequest, FailoverView, PrimaryMessage,
 use kvorum_replication::{GroupMessage, HardState, LogPosition, ReplicaId};
 
 use super::group::{Caller, HostedGroup, WaitingRead};
-use super::{PartitionIo, StorageContinuation};
+use super::{PartitionIo, StorageContinuation, heartbeats};
 use crate::base::limits::EARLY_MESSAGES_MAX;
 use crate::base::time::Mono;
+use crate::context::{Note, ReplicaNote};
 use crate::facts::{CountedReplies, FactEvent};
 use crate::messages::{
     CallRejection, CallWork, ForwardedCall, GroupEnvelope, PartitionPacket, Route,
@@ -116,7 +117,7 @@ impl ReplicaHost {
     fn delete_replica(&mut self, io: &mut PartitionIo<'_>, partition: PartitionId) {
         self.groups.remove(&partition);
         io.cx
-            .add_trace_note(format!("{partition}: deletes its replica"));
+            .add_trace_note(Note::Replica(partition, ReplicaNote::Deleted));
         let known = io.shared.directory.route_for_point(partition);
         let range = known.map(|known| known.route.range);
         let range = range.filter(|range| range.id == partition);
@@ -237,17 +238,7 @@ impl ReplicaHost {
                 self.failure = None;
             }
         }
-        // Only the nodes of one region vote in a failover, so that it works while the other regions are unreachable.
-        let regions = io.shared.settings.regions;
-        let members: Vec<NodeId> = io
-            .cx
-            .view
-            .topology
-            .members
-            .iter()
-            .map(|member| member.node)
-            .filter(|node| regions.region_of(*node) == regions.region_of(io.cx.id))
-            .collect();
+        let members = self.failover_voters(io);
         let reachable = members
             .iter()
             .filter(|node| io.shared.directory.is_peer_up(io.cx, **node))
@@ -276,8 +267,22 @@ impl ReplicaHost {
             }
         }
         if !has_left {
-            self.send_heartbeats(io);
+            heartbeats::send_on_tick(io, &self.led_partition_routes(), !self.groups.is_empty());
         }
+    }
+
+    /// Returns the nodes that vote in the failovers of this node's replicas. Only the nodes of one region vote, so that a
+    /// failover works while the other regions are unreachable.
+    fn failover_voters(&self, io: &PartitionIo<'_>) -> Vec<NodeId> {
+        if io.shared.settings.mode != ReplicationMode::Primary || self.groups.is_empty() {
+            return Vec::new();
+        }
+        let regions = io.shared.settings.regions;
+        let members = io.cx.view.topology.members.iter();
+        members
+            .map(|member| member.node)
+            .filter(|node| regions.region_of(*node) == regions.region_of(io.cx.id))
+            .collect()
     }
 
     /// Returns whether a local replica will create the message's recipient when it reaches a split. If the recipient were
@@ -300,16 +305,13 @@ impl ReplicaHost {
             .collect()
     }
 
-    pub(super) fn send_heartbeats(&self, io: &mut PartitionIo<'_>) {
-        broadcast_routes(io, self.led_partition_routes());
-    }
-
     pub(super) fn on_heartbeat(
         &mut self,
         io: &mut PartitionIo<'_>,
         (from, incarnation): (NodeId, u32),
         routes: &[Route],
         groups: Vec<GroupEnvelope>,
+        wants_reply: bool,
     ) {
         let now = io.cx.now.mono;
         let Some(is_first) = io.shared.directory.on_heartbeat(now, from, incarnation) else {
@@ -330,9 +332,9 @@ impl ReplicaHost {
         for envelope in groups {
             self.on_group_message(io, from, envelope);
         }
-        if is_first {
-            // The sender has just started and can't forward requests until it knows the leaders.
-            send_heartbeat(io, from, self.led_partition_routes());
+        // A sender that has just started can't forward requests until it knows the leaders.
+        if is_first || wants_reply && !heartbeats::polls_all_nodes(io, !self.groups.is_empty()) {
+            heartbeats::send_heartbeat(io, from, self.led_partition_routes(), false);
         }
     }
 
@@ -362,7 +364,7 @@ impl ReplicaHost {
 
     /// Returns whether the node has room for a call's value. As in Redis, only a leader enforces the memory limit.
     fn fits_in_memory(&self, io: &PartitionIo<'_>, work: &CallWork) -> bool {
-        let switches = &io.shared.settings.switches;
+        let switches = &io.cx.settings.switches;
         let (Some(limit), CallWork::Write(write, ..)) = (switches.data_bytes_max(), work) else {
             return true;
         };
@@ -551,7 +553,7 @@ fn is_removed_from_group(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
 /// Records a leader's announcement. If the sender is a deposed primary whose successor has gone silent, tells the
 /// sender that it was superseded, as Redis Cluster's `UPDATE` message does. This node won't send requests to a deposed
 /// primary, so the sender must step down to allow another failover.
-fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
+pub(super) fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
     let (now, partition) = (io.cx.now.mono, route.range.id);
     let directory = &mut io.shared.directory;
     directory.record_route(now, leader, route);
@@ -575,43 +577,5 @@ fn learn_route(io: &mut PartitionIo<'_>, leader: NodeId, route: &Route) {
             message: GroupMessage::Primary(superseded),
         };
         io.send(leader, PartitionPacket::Group(envelope));
-    }
-}
-
-fn send_heartbeat(io: &mut PartitionIo<'_>, to: NodeId, routes: Arc<[Route]>) {
-    let heartbeat = PartitionPacket::Heartbeat {
-        incarnation: io.cx.actor.incarnation,
-        routes,
-        groups: io.shared.heartbeats.remove(&to).unwrap_or_default(),
-    };
-    io.send(to, heartbeat);
-}
-
-/// Sends `routes` and the pending group heartbeats to every other node, including those that are leaving.
-pub(super) fn broadcast_routes(io: &mut PartitionIo<'_>, routes: Arc<[Route]>) {
-    for route in routes.iter() {
-        learn_route(io, io.cx.id, route);
-    }
-    let topology = Arc::clone(&io.cx.view.topology);
-    let leaving = topology
-        .draining
-        .iter()
-        .copied()
-        .filter(|node| !topology.is_current_or_pending_member(*node));
-    for node in topology
-        .current_and_joining_members()
-        .map(|member| member.node)
-        .chain(leaving)
-    {
-        if node != io.cx.id {
-            send_heartbeat(io, node, Arc::clone(&routes));
-        }
-    }
-}
-
-/// Sends the remaining group heartbeats, which are mostly replies, as one message for each node.
-pub(super) fn send_group_heartbeats(io: &mut PartitionIo<'_>) {
-    while let Some(node) = io.shared.heartbeats.keys().next().copied() {
-        send_heartbeat(io, node, Arc::default());
     }
 }

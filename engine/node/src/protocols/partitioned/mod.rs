@@ -16,17 +16,17 @@
 //! | `group` | runs one replica: connects its algorithm to the disk, the network and the waiting calls |
 //! | `maintenance` | a leader's background work: expiry, splits, moving replicas and spreading leaders |
 //! | `host` | routes messages, storage results and ticks to the replicas |
-//!
-//! Every node sends each other node one heartbeat per interval, which combines the heartbeats of all their groups. The
-//! number of idle messages therefore depends on the number of nodes, and not on the number of partitions.
+//! | `heartbeats` | combines the groups' heartbeats, and decides which nodes get one on each tick |
 
 mod directory;
 mod gateway;
 mod group;
+mod heartbeats;
 mod host;
 mod maintenance;
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use kvorum_replication::primary::FailoverVote;
 use kvorum_replication::{LogPosition, ReplicaId, Replicator};
@@ -45,6 +45,7 @@ use crate::{NodeId, Result};
 use directory::PartitionDirectory;
 use gateway::Gateway;
 use group::WaitingRead;
+use heartbeats::HeartbeatRound;
 use host::ReplicaHost;
 
 /// A view of one partition's replica on a running node.
@@ -88,6 +89,7 @@ struct SharedState {
     loopback: VecDeque<PartitionPacket>,
     /// The groups' heartbeats that wait to be combined, by node.
     heartbeats: BTreeMap<NodeId, Vec<GroupEnvelope>>,
+    round: HeartbeatRound,
     /// One step for each storage operation in flight. Operations complete in order.
     steps: VecDeque<StorageContinuation>,
     next_sequence: u64,
@@ -158,6 +160,7 @@ impl PartitionedProtocol {
                 directory: PartitionDirectory::new(cx, &settings),
                 loopback: VecDeque::new(),
                 heartbeats: BTreeMap::new(),
+                round: HeartbeatRound::default(),
                 steps: VecDeque::new(),
                 next_sequence: 0,
                 loaded_at: 0,
@@ -167,7 +170,7 @@ impl PartitionedProtocol {
         };
         node.run_to_completion(cx, |_, host, io| {
             host.start_loading_replicas(io);
-            host.send_heartbeats(io);
+            heartbeats::broadcast_routes(io, &Arc::default());
             // Nodes that ticked in step would often start elections at the same moment.
             let phase = io.derive_seed(b"tick") % nanos(settings.heartbeat).max(1);
             let first = io
@@ -234,6 +237,7 @@ impl PartitionedProtocol {
                 io.cx.set_timer(next, PartitionTimer::Tick);
                 host.tick(io);
                 gateway.retry_due_calls(io, host);
+                heartbeats::ask_for_leaders(io, gateway.stalled_points());
             }
         });
     }
@@ -242,11 +246,12 @@ impl PartitionedProtocol {
         self.run_to_completion(cx, |_, host, io| host.handle_command(io, command));
     }
 
-    /// Recomputes which nodes should host each partition.
+    /// Recomputes which nodes should host each partition, and which nodes get heartbeats.
     pub(crate) fn on_members_changed(&mut self, cx: &NodeContext) {
         self.shared
             .directory
-            .reassign_partitions(cx, &self.shared.settings);
+            .adopt_topology(cx, &self.shared.settings);
+        self.shared.round.on_topology_changed();
     }
 
     /// Returns the number of calls in flight.
@@ -304,7 +309,8 @@ fn dispatch_packet(
             incarnation,
             routes,
             groups,
-        } => host.on_heartbeat(io, (from, incarnation), &routes, groups),
+            wants_reply,
+        } => host.on_heartbeat(io, (from, incarnation), &routes, groups, wants_reply),
         PartitionPacket::Forward(call) => host.on_forwarded_call(io, from, call),
         PartitionPacket::Invite(partition) => host.on_replica_invite(io, from, partition),
         PartitionPacket::Offer(partition, generation) => {
@@ -348,7 +354,7 @@ fn drain_local_work(gateway: &mut Gateway, host: &mut ReplicaHost, io: &mut Part
         } else if io.shared.directory.take_changed_flag() {
             gateway.retry_due_calls(io, host);
         } else {
-            return host::send_group_heartbeats(io);
+            return heartbeats::send_group_heartbeats(io);
         }
     }
 }

@@ -46,7 +46,7 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::base::limits::BALLOT_ROUND_MAX;
 use crate::base::mutant::Mutant;
-use crate::context::{NodeContext, PaxosStep, RegisterStep, RegisterTimer};
+use crate::context::{NodeContext, Note, PaxosStep, RegisterStep, RegisterTimer, Rejection};
 use crate::replica::{RegisterOp, StoreOp, StoreResult};
 use crate::types::is_log_key;
 use proposer::abandoned_proposal_slot;
@@ -58,11 +58,6 @@ pub use crate::types::{
     RegisterState, Vote,
 };
 pub(crate) use proposer::RegisterProposer;
-
-#[allow(deprecated)]
-pub use crate::compat::aliases::types::Floor;
-pub use crate::compat::first_release::node::State;
-pub use crate::compat::first_release::paxos::{Done, Operation, Verdict};
 
 impl RegisterProposer {
     /// Sends a Paxos message to a node, or handles it directly if the recipient is this node.
@@ -77,10 +72,7 @@ impl RegisterProposer {
     /// Handles a Paxos message from a proposer or an acceptor.
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: PaxosMessage) {
         if message.round() > BALLOT_ROUND_MAX {
-            cx.add_trace_note(format!(
-                "refused a '{}' of {from}: its ballot is beyond the last",
-                message.label()
-            ));
+            cx.add_trace_note(Note::Rejected(Rejection::Ballot(from, message.label())));
             return;
         }
         match message {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::TopologyProtocol;
 use crate::NodeId;
 use crate::base::limits::TOPOLOGY_EPOCH_MAX;
-use crate::context::{TopologyStep, member_zones};
+use crate::context::{Note, Rejection, TopologyStep, member_zones};
 use crate::replica::{HintCount, StoreOp, StoreResult};
 use crate::ring::Topology;
 use crate::types::TopologyView;
@@ -22,7 +22,8 @@ impl TopologyProtocol<'_> {
                 }
 
                 Err(error) => {
-                    self.cx.add_trace_note(format!("topology: {error}"));
+                    self.cx
+                        .add_trace_note(Note::TaskFailed("topology", error.clone()));
                     self.on_adopt_failed(error);
                     false
                 }
@@ -48,17 +49,15 @@ impl TopologyProtocol<'_> {
             return;
         }
         if document.epoch > TOPOLOGY_EPOCH_MAX {
-            self.cx.add_trace_note(format!(
-                "refused a topology of epoch {}: the last is {TOPOLOGY_EPOCH_MAX}",
-                document.epoch
-            ));
+            self.cx
+                .add_trace_note(Note::Rejected(Rejection::Epoch(document.epoch)));
             return;
         }
         let view = match self.cx.view.for_topology(document) {
             Ok(view) => view,
             Err(error) => {
                 self.cx
-                    .add_trace_note(format!("refused a topology: {error}"));
+                    .add_trace_note(Note::Rejected(Rejection::Topology(error)));
                 return;
             }
         };
@@ -102,14 +101,10 @@ impl TopologyProtocol<'_> {
         let members: Vec<NodeId> = members.map(|member| member.node).collect();
         self.cx.detector.set_members(self.cx.now.mono, &members);
         self.host.on_members_changed(self.cx);
-        self.cx.add_trace_note(format!(
-            "enters epoch {}: {}",
-            self.cx.epoch(),
-            match self.cx.view.topology.coming {
-                Some(_) => "ranges move",
-                None => "stable",
-            }
-        ));
+        self.cx.add_trace_note(Note::EpochEntered {
+            epoch: self.cx.epoch(),
+            is_rebalancing: self.cx.view.topology.coming.is_some(),
+        });
         self.host.stop_background_work(self.cx);
         self.state.moved.clear();
         self.state.down.clear();

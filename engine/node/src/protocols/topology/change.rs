@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::{ProposedDocument, TopologyProtocol};
 use crate::base::id::RequestId;
+use crate::base::limits::TOPOLOGY_PAST_MAX;
 use crate::base::mutant::Mutant;
 use crate::context::{Client, TopologyTimer};
 use crate::messages::TopologyMessage;
@@ -260,7 +261,13 @@ impl TopologyProtocol<'_> {
         let TopologyView {
             topology, owners, ..
         } = &self.cx.view;
-        if let Some(document) = topology.committed(owners.goes_by_past()) {
+        let has_leaders = self.cx.tables.leaders().mode.has_leaders();
+        if let Some(mut document) = topology.committed(has_leaders || owners.goes_by_past()) {
+            // A full history would block all further changes. Leaders can move replicas at any time, so they start over
+            // from the assignment of a new cluster.
+            if has_leaders && document.past.len() >= TOPOLOGY_PAST_MAX {
+                document.past.clear();
+            }
             self.propose_document(None, document, 10 * TICK);
         }
     }

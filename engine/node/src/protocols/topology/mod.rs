@@ -52,9 +52,6 @@ use crate::ring::Topology;
 pub use crate::messages::TopologyMessage;
 pub use crate::types::{TopologyView, is_log_key, log_epoch, log_key};
 
-#[allow(deprecated)]
-pub use crate::compat::aliases::types::Shape;
-
 /// A node's state for proposing, adopting and carrying out topology changes.
 #[derive(Debug, Default)]
 pub(crate) struct TopologyState {

@@ -192,8 +192,9 @@ impl PartitionStorage {
         if !settings.mode.has_leaders() {
             return Ok(());
         }
-        let members = keys.topology_view().topology.members.clone();
-        let assignment = PartitionAssignment::new(members, keys.copies(&[0]), settings);
+        let history = keys.topology_view().topology.member_history();
+        let (replication, is_zone_aware) = (keys.copies(&[0]), keys.switches.is_zone_aware);
+        let assignment = PartitionAssignment::new(history, replication, settings, is_zone_aware);
         let initial = |node: &NodeId| ReplicaId {
             node: *node,
             generation: 0,

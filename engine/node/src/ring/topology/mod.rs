@@ -20,9 +20,6 @@ use super::{Member, Placement};
 use crate::base::limits::TOPOLOGY_PAST_MAX;
 use crate::{Error, NodeId, Result};
 
-#[allow(deprecated)]
-pub use crate::compat::aliases::ring::{Coming, Reshape, placed};
-
 /// A topology change requested by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TopologyChange {
@@ -72,7 +69,7 @@ pub struct Topology {
     /// For each member that lost its disk, the incarnation in which it was readmitted to the cluster.
     pub lives: BTreeMap<NodeId, u32>,
     /// The member list from before each completed topology change, oldest first. It is empty unless the placement
-    /// depends on membership history.
+    /// depends on membership history, as it does in the leader-based modes.
     pub past: Vec<Vec<Member>>,
     /// The pending topology change, if ranges are currently moving.
     pub coming: Option<PendingRanges>,
@@ -124,6 +121,14 @@ impl Topology {
         let pending = self.coming.iter().flat_map(|pending| &pending.members);
         let pending = pending.filter(|member| !self.has(member.node));
         self.members.iter().chain(pending).copied()
+    }
+
+    /// Returns the member lists that the cluster has had, as far as it keeps them. The last one is the current list.
+    pub(crate) fn member_history(&self) -> Vec<Vec<Member>> {
+        let mut history = self.past.clone();
+        history.push(self.members.clone());
+        history.dedup();
+        history
     }
 
     fn with_next_epoch(&self) -> Self {

@@ -16,6 +16,7 @@ use super::Plan;
 use super::leases::LeaseClients;
 use super::surroundings::{SurroundingFaults, Surroundings};
 use crate::base::rng::Rng;
+use crate::blocking::RealStore;
 use crate::node::ReplicationMode;
 use faults::LeaderFaults;
 use requests::LeaderRequests;
@@ -39,6 +40,24 @@ pub(super) fn generate_scenario(
 ) -> Vec<String> {
     let rng = &mut Rng::from_seed(seed);
     let mix = LeaderFaultMix::random(rng, mode, plan);
+    generate_lines(rng, seed, plan, mix, has_services)
+}
+
+/// Generates the lines for `seed` on a cluster that imitates `store`, without the closing checks.
+pub(super) fn generate_store_scenario(store: RealStore, seed: u64, plan: &Plan) -> Vec<String> {
+    let rng = &mut Rng::from_seed(seed);
+    let mix = LeaderFaultMix::for_store(rng, store, plan);
+    generate_lines(rng, seed, plan, mix, false)
+}
+
+fn generate_lines(
+    rng: &mut Rng,
+    seed: u64,
+    plan: &Plan,
+    mix: LeaderFaultMix,
+    has_services: bool,
+) -> Vec<String> {
+    let mode = mix.mode;
     let (mut services, setup) = (has_services && mode == ReplicationMode::Raft)
         .then(|| ServiceClients::new(rng, &mix))
         .unzip();

@@ -6,6 +6,7 @@
 
 use super::settings::{LeaderFaultMix, pick_random};
 use crate::base::rng::Rng;
+use crate::blocking::RealStore;
 use crate::node::ReplicationMode;
 
 /// The keys that many requests share. Faults are aimed at their leaders.
@@ -45,7 +46,7 @@ impl LeaderRequests {
                     let level = pick_random(rng, &["", "", " read=one"]);
                     format!("scan limit={}{level}", pick_random(rng, &[3, 100]))
                 }
-                0..=6 => self.random_read(rng, key),
+                0..=6 => self.random_read(rng, mix, key),
                 7..=9 if !self.retries.is_empty() => {
                     self.retries.swap_remove(rng.index(self.retries.len()))
                 }
@@ -63,8 +64,12 @@ impl LeaderRequests {
         lines
     }
 
-    fn random_read(&self, rng: &mut Rng, key: usize) -> String {
-        let option = pick_random(rng, &["", "", "", " read=one", " session=s0"]);
+    fn random_read(&self, rng: &mut Rng, mix: &LeaderFaultMix, key: usize) -> String {
+        let option = match mix.store {
+            // DynamoDB's reads are eventually consistent unless they ask for the leader.
+            Some(RealStore::DynamoDb) => pick_random(rng, &["", " read=quorum", " read=quorum"]),
+            _ => pick_random(rng, &["", "", "", " read=one", " session=s0"]),
+        };
         format!("get {}{option}", SHARED_KEYS[key])
     }
 

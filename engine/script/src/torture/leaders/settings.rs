@@ -3,6 +3,7 @@
 use super::super::Plan;
 use crate::base::mutant::Mutant;
 use crate::base::rng::Rng;
+use crate::blocking::RealStore;
 use crate::node::ReplicationMode;
 
 /// The highest replication factor of a scenario.
@@ -16,6 +17,8 @@ const CHURN: f64 = 0.25;
 #[derive(Clone, Debug)]
 pub(super) struct LeaderFaultMix {
     pub(super) mode: ReplicationMode,
+    /// The real store whose settings the cluster has, instead of random ones.
+    pub(super) store: Option<RealStore>,
     pub(super) mutant: Option<Mutant>,
     pub(super) nodes: u32,
     pub(super) replication: u64,
@@ -76,6 +79,7 @@ impl LeaderFaultMix {
         let mut on = |p: f64| !is_calm && rng.chance(p);
         Self {
             mode,
+            store: None,
             mutant: plan.mutant,
             nodes,
             replication,
@@ -100,7 +104,43 @@ impl LeaderFaultMix {
         }
     }
 
+    /// Randomly enables the faults, and takes the sizes and the timers from a real store.
+    pub(super) fn for_store(rng: &mut Rng, store: RealStore, plan: &Plan) -> Self {
+        let mix = Self::random(rng, store.mode(), plan);
+        let mut config = store.config();
+        config.nodes = mix.nodes;
+        config.scale_real_store(|_| false);
+        let leaders = config.leaders;
+        Self {
+            store: Some(store),
+            replication: config.replication as u64,
+            heartbeat_ms: leaders.heartbeat.as_millis() as u64,
+            election_ms: leaders.election.as_millis() as u64,
+            wait: leaders.wait as u64,
+            min_replicas: leaders.min_replicas as u64,
+            splits: mix.splits && leaders.split_bytes > 0,
+            ..mix
+        }
+    }
+
+    fn random_network_faults(&self, rng: &mut Rng) -> String {
+        let (loss, duplicate, reorder) = match self.network {
+            true => (rng.below(10), rng.below(10), rng.below(20)),
+            false => (0, 0, 0),
+        };
+        format!("loss={loss}% duplicate={duplicate}% reorder={reorder}%")
+    }
+
     pub(super) fn random_cluster_line(&self, rng: &mut Rng, seed: u64) -> String {
+        if let Some(store) = self.store {
+            return format!(
+                "cluster like={store} nodes={} backlog={} delay=1ms..{}ms {} seed={seed}",
+                self.nodes,
+                pick_random(rng, &[2, 20, 1_000]),
+                2 + rng.below(20),
+                self.random_network_faults(rng),
+            );
+        }
         let mut line = format!(
             "cluster nodes={} zones={} replication={} mode={} partitions={} heartbeat={}ms election={}ms backlog={}",
             self.nodes,
@@ -118,12 +158,9 @@ impl LeaderFaultMix {
         };
         // A small memtable makes the logs and snapshots go through flushes and compactions.
         line += &format!(" memtable={}KiB", pick_random(rng, &[4, 16, 256, 256]));
-        let (loss, duplicate, reorder) = match self.network {
-            true => (rng.below(10), rng.below(10), rng.below(20)),
-            false => (0, 0, 0),
-        };
+        let faults = self.random_network_faults(rng);
         line += &format!(
-            " detector={} gossip={}ms timeout={}ms delay=1ms..{}ms loss={loss}% duplicate={duplicate}% reorder={reorder}%",
+            " detector={} gossip={}ms timeout={}ms delay=1ms..{}ms {faults}",
             pick_random(rng, &["swim", "swim", "phi", "off"]),
             rng.between(200, 1_000),
             rng.between(self.heartbeat_ms, 3 * self.election_ms),

@@ -9,8 +9,8 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use kvorum::storage::Store;
+use kvorum_keyspace::data::BackgroundRead;
 use kvorum_keyspace::host::ShardHost;
-use kvorum_keyspace::internal::{BackgroundRead, postpone_backup_command};
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::shard::{ShardExport, ShardReplica};
 
@@ -103,7 +103,7 @@ impl OpenBackups {
             ));
         };
         let Some(read) = backup.next.take_result() else {
-            postpone_backup_command(host);
+            host.postpone_backup_command();
             return Err(Resp::err("the next chunk is still being read"));
         };
         // A failed read ends the backup, so that a client can't skip the failed chunk.

@@ -5,13 +5,17 @@ use core::time::Duration;
 
 use kvorum::base::time::Pretty;
 use kvorum::{Error, NodeId, Result};
-use kvorum_keyspace::host::ShardHost;
-use kvorum_keyspace::internal::{DiskTrouble, set_disk_trouble, troubled_disks};
+use kvorum_keyspace::host::{DiskTrouble, ShardHost};
 use kvorum_keyspace::limits::CLOCK_OFFSET_MS_MAX;
 
 use super::RaftAdmin;
 use crate::driver::log;
-use crate::internal::disk_warning_field;
+
+/// Returns the name of the `INFO` field in which any node warns that the disk of `node` has stalled.
+#[must_use]
+pub fn disk_warning_field(node: NodeId) -> String {
+    format!("warning_disk_{node}")
+}
 
 /// What the node's log last said about its health.
 #[derive(Debug, Default)]
@@ -39,10 +43,10 @@ impl RaftAdmin {
     }
 
     pub(super) fn refresh_health(&mut self, host: &mut ShardHost) {
-        set_disk_trouble(host, self.front.disk.trouble());
+        host.set_disk_trouble(self.front.disk.trouble());
         self.front
             .disk
-            .set_trouble_reported(troubled_disks(host).next().is_some());
+            .set_trouble_reported(host.troubled_disks().next().is_some());
         if let Some(detail) = self.scrubber.detected_damage() {
             host.set_damaged(detail);
         }
@@ -87,7 +91,7 @@ impl RaftAdmin {
 
 /// Returns the nodes that report a stalled disk, including this one.
 pub(super) fn stalled_disks(host: &ShardHost) -> impl Iterator<Item = NodeId> {
-    troubled_disks(host)
+    host.troubled_disks()
         .filter_map(|(node, trouble)| (trouble == DiskTrouble::Stalled).then_some(node))
 }
 

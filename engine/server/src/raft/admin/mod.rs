@@ -9,6 +9,8 @@ mod metrics;
 mod topology;
 mod watcher;
 
+pub use health::disk_warning_field;
+
 use std::net::SocketAddr;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -17,8 +19,8 @@ use bytes::Bytes;
 use kvorum::replication::GroupConfig;
 use kvorum::ring::slot;
 use kvorum::{Error, NodeId, Result};
+use kvorum_keyspace::data::describe_store_damage;
 use kvorum_keyspace::host::ShardHost;
-use kvorum_keyspace::internal::describe_store_damage;
 use kvorum_keyspace::resp::Resp;
 use kvorum_keyspace::resp::words::{display_argument, lowercase_argument};
 use kvorum_keyspace::session::{NodeCommands, SessionStats};

@@ -101,9 +101,9 @@ enum RemovalCause {
 pub struct ByteCache {
     budget_bytes: u64,
     /// Which entries can be evicted. `None` disables eviction.
-    pub(crate) scope: Option<Scope>,
+    scope: Option<Scope>,
     /// The eviction policy, which is notified about every entry. It is `Some` exactly when `scope` is.
-    pub(crate) policy: Option<Box<dyn EvictionPolicy>>,
+    policy: Option<Box<dyn EvictionPolicy>>,
     entries: Entries,
     tracker: ExpiryTracker,
     bytes: u64,
@@ -143,12 +143,6 @@ impl ByteCache {
         if let Some(policy) = &mut self.policy {
             policy.on_hit(slot, now_ms);
         }
-        Some(self.entries.get(slot).value())
-    }
-
-    /// Like [`get`](Self::get), but doesn't count as an access.
-    pub(crate) fn peek(&mut self, key: &[u8], now_ms: u64) -> Option<&[u8]> {
-        let slot = self.find_unexpired(key, now_ms)?;
         Some(self.entries.get(slot).value())
     }
 

@@ -76,8 +76,6 @@ pub use w_tiny_lfu::WTinyLfu;
 
 pub use super::{SLOTS_MAX, Slot};
 
-pub use crate::compat::first_release::expiry::{Clock, Rank};
-
 /// The information about a cache entry that an eviction policy receives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Item {

@@ -22,8 +22,6 @@ use super::{EvictionPolicy, Item, Scope, Slot};
 use crate::base::rng::Rng;
 use crate::expiry::members::SlotSet;
 
-pub use crate::compat::first_release::expiry::Rank;
-
 /// The default number of entries sampled per eviction (`maxmemory-samples` in Redis).
 pub const SAMPLES_USUAL: usize = 5;
 /// The maximum number of entries sampled per eviction.

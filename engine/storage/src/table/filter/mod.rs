@@ -22,8 +22,6 @@ use crate::base::hash::hash64;
 pub use blocked::{BlockedBloom, expected_false_positive_rate};
 pub use monkey::monkey_bits;
 
-pub use crate::compat::aliases::table::expected_rate;
-
 /// The name that identifies the built-in filter in an SSTable's properties.
 const BLOCKED_BLOOM_NAME: &str = "kvorum.blocked-bloom";
 

@@ -11,14 +11,14 @@ public class HintStore {
     /** A hint and the time it was added. */
     private record Waiting(long at, Hint hint) {}
 
-    private final long windowMs;
+    private final long ttlMs;
     /** Each replica's hints, oldest first. */
     private final Map<String, List<Waiting>> queues = new HashMap<>();
 
     private int kept;
 
-    public HintStore(long windowMs) {
-        this.windowMs = windowMs;
+    public HintStore(long ttlMs) {
+        this.ttlMs = ttlMs;
     }
 
     public boolean add(String target, String write, long now) {
@@ -46,6 +46,6 @@ public class HintStore {
     }
 
     private boolean isOld(Waiting waiting, long now) {
-        return now - waiting.at() > windowMs;
+        return now - waiting.at() > ttlMs;
     }
 }

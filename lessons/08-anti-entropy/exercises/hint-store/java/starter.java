@@ -15,7 +15,7 @@ public class HintStore {
 
     // What do you need to store for each hint and for each replica?
 
-    public HintStore(long windowMs) {}
+    public HintStore(long ttlMs) {}
 
     public boolean add(String target, String write, long now) {
         return false;

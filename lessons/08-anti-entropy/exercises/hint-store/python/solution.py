@@ -15,8 +15,8 @@ class Hint:
 
 
 class HintStore:
-    def __init__(self, window_ms: int) -> None:
-        self._window_ms = window_ms
+    def __init__(self, ttl_ms: int) -> None:
+        self._ttl_ms = ttl_ms
         self._kept = 0
         # Each replica's hints, oldest first, with the time each one was added.
         self._waiting: defaultdict[str, list[tuple[int, Hint]]] = defaultdict(list)
@@ -39,4 +39,4 @@ class HintStore:
         self._waiting[target] = [(at, hint) for at, hint in queue if hint.number != number]
 
     def _is_old(self, at: int, now: int) -> bool:
-        return now - at > self._window_ms
+        return now - at > self._ttl_ms

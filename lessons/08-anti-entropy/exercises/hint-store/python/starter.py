@@ -21,7 +21,7 @@ class Hint:
 
 
 class HintStore:
-    def __init__(self, window_ms: int) -> None:
+    def __init__(self, ttl_ms: int) -> None:
         # What do you need to store for each hint and for each replica?
         pass
 

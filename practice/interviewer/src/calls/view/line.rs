@@ -2,10 +2,7 @@
 
 use std::cell::OnceCell;
 
-use kvorum_design_check::internal::{
-    CounterexampleStep, FaultFootprint, runnable_script, steps_on_open_store,
-};
-use kvorum_design_scenarios::internal::methods::*;
+use kvorum_design_check::{ClaimVerdict, CounterexampleStep, FaultFootprint, steps_on_open_store};
 use kvorum_estimator::Catalog;
 use serde::Serialize;
 
@@ -18,9 +15,6 @@ use crate::requirements::Requirements;
 use crate::run_review::describe_limits;
 use crate::session::Session;
 use crate::transcript::{Change, Event};
-
-/// `held`, `fell` or `untested`.
-type OutcomeWord = &'static str;
 
 #[derive(Serialize)]
 pub(super) struct TranscriptLine<'a> {
@@ -90,8 +84,7 @@ pub(in crate::calls) struct InterviewRun<'a> {
 #[derive(Serialize)]
 struct InterviewClaim<'a> {
     claim: &'a str,
-    held: bool,
-    status: OutcomeWord,
+    status: ClaimVerdict,
     required: bool,
     /// Whether the design makes this claim. Requirements are checked even if it doesn't.
     claimed: bool,
@@ -212,21 +205,18 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
         design.to_graph(Catalog::built_in()).ok()
     };
     let claims = run.claims.iter().map(|claim| {
-        let (search, steps) = (run.search(claim), run.steps(claim));
+        let search = run.search(claim);
+        let steps = (!claim.steps.is_empty()).then(|| claim.steps.clone());
         let store_steps = steps.as_ref().filter(|_| session.scenario.designs_store());
         InterviewClaim {
             claim: &claim.claim,
-            held: claim.held,
-            status: claim.outcome(),
+            status: claim.status,
             required: required.contains(&claim),
             claimed: claimed.contains(&claim.claim),
             load: run.is_load_model_outcome(claim),
             limits: limits.get(&claim.claim).cloned(),
             why: &claim.why,
-            script: match steps {
-                Some(_) => runnable_script(&claim.script),
-                None => &claim.script,
-            },
+            script: &claim.script,
             store_steps: store_steps
                 .and_then(|it| steps_on_open_store(graph.get_or_init(read_graph).as_ref()?, it)),
             steps,

@@ -4,17 +4,13 @@ use serde::Serialize;
 
 use super::{InterviewNamed, InterviewTopic, list_topics, name_phase};
 use crate::cost::{EstimateQuestion, estimate_questions};
-use crate::hint::GivenHint;
+use crate::estimates;
 use crate::measure::OpenPrediction;
 use crate::phase::Phase;
-use crate::report::fixes::NextFix;
 use crate::report::outline::ReportOutline;
 use crate::report::{self, InterviewReport};
 use crate::review::{self, PhaseReview};
-use crate::rubric::{MARKS, rubric};
-use crate::score::{ModelComment, ScoreSource};
 use crate::session::{Session, Step};
-use crate::{estimates, score};
 
 #[derive(Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
@@ -34,11 +30,6 @@ pub(super) enum InterviewStep {
     },
     Mark {
         review: Option<Box<InterviewReview>>,
-        proposal: Option<ProposedScore>,
-    },
-    Limit {
-        say: &'static str,
-        quote: Option<String>,
     },
     Over(Box<FinalStep>),
 }
@@ -104,53 +95,12 @@ pub(super) struct InterviewReview {
     unanswered: bool,
 }
 
-/// A dimension's proposed score and allowed range, in the format that the page of version 0.1.0 expects.
-#[derive(Serialize)]
-pub(super) struct ProposedScore {
-    dimension: &'static str,
-    name: &'static str,
-    levels: &'static [String],
-    mark: u8,
-    range: (u8, u8),
-    grounds: Vec<ScoreGround>,
-    slips: Vec<String>,
-    missing: Vec<String>,
-}
-
-#[derive(Serialize)]
-struct ScoreGround {
-    what: String,
-    quote: String,
-}
-
 #[derive(Serialize)]
 pub(super) struct FinalStep {
     report: PageReport,
     /// The path of the report, which only the server adds.
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<String>,
-    /// This field and the rest are those that the page of version 0.1.0 expects.
-    verdict: Option<&'static str>,
-    marks: Vec<FinalMark>,
-    sayings: Vec<String>,
-    practise: Vec<FinalPractice>,
-    replay: InterviewNamed,
-    scenario: &'static str,
-    level: &'static str,
-}
-
-#[derive(Serialize)]
-struct FinalMark {
-    name: &'static str,
-    mark: u8,
-    source: Option<ScoreSource>,
-}
-
-#[derive(Serialize)]
-struct FinalPractice {
-    lesson: u8,
-    read: &'static str,
-    exercise: &'static str,
 }
 
 #[derive(Serialize)]
@@ -159,14 +109,11 @@ struct PageReport {
     report: InterviewReport,
     /// These replace the reviews of the plain report.
     reviews: Vec<InterviewReview>,
-    fixes: Vec<NextFix>,
     outline: ReportOutline,
     rubric: Vec<RubricDimension>,
     /// The design that the model answer describes.
     #[serde(skip_serializing_if = "Option::is_none")]
     reference: Option<String>,
-    comments: Vec<ModelComment>,
-    hints: Vec<GivenHint>,
     replay: InterviewNamed,
     markdown: String,
 }
@@ -213,11 +160,6 @@ pub(super) fn describe_step(session: &Session, now_ms: i64) -> InterviewStep {
         Step::Mark(dimension) => InterviewStep::Mark {
             review: review::review_dimension(session, dimension)
                 .map(|it| Box::new(describe_review(session, it))),
-            proposal: propose_score(session, dimension),
-        },
-        Step::OwnLimit => InterviewStep::Limit {
-            say: "Did you name a real limitation of your design before you were asked for one?",
-            quote: None,
         },
         Step::Over => InterviewStep::Over(Box::new(describe_final_step(session))),
     }
@@ -257,40 +199,8 @@ fn describe_review(session: &Session, review: PhaseReview) -> InterviewReview {
     InterviewReview { review, unanswered }
 }
 
-fn propose_score(session: &Session, id: &'static str) -> Option<ProposedScore> {
-    let dimension = rubric().dimension(id)?;
-    let score = score::score_dimension(session, dimension);
-    let grounds = score.evidence.iter().map(|found| ScoreGround {
-        what: score.source_label.clone(),
-        quote: found.text.clone(),
-    });
-    Some(ProposedScore {
-        dimension: id,
-        name: &dimension.name,
-        levels: &dimension.levels,
-        mark: score.score.unwrap_or(*MARKS.start()),
-        range: score::allowed_self_score_range(session, dimension),
-        grounds: grounds.collect(),
-        slips: Vec::new(),
-        missing: Vec::new(),
-    })
-}
-
 fn describe_final_step(session: &Session) -> FinalStep {
     let mut report = report::build(session);
-    let marks = report.card.scores.iter().filter_map(|one| {
-        Some(FinalMark {
-            name: one.name,
-            mark: one.score?,
-            source: one.source,
-        })
-    });
-    let material = report::study_material(report.study.iter().map(|place| place.dimension));
-    let practise = material.into_iter().map(|one| FinalPractice {
-        lesson: one.lesson,
-        read: &one.read,
-        exercise: &one.exercise,
-    });
     let reviews = std::mem::take(&mut report.reviews).into_iter();
     let rubric = session.dimensions().map(|it| RubricDimension {
         id: &it.id,
@@ -300,23 +210,13 @@ fn describe_final_step(session: &Session) -> FinalStep {
     let outline = report::outline::report_outline(session);
     FinalStep {
         file: None,
-        verdict: report.card.verdict,
-        marks: marks.collect(),
-        sayings: Vec::new(),
-        practise: practise.collect(),
-        replay: name_phase(report.replay),
-        scenario: &session.scenario.id,
-        level: session.level.name(),
         report: PageReport {
             reviews: reviews.map(|it| describe_review(session, it)).collect(),
-            fixes: outline.fixes.clone(),
             outline,
             rubric: rubric.collect(),
             reference: session
                 .can_reveal_answer(Phase::HighLevel)
                 .then(|| crate::requirements::reference_design(session.scenario, 0)),
-            comments: score::model_comments(session),
-            hints: report::hints_received(session),
             replay: name_phase(report.replay),
             markdown: report::markdown(session),
             report,

@@ -1,13 +1,15 @@
-//! Recognizes the questions that earlier releases worded differently, because a journal stores only a question's text.
+//! Reads what earlier releases recorded only in the wording of a line.
 
-use std::borrow::Cow;
-use std::sync::LazyLock;
-
-use crate::condition::is_same_question;
-use crate::talk::Talk;
+use crate::phase::Phase;
+use crate::transcript::Event;
+use crate::transcript::line_role::LineRole;
 
 /// The earlier opening of a question, and its current one.
-const OPENINGS: [(&str, &str); 10] = [
+const OPENINGS: [(&str, &str); 11] = [
+    (
+        "One of your claims just fell.",
+        "One of your claims just failed.",
+    ),
     (
         "Is there anything else you'd like to clarify before we get to the numbers?",
         "Which requirement decides your design, and what's out of scope? You can still ask me more first.",
@@ -41,19 +43,40 @@ const OPENINGS: [(&str, &str); 10] = [
     ),
 ];
 
-/// Returns a journal's question as the interviewer would now ask it.
-pub(crate) fn current_wording(asked: &str) -> Cow<'_, str> {
-    let reworded = OPENINGS
-        .iter()
-        .find_map(|(old, new)| Some(format!("{new}{}", asked.strip_prefix(old)?)));
-    reworded.map_or(asked.into(), Cow::Owned)
+/// Returns the record of today's wording, if `event` asks a question that has since been reworded.
+pub(super) fn find_rewording(event: &Event) -> Option<Event> {
+    let Event::Asked { say } = event else {
+        return None;
+    };
+    let mut openings = OPENINGS.iter();
+    let current =
+        openings.find_map(|(old, new)| Some(format!("{new}{}", say.strip_prefix(old)?)))?;
+    Some(Event::Reworded {
+        asked: say.clone(),
+        current,
+    })
 }
 
-/// Returns the strong answer to a question that only an earlier release asked.
-pub(crate) fn retired_strong_answer(asked: &str) -> Option<&'static str> {
-    static RETIRED: LazyLock<Talk> =
-        LazyLock::new(|| crate::data::parse_shared_file("retired-questions.toml"));
-    let (asked, mut all) = (current_wording(asked), RETIRED.asks.iter());
-    all.find(|it| is_same_question(&it.say, &asked))
-        .map(|it| it.strong.as_str())
+/// Returns the role of a line for which the journal records none.
+pub(super) fn role_of_unmarked_line(event: &Event, version: u64) -> Option<LineRole> {
+    match event {
+        Event::Asked { say } if say.starts_with("Now a requirement changes. ") => {
+            Some(LineRole::Twist)
+        }
+        Event::Told { say } if version < 6 && say.starts_with("Hint ") => Some(LineRole::Hint),
+        Event::Told { say } if version == 4 => role_in_version_4(say),
+        _ => None,
+    }
+}
+
+fn role_in_version_4(say: &str) -> Option<LineRole> {
+    if say.starts_with("I ran it. ") {
+        return Some(LineRole::BoardResult);
+    }
+    if say == "Noted. Now back to where we were." {
+        return Some(LineRole::ClosesRevisit);
+    }
+    let (title, _) = say.strip_prefix("Let's go back to \"")?.split_once('"')?;
+    let phase = Phase::ALL.into_iter().find(|it| it.title() == title)?;
+    Some(LineRole::OpensRevisit(phase))
 }

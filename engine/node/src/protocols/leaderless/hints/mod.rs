@@ -7,8 +7,10 @@
 //! hints.
 //!
 //! While the local disk is full, a limited number of hints wait in memory. A hint is dropped and counted if it has
-//! expired or if there is no room for it at all. With `hintfrom=outage`, a replica that has been down for longer than the
-//! hint window also gets no new hints. Anti-entropy with Merkle trees must then repair the replica.
+//! expired or if there is no room for it at all. A replica that has been down for longer than the hint window gets no
+//! new hints. Anti-entropy with Merkle trees must then repair the replica.
+//!
+//! A hint on a fallback node counts toward W, so it [doesn't expire](Settings::keeps_fallback_copies).
 //!
 //! A [`HintStore`] decides which hints are stored, for how long, and in which order they are replayed.
 
@@ -27,11 +29,11 @@ use crate::base::id::{RequestId, TimerId};
 use crate::base::limits::{HINT_BYTES_MAX, HINTS_PER_TARGET_MAX, HINTS_UNWRITTEN_MAX};
 use crate::base::time::Wall;
 use crate::causal::Cell;
-use crate::context::{HintStep, HintTimer, NodeContext, UnwrittenHint};
+use crate::context::{HintStep, HintTimer, NodeContext, Note, UnwrittenHint};
 use crate::facts::{FactEvent, HintFate};
 use crate::messages::{HintMessage, WriteMessage};
 use crate::replica::{Hint, HintCount, Hinted, Recovered, StoreOp, StoreResult};
-use crate::types::{Hints as Keeping, Settings, hint_lifetime};
+use crate::types::{Hints as Keeping, Settings};
 use crate::{Error, NodeId};
 
 pub use store::{HintStore, HintWindow};
@@ -41,8 +43,6 @@ const REPLAY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The timeout for a target to acknowledge a batch of hints.
 const REPLAY_TIMEOUT: Duration = Duration::from_secs(2);
-
-const PAST_WINDOW: &str = "it has been away for longer than the window";
 
 /// The outcome of storing a hint for a write that this node coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -231,7 +231,7 @@ impl HintQueues {
         let window = cx.settings.hint_window;
         let is_long_dead = |since| cx.is_peer_dead(target) && cx.now.mono.since(since) > window;
         let is_old = |at| HintWindow(window).has_elapsed(at, cx.now.wall);
-        cx.tables.leaders().hints_from_outage
+        cx.settings.hints_from_outage
             && (cx.peers.dead_since(target).is_some_and(is_long_dead)
                 || self.oldest_hint_time(target).is_some_and(is_old))
     }
@@ -245,8 +245,7 @@ impl HintQueues {
     ) -> bool {
         let is_closed = cx.settings.hints == Keeping::On && self.is_window_closed(cx, target);
         if is_closed {
-            let why = (HintFate::PastWindow, PAST_WINDOW);
-            report_refused_hint(cx, (Some(id), key), target, why);
+            report_refused_hint(cx, (Some(id), key), target, HintFate::PastWindow);
         }
         !is_closed
     }
@@ -269,14 +268,14 @@ impl HintQueues {
             return;
         }
         let refused = if self.is_full(target) {
-            Some((HintFate::NoRoom, "there are as many as may be"))
+            Some(HintFate::NoRoom)
         } else if target != cx.id && !self.should_store_hint(cx, target, &key, &cell) {
-            Some((HintFate::PastWindow, PAST_WINDOW))
+            Some(HintFate::PastWindow)
         } else {
             None
         };
-        if let Some(why) = refused {
-            return report_refused_hint(cx, (write, &key), target, why);
+        if let Some(fate) = refused {
+            return report_refused_hint(cx, (write, &key), target, fate);
         }
         cx.repair_epoch.record_cell_copy(&key, &cell);
         let hint = UnwrittenHint {
@@ -335,7 +334,7 @@ impl HintQueues {
         cell: &Cell,
     ) -> bool {
         // A window that starts with the outage is the coordinator's to enforce, so the policy must not apply its own.
-        let is_policy_window = !cx.tables.leaders().hints_from_outage;
+        let is_policy_window = !cx.settings.hints_from_outage;
         let oldest = self.oldest_hint_time(target).filter(|_| is_policy_window);
         self.store.add(target, (key, cell), oldest, cx.now.wall)
     }
@@ -368,7 +367,7 @@ impl HintQueues {
         if let Some(queue) = self.queues.get_mut(&target) {
             queue.reading = false;
         }
-        cx.add_trace_note(format!("hints for {target}: {error}"));
+        cx.add_trace_note(Note::HintsUnreadable(target, error.clone()));
     }
 
     pub(crate) fn schedule_replay(&mut self, cx: &mut NodeContext) {
@@ -385,23 +384,37 @@ impl HintQueues {
 
 /// Returns whether a hint is too old to be delivered or read.
 pub(crate) fn is_hint_expired(cx: &NodeContext, hint: &Hint) -> bool {
-    HintWindow(hint_lifetime(&cx.settings)).has_elapsed(hint.at, cx.now.wall)
+    has_outlived_lifetime(cx, hint) && !is_lasting_copy(cx, hint)
+}
+
+/// Returns whether this node holds a hint as a fallback node, and must keep it however old it gets. A hint on one of
+/// the key's replicas adds no copy, so it has never counted toward W.
+fn is_lasting_copy(cx: &NodeContext, hint: &Hint) -> bool {
+    cx.settings.keeps_fallback_copies() && !cx.is_replica_for_key(&hint.key)
+}
+
+fn has_outlived_lifetime(cx: &NodeContext, hint: &Hint) -> bool {
+    HintWindow(cx.settings.hint_lifetime()).has_elapsed(hint.at, cx.now.wall)
 }
 
 fn report_refused_hint(
     cx: &mut NodeContext,
     (write, key): (Option<RequestId>, &Bytes),
     target: NodeId,
-    (fate, why): (HintFate, &str),
+    fate: HintFate,
 ) {
+    let note = match fate {
+        HintFate::NoRoom => Note::HintQueueFull(target),
+        _ => Note::HintWindowEnded(target),
+    };
     cx.report_fact(key, write, |_| FactEvent::Hint { target, fate });
     cx.stats.hints_dropped += 1;
-    cx.add_trace_note(format!("keeps no hint for {target}: {why}"));
+    cx.add_trace_note(note);
 }
 
 fn report_dropped_hint(cx: &mut NodeContext, error: &Error) {
     cx.stats.hints_dropped += 1;
-    cx.add_trace_note(format!("dropped a hint: {error}"));
+    cx.add_trace_note(Note::HintDropped(error.clone()));
 }
 
 fn write_hint(cx: &mut NodeContext, hint: UnwrittenHint) {

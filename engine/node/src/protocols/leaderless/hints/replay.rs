@@ -3,15 +3,17 @@
 
 use bytes::Bytes;
 
-use super::{HintQueue, HintQueues, REPLAY_TIMEOUT, ReplayedBatch, write_hint};
+use super::{
+    HintQueue, HintQueues, REPLAY_TIMEOUT, ReplayedBatch, has_outlived_lifetime, is_lasting_copy,
+    write_hint,
+};
 use crate::NodeId;
 use crate::base::limits::{HINT_BATCH_BYTES, REPLAY_CELLS_MAX};
 use crate::causal::Cell;
-use crate::context::{HintStep, HintTimer, NodeContext};
+use crate::context::{HintStep, HintTimer, NodeContext, Note, Rejection};
 use crate::facts::ChangeCause;
 use crate::messages::HintMessage;
 use crate::replica::{Hint, StoreOp};
-use crate::types::hint_lifetime;
 
 impl HintQueues {
     /// Runs a replay pass: retries the hint writes that failed on a full disk, then starts replay to every target that
@@ -68,14 +70,10 @@ impl HintQueues {
                 ..HintQueue::default()
             };
         }
-        let chosen = match cx.is_outside_cluster() {
-            true => Vec::new(),
-            false => self.store.replay(target, &hints, cx.now.wall),
+        let (good, old) = match cx.is_outside_cluster() {
+            true => (Vec::new(), hints),
+            false => self.select_hints(cx, target, hints),
         };
-        let mut hints: Vec<Option<Hint>> = hints.into_iter().map(Some).collect();
-        let take = |place: usize| hints.get_mut(place)?.take();
-        let good: Vec<Hint> = chosen.into_iter().filter_map(take).collect();
-        let old: Vec<Hint> = hints.into_iter().flatten().collect();
         if let Some(queue) = self.queues.get_mut(&target) {
             queue.reading = false;
             if queue.refused_upto == 0 {
@@ -84,14 +82,11 @@ impl HintQueues {
         }
         if !old.is_empty() {
             cx.stats.hints_dropped += old.len() as u64;
-            let limit = match hint_lifetime(&cx.settings) == cx.settings.hint_window {
-                true => "window",
-                false => "grace period",
-            };
-            cx.add_trace_note(format!(
-                "dropped {} hints for {target}: older than the {limit}",
-                old.len()
-            ));
+            cx.add_trace_note(Note::HintsExpired {
+                target,
+                count: old.len(),
+                is_by_grace_period: cx.settings.hint_lifetime() != cx.settings.hint_window,
+            });
             let cause = match cx.is_outside_cluster() {
                 true => ChangeCause::Move,
                 false => ChangeCause::HintExpiry,
@@ -127,6 +122,33 @@ impl HintQueues {
                 timer,
             });
         }
+    }
+
+    /// Splits a batch into the hints to send, in their order, and the hints to delete.
+    fn select_hints(
+        &mut self,
+        cx: &mut NodeContext,
+        target: NodeId,
+        hints: Vec<Hint>,
+    ) -> (Vec<Hint>, Vec<Hint>) {
+        // The policy would drop a fallback node's old copies as expired, so they bypass it.
+        let (mut good, hints): (Vec<Hint>, Vec<Hint>) = hints
+            .into_iter()
+            .partition(|hint| has_outlived_lifetime(cx, hint) && is_lasting_copy(cx, hint));
+        let chosen = self.store.replay(target, &hints, cx.now.wall);
+        let mut hints: Vec<Option<Hint>> = hints.into_iter().map(Some).collect();
+        let take = |place: usize| hints.get_mut(place)?.take();
+        good.extend(chosen.into_iter().filter_map(take));
+        let old: Vec<Hint> = hints.into_iter().flatten().collect();
+        if cx.settings.keeps_fallback_copies() {
+            // This node may have stored a hint as a fallback node, and become one of the key's replicas since.
+            let expired = old.iter().filter(|hint| has_outlived_lifetime(cx, hint));
+            let cells = expired
+                .map(|it| (it.key.clone(), it.cell.clone()))
+                .collect();
+            cx.merge_in_background(cells, ChangeCause::Hint, cx.id);
+        }
+        (good, old)
     }
 
     /// Redirects hints for keys that `target` no longer replicates to the keys' current replicas. Returns the hints
@@ -239,7 +261,7 @@ pub(super) fn apply_replayed_hints(
     cells: Vec<(Bytes, Cell)>,
 ) {
     if cells.len() > REPLAY_CELLS_MAX {
-        return cx.add_trace_note(format!("refused {} hints at once", cells.len()));
+        return cx.add_trace_note(Note::Rejected(Rejection::HintBatch(cells.len())));
     }
     let (mut taken, mut refused) = (Vec::with_capacity(cells.len()), Vec::new());
     for (place, (key, cell)) in cells.into_iter().enumerate() {

@@ -9,7 +9,8 @@ use crate::causal::Cell;
 use crate::replica::Hint;
 
 /// A policy that decides which hints a node stores and replays. The node keeps the hints on its disk and enforces its
-/// count and size limits regardless of the policy.
+/// count and size limits regardless of the policy. A fallback node also replays the hints that the policy would see as
+/// expired, because they have counted toward W.
 pub trait HintStore: fmt::Debug + Send {
     /// Returns whether to store a hint for a write (a key and its cell) that `target` missed. A stored hint gets the
     /// time `now`. `oldest` is when the oldest pending hint for `target` was stored, if the node has learned that since

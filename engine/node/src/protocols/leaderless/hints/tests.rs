@@ -245,7 +245,7 @@ fn hints_past_the_window_are_dropped_and_counted() {
     let outputs = put(&mut one, 3, "tea");
     assert_eq!(
         outputs.events(),
-        ["keeps no hint for n3: it has been away for longer than the window"]
+        ["does not store a hint for n3: it has been unreachable for longer than the hint window"]
     );
     assert_eq!(
         (one.hints_for(TARGET), one.node.stats().hints_dropped),
@@ -256,7 +256,7 @@ fn hints_past_the_window_are_dropped_and_counted() {
     let outputs = one.run_disk();
     assert_eq!(
         outputs.events(),
-        ["dropped 1 hints for n3: older than the window"]
+        ["dropped 1 hints for n3: they are older than the hint window"]
     );
     let (batch, values) = batch_in(&outputs).unwrap();
     assert_eq!(values, ["eggs", "milk"], "the second write's cell has both");
@@ -325,7 +325,7 @@ fn hints_past_the_limit_are_dropped_and_counted() {
     let outputs = one.put(1, "milk");
     assert_eq!(
         outputs.events(),
-        ["keeps no hint for n3: there are as many as may be"]
+        ["does not store a hint for n3: the hint queue is full"]
     );
     assert_eq!(
         (one.hints_for(TARGET), one.node.stats().hints_dropped),
@@ -351,7 +351,7 @@ fn with_a_refused_hint(error: crate::Error) -> (TestNode, Vec<String>) {
     one.run_one();
     one.peer(2, Message::Write(WriteMessage::Ack(RequestId(1))));
     let outputs = one.disk_fails(error);
-    let events = outputs.events().into_iter().map(str::to_owned).collect();
+    let events = outputs.events();
     (one, events)
 }
 
@@ -467,7 +467,10 @@ fn replica_acknowledges_replayed_hints_once_they_are_durable() {
     let outputs = one.peer(4, Message::Hint(HintMessage::Replay(0, 8, many)));
     assert_eq!(
         outputs.events(),
-        [format!("refused {} hints at once", REPLAY_CELLS_MAX + 1)]
+        [format!(
+            "rejected {} hints because the batch is too large",
+            REPLAY_CELLS_MAX + 1
+        )]
     );
     assert!(one.run_disk().is_empty());
 }

@@ -42,7 +42,7 @@ use crate::base::limits::{
     PURGE_KEYS_LOOKED_AT, PURGE_KEYS_MAX, PURGE_PAGE_PAUSE_MS, REPAIR_EPOCH_MAX,
 };
 use crate::base::time::{Mono, Wall};
-use crate::context::{NodeContext, PurgeStage, PurgeStep, PurgeTimer};
+use crate::context::{NodeContext, Note, PurgeStage, PurgeStep, PurgeTimer};
 use crate::replica::{StoreOp, StoreResult};
 use crate::types::Purge;
 
@@ -218,7 +218,7 @@ impl Purger {
             if scanned {
                 self.batch.clear();
             }
-            cx.add_trace_note(format!("purge: {error}"));
+            cx.add_trace_note(Note::TaskFailed("purge", error));
         }
     }
 

@@ -42,7 +42,7 @@ impl FallbackReads {
     pub(super) fn for_request(cx: &NodeContext, request: &Request) -> Option<Self> {
         let is_sloppy = cx.settings.uses_fallback_nodes()
             && request.pinned.is_empty()
-            && (cx.tables.leaders().sloppy_reads || cx.needs_pre_read(request));
+            && (cx.settings.sloppy_reads || cx.needs_pre_read(request));
         is_sloppy.then(|| Self {
             replicas_due: cx.now.mono.after(request.timeout / REPLICA_TIMEOUT_DIVISOR),
             asked: Vec::new(),

@@ -39,7 +39,7 @@ use bytes::Bytes;
 
 use crate::NodeId;
 use crate::base::time::Mono;
-use crate::context::{NodeContext, NodeTimer, RepairStep};
+use crate::context::{NodeContext, NodeTimer, Note, Rejection, RepairStep};
 use crate::facts::ChangeCause;
 use crate::messages::{Exchange, Message, RepairMessage};
 use crate::replica::{OwnerGroup, Page, StoreOp, StoreResult, TreeOp};
@@ -241,7 +241,7 @@ impl Repair {
     pub(crate) fn receive(&mut self, cx: &mut NodeContext, from: NodeId, message: RepairMessage) {
         let label = message.label();
         if !is_valid_repair_message(&message, cx.id, from) {
-            cx.add_trace_note(format!("refused a '{label}' of {from}"));
+            cx.add_trace_note(Note::Rejected(Rejection::Message(from, label)));
             return;
         }
         match message {
@@ -311,7 +311,7 @@ impl Repair {
         };
         // On a storage error the exchange stalls. The repair timer starts a new one later.
         if let Err(error) = done {
-            cx.add_trace_note(format!("repair: {error}"));
+            cx.add_trace_note(Note::TaskFailed("repair", error));
         }
     }
 }

@@ -17,7 +17,7 @@ use bytes::Bytes;
 use crate::NodeId;
 use crate::base::hash::hash64_with;
 use crate::base::limits::REPAIR_BYTES_MAX;
-use crate::context::{NodeContext, NodeTimer, ProtocolEvent, StreamStep};
+use crate::context::{NodeContext, NodeTimer, Note, ProtocolEvent, Rejection, StreamStep};
 use crate::messages::{Message, RepairMessage, StreamNext};
 use crate::replica::{Content, Page, REGISTERS, StoreOp, StoreResult, StreamProgress, StreamWhy};
 
@@ -233,7 +233,7 @@ impl Streams {
             return;
         }
         if page_checksum(&page) != expected_sum {
-            cx.add_trace_note(format!("refused a damaged page of {from}"));
+            cx.add_trace_note(Note::Rejected(Rejection::CorruptPage(from)));
             return;
         }
         self.stir = StreamActivity::Moved;
@@ -273,12 +273,12 @@ impl Streams {
                 Err(error) => {
                     // The page timer will request this page again.
                     self.taking = None;
-                    cx.add_trace_note(format!("stream: {error}"));
+                    cx.add_trace_note(Note::TaskFailed("stream", error));
                 }
             },
             StreamStep::Remembered => match result.done() {
                 Ok(()) => self.on_progress_saved(cx),
-                Err(error) => cx.add_trace_note(format!("repair: {error}")),
+                Err(error) => cx.add_trace_note(Note::TaskFailed("repair", error)),
             },
         }
     }
@@ -313,7 +313,7 @@ impl Streams {
                 // If no peer knew the repair epoch, then every disk was lost, and no old data is left that could be
                 // resurrected.
                 cx.repair_epoch.assume_known();
-                cx.add_trace_note("rebuilt");
+                cx.add_trace_note(Note::Rebuilt);
                 cx.raise_event(ProtocolEvent::Rebuilt);
             }
             StreamPurpose::Gained(since) => {

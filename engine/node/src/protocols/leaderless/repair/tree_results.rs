@@ -1,7 +1,7 @@
 //! Dispatches the result of a Merkle tree read to the next step of the repair exchange.
 
 use super::Repair;
-use crate::context::{NodeContext, RepairStep};
+use crate::context::{NodeContext, Note, RepairStep};
 use crate::messages::RepairMessage;
 use crate::replica::TreeResult;
 
@@ -61,7 +61,9 @@ impl Repair {
                 self.send_stream_page(cx, peer, (incarnation, after), (page, bytes), next);
             }
             (step, found) => {
-                cx.add_trace_note(format!("repair: {step:?} found {found:?}"));
+                cx.add_trace_note(Note::UnexpectedRepairResult(format!(
+                    "{step:?} found {found:?}"
+                )));
             }
         }
     }

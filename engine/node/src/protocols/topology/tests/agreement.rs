@@ -74,7 +74,7 @@ fn ballot_or_epoch_above_the_maximum_is_ignored() {
     let outputs = one.peer(2, prepare(log_key(2), BALLOT_ROUND_MAX + 1));
     assert_eq!(
         outputs.events(),
-        ["refused a 'prepare' of n2: its ballot is beyond the last"]
+        ["rejected a 'prepare' message from n2: its ballot exceeds the maximum"]
     );
     let mut forged = one.node.topology_view().topology.rejoined(NodeId(1), 1);
     forged.epoch = TOPOLOGY_EPOCH_MAX + 1;

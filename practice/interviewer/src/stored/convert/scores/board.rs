@@ -4,14 +4,14 @@ use super::QUESTIONS_PER_PHASE;
 use super::{DimensionScore, failures};
 use crate::board_question::{AskedQuestion, asked_questions};
 use crate::rubric::Dimension;
-use crate::session::Session;
+use crate::stored::convert::EarlierInterview;
 
 /// The fewest questions that give a score. One answer could be luck.
 pub(super) const QUESTIONS_MIN: usize = 2;
 
 /// Returns `None` if the candidate answered none of the questions, which says nothing about what they know.
 pub(super) fn score_board_answers(
-    session: &Session,
+    session: &EarlierInterview,
     dimension: &'static Dimension,
 ) -> Option<DimensionScore> {
     let mut asked = asked_questions(&session.transcript);

@@ -9,7 +9,8 @@ use crate::board_question::{AskedQuestion, asked_questions};
 use crate::phase::Phase;
 use crate::rubric::Dimension;
 use crate::run_review::{ReviewedRun, reviewed_runs};
-use crate::session::Session;
+use crate::stored::convert::EarlierInterview;
+use crate::transcript::Event;
 use crate::{measure, review};
 
 /// Returns how many whole thirds of the questions were answered correctly.
@@ -17,8 +18,17 @@ fn thirds(credit: f64, questions: usize) -> u8 {
     (3.0 * credit / questions.max(1) as f64) as u8
 }
 
+/// Returns whether the design offered no further question in a phase.
+fn ran_out_of_questions(session: &EarlierInterview, phase: Phase) -> bool {
+    let (start, events) = (Event::Phase { phase }, session.transcript.events());
+    let later = events.skip_while(|it| **it != start).skip(1);
+    later
+        .take_while(|it| !matches!(it, Event::Phase { .. }))
+        .any(|it| *it == Event::NoBoardQuestion)
+}
+
 /// Rates the design for the original requirements, so a missed twist doesn't undo a sound design.
-fn rate_design(session: &Session, runs: &[ReviewedRun]) -> DesignStanding {
+fn rate_design(session: &EarlierInterview, runs: &[ReviewedRun]) -> DesignStanding {
     let Some(mut design) = DesignStanding::of_round(session, runs, 0) else {
         let (points, summary) = match session.has_given_design() {
             true => (
@@ -36,7 +46,7 @@ fn rate_design(session: &Session, runs: &[ReviewedRun]) -> DesignStanding {
         };
     };
     // A suggested fix spells out a product's parts, so the first run decides this.
-    if runs[0].review.is_product {
+    if session.retired.named_product == Some(true) {
         (design.points, design.limit) = (1, 2);
         design.summary += " You named a product instead of building the store from parts.";
     }
@@ -47,13 +57,13 @@ fn rate_design(session: &Session, runs: &[ReviewedRun]) -> DesignStanding {
 }
 
 /// Returns the highest score that the design allows.
-pub(super) fn score_limit(session: &Session) -> u8 {
+pub(super) fn score_limit(session: &EarlierInterview) -> u8 {
     rate_design(session, &reviewed_runs(session)).limit
 }
 
 /// Returns `None` if nothing in the dimension could be checked.
 pub(super) fn score_design(
-    session: &Session,
+    session: &EarlierInterview,
     dimension: &'static Dimension,
 ) -> Option<DimensionScore> {
     let id = dimension.id.as_str();
@@ -72,7 +82,7 @@ pub(super) fn score_design(
     }
     let credit = asked.iter().fold(0.0, |sum, it| sum + it.credit());
     // Leaving after one right answer must not count as a perfect record.
-    let ran_out = session.ran_out_of_questions(Phase::for_dimension(id));
+    let ran_out = ran_out_of_questions(session, Phase::for_dimension(id));
     let expected = if ran_out {
         QUESTIONS_MIN
     } else {
@@ -110,7 +120,7 @@ pub(super) fn score_design(
 
 /// A design that ends up sound gains a point for the predictions, and one for meeting every twist without help.
 fn score_failures(
-    session: &Session,
+    session: &EarlierInterview,
     dimension: &'static Dimension,
     runs: &[ReviewedRun],
     design: DesignStanding,
@@ -136,7 +146,7 @@ fn score_failures(
     let recorded = measure::runs(session);
     let mut overclaims = false;
     if let Some(last) = recorded.last() {
-        let required = measure::requirement_outcomes(session, last);
+        let required = failures::requirement_outcomes(session, last);
         for claim in last
             .claims
             .iter()

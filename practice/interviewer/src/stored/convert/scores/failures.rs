@@ -1,19 +1,17 @@
 //! Scores the failures dimension from the runs of the design and the candidate's predictions.
 
-use kvorum_design_scenarios::internal::methods::*;
-
 use super::{DimensionScore, ScoreEvidence};
 use crate::board_question::{AskedQuestion, asked_questions};
 use crate::design::Design;
 use crate::measure::{self, RecordedRun};
 use crate::rubric::Dimension;
 use crate::run_review::reviewed_runs;
-use crate::session::Session;
-use crate::transcript::Event;
+use crate::stored::convert::EarlierInterview;
 use crate::transcript::line_role::LineRole;
+use crate::transcript::{Claimed, Event};
 
 /// Returns the last run before any twist, followed by the last run after each twist.
-fn last_run_of_each_round(session: &Session) -> Vec<RecordedRun<'_>> {
+fn last_run_of_each_round(session: &EarlierInterview) -> Vec<RecordedRun<'_>> {
     let mut runs = measure::runs(session).into_iter();
     let mut rounds = vec![None];
     for (event, role) in session
@@ -30,12 +28,27 @@ fn last_run_of_each_round(session: &Session) -> Vec<RecordedRun<'_>> {
     rounds.into_iter().flatten().collect()
 }
 
+/// Returns the outcomes of a run that stood for requirements under the interview's rules.
+pub(super) fn requirement_outcomes<'t>(
+    session: &EarlierInterview,
+    run: &RecordedRun<'t>,
+) -> Vec<&'t Claimed> {
+    match session.version {
+        1 => Vec::from_iter(
+            (run.claims.iter())
+                .filter(|it| measure::is_required_claim(session.scenario, run.claims, it)),
+        ),
+        2 => measure::outcomes_required_after(session.scenario, run, 0),
+        _ => measure::requirement_outcomes(session, run),
+    }
+}
+
 /// Returns how many requirements held in a run, and how many there are.
-fn count_met_requirements(session: &Session, run: &RecordedRun<'_>) -> (usize, usize) {
-    let held: Vec<bool> = match session.rules().checks_requirements {
-        true => measure::requirement_outcomes(session, run)
+fn count_met_requirements(session: &EarlierInterview, run: &RecordedRun<'_>) -> (usize, usize) {
+    let held: Vec<bool> = match session.version >= 2 {
+        true => requirement_outcomes(session, run)
             .iter()
-            .map(|it| it.held)
+            .map(|it| it.holds())
             .collect(),
         false => measure::required_claims(session.scenario)
             .iter()
@@ -45,29 +58,31 @@ fn count_met_requirements(session: &Session, run: &RecordedRun<'_>) -> (usize, u
     (held.iter().filter(|it| **it).count(), held.len())
 }
 
-fn meets_requirements(session: &Session, run: &RecordedRun<'_>) -> bool {
+fn meets_requirements(session: &EarlierInterview, run: &RecordedRun<'_>) -> bool {
     let (held, required) = count_met_requirements(session, run);
     held == required
 }
 
 /// Returns the run that decides the score: the last one that ended a round and met all requirements, or else the last
 /// one before any twist. A missed twist therefore doesn't undo a sound design.
-fn run_that_decides_score(session: &Session) -> Option<RecordedRun<'_>> {
+fn run_that_decides_score(session: &EarlierInterview) -> Option<RecordedRun<'_>> {
     let runs = last_run_of_each_round(session);
     let sound = runs.iter().rfind(|run| meets_requirements(session, run));
     sound.or(runs.first()).cloned()
 }
 
-pub(super) fn design_meets_requirements(session: &Session) -> bool {
-    if session.rules().scores_by_requirements {
-        return reviewed_runs(session).iter().any(|it| it.review.is_sound());
+pub(super) fn design_meets_requirements(session: &EarlierInterview) -> bool {
+    if session.version >= 7 {
+        return reviewed_runs(session)
+            .iter()
+            .any(|it| it.review.unmet().next().is_none());
     }
     run_that_decides_score(session).is_some_and(|run| meets_requirements(session, &run))
 }
 
 /// Returns whether only the simulator's limits kept it from confirming the requirements. Such a run is no evidence for
 /// a high score or a low one.
-pub(super) fn is_inconclusive(session: &Session) -> bool {
+pub(super) fn is_inconclusive(session: &EarlierInterview) -> bool {
     let Some(run) = run_that_decides_score(session) else {
         return false;
     };
@@ -87,7 +102,7 @@ pub(super) fn is_inconclusive(session: &Session) -> bool {
 
 /// Scores an interview from before version 7. Returns `None` if the design never ran, or if its run was inconclusive.
 pub(super) fn score_failure_handling(
-    session: &Session,
+    session: &EarlierInterview,
     dimension: &'static Dimension,
 ) -> Option<DimensionScore> {
     let run = run_that_decides_score(session).filter(|_| !is_inconclusive(session))?;
@@ -128,7 +143,7 @@ pub(super) fn score_failure_handling(
     } else {
         3
     };
-    let mut summary = match session.rules().checks_requirements {
+    let mut summary = match session.version >= 2 {
         true => format!("Requirements that held: {held} of {required}."),
         false => format!("Required claims that held in the last run: {held} of {required}."),
     };
@@ -139,26 +154,28 @@ pub(super) fn score_failure_handling(
 }
 
 /// Describes a run's outcomes. It leaves out the unclaimed requirements that held, which the report's table lists.
-fn describe_run_outcomes(session: &Session, run: &RecordedRun<'_>) -> Vec<ScoreEvidence> {
+fn describe_run_outcomes(session: &EarlierInterview, run: &RecordedRun<'_>) -> Vec<ScoreEvidence> {
     let (required, claimed) = (
-        measure::requirement_outcomes(session, run),
+        requirement_outcomes(session, run),
         measure::design_claim_sentences(run),
     );
     let mut evidence = Vec::new();
     for claim in run.claims {
         let kind = match (claimed.contains(&claim.claim), required.contains(&claim)) {
-            (false, _) if claim.held => continue,
+            (false, _) if claim.holds() => continue,
             (false, _) => "The requirement",
             (true, true) => "The required claim",
             (true, false) => "Your claim",
         };
-        let outcome = match claim.held || claim.is_refuted() {
-            true => session.claim_outcome_label(claim),
+        let outcome = match claim.holds() || claim.is_refuted() {
+            true if claim.holds() => "held",
+            true if session.version == 1 => "fell",
+            true => "failed",
             false => "couldn't be tested",
         };
         evidence.push(ScoreEvidence::new(
             format!("{kind} \"{}\" {outcome}.", claim.claim),
-            claim.held,
+            claim.holds(),
         ));
     }
     let unclaimed = measure::unclaimed(session.scenario, run.claims).into_iter();

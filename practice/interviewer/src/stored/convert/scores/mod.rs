@@ -1,4 +1,4 @@
-//! Scores the interviews that began under rules up to version 7, so that they keep their reports.
+//! Scores an interview that finished under rules up to version 7.
 //!
 //! A checked score, which comes from the simulator or the capacity estimates, takes precedence over a language model's
 //! score. A model's score takes precedence over self-assessment.
@@ -6,15 +6,14 @@
 mod board;
 mod design;
 mod failures;
-pub(crate) mod model_feedback;
-pub(crate) mod outline;
 mod standing;
 
+use super::events::KEYWORD_SUMMARY;
 use crate::cost::check_capacity;
 use crate::estimates::{CheckedEstimate, NODES};
 use crate::rubric::{Dimension, MARKS, rubric};
 use crate::score::{DimensionScore, ScoreCard, ScoreEvidence, ScoreSource, self_assessed_score};
-use crate::session::Session;
+use crate::stored::convert::EarlierInterview;
 use crate::transcript::Event;
 
 /// The number of questions about the board that earlier releases asked in a phase.
@@ -37,22 +36,49 @@ impl DimensionScore {
     }
 }
 
-/// Scores the interview as far as it has come.
-pub(crate) fn score_card(session: &Session) -> ScoreCard {
-    let scores: Vec<DimensionScore> = session
-        .dimensions()
-        .map(|one| score_dimension(session, one))
-        .collect();
+/// Returns whether release 0.1.0 finished the interview, so that all of its scores rest on keyword matching.
+fn is_keyword_scored(session: &EarlierInterview) -> bool {
+    !session.retired.has_later_events && !session.retired.keyword_scores.is_empty()
+}
+
+/// Returns whether the report shows a score as a checklist, which gives no verdict.
+pub(super) fn is_checklist(session: &EarlierInterview, score: &DimensionScore) -> bool {
+    score.source == Some(ScoreSource::SelfAssessed) && session.version >= 2
+}
+
+fn keyword_score(session: &EarlierInterview, of: &'static Dimension) -> Option<DimensionScore> {
+    let mut all = session.retired.keyword_scores.iter();
+    let (_, mark) = all.rfind(|it| it.0 == of.id)?;
+    Some(DimensionScore::new(
+        of,
+        *mark,
+        ScoreSource::Keywords,
+        KEYWORD_SUMMARY,
+    ))
+}
+
+pub(super) fn score_card(session: &EarlierInterview) -> ScoreCard {
+    // A drill in release 0.1.0 scored some neighboring dimensions as well.
+    let is_scored = |one: &&'static Dimension| {
+        session.dimensions().any(|it| it.id == one.id) || keyword_score(session, one).is_some()
+    };
+    let dimensions = rubric().dimensions.iter().filter(is_scored);
+    let scores = Vec::from_iter(dimensions.map(|one| score_dimension(session, one)));
     let marks = Vec::from_iter(
         scores
             .iter()
             .filter_map(|it| Some((it.dimension, it.score?))),
     );
-    let has_checklist = scores.iter().any(|one| one.is_checklist(session));
-    let own_limit = match session.uses_checklists() {
+    let has_checklist = scores.iter().any(|one| is_checklist(session, one));
+    let own_limit = match session.version >= 2 {
         // The top score for communication requires a volunteered limitation, and isn't the candidate's own opinion.
         true => marks.contains(&("communication", *MARKS.end())),
-        false => session.volunteered_limitation() == Some(true),
+        false => {
+            session
+                .volunteered_limitation()
+                .or(session.retired.named_limitation)
+                == Some(true)
+        }
     };
     let verdict = overall_verdict(session, &marks, own_limit).filter(|_| !has_checklist);
     let sum: f64 = marks.iter().map(|(_, mark)| f64::from(*mark)).sum();
@@ -65,8 +91,8 @@ pub(crate) fn score_card(session: &Session) -> ScoreCard {
 }
 
 /// Returns the verdict for the given scores, or `None` unless every dimension of the rubric has one.
-pub(crate) fn overall_verdict(
-    session: &Session,
+fn overall_verdict(
+    session: &EarlierInterview,
     marks: &[(&str, u8)],
     own_limit: bool,
 ) -> Option<&'static str> {
@@ -77,8 +103,7 @@ pub(crate) fn overall_verdict(
     }
     let verdict = rubric.verdict(marks, own_limit);
     // A finished interview from an earlier release keeps the verdict that it was given.
-    let is_capped = !session.is_legacy()
-        && !session.rules().reports_facts
+    let is_capped = !is_keyword_scored(session)
         && !failures::design_meets_requirements(session)
         && rubric.verdict_rank(verdict) < rubric.verdict_rank(VERDICT_IF_UNSOUND);
     Some(if is_capped {
@@ -88,16 +113,8 @@ pub(crate) fn overall_verdict(
     })
 }
 
-/// Returns whether the verdict depends on whether the candidate volunteered a limitation.
-pub(crate) fn verdict_depends_on_stated_limitation(session: &Session) -> bool {
-    !session.uses_checklists() && {
-        let marks = session.scores_by_dimension();
-        overall_verdict(session, &marks, true) != overall_verdict(session, &marks, false)
-    }
-}
-
-fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
-    if session.is_legacy() {
+fn verdict_note(session: &EarlierInterview, scores: &[DimensionScore]) -> String {
+    if is_keyword_scored(session) {
         return "An earlier version suggested these scores by matching keywords, which can't follow reasoning. Don't rely on them."
             .to_owned();
     }
@@ -106,10 +123,10 @@ fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
     }
     let unscored: Vec<&str> = scores
         .iter()
-        .filter(|one| one.score.is_none() || one.is_checklist(session))
+        .filter(|one| one.score.is_none() || is_checklist(session, one))
         .map(|one| one.name)
         .collect();
-    if !unscored.is_empty() && session.uses_checklists() {
+    if !unscored.is_empty() && session.version >= 2 {
         return format!(
             "Self-assessment gives no hiring verdict. A verdict needs a checked score or a language model's score in \
              every dimension, and these have neither: {}.",
@@ -159,11 +176,11 @@ fn verdict_note(session: &Session, scores: &[DimensionScore]) -> String {
 }
 
 /// Returns the score for one dimension, from the most reliable source that has one.
-pub(crate) fn score_dimension(session: &Session, dimension: &'static Dimension) -> DimensionScore {
+fn score_dimension(session: &EarlierInterview, dimension: &'static Dimension) -> DimensionScore {
     let checked = match dimension.id.as_str() {
-        _ if session.is_legacy() => None,
+        _ if is_keyword_scored(session) => None,
         "estimation" => score_estimation(session, dimension),
-        _ if session.rules().scores_by_requirements => design::score_design(session, dimension),
+        _ if session.version >= 7 => design::score_design(session, dimension),
         "failures" => failures::score_failure_handling(session, dimension),
         _ => board::score_board_answers(session, dimension),
     };
@@ -171,16 +188,17 @@ pub(crate) fn score_dimension(session: &Session, dimension: &'static Dimension) 
         .map(|it| with_spoken_answers(session, dimension, it))
         .or_else(|| model_score(session, dimension))
         .or_else(|| self_assessed_score(session, dimension))
+        .or_else(|| keyword_score(session, dimension))
         .unwrap_or_else(|| DimensionScore::unscored(dimension))
 }
 
-fn combines_scores(session: &Session, dimension: &Dimension) -> bool {
-    dimension.id == "deep-dives" && session.rules().scores_by_requirements
+fn combines_scores(session: &EarlierInterview, dimension: &Dimension) -> bool {
+    dimension.id == "deep-dives" && session.version >= 7
 }
 
 /// Moves a checked score one point toward a language model's, but never past what the design allows.
 fn with_spoken_answers(
-    session: &Session,
+    session: &EarlierInterview,
     dimension: &'static Dimension,
     checked: DimensionScore,
 ) -> DimensionScore {
@@ -213,13 +231,7 @@ fn with_spoken_answers(
     }
 }
 
-/// Returns whether a language model's score counts. It does in the deep dives too, because most of them are spoken.
-pub(crate) fn takes_model_score(session: &Session, dimension: &'static Dimension) -> bool {
-    combines_scores(session, dimension)
-        || score_dimension(session, dimension).source != Some(ScoreSource::Checked)
-}
-
-fn model_score(session: &Session, of: &'static Dimension) -> Option<DimensionScore> {
+fn model_score(session: &EarlierInterview, of: &'static Dimension) -> Option<DimensionScore> {
     let scored = crate::model::latest_model_score(session, &of.id)?;
     Some(DimensionScore {
         source_label: format!("assessed by {}", scored.model),
@@ -229,7 +241,10 @@ fn model_score(session: &Session, of: &'static Dimension) -> Option<DimensionSco
 }
 
 /// Scores the capacity estimates against the scenario's load, and the node count against the candidate's own design.
-fn score_estimation(session: &Session, dimension: &'static Dimension) -> Option<DimensionScore> {
+fn score_estimation(
+    session: &EarlierInterview,
+    dimension: &'static Dimension,
+) -> Option<DimensionScore> {
     let all: &[CheckedEstimate] = session.transcript.find_last(|event| match event {
         Event::Estimated { estimates } => Some(estimates),
         _ => None,
@@ -240,7 +255,7 @@ fn score_estimation(session: &Session, dimension: &'static Dimension) -> Option<
         .collect();
     let right = all.iter().filter(|one| one.right).count();
     let nodes = all.iter().find(|one| one.id == NODES);
-    let design = session.design_before_twists();
+    let design = session.design_before(session.twist_entries().next().unwrap_or(usize::MAX));
     let estimated = nodes.and_then(|one| one.value);
     let checks = design
         .as_ref()

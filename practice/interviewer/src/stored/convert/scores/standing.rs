@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::ScoreEvidence;
 use crate::measure;
 use crate::run_review::{FixHelp, ReviewedCheck, ReviewedRun};
-use crate::session::Session;
+use crate::stored::convert::EarlierInterview;
 use crate::transcript::Event;
-use crate::trial::ClaimStatus;
+use crate::trial::ClaimVerdict;
 
 /// The fractions of the requirements' credit that a design needs for 2 and 3 points.
 const WORKABLE_CREDIT_MIN: f64 = 0.65;
@@ -47,7 +47,11 @@ pub(super) struct DesignStanding {
     pub(super) evidence: Vec<ScoreEvidence>,
 }
 
-fn find_fate(session: &Session, runs: &[&ReviewedRun], check: &ReviewedCheck) -> RequirementFate {
+fn find_fate(
+    session: &EarlierInterview,
+    runs: &[&ReviewedRun],
+    check: &ReviewedCheck,
+) -> RequirementFate {
     let Some(failed) = runs
         .iter()
         .rfind(|run| run.review.unmet().any(|it| it.name == check.name))
@@ -57,7 +61,7 @@ fn find_fate(session: &Session, runs: &[&ReviewedRun], check: &ReviewedCheck) ->
     let has_fix = matches!(&session.transcript.entries[failed.entry].event,
         Event::Tried { claims, .. } if claims.iter().any(|it| it.claim == check.name && it.instead.is_some()));
     match session.help_after_run(failed.entry) {
-        _ if check.status != ClaimStatus::Held => RequirementFate::Unmet,
+        _ if check.status != ClaimVerdict::Holds => RequirementFate::Unmet,
         FixHelp::Hint => RequirementFate::FixedWithHelp,
         FixHelp::Fixes if has_fix => RequirementFate::FixedWithHelp,
         _ => RequirementFate::FixedAlone,
@@ -66,7 +70,11 @@ fn find_fate(session: &Session, runs: &[&ReviewedRun], check: &ReviewedCheck) ->
 
 impl DesignStanding {
     /// Rates the runs after this many twists. Returns `None` if there are none.
-    pub(super) fn of_round(session: &Session, runs: &[ReviewedRun], round: usize) -> Option<Self> {
+    pub(super) fn of_round(
+        session: &EarlierInterview,
+        runs: &[ReviewedRun],
+        round: usize,
+    ) -> Option<Self> {
         use RequirementFate::{FixedAlone, FixedWithHelp, Met, Unmet};
 
         let runs = Vec::from_iter(runs.iter().filter(|it| it.round == round));
@@ -79,7 +87,7 @@ impl DesignStanding {
                 Met => continue,
                 FixedAlone => format!("You fixed \"{name}\" without help."),
                 FixedWithHelp => format!("You fixed \"{name}\" after a hint or a suggested fix."),
-                Unmet if check.status == ClaimStatus::Fell => {
+                Unmet if check.status == ClaimVerdict::Fails => {
                     format!("The check \"{name}\" failed.")
                 }
                 Unmet => format!("The check \"{name}\" couldn't be tested."),

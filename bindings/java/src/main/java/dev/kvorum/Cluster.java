@@ -76,12 +76,7 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
      * @throws InvalidArgumentException for none, or too many
      */
     public static Cluster start(int nodes) {
-        ClusterConfig usual = ClusterConfig.defaults();
-        int copies = Math.max(1, Math.min(nodes, usual.replication()));
-        return start(usual.withNodes(nodes)
-                .withReplication(copies)
-                .withRead(Math.min(copies, usual.read()))
-                .withWrite(Math.min(copies, usual.write())));
+        return start(ClusterConfig.defaults().withNodes(nodes));
     }
 
     /**
@@ -1032,6 +1027,19 @@ public final class Cluster extends KeyOperations implements AutoCloseable {
     @Override
     public void close() {
         call(Op.CLUSTER_END);
+    }
+
+    /** Returns a summary, such as {@code Cluster of 5 nodes, seed 7}. */
+    @Override
+    public String toString() {
+        try {
+            return "Cluster of " + nodes().size() + " nodes, seed " + Long.toUnsignedString(config().seed());
+        } catch (ClosedException closed) {
+            return "Cluster, closed";
+        } catch (KvorumException inUse) {
+            // A debugger prints the cluster inside a custom component too, which can't call it.
+            return "Cluster, in a call";
+        }
     }
 
     private Response call(Op op) {

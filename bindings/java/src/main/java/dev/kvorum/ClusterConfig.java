@@ -25,9 +25,11 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -39,8 +41,9 @@ import java.util.function.Supplier;
  * A cluster's settings, which have the same names as on a script's {@code cluster} line. Start from {@link #defaults}.
  * The settings are validated when the cluster starts.
  *
- * <p>Unlike a script, a configuration never lowers a default to fit a small cluster. For one node, also set
- * {@code replication}, {@code read} and {@code write} to 1.
+ * <p>As in a script, the default {@code replication} shrinks to fit one or two nodes, and {@code read} and {@code write}
+ * default to a majority of the replicas. A number that you set never changes. If it equals the default, {@code others}
+ * lists it too, which tells the two apart.
  *
  * @param nodes number of nodes, named n1 to nN
  * @param zones number of zones; nodes are assigned round-robin
@@ -175,14 +178,34 @@ public record ClusterConfig(
         return Defaults.CONFIG;
     }
 
+    /**
+     * Returns the settings of a real store, as in {@code like("etcd").withNodes(5)}. Other settings override them.
+     *
+     * @param store {@code dynamo}, {@code cassandra}, {@code redis}, {@code etcd} or {@code dynamodb}
+     * @return the settings
+     * @throws InvalidArgumentException for any other name
+     */
+    public static ClusterConfig like(String store) {
+        return defaults().with(LIKE, store);
+    }
+
+    private static final String LIKE = "like";
+    private static final String NO_STORE = "none";
+
+    /** Returns a store's defaults for a number of nodes, or for its own number if {@code nodes} is 0. */
+    private static ClusterConfig defaultsOf(String store, int nodes) {
+        return read(Native.call(Op.CLUSTER_DEFAULTS, new Request().text(store).number(nodes)));
+    }
+
     /** Loads the defaults from the engine on first use. */
     private static final class Defaults {
-        static final ClusterConfig CONFIG = read(Native.call(Op.CLUSTER_DEFAULTS, new Request()));
+        static final ClusterConfig CONFIG = defaultsOf(NO_STORE, 0);
     }
 
     /**
      * Returns a copy with one setting changed, by its name and value in a scenario script, as in
-     * {@code with("purge", "grace")}. This works for every setting of the {@code cluster} line.
+     * {@code with("purge", "grace")}. This works for every setting of the {@code cluster} line. With {@code like}, a
+     * component that still has its default value takes the store's, so prefer to start from {@link #like}.
      *
      * @param name the setting's name, such as {@code hintwindow}
      * @param value the value in script syntax, such as {@code 10s}
@@ -191,6 +214,9 @@ public record ClusterConfig(
     public ClusterConfig with(String name, String value) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(value, "value");
+        if (name.equals(LIKE)) {
+            return with(settings -> settings.startFrom(value));
+        }
         return with(settings -> settings.others.put(name, value));
     }
 
@@ -319,7 +345,7 @@ public record ClusterConfig(
     /**
      * Returns a copy with a different {@code sloppy} setting.
      *
-     * @param enabled whether fallback nodes count toward a write quorum
+     * @param enabled whether fallback nodes count toward a quorum
      * @return the new settings
      */
     public ClusterConfig withSloppy(boolean enabled) {
@@ -334,6 +360,16 @@ public record ClusterConfig(
      */
     public ClusterConfig withSloppyReads(boolean enabled) {
         return with("sloppyreads", onOff(enabled));
+    }
+
+    /**
+     * Returns a copy with a different {@code failfast} setting.
+     *
+     * @param enabled whether a request fails at once if too few replicas are known to be up
+     * @return the new settings
+     */
+    public ClusterConfig withFailFast(boolean enabled) {
+        return with("failfast", onOff(enabled));
     }
 
     /**
@@ -757,6 +793,16 @@ public record ClusterConfig(
     }
 
     /**
+     * Returns a copy with a different {@code fsync} setting.
+     *
+     * @param duration interval between fsyncs; 0 to fsync before each acknowledgment
+     * @return the new settings
+     */
+    public ClusterConfig withFsync(Duration duration) {
+        return with("fsync", span(duration));
+    }
+
+    /**
      * Returns a copy with a different {@code sstables} setting.
      *
      * @param enabled whether a full memtable is flushed to disk
@@ -968,7 +1014,7 @@ public record ClusterConfig(
      * and which are replayed.
      *
      * @param part a factory, such as {@code MyHints::new}, that is called each time a node starts; it receives the
-     *     hint window in milliseconds
+     *     age in milliseconds at which a hint expires
      * @return the new settings
      */
     public ClusterConfig withHints(LongFunction<? extends HintStore> part) {
@@ -1072,6 +1118,9 @@ public record ClusterConfig(
         final SortedMap<String, String> others;
         final Map<String, Object> parts;
 
+        /** The names of the components that have a number of their own, and so don't follow their defaults. */
+        private final Set<String> chosen = new HashSet<>();
+
         Settings(ClusterConfig config) {
             nodes = config.nodes;
             zones = config.zones;
@@ -1090,14 +1139,78 @@ public record ClusterConfig(
             seed = config.seed;
             others = new TreeMap<>(config.others);
             parts = new HashMap<>(config.parts);
+            findChoice("replication", replication, defaultReplication());
+            findChoice("read", read, defaultRead());
+            findChoice("write", write, majority());
+            if (others.containsKey(LIKE)) {
+                findChoice("zones", zones, usual(nodes).zones);
+            } else if (zones != Defaults.CONFIG.zones) {
+                chosen.add("zones");
+            }
+        }
+
+        /** Returns the engine's defaults, or those of the real store for {@code size} nodes. */
+        private ClusterConfig usual(int size) {
+            String store = others.get(LIKE);
+            return store == null ? Defaults.CONFIG : defaultsOf(store, Math.max(size, 0));
+        }
+
+        /** Gives the components that have their defaults the values of a real store. */
+        void startFrom(String store) {
+            ClusterConfig from = usual(0);
+            others.put(LIKE, store);
+            ClusterConfig to = usual(0);
+            nodes = nodes == from.nodes ? to.nodes : nodes;
+            tokens = tokens == from.tokens ? to.tokens : tokens;
+            conflict = conflict == from.conflict ? to.conflict : conflict;
+            placement = placement == from.placement ? to.placement : placement;
+            repair = repair.equals(from.repair) ? to.repair : repair;
+            timeout = timeout.equals(from.timeout) ? to.timeout : timeout;
+        }
+
+        private int defaultRead() {
+            ClusterConfig store = usual(0);
+            return store.read > store.replication / 2 ? majority() : store.read;
+        }
+
+        private int defaultReplication() {
+            return Math.min(usual(nodes).replication, nodes);
+        }
+
+        private int majority() {
+            return replication / 2 + 1;
+        }
+
+        private void findChoice(String name, int number, int usual) {
+            if (others.remove(name, Integer.toString(number)) || number != usual) {
+                chosen.add(name);
+            }
+        }
+
+        /** Returns a component's new value. A chosen number that looks like the default is also recorded as text. */
+        private int resolve(String name, int number, int usual) {
+            if (!chosen.contains(name)) {
+                return usual;
+            }
+            if (number == usual) {
+                others.putIfAbsent(name, Integer.toString(number));
+            }
+            return number;
         }
 
         Settings withoutText(String name) {
             others.remove(name);
+            chosen.add(name);
             return this;
         }
 
         ClusterConfig config() {
+            replication = resolve("replication", replication, defaultReplication());
+            read = resolve("read", read, defaultRead());
+            write = resolve("write", write, majority());
+            if (others.containsKey(LIKE)) {
+                zones = resolve("zones", zones, usual(nodes).zones);
+            }
             return new ClusterConfig(
                     nodes,
                     zones,
@@ -1120,7 +1233,8 @@ public record ClusterConfig(
     }
 
     void addTo(Request request) {
-        request.number(nodes)
+        request.text(others.getOrDefault(LIKE, NO_STORE))
+                .number(nodes)
                 .number(zones)
                 .number(tokens)
                 .number(replication)

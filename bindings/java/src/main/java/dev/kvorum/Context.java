@@ -1,10 +1,14 @@
 package dev.kvorum;
 
+import dev.kvorum.internal.Native;
+import dev.kvorum.internal.Op;
+import dev.kvorum.internal.Request;
 import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * What a client has seen of a key: opaque bytes that it hands back with its next write of that key.
+ * What a client has seen of a key: opaque bytes that it hands back with its next write of that key. It prints as
+ * its version vector, such as <code>{n1: 2, n3: 1}</code>, or as a register's version.
  *
  * @param bytes the bytes, copied in and out
  */
@@ -41,6 +45,7 @@ public record Context(byte[] bytes) {
 
     @Override
     public String toString() {
-        return "Context[" + bytes.length + " bytes]";
+        return "Context "
+                + Native.call(Op.CONTEXT_TEXT, new Request().bytes(bytes)).text();
     }
 }

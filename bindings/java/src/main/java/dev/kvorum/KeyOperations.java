@@ -138,7 +138,11 @@ abstract sealed class KeyOperations permits Cluster {
     }
 
     static Read read(Response response) {
-        return new Read(response.list(Response::bytes), new Context(response.bytes()), response.number());
+        return new Read(
+                response.list(Response::bytes),
+                new Context(response.bytes()),
+                response.number(),
+                response.list(Response::text));
     }
 
     /**

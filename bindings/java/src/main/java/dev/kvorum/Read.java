@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * What a get found, or what a change of a register told.
@@ -13,8 +14,10 @@ import java.util.Optional;
  *     are the caller's own.
  * @param context hand it back with the next write of the key
  * @param version of a register, how often it was changed; 0 elsewhere, and for a key that never was
+ * @param vectors the version vector of each sibling, as text. It is empty without siblings, or if the recent history
+ *     doesn't have an acknowledged write for each of them.
  */
-public record Read(List<byte[]> values, Context context, long version) {
+public record Read(List<byte[]> values, Context context, long version, List<String> vectors) {
 
     /**
      * A read.
@@ -22,10 +25,23 @@ public record Read(List<byte[]> values, Context context, long version) {
      * @param values the values
      * @param context what was seen
      * @param version of a register
+     * @param vectors one for each value, or none
      */
     public Read {
         values = List.copyOf(values);
         Objects.requireNonNull(context, "context");
+        vectors = List.copyOf(vectors);
+    }
+
+    /**
+     * A read without version vectors.
+     *
+     * @param values the values
+     * @param context what was seen
+     * @param version of a register
+     */
+    public Read(List<byte[]> values, Context context, long version) {
+        this(values, context, version, List.of());
     }
 
     /**
@@ -69,7 +85,9 @@ public record Read(List<byte[]> values, Context context, long version) {
 
     @Override
     public String toString() {
-        List<String> shown = values.stream().map(Utf8::shown).toList();
+        List<String> shown = IntStream.range(0, values.size())
+                .mapToObj(at -> Utf8.shown(values.get(at)) + (at < vectors.size() ? " " + vectors.get(at) : ""))
+                .toList();
         return "Read" + shown + (version == 0 ? "" : " version " + version);
     }
 }

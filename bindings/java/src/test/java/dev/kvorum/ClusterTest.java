@@ -342,4 +342,19 @@ class ClusterTest {
         assertEquals(1L, cluster.stats().get("reads"));
         assertTrue(cluster.stats().containsKey("hints_stored"));
     }
+
+    @Test
+    void aClusterAContextAndEachSiblingPrintWhatTheyAre() {
+        Cluster cluster =
+                Cluster.start(ClusterConfig.defaults().withNodes(3).withSeed(7).withConflict(Conflict.SIBLINGS));
+        try (cluster) {
+            assertEquals("Cluster of 3 nodes, seed 7", cluster.toString());
+            cluster.put("cart", "milk", PutOptions.none().withVia("n1"));
+            cluster.put("cart", "eggs", PutOptions.none().withVia("n2"));
+            Read cart = cluster.get("cart");
+            assertEquals("Read[eggs {n2: 1}, milk {n1: 1}]", cart.toString());
+            assertEquals("Context {n1: 1, n2: 1}", cart.context().toString());
+        }
+        assertEquals("Cluster, closed", cluster.toString());
+    }
 }

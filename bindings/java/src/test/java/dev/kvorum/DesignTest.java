@@ -12,6 +12,7 @@ import dev.kvorum.design.Design;
 import dev.kvorum.design.DesignNames;
 import dev.kvorum.design.StorePart;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +36,15 @@ class DesignTest {
     }
 
     @Test
-    void aReviewSaysWhatItAssumes() {
+    void aDrawingIsReviewedOnlyWithItsRequiredAnswers() {
         Design drawing = Design.parse("graph LR\nu[Users] --> api[API] --> db[(Postgres)]");
         assertEquals("problem", drawing.questions(Map.of()).questions().get(0).id());
-        var review = drawing.review(Map.of("problem", "shortener", "rate", 100, "data", "1GB"));
+        assertTrue(drawing.review(Map.of("problem", "shortener")).findings().isEmpty());
+        var answers = new HashMap<String, Object>(Map.of("problem", "shortener", "rate", 100, "data", "1GB"));
+        answers.putAll(Map.of("values", "db", "db.architecture", "primary", "db.replication", 3, "db.write", 1));
+        var review = drawing.review(answers);
         assertTrue(
-                review.findings().get(0).text().startsWith("If \"Postgres\" replicates asynchronously"),
+                review.findings().get(0).text().startsWith("Because \"Postgres\" replicates asynchronously"),
                 review.toString());
         assertTrue(review.isConfirmed());
         assertTrue(review.toString().contains(review.standardQuestions().get(0)));
@@ -166,6 +170,13 @@ class DesignTest {
                 "nodes must be text", () -> SMALL.withSetting("db", "nodes", Double.NaN),
                 "gadgets", () -> SMALL.withCatalog("gadgets = 1").runLoad());
         mistakes.forEach((part, call) -> assertFails(InvalidArgumentException.class, part, call));
+    }
+
+    @Test
+    void aDesignWithoutAStoreDoesNotRun() {
+        for (String text : new String[] {"", "# Mine.", "title = 'Mine'", "[workload]\nrate = '10k'"}) {
+            assertFails(InvalidArgumentException.class, "has no store", Design.parse(text)::runLoad);
+        }
     }
 
     @Test

@@ -119,6 +119,18 @@ class LiveClusterTest {
         }
     }
 
+    @Test
+    void aFolderWithAPasswordNeedsOneUntilItIsRemoved(@TempDir Path temporary) throws Exception {
+        Path password = Files.writeString(temporary.resolve("password"), "secret");
+        String data = "--data=" + temporary.resolve("data");
+        LiveCluster.start("--nodes=1", data, "--password-file=" + password).close();
+        var rejected = assertThrows(InvalidArgumentException.class, () -> LiveCluster.start(data));
+        assertTrue(rejected.getMessage().contains("--remove-password"), rejected.getMessage());
+        try (LiveCluster cluster = LiveCluster.start(data, "--remove-password")) {
+            assertEquals("+OK", call(cluster, "n1", "SET cart milk"));
+        }
+    }
+
     /** Starts a cluster and waits to be killed. */
     static final class Owner {
         public static void main(String[] arguments) throws IOException {

@@ -191,7 +191,10 @@ fn a_message_with_too_many_keys_or_the_wrong_replica_group_is_rejected() {
     let want = Input::Peer(NodeId(2), 1, Message::Repair(0, RepairMessage::Want(keys)));
     cluster.with(NodeId(1), |node, now, out| node.handle(now, want, out));
     cluster.settle();
-    assert_eq!(cluster.side(1).events, ["refused a 'want' of n2"]);
+    assert_eq!(
+        cluster.side(1).events,
+        ["rejected a 'want' message from n2"]
+    );
     let outsider = RepairMessage::Roots {
         exchange: Exchange(0),
         after: None,

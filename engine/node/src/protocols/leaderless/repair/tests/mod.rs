@@ -181,7 +181,7 @@ impl TestCluster {
                 }
                 Output::Arm(timer, at) => drop(side.armed.insert(timer, at)),
                 Output::Cancel(timer) => drop(side.armed.remove(&timer)),
-                Output::Event(text) => side.events.push(text),
+                Output::Note(note) => side.events.push(note.to_string()),
                 Output::Reply(..) => panic!("nobody asked"),
             }
         }

@@ -106,7 +106,12 @@ fn rebuild_waits_for_the_last_peer_and_persists_its_status() {
         cluster.pass(Duration::from_millis(200));
     }
     assert_eq!(content(&mut cluster, 1), Content::Whole);
-    assert!(cluster.side(1).events.contains(&"rebuilt".to_owned()));
+    assert!(
+        cluster
+            .side(1)
+            .events
+            .contains(&"finished rebuilding its data".to_owned())
+    );
     cluster.side(1).replica.sync().unwrap();
     cluster.sides.remove(&NodeId(1));
     assert_eq!(open_of(&disk, 1, 3).1.content, Some(Content::Whole));

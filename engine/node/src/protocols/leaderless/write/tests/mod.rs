@@ -222,6 +222,9 @@ fn a_replica_acknowledges_a_write_only_after_it_is_durable() {
     assert_eq!(TestNode::with(1, early).peer(2, put()).sent(), ["n2 ack"]);
     let mut outsider = TestNode::new(4);
     let outputs = outsider.peer(2, put());
-    assert_eq!(outputs.events(), ["refused a key that is not owned here"]);
+    assert_eq!(
+        outputs.events(),
+        ["rejected a key for which it is not a replica"]
+    );
     assert!(outsider.run_disk().is_empty());
 }

@@ -12,8 +12,8 @@ public final class AnswerField extends DesignRecord {
     }
 
     /**
-     * The answer's name, such as {@code problem}, {@code rate}, {@code path.get}, {@code part.write-ahead-log} or
-     * {@code db.write}.
+     * The answer's name, such as {@code problem}, {@code values}, {@code rate}, {@code path.get}, {@code
+     * part.write-ahead-log} or {@code db.write}.
      *
      * @return the value
      */
@@ -31,7 +31,8 @@ public final class AnswerField extends DesignRecord {
     }
 
     /**
-     * The given answer, or else the suggested one. A path is a list of box IDs with commas, or {@code none}.
+     * The given answer, or else the suggested one, or else empty. A path and {@code values} are lists of box IDs
+     * with commas.
      *
      * @return the value
      */
@@ -49,12 +50,30 @@ public final class AnswerField extends DesignRecord {
     }
 
     /**
-     * Whether an answer or a design file gave the value. A drawing and its notes only suggest one.
+     * Whether an answer or a design file gave the value. A drawing only suggests one.
      *
      * @return the value
      */
     public boolean isStated() {
         return (Boolean) field("is_stated");
+    }
+
+    /**
+     * Whether the review checks nothing until this value is stated.
+     *
+     * @return the value
+     */
+    public boolean isRequired() {
+        return (Boolean) field("is_required");
+    }
+
+    /**
+     * The drawing's labels that state the value. If they disagree, nothing is suggested.
+     *
+     * @return the value
+     */
+    public List<String> quotes() {
+        return toList(field("quotes"), item -> (String) item);
     }
 
     /**

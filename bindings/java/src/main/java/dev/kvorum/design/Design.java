@@ -397,9 +397,10 @@ public final class Design {
     }
 
     /**
-     * Finds the design's worst failures. A question without an answer gets its suggested one.
+     * Finds the design's worst failures. A drawing gets no findings until each
+     * {@linkplain AnswerField#isRequired required} field has an answer. Any other field gets its suggested one.
      *
-     * @param answers answers such as {@code Map.of("problem", "kv", "path.get", "users,api,db")}
+     * @param answers answers such as {@code Map.of("problem", "kv", "values", "db", "db.write", 2)}
      * @return the findings, the verdicts, and the stated and assumed values that they rest on
      */
     public DesignReview review(Map<String, ?> answers) {

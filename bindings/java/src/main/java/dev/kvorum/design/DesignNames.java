@@ -283,8 +283,12 @@ public final class DesignNames {
         public static final String ELECTION = "election";
         /** The name "emits". */
         public static final String EMITS = "emits";
+        /** The name "evenzones". */
+        public static final String EVENZONES = "evenzones";
         /** The name "eviction". */
         public static final String EVICTION = "eviction";
+        /** The name "failfast". */
+        public static final String FAILFAST = "failfast";
         /** The name "failover". */
         public static final String FAILOVER = "failover";
         /** The name "failure". */
@@ -293,6 +297,8 @@ public final class DesignNames {
         public static final String FANOUT = "fanout";
         /** The name "fencing". */
         public static final String FENCING = "fencing";
+        /** The name "fsync". */
+        public static final String FSYNC = "fsync";
         /** The name "gossip". */
         public static final String GOSSIP = "gossip";
         /** The name "grace". */

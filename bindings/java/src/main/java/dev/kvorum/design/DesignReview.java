@@ -93,8 +93,7 @@ public final class DesignReview extends DesignRecord {
     }
 
     /**
-     * Whether the problem, the kinds, the replication, the rate and the data are confirmed. A design file confirms
-     * them.
+     * Whether the required answers, the kinds, the rate and the data are confirmed. A design file confirms them.
      *
      * @return the value
      */

@@ -12,8 +12,8 @@ public final class DrawingQuestion extends DesignRecord {
     }
 
     /**
-     * {@code diagram}, {@code problem}, {@code kinds}, {@code replication}, {@code paths}, {@code waits}, {@code
-     * traffic}, {@code parts} or {@code details}.
+     * {@code diagram}, {@code problem}, {@code kinds}, {@code values}, {@code replication}, {@code copies}, {@code
+     * quorums}, {@code paths}, {@code waits}, {@code traffic}, {@code parts} or {@code details}.
      *
      * @return the value
      */

@@ -45,7 +45,7 @@ public final class CommandProcess {
         this.process = process;
     }
 
-    /** Starts the command. It goes through {@link Main}, which extracts the executable and deletes it again. */
+    /** Starts the command. It goes through {@link Main}, which finds or unpacks the executable. */
     public static CommandProcess start(List<String> arguments) {
         String temporary = System.getProperty("java.io.tmpdir");
         List<String> line = new ArrayList<>();

@@ -98,7 +98,7 @@ public final class DesignProcess {
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
                 replies = process.inputReader(StandardCharsets.UTF_8);
-                // Any reply shows that the program has loaded, so that its file can be deleted.
+                // Any reply shows that the program has loaded, so that a temporary copy can be deleted.
                 exchange("{}");
             } catch (IOException e) {
                 throw new IoException(e.getMessage());

@@ -46,6 +46,7 @@ public final class Main {
                         Op.COMMAND,
                         new Request()
                                 .text(program.toString())
+                                .flag(NativeLoader.isTemporary(program))
                                 .text(startedBy(java))
                                 .text(java.toString())
                                 .text(jar())
@@ -67,7 +68,7 @@ public final class Main {
         line.add(program.toString());
         line.addAll(List.of(arguments));
         ProcessBuilder command = new ProcessBuilder(line).inheritIO();
-        // The command's messages would otherwise name its temporary file.
+        // The command's messages would otherwise name its unpacked file.
         command.environment().put("KVORUM_COMMAND_NAME", startedBy(java));
         command.environment().put("KVORUM_JAVA", java.toString());
         command.environment().put("KVORUM_JAR", jar());
@@ -81,7 +82,7 @@ public final class Main {
         return REFUSED;
     }
 
-    /** Waits for the command to exit, stops it if necessary, and deletes its file. Windows can't delete it earlier. */
+    /** Waits for the command to exit, stops it if necessary, and deletes a temporary file, which Windows can't do earlier. */
     private static void cleanUp(Path program) {
         ProcessHandle.current().children().forEach(command -> {
             if (!exits(command)) {
@@ -89,7 +90,9 @@ public final class Main {
                 exits(command);
             }
         });
-        NativeLoader.deleteWithFolder(program);
+        if (NativeLoader.isTemporary(program)) {
+            NativeLoader.deleteWithFolder(program);
+        }
     }
 
     private static boolean exits(ProcessHandle command) {

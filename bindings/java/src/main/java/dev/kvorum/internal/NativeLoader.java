@@ -3,6 +3,7 @@ package dev.kvorum.internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URL;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
@@ -12,14 +13,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Loads the native library: the file that {@code -Ddev.kvorum.native.path} names, or else the one that
- * the JAR carries, through a private temporary file. What else the JAR carries for this platform comes
- * out of it in the same way.
+ * the JAR carries. That one and the command come from the {@link NativeCache}, or else from a private temporary file.
  */
 final class NativeLoader {
 
@@ -35,7 +36,7 @@ final class NativeLoader {
     static final String PLATFORM = platform(System.getProperty("os.name"), System.getProperty("os.arch"));
 
     /** Nothing where files have no such permissions; a folder for temporary files is then a user's own. */
-    private static final FileAttribute<?>[] OWNER_ONLY =
+    static final FileAttribute<?>[] OWNER_ONLY =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
                     ? new FileAttribute<?>[] {
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
@@ -81,21 +82,47 @@ final class NativeLoader {
         });
     }
 
-    /**
-     * Copies a native file out of the JAR, alone in a folder, for as long as it is used. A mapping outlives it, and
-     * nothing is left behind.
-     */
+    /** Passes a copy of one of the JAR's native files to {@code use}. The copy may be deleted when that returns. */
     static void withFile(String name, String platform, Consumer<Path> use) {
-        String resource = "/native/" + platform + "/" + name;
-        try (InputStream packed = NativeLoader.class.getResourceAsStream(resource)) {
-            if (packed == null) {
-                throw failure(
-                        "this JAR has no " + name + " for " + platform
-                                + ": build the JAR on that platform with 'mvn package', or build the library there with"
-                                + " 'cargo build --release -p kvorum-jni' and pass it with -D" + PATH_PROPERTY
-                                + "=FILE",
-                        null);
+        URL resource = NativeLoader.class.getResource("/native/" + platform + "/" + name);
+        if (resource == null) {
+            throw failure(
+                    "this JAR has no " + name + " for " + platform
+                            + ": build the JAR on that platform with 'mvn package', or build the library there with"
+                            + " 'cargo build --release -p kvorum-jni' and pass it with -D" + PATH_PROPERTY
+                            + "=FILE",
+                    null);
+        }
+        Optional<Path> cached = findCached(resource, name, platform);
+        if (cached.isPresent()) {
+            try {
+                use.accept(cached.get());
+                return;
+            } catch (UnsatisfiedLinkError taken) {
+                // The JVM loads a file for only one class loader, so a second loader needs a copy of its own.
+            } catch (RuntimeException failed) {
+                // Someone may have cleared the cache just now.
+                if (Files.exists(cached.get())) {
+                    throw failed;
+                }
             }
+        }
+        withTemporaryFile(resource, name, platform, use);
+    }
+
+    /** Threads take turns, so that only the first one unpacks the file. */
+    private static synchronized Optional<Path> findCached(URL resource, String name, String platform) {
+        return NativeCache.forUser(System.getenv(), platform).flatMap(cache -> cache.find(resource, name));
+    }
+
+    /** Returns whether a file from {@link #withFile} must be deleted by a user that never returns. */
+    static boolean isTemporary(Path file) {
+        return file.getParent().getFileName().toString().startsWith(FOLDER_PREFIX);
+    }
+
+    /** Copies the resource into a folder of its own, for as long as it is used. A mapping outlives the file. */
+    private static void withTemporaryFile(URL resource, String name, String platform, Consumer<Path> use) {
+        try (InputStream packed = resource.openStream()) {
             long pid = ProcessHandle.current().pid();
             Path folder = Files.createTempDirectory(FOLDER_PREFIX + pid + "-", OWNER_ONLY);
             // System.load needs an absolute path, and java.io.tmpdir may be relative.

@@ -7,6 +7,7 @@ package dev.kvorum.internal;
 public enum Op {
     DESCRIBE,
     PANIC_FOR_TEST,
+    CONTEXT_TEXT,
     SCENARIO_RUN,
     CLUSTER_START,
     CLUSTER_CLOSE,

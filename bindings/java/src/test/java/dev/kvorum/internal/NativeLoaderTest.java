@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,22 +43,84 @@ class NativeLoaderTest {
         }
     }
 
-    private static String load(String... options) throws IOException, InterruptedException {
+    @TempDir
+    Path cache;
+
+    private String load(String... options) throws IOException, InterruptedException {
+        return outputOf(start(Load.class, options));
+    }
+
+    private Process start(Class<?> program, String... options) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // Without this option, JDK 24 and newer print a warning before the program's output.
         command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(List.of(options));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Load.class.getName()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("KVORUM_CACHE_DIR", cache.toString());
+        return builder.start();
+    }
+
+    private static String outputOf(Process process) throws IOException, InterruptedException {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), printed);
         assertFalse(printed.contains("and then: "), printed);
         return printed;
     }
 
+    /** Loads the library in two class loaders, as an application server does. */
+    public static final class LoadTwice {
+
+        private LoadTwice() {}
+
+        public static void main(String[] args) throws Exception {
+            Load.main(args);
+            URL[] classes = {locationOf(Load.class), locationOf(Native.class)};
+            try (URLClassLoader second = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+                second.loadClass(Load.class.getName())
+                        .getMethod("main", String[].class)
+                        .invoke(null, (Object) args);
+            }
+        }
+
+        private static URL locationOf(Class<?> type) {
+            return type.getProtectionDomain().getCodeSource().getLocation();
+        }
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private void makeCacheUnusable() throws IOException {
+        Files.createFile(cache.resolve("native"));
+    }
+
     @Test
-    void theLibraryOfTheJarIsLoadedAndLeavesNoFile(@TempDir Path folder) throws Exception {
+    void processesThatStartTogetherLeaveOneCopyInTheCache(@TempDir Path folder) throws Exception {
+        // They have no temporary folder to fall back on.
+        String option = "-Djava.io.tmpdir=" + folder.resolve("missing");
+        for (Process process :
+                List.of(start(Load.class, option), start(Load.class, option), start(Load.class, option))) {
+            String printed = outputOf(process);
+            assertTrue(printed.contains("version "), printed);
+        }
+        assertEquals(1, filesIn(cache).size());
+    }
+
+    @Test
+    void aSecondClassLoaderLoadsTheLibraryToo() throws Exception {
+        String printed = outputOf(start(LoadTwice.class));
+        assertEquals(
+                2, printed.lines().filter(line -> line.startsWith("version ")).count(), printed);
+    }
+
+    @Test
+    void withoutACacheTheLibraryOfTheJarIsLoadedAndLeavesNoFile(@TempDir Path folder) throws Exception {
+        makeCacheUnusable();
         assertTrue(load("-Djava.io.tmpdir=" + folder).startsWith("version "));
         try (Stream<Path> left = Files.list(folder)) {
             assertEquals(List.of(), left.toList());
@@ -82,6 +146,7 @@ class NativeLoaderTest {
 
     @Test
     void aFolderThatCannotBeWrittenIsNamed(@TempDir Path folder) throws Exception {
+        makeCacheUnusable();
         String printed = load("-Djava.io.tmpdir=" + folder.resolve("missing"));
         assertTrue(printed.startsWith("Kvorum: ") && printed.contains("-Djava.io.tmpdir=FOLDER"), printed);
     }

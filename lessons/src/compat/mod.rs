@@ -1,3 +1,0 @@
-//! Items that exist only for programs that were written against an earlier release.
-
-pub(crate) mod aliases;
