@@ -246,7 +246,7 @@ pub trait Replicator: fmt::Debug + Send {
     }
 
     /// Reports the cluster's nodes, and how many of them (including this one) the host has heard from within the election
-    /// timeout. The host calls this before every tick. Raft ignores this method and the five that follow.
+    /// timeout. The host calls this before every tick. Raft ignores this method and the six that follow.
     fn set_cluster(&mut self, _now: Mono, _nodes: &[NodeId], _reachable: usize) {}
 
     /// Makes every later election of this replica use an epoch above `epoch`.
@@ -254,6 +254,11 @@ pub trait Replicator: fmt::Debug + Send {
 
     /// Reports that another node knows `primary` as the primary of `term`, so that a deposed primary steps down.
     fn observe_primary(&mut self, _now: Mono, _term: u64, _primary: ReplicaId) {}
+
+    /// Returns whether this replica has heard of a newer primary than the one that its log came from.
+    fn awaits_resynchronization(&self) -> bool {
+        false
+    }
 
     /// Returns a request to send to every node, including this one. The host calls this after each [`Replicator::ready`].
     fn take_failover_request(&mut self) -> Option<FailoverRequest> {

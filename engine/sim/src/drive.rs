@@ -90,7 +90,7 @@ impl World {
         if host.incarnation == 1 && recovered.content.is_none() {
             recovered.content = Some(replica.format()?);
         } else if !host.switches.has_wal && recovered.content == Some(Content::Whole) {
-            recreate_partitions(&replica)?;
+            recreate_partitions(&replica, host.incarnation)?;
         }
         let parts = self.cluster_of(id).config.parts.as_ref();
         if let Some(own) = parts.and_then(|parts| parts.diff_rows(id)) {

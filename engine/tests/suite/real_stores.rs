@@ -11,6 +11,19 @@ fn config_of(line: &str) -> ClusterConfig {
     report.cluster.config().clone()
 }
 
+/// In these runs, a node restarts without its data after a membership change, or while its messages are on the way.
+#[test]
+fn the_replicas_of_redis_converge_after_a_restart() {
+    let plan = Plan {
+        nodes: 6,
+        ..Plan::default()
+    };
+    for seed in [6, 73, 536] {
+        let outcomes = stores::run_seed(RealStore::Redis, seed, &plan).unwrap();
+        assert_eq!(outcomes.failure, None, "seed {seed}");
+    }
+}
+
 #[test]
 fn a_name_starts_its_row_and_each_rule_has_a_source() {
     for store in RealStore::ALL {

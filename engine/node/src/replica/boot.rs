@@ -135,6 +135,7 @@ impl Replica {
             &self.store,
             &self.keys,
             self.trees.local_node(),
+            0,
         )?;
         let (result, _) = self.execute(StoreOp::SetContent(Content::Whole));
         if let StoreResult::Failed(error) = result {

@@ -28,10 +28,11 @@ pub fn copy_node_records(replica: &Replica) -> Result<WriteBatch> {
 }
 
 /// Gives a node that has forgotten all of its partitions the empty replicas that it would have in a new cluster.
+/// A primary gets a new generation, as Redis gets a new replication ID, so that no replica takes its log for the old one.
 ///
 /// # Errors
 /// Returns an error if the store can't be read or written.
-pub fn recreate_partitions(replica: &Replica) -> Result<()> {
+pub fn recreate_partitions(replica: &Replica, incarnation: u32) -> Result<()> {
     if !read_partitions(&replica.store)?.is_empty() {
         return Ok(());
     }
@@ -39,5 +40,6 @@ pub fn recreate_partitions(replica: &Replica) -> Result<()> {
         &replica.store,
         &replica.keys,
         replica.trees.local_node(),
+        u64::from(incarnation) << 32,
     )
 }

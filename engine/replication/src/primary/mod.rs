@@ -16,8 +16,8 @@
 //!   entries in between (the backlog), the replica keeps its data.
 //! - **Full resynchronization.** Otherwise, a snapshot replaces the replica's data, and can move it backward.
 //!
-//! A primary whose log doesn't survive a restart can reuse a history's name for other entries. Redis avoids that with a new
-//! replication ID at each start. Here, such a group [never trusts a name alone](Primary::with_volatile_log).
+//! A primary that restarts empty must have a new generation, which renames its history. One that falls back to an older
+//! state can reuse a name for other entries, so such a group [never trusts a name alone](Primary::with_volatile_log).
 
 mod failover;
 mod message;
@@ -677,11 +677,15 @@ impl Replicator for Primary {
 
     /// Follows the primary with the higher epoch. If two primaries share an epoch, the one with the lower id moves to
     /// the next epoch, as in Redis Cluster's "configEpoch conflicts resolution algorithm". That primary counts as the
-    /// newer of the two even before it has moved.
+    /// newer of the two even before it has moved. A node's later generation replaces its earlier one.
     fn observe_primary(&mut self, now: Mono, term: u64, primary: ReplicaId) {
         let vote = Some(primary);
         let collision = self.role.is_some() && term == self.history.term && primary != self.id;
-        if (term, Reverse(vote)) > (self.newest.term, Reverse(self.newest.vote)) {
+        let rank = |term, vote: Option<ReplicaId>| {
+            let node = vote.map(|it| it.node);
+            (term, Reverse(node), vote.map(|it| it.generation))
+        };
+        if rank(term, vote) > rank(self.newest.term, self.newest.vote) {
             if collision {
                 // Both replicas are primaries in the same epoch, and this one loses the tie. Send a last heartbeat
                 // before stepping down, so that the winner also sees the collision and moves to the next epoch.
@@ -691,6 +695,10 @@ impl Replicator for Primary {
         } else if collision {
             self.bump_epoch(now);
         }
+    }
+
+    fn awaits_resynchronization(&self) -> bool {
+        self.history != self.newest
     }
 
     fn take_failover_request(&mut self) -> Option<FailoverRequest> {

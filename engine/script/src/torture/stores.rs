@@ -21,26 +21,14 @@ fn generate_scenario(store: RealStore, seed: u64, plan: &Plan) -> Result<Vec<Str
         true => leaders::generate_store_scenario(store, seed, plan),
         false => generate_leaderless_scenario(store, seed, plan),
     };
-    match store {
+    if store == RealStore::Cassandra {
         // Cassandra's manual says that its correctness depends on synchronized clocks.
-        RealStore::Cassandra => lines.retain(|line| !line.starts_with("clock ")),
-        RealStore::Redis => lines = lines.into_iter().flat_map(without_persistence).collect(),
-        _ => {}
+        lines.retain(|line| !line.starts_with("clock "));
     }
     if let Some(mutant) = plan.mutant {
         lines[0] += &format!(" mutant={}", mutant.name());
     }
     Ok(lines)
-}
-
-/// Adapts a line to nodes that don't use their disks. Redis's manual forbids restarting such a node in its old role,
-/// because its replicas would copy its empty state, so a crashed node returns as a blank machine.
-fn without_persistence(line: String) -> Vec<String> {
-    match line.split_once("kill ") {
-        Some((_, nodes)) => Vec::from_iter(nodes.split(' ').map(|node| format!("wipe {node}"))),
-        None if line.starts_with("disk ") => Vec::new(),
-        None => vec![line],
-    }
 }
 
 fn generate_leaderless_scenario(store: RealStore, seed: u64, plan: &Plan) -> Vec<String> {

@@ -136,7 +136,8 @@ impl PartitionDirectory {
         if (route.term, leader) == (known.route.term, known.leader) {
             known.heard = now;
             self.changed |= silent;
-            if route.applied > known.route.applied {
+            // A primary that restarts empty has a new generation, and its log starts again.
+            if (route.generation, route.applied) > (known.route.generation, known.route.applied) {
                 self.changed |= route.range != known.route.range;
                 known.route = route.clone();
             }

@@ -544,7 +544,8 @@ fn is_removed_from_group(io: &PartitionIo<'_>, group: &HostedGroup) -> bool {
     };
     route.config.member_on_node(group.id.node) != Some(group.id)
         && group.leadership.is_none()
-        && group.core.log().last() <= current_at
+        // A primary that restarted empty keeps its epoch, so its predecessor's log can go further than its own.
+        && (group.core.log().last() <= current_at || group.core.awaits_resynchronization())
         && !directory
             .assigned_nodes(group.partition())
             .contains(&group.id.node)

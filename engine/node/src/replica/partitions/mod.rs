@@ -182,11 +182,12 @@ pub(super) struct PartitionStorage {
 }
 
 impl PartitionStorage {
-    /// Creates the replicas that `node` hosts in a new cluster.
+    /// Creates the replicas that `node` hosts in a new cluster. Those that start as a primary get `primary_generation`.
     pub(super) fn create_initial_replicas(
         store: &Store,
         keys: &Keyspace,
         node: NodeId,
+        primary_generation: u64,
     ) -> Result<()> {
         let settings = keys.tables.leaders();
         if !settings.mode.has_leaders() {
@@ -195,16 +196,20 @@ impl PartitionStorage {
         let history = keys.topology_view().topology.member_history();
         let (replication, is_zone_aware) = (keys.copies(&[0]), keys.switches.is_zone_aware);
         let assignment = PartitionAssignment::new(history, replication, settings, is_zone_aware);
-        let initial = |node: &NodeId| ReplicaId {
-            node: *node,
-            generation: 0,
-        };
         let mut batch = WriteBatch::new();
         for partition in PartitionId::initial(settings.partitions) {
             let nodes = assignment.nodes_for_partition(partition);
             if !nodes.contains(&node) {
                 continue;
             }
+            let is_primary = settings.mode == ReplicationMode::Primary && nodes[0] == node;
+            let initial = |member: &NodeId| ReplicaId {
+                node: *member,
+                generation: match is_primary && *member == node {
+                    true => primary_generation,
+                    false => 0,
+                },
+            };
             let mut config = GroupConfig::default();
             config.voters.extend(nodes.iter().map(initial));
             config.voters.sort_unstable();

@@ -48,7 +48,11 @@ impl LeaderRun {
             }
             self.check_list_of_lost_writes()?;
         }
-        self.run_checks(&["applied-once", "bounded", "scan"]);
+        // Without a WAL, a crash can reset a counter without any failover.
+        if self.cluster()?.config().switches.has_wal || !self.has_lost_disks {
+            self.run_checks(&["applied-once"]);
+        }
+        self.run_checks(&["bounded", "scan"]);
         Ok(())
     }
 

@@ -161,6 +161,9 @@ impl LeaderRun {
             "lease" | "transfer" | "split" | "join" | "leave" | "change" | "copies" | "cancel"
         );
         self.has_had_faults |= is_fault;
+        // A node without a WAL loses its data in every crash.
+        self.has_lost_disks |=
+            words.contains(&"kill") && !self.cluster()?.config().switches.has_wal;
         if let [SOON, delay, verb, node] = words[..] {
             return self.schedule_node_command(delay, verb, node);
         }
