@@ -75,13 +75,12 @@ pub(super) fn save_and_print_result(
     let level = levels::current_level(sheet.exercise, &workshop);
     let had_passed = levels::has_passed_all(sheet.exercise, &workshop);
     save_result(sheet, checked, &mut workshop, db, terminal)?;
+    let print_ending = |terminal: &mut Terminal| {
+        let mode = InputMode::ByCommand;
+        levels::print_ending_if_out_of_time(sheet.exercise, &workshop, mode, terminal)
+    };
     if levels::show_revealed_levels(sheet, checked, level, &workshop, terminal)? {
-        levels::print_ending_if_out_of_time(
-            sheet.exercise,
-            &workshop,
-            InputMode::ByCommand,
-            terminal,
-        )?;
+        print_ending(terminal)?;
         // The exercise as a whole hasn't passed yet.
         return Ok(Exit::from_check(false));
     }
@@ -101,12 +100,7 @@ pub(super) fn save_and_print_result(
                     debug::suggest_torture_command(sheet.exercise, terminal)?;
                 }
             }
-            levels::print_ending_if_out_of_time(
-                sheet.exercise,
-                &workshop,
-                InputMode::ByCommand,
-                terminal,
-            )?;
+            print_ending(terminal)?;
         }
         None => {
             print_success(sheet.exercise, checked, terminal)?;

@@ -3,31 +3,30 @@
 
 use kvorum_lessons as _;
 
-#[path = "../../../tests/runner/sample.rs"]
+mod options;
+mod provisional;
+#[path = "../../../../tests/runner/sample.rs"]
 mod sample;
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use kvorum::base::rng::Rng;
 use kvorum::script::StepResult;
 use kvorum_allocator as _;
 use kvorum_challenges::{
-    ChallengeProgress, ChallengeReply, ChallengeStatus, ClaimVerdict, CourseStage, DesignChallenge,
-    DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, course_stages,
-    empty_store, find_outline, judge_store, model_design,
+    ChallengeReply, ChallengeStatus, ClaimVerdict, CourseStage, DesignChallenge, DesignOrigin,
+    HintStyle, PendingQuestion, answer_from_memory, course_stages, empty_store, judge_store,
+    model_design,
 };
 use kvorum_design::{DesignDrawing, PartSpec, mentioned_parts, part_table};
 use kvorum_design_check::CheckEffort;
 use kvorum_quiz::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
-use kvorum_quiz::challenges::{ChallengeAttempt, branch_of, course_order, record};
-use kvorum_quiz::store::{ParsedExport, export_lines};
-use kvorum_quiz::{MemoryStudyStore, StudyStore as _};
+use kvorum_quiz::challenges::{branch_of, course_order};
 use serde_json::json;
 
 use crate::sample::OneIn as _;
 
-const COURSE_FILE: &str = include_str!("../../../lessons/challenges/data/store-course.toml");
+const COURSE_FILE: &str = include_str!("../../../../lessons/challenges/data/store-course.toml");
 const DAY_MS: i64 = 86_400_000;
 
 fn is_exhaustive() -> bool {
@@ -326,125 +325,6 @@ fn no_choice_of_answers_leads_to_a_dead_end() {
     }
 }
 
-/// A failover can promote the replica that lacks a write, but it doesn't in the story of `stale-read`.
-const LUCKY_ANSWER: &str = "a primary with W = 2";
-
-fn learner_with_provisional_pass(id: &str, words: &str) -> Learner {
-    let mut learner = Learner::default();
-    learner.answer(id, words, &BRIEFLY);
-    learner
-}
-
-#[test]
-fn a_provisional_pass_counts_but_is_right_only_after_its_search() {
-    let learner = learner_with_provisional_pass("stale-read", "N = 5, W = 3 and R = 3");
-    let rights = || {
-        Vec::from_iter(
-            learner
-                .store
-                .counted_attempts()
-                .unwrap()
-                .iter()
-                .map(|it| it.right),
-        )
-    };
-    assert_eq!(rights(), [false]);
-    assert_eq!(
-        learner.progress().status("stale-read"),
-        ChallengeStatus::Passed
-    );
-    assert_eq!((learner.finish_searches(), rights()), (0, vec![true]));
-    assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
-}
-
-#[test]
-fn a_refuted_pass_is_withdrawn_and_its_challenge_replays_the_counterexample_without_a_search() {
-    let id = "stale-read";
-    let mut learner = learner_with_provisional_pass(id, LUCKY_ANSWER);
-    // The learner moves to another computer before the search, and again after it.
-    for is_searched in [false, true] {
-        let lines = Vec::from_iter(export_lines(&learner.store).unwrap());
-        learner.store = MemoryStudyStore::default();
-        learner
-            .store
-            .merge(&ParsedExport::parse(&lines.join("\n")))
-            .unwrap();
-        assert_eq!(learner.finish_searches(), usize::from(!is_searched));
-    }
-    assert_eq!(learner.progress().status(id), ChallengeStatus::Begun);
-    let search = OpenSearch::load_all(&learner.store).unwrap().remove(0);
-    search.dismiss(&learner.store).unwrap();
-    assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
-
-    let challenge = learner.open(id);
-    let opening = learner.progress().opening_design(&challenge);
-    assert_eq!(
-        (opening.origin, &opening.text),
-        (DesignOrigin::Refuted, &search.text)
-    );
-    let replayed = challenge
-        .judge_without_search(&opening.text)
-        .goals
-        .remove(0);
-    assert_eq!(replayed.result.status, ClaimVerdict::Fails);
-    let story = replayed.result.story;
-    assert!(story.is_some() && story == search.unmet.unwrap().result.story);
-    let model = challenge.model_answer(&opening.text).1.text;
-    for text in [
-        model,
-        challenge.solution(),
-        follow_hint(&challenge, &opening.text),
-    ] {
-        learner.pass(&challenge, &text, &fully());
-    }
-    assert!(learner.open(id).refuted_opening().is_none());
-}
-
-#[test]
-fn a_counterexample_that_an_earlier_release_stored_still_replays() {
-    let learner = Learner::default();
-    let export = ParsedExport::parse(include_str!("refuted-18a8fc54.jsonl"));
-    learner.store.merge(&export).unwrap();
-    let search = OpenSearch::load_all(&learner.store).unwrap().remove(0);
-    let goal = search.unmet.unwrap();
-    assert_eq!((goal.id.as_str(), goal.result.runs), ("fresh", 45));
-    assert_eq!(goal.result.status, ClaimVerdict::Fails);
-    assert!(goal.detail.starts_with("This is a stale read."));
-    assert_eq!(goal.result.summary(), goal.detail);
-    let story = goal.result.story.unwrap();
-    assert_eq!(story.status, ClaimVerdict::Fails);
-    assert!(story.script.contains("partition n1 n3"));
-    assert_eq!(story.steps.last().unwrap().kind, "violation");
-
-    let verdict = learner
-        .open("stale-read")
-        .judge_without_search(&search.text);
-    assert_eq!(verdict.goals[0].result.story, Some(story));
-}
-
-#[test]
-fn the_hints_know_a_failure_that_only_a_full_check_found() {
-    let (learner, id) = (Learner::default(), "stale-read");
-    let challenge = learner.open(id);
-    let text = challenge
-        .reply(&challenge.opening().text, LUCKY_ANSWER, None)
-        .edit
-        .text;
-    assert_eq!(
-        follow_hint(&challenge, &text),
-        text,
-        "a hint must not search"
-    );
-    challenge
-        .record(&learner.store, &challenge.judge(&text), 0, 0, 0)
-        .unwrap();
-    assert_eq!(
-        missed(&challenge, &follow_hint(&learner.open(id), &text), &fully()),
-        [""; 0]
-    );
-    assert!(OpenSearch::load_all(&learner.store).unwrap().is_empty());
-}
-
 #[test]
 fn every_known_answer_passes_and_every_mistake_fails() {
     let mut flaws = Vec::new();
@@ -531,8 +411,8 @@ fn changes_whiteboard(text: &str, words: &str) -> bool {
 fn only_exact_text_changes_a_store() {
     let (mut flaws, mut opened) = (Vec::new(), BTreeMap::new());
     let files = [
-        include_str!("answers.txt"),
-        include_str!("wrong-answers.txt"),
+        include_str!("../answers.txt"),
+        include_str!("../wrong-answers.txt"),
     ];
     for case in files.into_iter().flat_map(cases) {
         let (id, words) = (case[0], case[1]);
@@ -587,7 +467,7 @@ fn every_name_title_and_term_is_exact_and_no_word_beside_it_is_ignored() {
 
 #[test]
 fn no_wrong_or_negated_answer_passes() {
-    let (mut flaws, wrong) = (Vec::new(), include_str!("wrong-answers.txt"));
+    let (mut flaws, wrong) = (Vec::new(), include_str!("../wrong-answers.txt"));
     for (at, outline) in course_order().enumerate() {
         let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
         let listed = wrong
@@ -865,7 +745,7 @@ fn home_gets_the_courses_store_and_the_learners_own_design_as_far_as_they_have_p
 /// Release 0db0bad0 made these passes, in its own order. It could also add storage to the order store.
 #[test]
 fn a_pass_from_a_release_shows_its_design_and_accepts_the_next_right_answer() {
-    let lines = include_str!("earlier-order.jsonl").lines();
+    let lines = include_str!("../earlier-order.jsonl").lines();
     let mut passes =
         Vec::from_iter(lines.map(|it| serde_json::from_str::<(String, String)>(it).unwrap()));
     passes.push((
@@ -902,7 +782,8 @@ fn a_pass_from_a_release_shows_its_design_and_accepts_the_next_right_answer() {
 /// Every name of a part or an idea is an answer that some learner will give.
 #[test]
 fn no_reply_quotes_a_setting_or_names_a_part_from_a_later_lesson() {
-    let table: toml::Table = toml::from_str(include_str!("../../../lessons/parts.toml")).unwrap();
+    let table: toml::Table =
+        toml::from_str(include_str!("../../../../lessons/parts.toml")).unwrap();
     let ideas = table["ideas"].as_array().unwrap().iter();
     let mut answers = Vec::from_iter(ideas.filter_map(|it| it.get("names")?[0].as_str()));
     answers.extend(part_table().parts.iter().map(|it| it.name.as_str()));
@@ -966,304 +847,6 @@ fn more_replicas_do_not_replace_zones() {
     for words in ["N = 4", "N = 5", "N = 7"] {
         let text = converse(&challenge, [words]).edit.text;
         assert_eq!(missed(&challenge, &text, &fully()), ["zone"], "{words}");
-    }
-}
-
-/// One way through a challenge's options and their follow-ups.
-struct Route {
-    picks: Vec<String>,
-    end: ChallengeReply,
-}
-
-/// Returns every route from an open question. A number and the full text must pick the same choice.
-fn routes(challenge: &DesignChallenge, asked: &ChallengeReply) -> Vec<Route> {
-    let mut all = Vec::new();
-    for (number, choice) in (1..).zip(&asked.choices) {
-        let pick = |words: &str| challenge.reply(&asked.edit.text, words, asked.pending.as_ref());
-        let end = pick(choice);
-        assert_eq!(json!(end), json!(pick(&format!("{number}"))));
-        let mut own = match end.is_ready || end.counts_as_hint {
-            true => vec![Route {
-                picks: Vec::new(),
-                end,
-            }],
-            false => routes(challenge, &end),
-        };
-        own.iter_mut()
-            .for_each(|it| it.picks.insert(0, choice.clone()));
-        all.extend(own);
-    }
-    all
-}
-
-/// Returns the reason that the course gives against a route's last pick, if it does.
-fn written_reason(id: &str, route: &Route) -> Option<String> {
-    static COURSE: LazyLock<toml::Table> = LazyLock::new(|| toml::from_str(COURSE_FILE).unwrap());
-    let (mut question, mut reason) = (&COURSE["questions"][id], None);
-    for pick in &route.picks {
-        let mut choices = question["choices"].as_array().unwrap().iter();
-        let choice = choices.find(|it| it.get("text").unwrap_or(it).as_str() == Some(pick))?;
-        reason = choice.get("reason").and_then(|it| it.as_str());
-        if let Some(next) = choice.get("then").or(question.get("then")) {
-            question = &COURSE["questions"][next.as_str().unwrap()];
-        }
-    }
-    reason.map(str::to_owned)
-}
-
-#[test]
-fn exactly_the_right_options_pass_and_each_wrong_one_has_its_reason() {
-    const RIGHT_PAIRS: [(&str, [&str; 2]); 3] = [
-        ("stale-read", ["W = 2", "R = 2"]),
-        ("accept-writes", ["W = 1", "R = 1"]),
-        ("accept-writes", ["W = 1", "R = 2"]),
-    ];
-    let mut flaws = Vec::new();
-    for outline in course_order() {
-        let (id, challenge) = (&*outline.id, Learner::default().open(&outline.id));
-        let all = routes(&challenge, &converse(&challenge, [""]));
-        for route @ Route { picks, end } in &all {
-            let reason = written_reason(id, route);
-            let is_right = match &picks[picks.len().saturating_sub(2)..] {
-                [w, r] if r.starts_with("R = ") => RIGHT_PAIRS.contains(&(id, [&**w, &**r])),
-                _ => reason.is_none(),
-            };
-            let passes = end.is_ready && passes(&challenge, &end.edit.text, &thoroughly());
-            let is_explained = reason.is_none_or(|it| end.edit.message.ends_with(&it));
-            // After a wrong pick, the learner gets the options again.
-            if [passes, !end.counts_as_hint, end.choices.is_empty()] != [is_right; 3]
-                || !is_explained
-            {
-                flaws.push(format!("{id}: {picks:?}: {passes}: {}", end.edit.message));
-            }
-        }
-        let model = challenge.solution();
-        assert!(all.iter().any(|it| it.end.edit.text == model), "{id}");
-    }
-    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-}
-
-#[test]
-fn an_option_builds_the_same_store_after_any_two_wrong_picks() {
-    for outline in sample(course_order(), 2) {
-        let (id, fresh) = (&outline.id, Learner::default().open(&outline.id));
-        let first = routes(&fresh, &converse(&fresh, [""]));
-        let wrong = Vec::from_iter(first.iter().filter(|it| it.end.counts_as_hint));
-        for (one, other) in wrong.iter().flat_map(|a| wrong.iter().map(move |b| (a, b))) {
-            let (learner, mut text) = (Learner::default(), fresh.opening().text);
-            for end in [&one.end, &other.end].into_iter().filter(|it| it.is_ready) {
-                text.clone_from(&end.edit.text);
-                let attempt = ChallengeAttempt {
-                    id: id.clone(),
-                    lesson: outline.lesson,
-                    summary: text.clone(),
-                    ..ChallengeAttempt::default()
-                };
-                record(&learner.store, &attempt, 0).unwrap();
-            }
-            let challenge = learner.open(id);
-            for (own, usual) in routes(&challenge, &challenge.reply(&text, "", None))
-                .iter()
-                .zip(&first)
-            {
-                let expected = if usual.end.is_ready {
-                    &usual.end.edit.text
-                } else {
-                    &text
-                };
-                assert_eq!(&own.end.edit.text, expected, "{id}: {:?}", own.picks);
-                assert_eq!(own.end.counts_as_hint, usual.end.counts_as_hint);
-            }
-        }
-    }
-}
-
-#[test]
-fn neither_length_nor_position_gives_an_option_away() {
-    let (mut longest, mut positions) = (Vec::new(), [0; 5]);
-    for outline in course_order() {
-        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
-        let mut asked = converse(&challenge, [""]);
-        assert_eq!(
-            asked.choices,
-            converse(&challenge, [&*stage(id).say]).choices
-        );
-        if id == "lost-write" {
-            asked = converse(&challenge, ["", "W = 2"]);
-        } else if !asked.edit.rows.is_empty() {
-            continue;
-        }
-        let mut right = routes(&challenge, &asked);
-        right.retain(|it| !it.end.counts_as_hint);
-        let is_right = |choice: &&String| right.iter().any(|it| it.picks[0] == **choice);
-        let choices = &asked.choices;
-        assert!(
-            choices.len() == 5 && choices.iter().filter(is_right).count() <= 2,
-            "{id}"
-        );
-        let most = choices.iter().map(String::len).max();
-        if choices
-            .iter()
-            .filter(is_right)
-            .any(|it| Some(it.len()) == most)
-        {
-            longest.push(id);
-        }
-        for (count, choice) in positions.iter_mut().zip(choices) {
-            *count += usize::from(is_right(&choice));
-        }
-    }
-    assert!(longest.len() <= 8, "{longest:?}");
-    assert!(
-        positions.iter().all(|it| (4..=9).contains(it)),
-        "{positions:?}"
-    );
-}
-
-/// Stops at the first story that fails, and judges the whole store only if none does.
-fn passes(challenge: &DesignChallenge, text: &str, effort: &CheckEffort) -> bool {
-    let mut goals = challenge.goals().into_iter();
-    goals.all(|it| judge_store(text, &[&it.id], &BRIEFLY).unwrap()[0].is_met())
-        && challenge.judge_with(text, effort).is_passed
-}
-
-#[test]
-fn a_parts_name_passes_only_if_it_is_listed_with_its_reason() {
-    let mut flaws = Vec::new();
-    for outline in course_order() {
-        let (id, challenge) = (&outline.id, Learner::default().open(&outline.id));
-        let answers = stage(id).answers.iter();
-        let answers = Vec::from_iter(answers.map(|it| converse(&challenge, [&*it.0]).edit.text));
-        for part in &part_table().parts {
-            let edit = converse(&challenge, [&*part.name]).edit;
-            let is_listed = answers.contains(&edit.text)
-                || cases(include_str!("passing-parts.txt"))
-                    .any(|it| it.len() == 3 && it[..2] == [id, &part.name]);
-            // The search has to refute an unlisted part that the stories let through.
-            let effort = if is_listed { thoroughly() } else { fully() };
-            if is_listed != (edit.is_changed && passes(&challenge, &edit.text, &effort)) {
-                flaws.push(format!(
-                    "{id} | {} | listed: {is_listed}. {}",
-                    part.name, edit.message
-                ));
-            }
-        }
-    }
-    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-}
-
-/// Returns the last reply, after each of the answers in turn.
-fn converse<'a>(
-    challenge: &DesignChallenge,
-    answers: impl IntoIterator<Item = &'a str>,
-) -> ChallengeReply {
-    let mut reply = ChallengeReply::default();
-    reply.edit.text = challenge.opening().text;
-    for words in answers {
-        // A caller keeps the question as JSON.
-        let pending: Option<PendingQuestion> =
-            serde_json::from_value(json!(reply.pending)).unwrap();
-        reply = challenge.reply(&reply.edit.text, words, pending.as_ref());
-    }
-    reply
-}
-
-#[test]
-fn an_exchange_ends_as_its_script_says() {
-    let (mut flaws, mut opened) = (Vec::new(), BTreeMap::new());
-    for line in include_str!("exchanges.txt")
-        .lines()
-        .filter(|it| it.contains(" | "))
-    {
-        let [id, answers, end, said] = Vec::from_iter(line.split(" | "))[..] else {
-            panic!("{line}")
-        };
-        let challenge = opened
-            .entry(id)
-            .or_insert_with(|| Learner::default().open(id));
-        let reply = converse(challenge, answers.split(" > "));
-        let is_passed = || missed(challenge, &reply.edit.text, &BRIEFLY).is_empty();
-        let is_untouched = reply.edit.text == challenge.opening().text;
-        let actual = match () {
-            () if reply.wants_help.is_some() && is_untouched => "help",
-            () if reply.counts_as_hint && !is_passed() => "wrong",
-            () if !reply.question.is_empty() => "asks",
-            () if reply.is_ready && is_passed() => "pass",
-            () => "fail",
-        };
-        let shown = format!(
-            "{} {} {}",
-            reply.edit.message,
-            reply.question,
-            reply.choices.join("; ")
-        );
-        if actual != end || !shown.contains(said) {
-            flaws.push(format!("{line}\n    {actual}: {shown}"));
-        }
-    }
-    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-}
-
-#[test]
-fn no_request_for_help_changes_a_store() {
-    let mut flaws = Vec::new();
-    for (at, outline) in course_order().enumerate() {
-        let challenge = Learner::default().open(&outline.id);
-        let answer = stage(&outline.id).answers[0].0.as_str();
-        let requests = [
-            "hint",
-            "give me a hint",
-            "Any hints?",
-            "any hints",
-            "can I have another hint please",
-            "gimme one small hint",
-            "I don't know",
-            "I'm stuck",
-            "no idea",
-            "help",
-            "teach me {}",
-            "explain {}",
-            "define {}",
-            "what's {}",
-            "tell me about {}",
-            "never heard of {}",
-            "Help me with {}",
-            "could you explain {}",
-            "why would I {}?",
-            "{}, but I don't understand it",
-            "what is a Bloom filter?",
-            "is it quorums? not sure",
-        ];
-        let text = challenge.opening().text;
-        // Every other request comes while the challenge's choices are open.
-        let pending = [None, challenge.reply(&text, "xyzzy", None).pending];
-        for (request, open) in sample(requests.iter().zip(pending.iter().cycle().skip(at % 2)), at)
-        {
-            let words = request.replace("{}", answer.trim_start_matches("Add "));
-            let reply = challenge.reply(&text, &words, open.as_ref());
-            let offers_help = reply.wants_help.is_some() || !reply.choices.is_empty();
-            if reply.edit.is_changed || !offers_help {
-                flaws.push(format!("{}: {words}: {}", outline.id, reply.edit.message));
-            }
-        }
-    }
-    assert!(flaws.is_empty(), "{}", flaws.join("\n"));
-}
-
-#[test]
-fn a_question_applies_only_to_its_own_challenge_and_release() {
-    let [first, second] = ["power-failure", "double-charge"].map(|it| Learner::default().open(it));
-    let asked = converse(&first, ["xyzzy"]);
-    let stored = [
-        json!({ "version": 1, "challenge": "double-charge", "question": "gone" }),
-        // 18a8fc54 stored these.
-        json!({ "challenge": "double-charge", "question": "double-charge", "nearest": ["gossip"], "answer": "", "earlier": null, "is_prompted": true, "said": ["gosip"], "has_edits": false }),
-        json!({ "challenge": "double-charge", "question": "intent", "answer": "an ID?", "earlier": { "challenge": "double-charge", "question": "double-charge" } }),
-    ];
-    let stored = stored.map(|it| serde_json::from_value(it).unwrap());
-    for pending in stored.into_iter().chain(asked.pending) {
-        let reply = second.reply(&second.opening().text, "4", Some(&pending));
-        assert!(!reply.edit.is_changed && reply.choices.len() == 5);
     }
 }
 
@@ -1463,4 +1046,27 @@ fn a_run_shows_the_failure_that_its_story_tells() {
         );
         assert!(!run.script.contains("zone=z"), "a node changes zones");
     }
+}
+
+/// Stops at the first story that fails, and judges the whole store only if none does.
+fn passes(challenge: &DesignChallenge, text: &str, effort: &CheckEffort) -> bool {
+    let mut goals = challenge.goals().into_iter();
+    goals.all(|it| judge_store(text, &[&it.id], &BRIEFLY).unwrap()[0].is_met())
+        && challenge.judge_with(text, effort).is_passed
+}
+
+/// Returns the last reply, after each of the answers in turn.
+fn converse<'a>(
+    challenge: &DesignChallenge,
+    answers: impl IntoIterator<Item = &'a str>,
+) -> ChallengeReply {
+    let mut reply = ChallengeReply::default();
+    reply.edit.text = challenge.opening().text;
+    for words in answers {
+        // A caller keeps the question as JSON.
+        let pending: Option<PendingQuestion> =
+            serde_json::from_value(json!(reply.pending)).unwrap();
+        reply = challenge.reply(&reply.edit.text, words, pending.as_ref());
+    }
+    reply
 }
