@@ -14,16 +14,18 @@ use kvorum::base::rng::Rng;
 use kvorum::script::StepResult;
 use kvorum_allocator as _;
 use kvorum_challenges::{
-    ChallengeReply, ChallengeStatus, ClaimVerdict, CourseStage, DesignChallenge, DesignOrigin,
-    HintStyle, PendingQuestion, answer_from_memory, course_stages, empty_store, judge_store,
-    model_design,
+    ChallengeProgress, ChallengeReply, ChallengeStatus, ClaimVerdict, CourseStage, DesignChallenge,
+    DesignOrigin, HintStyle, OpenSearch, PendingQuestion, answer_from_memory, course_stages,
+    empty_store, find_outline, judge_store, model_design,
 };
 use kvorum_design::{DesignDrawing, PartSpec, mentioned_parts, part_table};
 use kvorum_design_check::CheckEffort;
+use kvorum_quiz::MemoryStudyStore;
 use kvorum_quiz::challenges::StoreBranch::{self, Cache, Leader, Leaderless};
-use kvorum_quiz::challenges::{branch_of, course_order};
+use kvorum_quiz::challenges::{ChallengeAttempt, branch_of, course_order, record};
 use serde_json::json;
 
+use crate::provisional::{LUCKY_ANSWER, learner_with_provisional_pass};
 use crate::sample::OneIn as _;
 
 const COURSE_FILE: &str = include_str!("../../../../lessons/challenges/data/store-course.toml");

@@ -7,9 +7,9 @@ use kvorum_quiz::{MemoryStudyStore, StudyStore as _};
 use crate::{BRIEFLY, Learner, follow_hint, fully, missed};
 
 /// A failover can promote the replica that lacks a write, but it doesn't in the story of `stale-read`.
-const LUCKY_ANSWER: &str = "a primary with W = 2";
+pub(crate) const LUCKY_ANSWER: &str = "a primary with W = 2";
 
-fn learner_with_provisional_pass(id: &str, words: &str) -> Learner {
+pub(crate) fn learner_with_provisional_pass(id: &str, words: &str) -> Learner {
     let mut learner = Learner::default();
     learner.answer(id, words, &BRIEFLY);
     learner
