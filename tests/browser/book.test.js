@@ -101,22 +101,20 @@ test("a verdict stands at the left, above its reasons, wherever it falls out", a
 });
 
 test("a question with nothing chosen asks for a choice, and nothing is sent", async () => {
-  const { page, wrong, close } = await open("01-single-node.html");
-  const sent = [];
-  page.on("request", (request) => request.url().endsWith("/api/answer") && sent.push(request.postData()));
-  for (const [kind, asked] of [
-    ["single", "Choose an answer first."],
-    ["multiple", "Choose at least one answer first."],
-  ]) {
-    const questions = page.locator(`.question[data-kind="${kind}"]`);
-    await questions.first().getByRole("button", { name: "Check" }).click();
-    assert.equal(await questions.first().locator(".refused").innerText(), asked);
-  }
-  const typed = page.locator('.question:has(input[type="text"])').first();
-  await typed.getByRole("button", { name: "Check" }).click();
-  assert.equal(await typed.locator(".refused").innerText(), `Type ${await typed.getAttribute("data-accepts")} first.`);
-  assert.deepEqual([sent, wrong], [[], []]);
-  await close();
+  const expected = {
+    [LESSON]: { single: "Choose an answer first." },
+    "01-single-node.html": { multiple: "Choose at least one answer first.", numeric: "Type a number of writes first." },
+  };
+  await visit(Object.keys(expected), {}, async (page, name, wrong) => {
+    const sent = [];
+    page.on("request", (request) => request.url().endsWith("/api/answer") && sent.push(request.postData()));
+    for (const [kind, asked] of Object.entries(expected[name])) {
+      const question = page.locator(`.question[data-kind="${kind}"]`).first();
+      await question.getByRole("button", { name: "Check" }).click();
+      assert.equal(await question.locator(".refused").innerText(), asked);
+    }
+    assert.deepEqual([sent, wrong], [[], []]);
+  });
 });
 
 test("one choice of language turns every tab", async () => {
