@@ -23,7 +23,7 @@ LAST_WORDS = {
     b"$4\r\na A\n\r\n+OK": b'echo "a \\x41\\n"\nquit\nset smuggled 1\n',
     b'\nkvorum_command_seconds_bucket{le="+Inf"} ': b"GET /metrics HTTP/1.1\r\nHost: node\r\n\r\n",
     b"404 Not Found": b"POST / HTTP/1.1\r\n\r\nset smuggled 1\r\n",
-    b"another cluster": b"\xcbKVP" + struct.pack("<IIQII", 2, 2, 0, 2, 1),
+    b"another cluster": b"\xcbKVP" + struct.pack("<IIQII", 3, 3, 0, 2, 1),
 }
 
 
