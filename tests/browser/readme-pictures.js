@@ -1,4 +1,4 @@
-// Takes the README's screenshots of the path and of a puzzle, and its animation of a scene, and writes them to book/pictures.
+// Takes the README's screenshot of a puzzle, and its animations of an answer and of a scene, and writes them to book/pictures.
 // Usage: node tests/browser/readme-pictures.js. It reads KVORUM and CHROMIUM as programs.js describes.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -6,8 +6,7 @@ import { writeFileSync } from "node:fs";
 import { KVORUM, launch, newFolder, terminalIn } from "./programs.js";
 
 const VIEWPORT = { width: 1366, height: 650 };
-const UNITS_DONE = 10;
-const TWO_WEEKS_MS = 14 * 24 * 60 * 60 * 1000;
+const [UNITS_DONE, CARDS_SHOWN, CARD_MS] = [28, 11, 2500];
 
 const [FRAME_MS, LAST_FRAME_MS, ANIMATION_BYTES_MAX] = [100, 4000, 1e6];
 
@@ -32,11 +31,15 @@ function animate(frames, { width, height }) {
     ...parts,
   );
 }
+/** @param {string} name @param {{ image: Buffer, ms: number }[]} frames */
+function saveAnimation(name, frames, size) {
+  const animation = animate(frames, size);
+  if (animation.length > ANIMATION_BYTES_MAX) throw new Error(`The ${name} has ${animation.length} bytes.`);
+  writeFileSync(new URL(`../../book/pictures/${name}.webp`, import.meta.url), animation);
+}
 
 const folder = newFolder();
 const terminal = terminalIn(folder);
-terminal(`plan --minutes 120 --interview ${new Date(Date.now() + TWO_WEEKS_MS).toISOString().slice(0, 10)}`);
-for (let unit = 0; unit < UNITS_DONE; unit++) terminal("plan --done");
 // A challenge adds the parts of those that were skipped, so one pass gives the store of that unit.
 for (const line of ["start stale-read", "answer R=2 and W=2", "check"]) terminal(`challenge ${line}`);
 
@@ -55,15 +58,29 @@ try {
   };
 
   await page.goto(link, { waitUntil: "networkidle" });
-  // The learner has said the cards of the finished units, and missed one point of the last.
   await page.evaluate(async (done) => {
     const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
-    const { cards } = await study("cards", { mode: "due", count: done });
-    for (const [at, { id, points }] of cards.entries())
-      await study("spoken", { id, said: points.map((_, index) => index + 1).slice(at === done - 1 ? 1 : 0) });
+    const fields = { kind: "poll", revision: "", seed: 0, answer: "", right: true, elapsed_ms: 0, hints: 0 };
+    const lines = (await study("path", {})).units.slice(0, done).map(({ id, lesson }) => {
+      const attempt = { ...fields, at_ms: Date.now(), item: `unit/${id}/checked-off`, lesson, misconceptions: [] };
+      return JSON.stringify({ attempt });
+    });
+    await study("import", { text: lines.join("\n") });
   }, UNITS_DONE);
-  await page.reload({ waitUntil: "networkidle" });
-  await save("path");
+  await page.goto(new URL("speaking.html?mode=interview", link).href);
+  const answers = [];
+  for (let card = 0; card < CARDS_SHOWN; card++) {
+    for (const state of ["answering", "ticking"]) {
+      await page.locator(`.card[data-state="${state}"][aria-busy="false"]`).waitFor();
+      if (state === "ticking") {
+        for (const point of await page.locator(".card input").all()) await point.check();
+        const { data } = await devtools.send("Page.captureScreenshot", { format: "webp", quality: 60 });
+        answers.push({ image: Buffer.from(data, "base64"), ms: CARD_MS });
+      }
+      await page.locator(".card [data-main]").click();
+    }
+  }
+  saveAnimation("answer", answers, VIEWPORT);
 
   await page.goto(new URL("review.html?puzzle=stale", link).href);
   const waitForMoves = (/** @type {number} */ count) =>
@@ -100,9 +117,7 @@ try {
     frames[frames.length - 1].ms += framesLeft > 1 ? FRAME_MS : LAST_FRAME_MS;
     await page.clock.runFor(FRAME_MS);
   }
-  const animation = animate(frames, { width, height });
-  if (animation.length > ANIMATION_BYTES_MAX) throw new Error(`The animation has ${animation.length} bytes.`);
-  writeFileSync(new URL("../../book/pictures/scene.webp", import.meta.url), animation);
+  saveAnimation("scene", frames, { width, height });
 } finally {
   await browser.close();
   server.kill("SIGINT");
