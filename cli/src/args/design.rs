@@ -30,6 +30,9 @@ pub(crate) struct DesignArgs {
     /// Also check the scenario's requirements, after this many twists, and those of a store with parts
     #[arg(long, value_name = "TWISTS", num_args = 0..=1, require_equals = true, default_missing_value = "0", value_parser = parse_integer::<usize>)]
     pub(crate) requirements: Option<usize>,
+    /// Print the whole record: each counterexample's steps, what was searched, the load charts and the cost
+    #[arg(long, conflicts_with_all = ["list", "questions", "save"])]
+    pub(crate) details: bool,
     /// Print the results as JSON
     #[arg(long)]
     pub(crate) json: bool,

@@ -7,43 +7,35 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-use anstyle::Style;
 use kvorum_course::estimate::Catalog;
-use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, IMPORT_BYTES_MAX};
-use kvorum_design_board::{DesignReview, RunnableDesign, UNANSWERED, ask_about_design};
-use kvorum_design_check::caption_with_wait;
-use kvorum_design_scenarios::design::advice_before_fixes;
-use kvorum_design_scenarios::trial::{CheckResult, ClaimVerdict, SearchProgress};
-use kvorum_load_model::review_tables;
-use kvorum_load_model::{
-    CostItem, LoadMetrics, LoadResult, MachineTier, MonthlyCost, format_latency,
+use kvorum_design::{DesignDrawing, DrawingError, IMPORT_BYTES_MAX, format_dollars};
+use kvorum_design_board::{
+    CheckObserver, DesignReview, RunnableDesign, UNANSWERED, ask_about_design,
 };
+use kvorum_design_check::{CheckEffort, CheckResult, ClaimVerdict, ResultOverview};
+use kvorum_design_scenarios::design::advice_before_fixes;
+use kvorum_load_model::LoadResult;
 use serde_json::json;
 
-use super::design_api::requirements::{RequirementsError, RequirementsPlan};
+use super::design_api::requirements::{RequirementsError, RequirementsPlan, RequirementsReport};
 use super::design_input::{DesignInput, FILE_BYTES_MAX, invalid_file_error, read_file_or_stdin};
 use super::design_library::{example_text, list_designs, saved_text};
-use super::design_parts::print_parts;
+use super::design_live::LiveView;
+use super::design_overview::{print_headline, print_rows};
+use super::design_record::{
+    print_cost, print_findings, print_load_result, print_notes, print_reading,
+};
 use super::design_review::{
     ask_on_terminal, given_answers, missing_options, print_advice, print_questions, print_review,
     run_review,
 };
-use super::design_tables::print_tables;
 use crate::args::DesignArgs;
-use crate::console::numbers::format_with_commas;
-use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal, printable};
+use crate::console::terminal::{ASIDE, TITLE, Terminal};
 use crate::exit::{Exit, Stop};
 use crate::files::write_file;
 
 /// The most threads that check claims.
 const THREADS_MAX: usize = 8;
-/// The widths of a chart's name and of its maximum, in characters.
-const NAME_COLUMNS: usize = 16;
-const MAXIMUM_COLUMNS: usize = 14;
-const CHART_COLUMNS_MAX: usize = 40;
-const COST_COLUMNS_MIN: usize = 22;
-const STATUS_COLUMNS: usize = 12;
-const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 pub(crate) fn run_design_command(
     args: &DesignArgs,
@@ -111,18 +103,27 @@ pub(crate) fn run_design_command(
         return input.save(source, path, terminal);
     }
     let review = is_reviewed
-        .then(|| run_review(&input.text, &catalog, terminal))
+        .then(|| run_review(&input.text, &catalog, args.json, terminal))
         .transpose()
         .map_err(invalid)?;
     if let Some(review) = review.as_ref().filter(|_| !args.json) {
-        print_review(review, terminal)?;
-        print_advice(&missing, terminal)?;
+        print_review(review, args.details, terminal)?;
+        print_advice(&missing, args.details, terminal)?;
         // The rest of the report is for what the review doesn't cover.
         if drawing.claims.is_empty()
             && drawing.events.is_empty()
             && args.requirements.is_none()
             && args.svg.is_none()
         {
+            // The options to add are the last word on a review that checked nothing.
+            if missing.is_empty() {
+                let worst = review.findings.first();
+                let worst = worst.map(|it| format!(" The worst: {} {}", it.text, it.fix));
+                repeat_verdict(
+                    &(review.headline.clone() + &worst.unwrap_or_default()),
+                    terminal,
+                )?;
+            }
             return Ok(Exit::Done);
         }
         writeln!(terminal)?;
@@ -144,9 +145,11 @@ fn run_design(
         .map(|twists| RequirementsPlan::new(&runnable, twists))
         .transpose()
         .map_err(|error| invalid_file_error(source, &[describe_requirements_error(&error)]))?;
-    let load = runnable
-        .run_load_model()
-        .map_err(|error| invalid_file_error(source, &[error.message]))?;
+    let run_load = || {
+        let load = runnable.run_load_model();
+        load.map_err(|error| invalid_file_error(source, &[error.message]))
+    };
+    let mut load = None;
     if let Some(path) = &args.svg {
         let mut inputs = args
             .catalog
@@ -160,38 +163,170 @@ fn run_design(
             let advice = "the charts would overwrite this input; choose another file";
             return Err(invalid_file_error(path, &[advice]));
         }
-        write_file(path, &load.to_svg())?;
+        write_file(path, &load.insert(run_load()?).to_svg())?;
     }
-    let spinner = terminal.spinner("Checking the claims".to_owned());
-    let progress = |step: SearchProgress| {
-        let verb = if step.curing {
-            "Looking for a fix for"
-        } else {
-            "Checking"
-        };
-        spinner.set_message(format!("{verb} {:?}: run {}", step.claim, step.runs));
+    let (claims, requirements) = check_design(&runnable, plan.as_ref(), args.json, terminal);
+    let mut report = DesignReport {
+        load: load.map_or_else(run_load, Ok)?,
+        runnable: &runnable,
+        input,
+        claims,
+        requirements,
     };
-    let claims = test_in_parallel(&|index| runnable.test_claim(index, &mut &progress));
-    let checked = plan
-        .and_then(|it| it.check(&Arc::default(), &progress))
-        .unwrap_or_default();
-    spinner.finish_and_clear();
-    if args.json {
-        let mut fields = vec![
-            ("design", runnable.reading_json()),
-            ("load", json!(load)),
-            ("summary", json!(load.summary())),
-            ("notes", json!(load.notes)),
-            ("claims", json!(claims)),
-        ];
-        fields.extend(
-            checked
-                .scenario
-                .as_ref()
-                .map(|it| ("requirements", json!(it))),
+    let overview = report.overview();
+    let has_checks = plan.is_some() || !report.claims.is_empty();
+    let is_brief = has_checks && !args.details && !args.json;
+    if has_checks && !args.json {
+        print_headline(&overview, terminal)?;
+    }
+    if is_brief {
+        print_rows(&overview, terminal)?;
+        report.print_notes(terminal)?;
+    }
+    if let Some(plan) = &plan {
+        let live = LiveView::start(
+            "Checking the store's other requirements",
+            args.json,
+            terminal,
         );
-        fields.extend(checked.store.as_ref().map(|it| ("store", it.to_json())));
-        fields.extend(input.imported.as_ref().map(|it| ("import", json!(it))));
+        let progress = &|step| live.show_progress(&step);
+        plan.check_uncounted(&mut report.requirements, &Arc::default(), progress);
+    }
+    match (args.json, is_brief) {
+        (true, _) => report.print_json(review, terminal)?,
+        (_, true) => report.print_rest_briefly(terminal)?,
+        _ => report.print_record(catalog, terminal)?,
+    }
+    if has_checks && !args.json {
+        repeat_verdict(&overview.headline, terminal)?;
+    }
+    Ok(Exit::from_check(overview.status != ClaimVerdict::Fails))
+}
+
+/// The start of a long result has scrolled out of a terminal by now.
+fn repeat_verdict(headline: &str, terminal: &mut Terminal) -> Result<(), Stop> {
+    if terminal.is_stdout_terminal() {
+        writeln!(terminal)?;
+        terminal.print_item("", 0, TITLE, headline)?;
+    }
+    Ok(())
+}
+
+/// Tests the claims and the requirements that count. A terminal shows each failure and each fix as soon as it is known.
+fn check_design(
+    runnable: &RunnableDesign<'_>,
+    plan: Option<&RequirementsPlan<'_>>,
+    is_json: bool,
+    terminal: &Terminal,
+) -> (Vec<CheckResult>, RequirementsReport) {
+    let live = LiveView::start("Checking the design", is_json, terminal);
+    let observer = CheckObserver {
+        progress: &|step| live.show_progress(&step),
+        found: &|result| live.show_result(result),
+    };
+    let test_claims =
+        |effort| test_in_parallel(&|index| runnable.test_claim_with(index, &effort, observer));
+    if live.is_watched() {
+        plan.inspect(|it| it.find_early_failures(observer));
+        test_claims(CheckEffort::WithoutRandomRuns);
+    }
+    let requirements = plan.and_then(|it| it.check_counted(&Arc::default(), observer));
+    (
+        test_claims(CheckEffort::default()),
+        requirements.unwrap_or_default(),
+    )
+}
+
+struct DesignReport<'a> {
+    runnable: &'a RunnableDesign<'a>,
+    input: &'a DesignInput,
+    claims: Vec<CheckResult>,
+    requirements: RequirementsReport,
+    load: LoadResult,
+}
+
+impl DesignReport<'_> {
+    /// Sums up the results that count. A claim that is also a requirement appears once, unless its verdicts differ.
+    fn overview(&self) -> ResultOverview {
+        let required = self.requirements.counted();
+        let claims = self.claims.iter().filter(|own| {
+            (required.iter()).all(|it| it.claim != own.claim || it.status != own.status)
+        });
+        ResultOverview::new(required.iter().chain(claims).map(CheckResult::brief))
+    }
+
+    /// Prints what a reader has to know before following a fix or trusting a verdict.
+    fn print_notes(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        let mut results = self.claims.iter().chain(self.requirements.counted());
+        let has_fix = results.any(|it| it.fix.is_some());
+        let advice = advice_before_fixes(&self.input.text).filter(|_| has_fix);
+        print_notes(advice.map(str::to_owned).as_slice(), terminal)?;
+        print_notes(&self.runnable.warnings(), terminal)
+    }
+
+    fn print_rest_briefly(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+        let has_scenario = self.requirements.scenario.is_some();
+        if let Some(store) = &self.requirements.store {
+            store.print_briefly(has_scenario, terminal)?;
+        }
+        // A scenario's requirements have judged the load and the bill.
+        if !has_scenario {
+            writeln!(terminal)?;
+            terminal.title("Load (a queueing model, not a measurement)")?;
+            let cost = format_dollars(self.load.cost.total_usd);
+            let summary = self.load.summary().join(" ");
+            terminal.print_prose(&format!("{summary} Monthly cost: {cost}."))?;
+        }
+        writeln!(terminal)?;
+        let advice = "A pass means that no run broke the claim. For the runs, add --details.";
+        terminal.print_item("", 0, ASIDE, advice)
+    }
+
+    fn print_record(&self, catalog: &Catalog, terminal: &mut Terminal) -> Result<(), Stop> {
+        let RequirementsReport { scenario, store } = &self.requirements;
+        if !self.claims.is_empty() {
+            writeln!(terminal)?;
+            terminal.title("Claims (the real engine, on a small copy of the design)")?;
+            print_findings(&self.claims, terminal)?;
+        } else if scenario.is_none() && store.is_none() {
+            terminal.print_prose(
+                "No guarantees were checked. To check some, start the file with a line such as claims = [\"durable\"]. \
+                 For a review, add --review. With a scenario, --requirements checks all of its requirements.",
+            )?;
+        }
+        if let Some(findings) = scenario {
+            writeln!(terminal)?;
+            terminal.title("Requirements (with the scenario's load and the built-in prices)")?;
+            print_findings(findings, terminal)?;
+        }
+        if let Some(store) = store {
+            store.print(scenario.is_some(), terminal)?;
+        }
+        self.print_notes(terminal)?;
+        writeln!(terminal)?;
+        print_load_result(self.runnable.graph(), &self.load, terminal)?;
+        print_cost(self.runnable.graph(), &self.load.cost, terminal)?;
+        writeln!(terminal)?;
+        self.input.print_import(terminal)?;
+        print_reading(self.runnable, catalog, terminal)
+    }
+
+    fn print_json(
+        &self,
+        review: Option<&DesignReview>,
+        terminal: &mut Terminal,
+    ) -> Result<(), Stop> {
+        let RequirementsReport { scenario, store } = &self.requirements;
+        let mut fields = vec![
+            ("design", self.runnable.reading_json()),
+            ("load", json!(self.load)),
+            ("summary", json!(self.load.summary())),
+            ("notes", json!(self.load.notes)),
+            ("claims", json!(self.claims)),
+        ];
+        fields.extend(scenario.as_ref().map(|it| ("requirements", json!(it))));
+        fields.extend(store.as_ref().map(|it| ("store", it.to_json())));
+        fields.extend(self.input.imported.as_ref().map(|it| ("import", json!(it))));
         fields.extend(review.map(|it| ("review", json!(it))));
         // A JSON map would sort its keys, but the design comes first.
         let fields = Vec::from_iter(
@@ -199,36 +334,8 @@ fn run_design(
                 .iter()
                 .map(|(name, value)| format!("\"{name}\":{value}")),
         );
-        writeln!(terminal, "{{{}}}", fields.join(","))?;
-    } else {
-        if !claims.is_empty() || args.requirements.is_none() {
-            print_claims(&claims, terminal)?;
-        }
-        if let Some(findings) = &checked.scenario {
-            writeln!(terminal)?;
-            terminal.title("Requirements (with the scenario's load and the built-in prices)")?;
-            print_findings(findings, terminal)?;
-        }
-        if let Some(store) = &checked.store {
-            store.print(checked.scenario.is_some(), terminal)?;
-        }
-        let has_fix = (claims.iter().chain(checked.counted())).any(|it| it.fix.is_some());
-        let advice = advice_before_fixes(&input.text).filter(|_| has_fix);
-        print_notes(advice.map(str::to_owned).as_slice(), terminal)?;
-        print_notes(&runnable.warnings(), terminal)?;
-        writeln!(terminal)?;
-        print_load_result(runnable.graph(), &load, terminal)?;
-        print_cost(runnable.graph(), &load.cost, terminal)?;
-        writeln!(terminal)?;
-        input.print_import(terminal)?;
-        print_reading(&runnable, catalog, terminal)?;
+        Ok(writeln!(terminal, "{{{}}}", fields.join(","))?)
     }
-    Ok(Exit::from_check(
-        claims
-            .iter()
-            .chain(checked.counted())
-            .all(|it| it.status != ClaimVerdict::Fails),
-    ))
 }
 
 /// Calls `test` with each index from 0 until it returns `None`, on all cores, and returns the findings in order.
@@ -266,234 +373,4 @@ fn describe_requirements_error(error: &RequirementsError) -> String {
             format!("its scenario has {count} twists; use --requirements={count} or less")
         }
     }
-}
-
-fn print_reading(
-    runnable: &RunnableDesign<'_>,
-    catalog: &Catalog,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    let reading = runnable.graph().reading();
-    terminal.title("The design, as Kvorum understood it")?;
-    terminal.print_prose(&format!("{}.", reading.workload))?;
-    writeln!(terminal)?;
-    for (id, text) in &reading.boxes {
-        match id.chars().count() < NAME_COLUMNS {
-            true => terminal.print_named(id, NAME_COLUMNS, text)?,
-            false => terminal.print_item("  ", 2, Style::new(), &format!("{id}: {text}"))?,
-        }
-    }
-    print_parts(runnable.graph(), terminal)?;
-    for operation in &reading.operations {
-        writeln!(terminal)?;
-        terminal.print_item("  ", 2, TITLE, &operation.title)?;
-        for (number, (text, _)) in (1..).zip(&operation.steps) {
-            terminal.print_beside(&format!("  {number:2}. "), Style::new(), text)?;
-        }
-    }
-    print_tables(&review_tables(runnable.graph(), catalog), terminal)
-}
-
-fn print_load_result(
-    graph: &DesignGraph,
-    load: &LoadResult,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    terminal.title("Load (a queueing model, not a measurement)")?;
-    terminal.print_prose(&load.summary().join(" "))?;
-    writeln!(terminal)?;
-    print_charts(graph, load, terminal)?;
-    print_notes(&load.notes, terminal)
-}
-
-pub(super) fn print_notes(notes: &[String], terminal: &mut Terminal) -> Result<(), Stop> {
-    for note in notes {
-        writeln!(terminal)?;
-        terminal.print_item("Note: ", 6, Style::new(), note)?;
-    }
-    Ok(())
-}
-
-/// Returns the name by which the summary calls a box.
-fn box_label(graph: &DesignGraph, id: &str) -> String {
-    printable(graph.find_box(id).map_or(id, |it| graph.boxes[it].name())).to_string()
-}
-
-fn print_charts(
-    graph: &DesignGraph,
-    load: &LoadResult,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    let width = (terminal.columns() - 2 - NAME_COLUMNS - MAXIMUM_COLUMNS).min(CHART_COLUMNS_MAX);
-    let seconds = load.overall.end_seconds;
-    let (end, rest) = (format!("{seconds:.0} s"), width - 3);
-    writeln!(
-        terminal,
-        "  {:NAME_COLUMNS$}{ASIDE}0 s{end:>rest$}{:>MAXIMUM_COLUMNS$}{ASIDE:#}",
-        "", "highest"
-    )?;
-    // A full bar stands for the highest value, or for `full` if that is higher.
-    let mut chart = |name: &str, values: Vec<Option<f64>>, full: f64, format: fn(f64) -> String| {
-        let Some(highest) = values.iter().flatten().copied().reduce(f64::max) else {
-            return Ok(());
-        };
-        let bars = render_sparkline(&values, highest.max(full), width);
-        writeln!(
-            terminal,
-            "  {name:NAME_COLUMNS$}{bars}{:>MAXIMUM_COLUMNS$}",
-            format(highest)
-        )
-    };
-    let series = |value: fn(&LoadMetrics) -> Option<f64>| {
-        load.timeline.iter().map(value).collect::<Vec<_>>()
-    };
-    let percent = |ratio: f64| format!("{:.0}%", ratio * 100.0);
-    let rate = |rate: f64| format!("{}/s", format_with_commas(rate.round() as u64));
-    chart("throughput", series(|it| Some(it.throughput)), 1.0, rate)?;
-    if load.overall.retries > 0.0 {
-        chart("retries", series(|it| Some(it.retries)), 1.0, rate)?;
-    }
-    chart("p50 latency", series(|it| it.p50_ms), 0.0, format_latency)?;
-    chart("p99 latency", series(|it| it.p99_ms), 0.0, format_latency)?;
-    chart("errors", series(|it| Some(it.error_ratio)), 1.0, percent)?;
-    chart("cache hits", series(|it| it.hit_ratio), 1.0, percent)?;
-    let has_regions = load.boxes.iter().any(|it| it.region > 1);
-    for each in load
-        .boxes
-        .iter()
-        .filter(|it| it.zone.is_none() && it.tier != MachineTier::Balancer)
-    {
-        let region = if has_regions {
-            format!(" r{}", each.region)
-        } else {
-            String::new()
-        };
-        let name = format!(
-            "{:.*}{region}",
-            NAME_COLUMNS - 1 - region.len(),
-            box_label(graph, &each.id)
-        );
-        let series = |values: &[f64]| values.iter().copied().map(Some).collect();
-        chart(&name, series(&each.utilization), 1.0, |ratio| {
-            match ratio < 100.0 {
-                true => format!("{:.0}% busy", ratio * 100.0),
-                false => ">9999% busy".to_owned(),
-            }
-        })?;
-        if each.tier == MachineTier::Queue
-            || load
-                .backlogs
-                .iter()
-                .any(|it| it.id == each.id && it.peak > 0.0)
-        {
-            chart("  backlog", series(&each.queue), 1.0, |count| {
-                format_with_commas(count.round() as u64)
-            })?;
-        }
-    }
-    for event in &load.events {
-        let times = format!("{} to {} s", event.start_seconds, event.end_seconds);
-        terminal.print_named(&times, NAME_COLUMNS, &event.text)?;
-    }
-    Ok(())
-}
-
-/// Draws `values` as `width` bars. Each bar shows the highest value in its period.
-fn render_sparkline(values: &[Option<f64>], full: f64, width: usize) -> String {
-    let bar = |column: usize| {
-        let period =
-            &values[column * values.len() / width..((column + 1) * values.len()).div_ceil(width)];
-        let highest = period.iter().flatten().copied().reduce(f64::max);
-        highest.map_or(' ', |value| {
-            BARS[(value / full * (BARS.len() - 1) as f64).round() as usize]
-        })
-    };
-    (0..width).map(bar).collect()
-}
-
-fn print_cost(
-    graph: &DesignGraph,
-    cost: &MonthlyCost,
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    writeln!(terminal)?;
-    terminal.print_item("", 0, TITLE, &format!("Monthly cost ({})", cost.prices))?;
-    let totals = [
-        ("Total", cost.total_usd, TITLE),
-        ("DynamoDB, on demand", cost.dynamodb_on_demand_usd, ASIDE),
-        (
-            "DynamoDB, provisioned",
-            cost.dynamodb_provisioned_usd,
-            ASIDE,
-        ),
-    ];
-    let name = |item: &CostItem| match &item.id {
-        Some(id) if cost.items.iter().filter(|it| it.name == item.name).count() > 1 => {
-            format!("{} ({:.NAME_COLUMNS$})", item.name, box_label(graph, id))
-        }
-        _ => item.name.to_owned(),
-    };
-    let names = Vec::from_iter(cost.items.iter().map(name));
-    let width = names
-        .iter()
-        .map(|it| it.chars().count())
-        .fold(COST_COLUMNS_MIN, usize::max);
-    for (name, usd, style) in cost
-        .items
-        .iter()
-        .zip(&names)
-        .map(|(it, name)| (name.as_str(), it.usd, Style::new()))
-        .chain(totals)
-    {
-        let price = format!("${}", format_with_commas(usd as u64));
-        writeln!(terminal, "  {style}{name:width$}{price:>14}{style:#}")?;
-    }
-    Ok(())
-}
-
-fn print_claims(claims: &[CheckResult], terminal: &mut Terminal) -> Result<(), Stop> {
-    if claims.is_empty() {
-        return terminal.print_prose(
-            "No guarantees were checked. To check some, start the file with a line such as claims = [\"durable\"]. \
-             For a review, add --review. With a scenario, --requirements checks all of its requirements.",
-        );
-    }
-    terminal.title("Claims (the real engine, on a small copy of the design)")?;
-    print_findings(claims, terminal)
-}
-
-pub(super) fn print_findings(
-    findings: &[CheckResult],
-    terminal: &mut Terminal,
-) -> Result<(), Stop> {
-    for finding in findings {
-        let steps = &finding.steps;
-        let (status, style, why) = match finding.status {
-            ClaimVerdict::Fails if !steps.is_empty() => ("fails", BAD, finding.summary()),
-            ClaimVerdict::Holds => ("holds", GOOD, finding.summary()),
-            ClaimVerdict::Fails => ("fails", BAD, finding.explanation()),
-            ClaimVerdict::Unknown => ("not tested", TITLE, finding.summary()),
-        };
-        let indent = STATUS_COLUMNS + 2;
-        terminal.print_item(
-            format!("  {style}{status:STATUS_COLUMNS$}{style:#}"),
-            indent,
-            Style::new(),
-            &finding.claim,
-        )?;
-        terminal.print_item(" ".repeat(indent), indent, ASIDE, &why)?;
-        for (index, step) in steps.iter().enumerate() {
-            let style = if step.kind == "step" {
-                Style::new()
-            } else {
-                BAD
-            };
-            let caption = caption_with_wait(steps, index);
-            terminal.print_beside(&format!("{:indent$}{:2}. ", "", index + 1), style, &caption)?;
-        }
-        if let Some(fix) = &finding.fix {
-            terminal.print_item(" ".repeat(indent), indent, Style::new(), &fix.text)?;
-        }
-    }
-    Ok(())
 }

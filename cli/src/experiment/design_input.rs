@@ -14,7 +14,7 @@ use kvorum_design::{
 use kvorum_design_board::RunnableDesign;
 use kvorum_design_scenarios::design::open_design_file;
 
-use super::design::print_notes;
+use super::design_record::print_notes;
 use crate::console::terminal::Terminal;
 use crate::exit::{Exit, Stop};
 use crate::files::{Existing, STANDARD, unwritable_file_error, write_atomically};

@@ -6,11 +6,12 @@ use anstyle::Style;
 use kvorum_course::estimate::Catalog;
 use kvorum_design::capitalize;
 use kvorum_design_board::{
-    AnswerField, DesignReview, DrawingQuestion, ReportLine, ReviewAnswers, ReviewQuestions,
-    ask_about_design, review_design,
+    AnswerField, DesignReview, DrawingQuestion, ReportLine, ReviewAnswers, ReviewEvent,
+    ReviewQuestions, ask_about_design, review_design,
 };
 use kvorum_design_check::{ClaimVerdict, join_with_and};
 
+use super::design_live::LiveView;
 use crate::args::DesignArgs;
 use crate::console::terminal::{ASIDE, BAD, GOOD, TITLE, Terminal, printable};
 use crate::exit::Stop;
@@ -264,19 +265,41 @@ pub(super) fn ask_on_terminal(
 pub(super) fn run_review(
     design: &str,
     catalog: &Catalog,
+    is_json: bool,
     terminal: &Terminal,
 ) -> Result<DesignReview, String> {
-    let (spinner, mut runs) = (terminal.spinner("Reviewing the design".to_owned()), 0);
-    let review = review_design(design, catalog, &mut || {
-        runs += 1;
-        spinner.set_message(format!("Reviewing the design: run {runs}"));
-    });
-    spinner.finish_and_clear();
-    review
+    let live = LiveView::start("Reviewing the design", is_json, terminal);
+    let (mut runs, mut rows) = (0, Vec::new());
+    review_design(design, catalog, &mut |event| {
+        match event {
+            ReviewEvent::Run => {
+                runs += 1;
+                return live.set_message(format!("Reviewing the design: run {runs}"));
+            }
+            ReviewEvent::Failure(check) => {
+                let condition = check.assumption.as_ref().map(|it| format!(", if {it}"));
+                rows.push((
+                    "fails",
+                    check.claim.clone() + &condition.unwrap_or_default(),
+                ));
+            }
+            ReviewEvent::Finding(finding) => {
+                rows.extend([
+                    ("finding", finding.text.clone()),
+                    ("fix", finding.fix.clone()),
+                ]);
+            }
+        }
+        live.show_rows(&rows);
+    })
 }
 
-pub(super) fn print_review(review: &DesignReview, terminal: &mut Terminal) -> Result<(), Stop> {
-    for line in review.lines() {
+pub(super) fn print_review(
+    review: &DesignReview,
+    has_details: bool,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    for line in review.lines(has_details) {
         match line {
             ReportLine::Title(title) => {
                 writeln!(terminal)?;
@@ -302,11 +325,18 @@ pub(super) fn print_review(review: &DesignReview, terminal: &mut Terminal) -> Re
 }
 
 /// Says how to go on after a review, which lacked the `missing` options.
-pub(super) fn print_advice(missing: &[String], terminal: &mut Terminal) -> Result<(), Stop> {
+pub(super) fn print_advice(
+    missing: &[String],
+    has_details: bool,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
     writeln!(terminal)?;
     if !missing.is_empty() {
         terminal.print_prose("Add these options, which --questions explains:")?;
         return (missing.iter()).try_for_each(|it| terminal.print_item("  ", 4, Style::new(), it));
+    }
+    if !has_details {
+        terminal.print_prose("For the replays, the values that the results rest on and the standard questions, add --details.")?;
     }
     terminal.print_prose("To confirm or correct an assumption, use the options that --questions lists. To edit the design, add --review --save design.toml, and drop that file on the whiteboard.")
 }

@@ -58,7 +58,7 @@ fn each_design_has_the_results_that_it_describes() {
             } else {
                 Holds
             };
-            let finding = runnable.test_claim(index, &mut |_| {}).unwrap();
+            let finding = runnable.test_claim(index).unwrap();
             assert_eq!(finding.status, expected, "{id}: {claim}");
         }
     }

@@ -34,7 +34,7 @@ fn file(scenario: &str, claim: &str, arrows: &str, store: &str) -> String {
 fn test_claim(text: &str) -> CheckResult {
     let runnable = RunnableDesign::parse(text, Catalog::built_in())
         .unwrap_or_else(|it| panic!("{it:?}\n{text}"));
-    runnable.test_claim(0, &mut |_| {}).unwrap()
+    runnable.test_claim(0).unwrap()
 }
 
 fn check(text: &str, topic: &str) -> CheckResult {

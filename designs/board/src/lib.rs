@@ -36,7 +36,7 @@ use scenario::Scenario;
 pub use crate::editor::blank_file_text;
 pub use crate::request::call;
 pub use crate::review::*;
-pub use crate::runnable::{RunnableDesign, test_store_requirement};
+pub use crate::runnable::{CheckObserver, RunnableDesign, test_store_requirement};
 
 /// The maximum size of a design file on the whiteboard, in bytes.
 const TEXT_BYTES_MAX: usize = 64 << 10;

@@ -1,8 +1,9 @@
 //! Prepares a design file for its two runs. The whiteboard page and `kvorum design` both start here.
 
-use kvorum_design::{DesignDrawing, DesignGraph, DrawingError, SystemClaim};
+use kvorum_design::{BoxIndex, DesignDrawing, DesignGraph, DrawingError, SystemClaim};
 use kvorum_design_check::{
-    CheckEffort, DrawingEdits, GoalPriority, StoreRequirement, store_requirements,
+    CheckEffort, ClaimVerdict, DrawingEdits, FixableDesign, GoalPriority, StoreRequirement,
+    draw_store_alone, store_requirements,
 };
 use kvorum_estimator::Catalog;
 use kvorum_load_model::{DesignError, LoadResult};
@@ -13,7 +14,7 @@ use super::BoardProblem;
 use crate::design::{Design, Problem, find_setting_line_number, open_design_file};
 use crate::reading::BoardReading;
 use crate::requirements::Requirements;
-use crate::trial::{CheckResult, DesignGoal, DesignUnderTest, SearchProgress};
+use crate::trial::{CheckResult, DesignGoal, DesignUnderTest, SearchProgress, count_runs};
 
 /// A valid design file, with or without a scenario.
 #[derive(Clone, Debug)]
@@ -129,10 +130,12 @@ pub(super) fn table_warnings(graph: &DesignGraph, catalog: &Catalog) -> Vec<Stri
 
 /// Tests a requirement of the main store, and looks for a fix if it fails. The fix names each claim or other
 /// requirement that it breaks.
+#[must_use]
 pub fn test_store_requirement(
     runnable: &RunnableDesign<'_>,
     requirement: &StoreRequirement,
-    progress: &mut dyn FnMut(SearchProgress),
+    effort: &CheckEffort,
+    observer: CheckObserver<'_>,
 ) -> CheckResult {
     let others = store_requirements()
         .iter()
@@ -151,9 +154,38 @@ pub fn test_store_requirement(
         |claim: &&SystemClaim| store_requirements().iter().all(|it| it.claim != claim.text);
     let claims = runnable.claims.iter().filter(is_own);
     goals.extend(claims.cloned().map(DesignGoal::Claimed));
-    runnable
-        .under_test(&goals, &CheckEffort::default())
-        .test_and_fix(0, progress)
+    let subject = runnable.under_test(&goals, effort);
+    observer.test_and_fix(&subject, 0, &requirement.claim)
+}
+
+/// Follows a check while it runs.
+#[derive(Clone, Copy)]
+pub struct CheckObserver<'a> {
+    /// This is called after each run.
+    pub progress: &'a (dyn Fn(SearchProgress) + Sync),
+    /// This gets the result as soon as it has a verdict, and again when a failure has its cause and its fix.
+    pub found: &'a (dyn Fn(&CheckResult) + Sync),
+}
+
+impl CheckObserver<'_> {
+    pub const NONE: CheckObserver<'static> = CheckObserver {
+        progress: &|_| {},
+        found: &|_| {},
+    };
+
+    fn test_and_fix(self, subject: &DesignUnderTest<'_>, goal: usize, name: &str) -> CheckResult {
+        let (effort, progress) = (subject.effort.clone(), &mut |it| (self.progress)(it));
+        let mut result = subject.check_goal(goal, effort, &mut count_runs(name, false, progress));
+        (self.found)(&result);
+        if result.status == ClaimVerdict::Fails
+            && matches!(subject.effort, CheckEffort::Full { .. })
+        {
+            subject.explain(goal, &mut result);
+            result.fix = subject.find_cures(&[goal], progress).remove(&goal);
+            (self.found)(&result);
+        }
+        result
+    }
 }
 
 impl RunnableDesign<'_> {
@@ -170,27 +202,36 @@ impl RunnableDesign<'_> {
     }
 
     /// Tests a claim, and looks for a cure if it fails. Returns `None` if there is no such claim.
-    pub fn test_claim(
-        &self,
-        index: usize,
-        progress: &mut dyn FnMut(SearchProgress),
-    ) -> Option<CheckResult> {
-        self.test_claim_with(index, &CheckEffort::default(), progress)
+    #[must_use]
+    pub fn test_claim(&self, index: usize) -> Option<CheckResult> {
+        self.test_claim_with(index, &CheckEffort::default(), CheckObserver::NONE)
     }
 
-    pub(crate) fn test_claim_with(
+    /// Does the same with any effort. Only a full check looks for a cause and a cure.
+    #[must_use]
+    pub fn test_claim_with(
         &self,
         index: usize,
         effort: &CheckEffort,
-        progress: &mut dyn FnMut(SearchProgress),
+        observer: CheckObserver<'_>,
     ) -> Option<CheckResult> {
         let requirements = (self.design.as_ref()).map(|it| Requirements::new(it.scenario, 0));
         let required = requirements.iter().flat_map(Requirements::checks);
         let claimed = self.claims.iter().cloned().map(DesignGoal::Claimed);
         let goals = Vec::from_iter(claimed.chain(required.map(DesignGoal::Required)));
-        (index < self.claims.len()).then(|| {
-            self.under_test(&goals, effort)
-                .test_and_fix(index, progress)
+        let name = &self.claims.get(index)?.text;
+        Some(observer.test_and_fix(&self.under_test(&goals, effort), index, name))
+    }
+
+    /// Returns a design that has only this store and a client, so that the store is the main one.
+    pub(crate) fn isolate_store(&self, store: BoxIndex) -> Option<Self> {
+        let written = draw_store_alone(&self.graph, store, &[], &[]);
+        Some(Self {
+            graph: written.read().ok()?,
+            design: None,
+            written,
+            claims: Vec::new(),
+            catalog: self.catalog,
         })
     }
 

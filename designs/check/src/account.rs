@@ -13,6 +13,9 @@ pub struct ResultAccount {
     /// Sentences about what the runs showed, or about why none could decide.
     pub evidence: Vec<String>,
     pub violation: Option<ViolationRecord>,
+    /// What a failed load run is short of, as a clause.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub symptom: Option<String>,
     /// The choice without which the counterexample goes away.
     pub cause: Option<NamedCause>,
     /// How the design that ran differs from the drawn one.
@@ -152,13 +155,21 @@ impl ResultAccount {
     #[must_use]
     pub fn limits(&self) -> Option<String> {
         let waived = Vec::from_iter(self.waivers.iter().map(|it| it.description.as_str()));
+        let sentences = [
+            self.limits_without_waivers(),
+            (!waived.is_empty()).then(|| format!("Not covered: {}", waived.join(" "))),
+        ];
+        let sentences = Vec::from_iter(sentences.into_iter().flatten());
+        (!sentences.is_empty()).then(|| sentences.join(" "))
+    }
+
+    pub(crate) fn limits_without_waivers(&self) -> Option<String> {
         let faults = self.outages.iter().flat_map(|it| &it.faults);
         let longest = faults.map(|it| it.0).max().filter(|it| *it > 0);
         let sentences = [
             longest.map(|it| format!("Requests failed for about {it} s after a fault.")),
             self.scope.clone(),
             self.describe_equivalents(),
-            (!waived.is_empty()).then(|| format!("Not covered: {}", waived.join(" "))),
         ];
         let sentences = Vec::from_iter(sentences.into_iter().flatten());
         (!sentences.is_empty()).then(|| sentences.join(" "))

@@ -15,6 +15,7 @@ use kvorum_estimator::Catalog;
 
 use crate::account::{ResultAccount, WaivedFault};
 use crate::assumptions::{assumptions_of_pass, qualify_failure};
+use crate::choice::DesignHarm;
 use crate::difference::compare_with_cluster;
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimVerdict::{Fails, Holds};
@@ -113,6 +114,7 @@ pub fn check(
         result.account.caveats.push(caveat.to_owned());
     }
     result.claim.clone_from(&claim.text);
+    result.harm = DesignHarm::of(claim.guarantee);
     let checked = || {
         let faults = FAULT_TABLE.iter().filter(|it| it.scope <= claim.scope);
         let mut faults = Vec::from_iter(faults.map(|it| it.kind));
@@ -416,7 +418,8 @@ impl CheckParts<'_, '_> {
 }
 
 /// Returns a design in which one client calls one of the graph's stores directly, on an arrow with these settings.
-pub(crate) fn draw_store_alone(
+#[must_use]
+pub fn draw_store_alone(
     graph: &DesignGraph,
     index: BoxIndex,
     client: &[(&str, &str)],

@@ -88,6 +88,9 @@ pub struct SimulatedNode {
 pub struct VerifiedCure {
     /// A sentence that describes the change.
     pub text: String,
+    /// The change as an order, which is the same for every claim that it fixes.
+    #[serde(skip)]
+    pub instruction: String,
     /// The lines of the design file to change. This is empty if another fix has to be applied first.
     pub changes: Vec<SettingEdit>,
     /// A claim that held before the change and fails after it, if there is one.

@@ -12,7 +12,7 @@
 //! ```
 //!
 //! A claim fails as soon as any of these refutes it. It holds only if every one that applies has tested it. The result is
-//! one record, and only `account` words it.
+//! one record, and only `account` words it. `overview` sums up all of a design's results.
 
 #![allow(
     missing_docs,
@@ -33,9 +33,11 @@ mod experiment;
 mod finding;
 mod fix;
 mod load;
+mod overview;
 mod products;
 mod scripts;
 mod steps;
+mod symptom;
 mod unrun;
 mod verdict;
 
@@ -43,7 +45,7 @@ pub use kvorum_design_search::{FAULT_TABLE, FaultClass, FaultRules, join_with_an
 
 pub use crate::account::{ResultAccount, WaivedFault};
 pub use crate::capacity::{LoadDemand, LoadMeasure, LoadVerdict, fill_ratio_max, judge_budget};
-pub use crate::check::{CheckContext, check, stores_with_service};
+pub use crate::check::{CheckContext, check, draw_store_alone, stores_with_service};
 pub use crate::choice::{
     DesignChoice, DesignHarm, FoundCause, NamedCause, design_choices, find_cause,
     find_cause_of_run, name_cause_of_run, running_value,
@@ -54,12 +56,13 @@ pub use crate::experiment::*;
 pub use crate::finding::*;
 pub use crate::fix::{
     DesignFix, DrawingEdits, EditableDesign, EditedPlace, FixableDesign, GoalPriority, find_fix,
-    find_shared_fix,
 };
 pub use crate::load::{
     LOAD_FAULT_PREFIX, judge_availability, judge_background_work, judge_latency, judge_load_run,
 };
+pub use crate::overview::{FailureGroup, OverviewRow, ResultBrief, ResultOverview};
 pub use crate::scripts::*;
 pub use crate::steps::*;
+pub use crate::symptom::describe_shortage;
 pub use crate::verdict::{CheckResult, CounterexampleStep, SYSTEM_FAULT_PREFIX, StoreMoment};
 pub use kvorum_scene::*;

@@ -6,6 +6,8 @@ use kvorum_design_search::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
 use serde::{Deserialize, Serialize};
 
 use crate::account::{ResultAccount, ViolationRecord, as_summary};
+use crate::choice::DesignHarm;
+use crate::capacity::LoadStrain;
 use crate::effort::CheckEffort;
 use crate::finding::ClaimVerdict::{self, Fails, Holds, Unknown};
 use crate::finding::{ExampleRun, FaultFootprint, FaultTally, VerifiedCure};
@@ -80,8 +82,14 @@ pub struct CheckResult {
     /// The edits with which the claim held, once a search has found them.
     #[serde(skip_deserializing)]
     pub fix: Option<VerifiedCure>,
+    /// What a failure of the claim means, which ranks it among others.
+    #[serde(skip)]
+    pub harm: DesignHarm,
     #[serde(skip)]
     pub(crate) refuting_run: Option<RefutingRun>,
+    /// The figures of that run, if it is a load run.
+    #[serde(skip)]
+    pub(crate) strain: Option<LoadStrain>,
     /// The ID of the box that has the wrong value or gave the wrong answer, in a counterexample from the search.
     #[serde(skip)]
     pub(crate) culprit: Option<String>,
@@ -135,6 +143,13 @@ impl CheckResult {
         self
     }
 
+    /// Says what a load run is short of, if it has failed.
+    #[must_use]
+    pub fn with_symptom(mut self, symptom: Option<String>) -> Self {
+        self.account.symptom = symptom.filter(|_| self.status == Fails);
+        self
+    }
+
     #[must_use]
     pub fn untested(reason: &str) -> Self {
         Self::new(Unknown, reason)
@@ -153,7 +168,9 @@ impl CheckResult {
             steps: Vec::new(),
             story: None,
             fix: None,
+            harm: DesignHarm::Other,
             refuting_run: None,
+            strain: None,
             culprit: None,
         }
     }

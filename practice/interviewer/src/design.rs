@@ -8,5 +8,5 @@ pub use kvorum_design_scenarios::design::{
 
 /// The whiteboard: a drawing and a design file as two views of one design.
 pub mod board {
-    pub use kvorum_design_board::{RunnableDesign, call};
+    pub use kvorum_design_board::{CheckObserver, RunnableDesign, call};
 }

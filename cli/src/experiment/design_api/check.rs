@@ -28,7 +28,7 @@ pub(super) fn check_claims(
         return Err("the design has no claims to check; name one, such as \"durable\"".to_owned());
     }
     check_random_runs_variable()?;
-    let findings = test_until_canceled(cancel, &|index| runnable.test_claim(index, &mut |_| {}));
+    let findings = test_until_canceled(cancel, &|index| runnable.test_claim(index));
     Ok(to_results(findings.ok_or(CANCELED)?, catalog))
 }
 
@@ -57,7 +57,7 @@ pub(super) fn check_requirements(
     let plan = RequirementsPlan::new(&runnable, usize::try_from(twists).unwrap_or(usize::MAX))
         .map_err(describe)?;
     check_random_runs_variable()?;
-    let report = plan.check(cancel, &|_| {}).ok_or(CANCELED)?;
+    let report = plan.check(cancel).ok_or(CANCELED)?;
     // A scenario is judged with the built-in prices.
     let counted_catalog = match report.scenario {
         Some(_) => Catalog::built_in(),
@@ -91,7 +91,10 @@ pub(super) fn review(
 ) -> Result<DesignReview, String> {
     check_random_runs_variable()?;
     let (asked, _) = ask_about_design(text, answers, catalog)?;
-    run_cancelable(cancel, || review_design(&asked.design, catalog, &mut || {})).ok_or(CANCELED)?
+    run_cancelable(cancel, || {
+        review_design(&asked.design, catalog, &mut |_| {})
+    })
+    .ok_or(CANCELED)?
 }
 
 fn to_results(findings: Vec<CheckResult>, catalog: &Catalog) -> Vec<ClaimResult> {

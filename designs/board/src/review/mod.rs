@@ -33,7 +33,7 @@ use kvorum_estimator::Catalog;
 
 use draft::ReviewDraft;
 pub use records::*;
-pub use report::review_design;
+pub use report::{ReviewEvent, review_design};
 pub use subject::UNANSWERED;
 pub use text::ReportLine;
 

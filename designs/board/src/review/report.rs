@@ -9,7 +9,7 @@ use kvorum_load_model::run_or_reuse;
 use super::findings::GoalOutcome;
 use super::goals::{ReviewGoal, list_goals};
 use super::paths::{describe_path, is_reordered};
-use super::records::{DesignReview, ReviewCheck};
+use super::records::{DesignReview, ReviewCheck, ReviewFinding};
 use super::shapes::PathShape;
 use super::store::UNKNOWN;
 use super::subject::{ALTERED, ASSUMED, ReviewSubject, UNANSWERED, box_name};
@@ -18,14 +18,25 @@ use super::values::{describe_capacity, is_at_size_limit, list_values};
 
 const FINDINGS_MAX: usize = 3;
 
-/// Reviews the design file that the questions gave, and calls `progress` after each run.
+/// What a review reports while it runs.
+#[derive(Clone, Copy)]
+pub enum ReviewEvent<'a> {
+    /// One more run has ended.
+    Run,
+    /// A check has failed, and will be among the report's failures.
+    Failure(&'a ReviewCheck),
+    /// A finding has its verified fix.
+    Finding(&'a ReviewFinding),
+}
+
+/// Reviews the design file that the questions gave.
 ///
 /// # Errors
 /// Returns a message if the design can't run.
 pub fn review_design(
     design: &str,
     catalog: &Catalog,
-    progress: &mut dyn FnMut(),
+    report: &mut dyn FnMut(ReviewEvent<'_>),
 ) -> Result<DesignReview, String> {
     let document = DesignDocument::parse(design).map_err(|it| it.message)?;
     let subject = ReviewSubject::new(document.drawing.clone(), catalog)?;
@@ -34,8 +45,15 @@ pub fn review_design(
     }
     let load =
         run_or_reuse(&ReviewGoal::Peak.loaded_graph(&subject), catalog).map_err(|it| it.message)?;
-    let goals = list_goals(&subject)?.into_iter();
-    let mut outcomes = Vec::from_iter(goals.map(|it| GoalOutcome::new(&subject, it, progress)));
+    let mut outcomes = Vec::new();
+    for goal in list_goals(&subject)? {
+        let outcome = GoalOutcome::new(&subject, goal, &mut || report(ReviewEvent::Run));
+        // Whether a failed load run counts depends on the other load runs.
+        if outcome.result.status == Fails && !outcome.is_load_run() && !outcome.is_doubtful() {
+            report(ReviewEvent::Failure(&outcome.to_check()));
+        }
+        outcomes.push(outcome);
+    }
     let is_peak_failure =
         |it: &GoalOutcome<'_>| matches!(it.goal, ReviewGoal::Peak) && it.result.status == Fails;
     let is_overloaded = outcomes.iter().any(is_peak_failure);
@@ -76,8 +94,11 @@ pub fn review_design(
         if findings.len() < FINDINGS_MAX
             && !failed[..position].iter().any(|it| it.has_same_cause(each))
         {
-            match each.to_finding(&document, &held, progress) {
-                Some(finding) => findings.push(finding),
+            match each.to_finding(&document, &held, &mut || report(ReviewEvent::Run)) {
+                Some(finding) => {
+                    report(ReviewEvent::Finding(&finding));
+                    findings.push(finding);
+                }
                 None => questions.extend(each.to_question()),
             }
         }

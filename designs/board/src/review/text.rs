@@ -79,7 +79,7 @@ fn list_checks(checks: &[ReviewCheck]) -> Vec<ReportLine> {
 
 impl DesignReview {
     pub(super) fn with_description(mut self) -> Self {
-        let lines = self.lines().into_iter().map(|line| match line {
+        let lines = self.lines(true).into_iter().map(|line| match line {
             ReportLine::Title(title) => format!("\n{title}"),
             ReportLine::Item(lead, text, _) => lead + &text,
         });
@@ -87,9 +87,10 @@ impl DesignReview {
         self
     }
 
-    /// Returns the report's paragraphs, with the findings, verdicts and warnings first.
+    /// Returns the report's paragraphs, with the findings, verdicts and warnings first. The standard questions, the
+    /// values and the replays are its details.
     #[must_use]
-    pub fn lines(&self) -> Vec<ReportLine> {
+    pub fn lines(&self, has_details: bool) -> Vec<ReportLine> {
         let item =
             |lead: &str, text: &str| ReportLine::Item(lead.to_owned(), text.to_owned(), None);
         let (mut findings, mut replays) = (Vec::new(), Vec::new());
@@ -123,12 +124,13 @@ impl DesignReview {
             )
         });
         let list = |texts: &[String]| Vec::from_iter(texts.iter().map(|it| item("  - ", it)));
+        let detail = |items: Vec<ReportLine>| if has_details { items } else { Vec::new() };
         let sections = [
             ("Findings, worst first", findings),
             ("About this design", list(&self.warnings)),
             (
                 "Standard questions for this problem, whatever the design",
-                list(&self.standard_questions),
+                detail(list(&self.standard_questions)),
             ),
             ("Checks", list_checks(&self.checks)),
             (
@@ -139,8 +141,8 @@ impl DesignReview {
                 },
                 vec![item("  ", &self.capacity.join(" "))],
             ),
-            ("What the results rest on", values.collect()),
-            ("Replays of the findings", replays),
+            ("What the results rest on", detail(values.collect())),
+            ("Replays of the findings", detail(replays)),
         ];
         let sections = sections.into_iter().filter(|it| !it.1.is_empty());
         let lines =

@@ -2,10 +2,13 @@
 //!
 //! The workload always comes from the scenario, so a design can't pass by describing a lighter one.
 
+use core::cell::Cell;
+
 use kvorum_design::{BalancerRole, BehaviorKind, BoxBehavior, DesignGraph, DrawingError, GraphBox};
 use kvorum_design_check::{
-    CheckResult, ClaimVerdict, FaultClass, LoadDemand, LoadVerdict, RunDifference, fill_ratio_max,
-    judge_availability, judge_background_work, judge_budget, judge_latency, judge_load_run,
+    CheckResult, ClaimVerdict, FaultClass, LoadDemand, LoadVerdict, RunDifference,
+    describe_shortage, fill_ratio_max, judge_availability, judge_background_work, judge_budget,
+    judge_latency, judge_load_run,
 };
 use kvorum_estimator::{Catalog, HardwareRole, format_quantity};
 use kvorum_load_model::run_or_reuse;
@@ -264,7 +267,12 @@ pub(super) fn test_throughput(design: &Design, target: LoadTarget, case: LoadCas
         includes_space: case == LoadCase::Peak,
         may_rate_limit: false,
     };
-    run_load_case(design, target, case, &|_, it| demand.judge_in_detail(it))
+    let shortage = Cell::new(None);
+    let result = run_load_case(design, target, case, &|graph, load| {
+        shortage.set(describe_shortage(graph, load, demand));
+        demand.judge_in_detail(load)
+    });
+    result.with_symptom(shortage.take())
 }
 
 /// Checks an operation's p99 in each of `cases`. Returns the first finding that isn't a pass, or else the last one.
@@ -339,13 +347,17 @@ pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> C
                 _ => matches!(each.kind(), BehaviorKind::Balancer | BehaviorKind::Worker),
             }
     };
-    run_load_case(design, target, LoadCase::Peak, &|graph, result| {
+    let bill = Cell::new(None);
+    let result = run_load_case(design, target, LoadCase::Peak, &|graph, result| {
         let existing = result.cost.items.iter().filter(|item| {
             let mut boxes = graph.boxes.iter();
             boxes.any(|it| item.id.as_ref() == Some(&it.id) && is_existing(it))
         });
         let excluded: f64 = existing.map(|it| it.usd).sum();
-        let (passes, mut why) = judge_budget(result.cost.total_usd - excluded, budget);
+        let cost_usd = result.cost.total_usd - excluded;
+        let (passes, mut why) = judge_budget(cost_usd, budget);
+        let cost = kvorum_design::format_dollars(cost_usd);
+        bill.set(Some(format!("the design costs {cost} per month")));
         let traffic = result.cost.items.iter().filter(|it| it.id.is_none());
         let traffic_usd: f64 = traffic.map(|it| it.usd).sum();
         if traffic_usd >= 1.0 {
@@ -368,5 +380,6 @@ pub(super) fn test_budget(design: &Design, target: LoadTarget, budget: f64) -> C
             );
         }
         (passes, why)
-    })
+    });
+    result.with_symptom(bill.take())
 }

@@ -15,8 +15,8 @@ use kvorum_design::SystemGuarantee::*;
 use kvorum_design::{AvailableTo, ClaimScope, DesignGraph, SystemClaim};
 pub use kvorum_design_check::LOAD_FAULT_PREFIX;
 use kvorum_design_check::{
-    CheckContext, CheckEffort, CheckResult, FaultClass, WaivedFault, check, format_seconds,
-    stores_with_service,
+    CheckContext, CheckEffort, CheckResult, DesignHarm, FaultClass, FixableDesign, WaivedFault,
+    check, format_seconds, stores_with_service,
 };
 use kvorum_estimator::Catalog;
 
@@ -208,14 +208,17 @@ impl RequirementCheck {
 
     /// Makes the full check, and finds the cause of a failure but no fix. It calls `progress` after each run.
     pub fn run(&self, design: &Design, progress: &mut dyn FnMut(SearchProgress)) -> CheckResult {
+        let count = &mut count_runs(&self.name, false, progress);
+        let mut result = self.check(design, CheckEffort::default(), count);
+        self.explain(design, &mut result);
+        result
+    }
+
+    /// Adds the cause of a failure to this check's result.
+    pub fn explain(&self, design: &Design, result: &mut CheckResult) {
         let goals = [DesignGoal::Required(self)];
-        match DesignUnderTest::new(design, &goals) {
-            Ok(subject) => subject.test(0, progress),
-            // Each kind of check has its own words for a design that can't run.
-            Err(_) => {
-                let count = &mut count_runs(&self.name, false, progress);
-                self.check(design, CheckEffort::default(), count)
-            }
+        if let Ok(subject) = DesignUnderTest::new(design, &goals) {
+            subject.explain(0, result);
         }
     }
 
@@ -269,6 +272,12 @@ impl RequirementCheck {
             }
         }
         result.claim.clone_from(&self.name);
+        result.harm = match &self.test {
+            RequirementTest::Claim(claim) => DesignHarm::of(claim.guarantee),
+            RequirementTest::Load(LoadCase::HotKey) => DesignHarm::Hot,
+            RequirementTest::Load(_) => DesignHarm::Overload,
+            RequirementTest::Background(_) | RequirementTest::Budget(_) => DesignHarm::Other,
+        };
         result.unless_doubtful(design.free_form_untested_reason())
     }
 

@@ -1,12 +1,12 @@
 //! Tests that the whiteboard edits design files without losing anything, and checks their claims.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
 use kvorum_course::estimate::Catalog;
 use kvorum_course::interview::design::board;
 use kvorum_course::interview::scenario;
-use kvorum_design_check::run_cancelable;
+use kvorum_design_check::{CheckEffort, run_cancelable};
 use serde_json::{Value, json};
 
 const GRAPH: &str = r#"# Counts views.
@@ -138,15 +138,19 @@ fn a_canceled_search_stops_early_and_gives_no_verdict() {
         arrows = ['user -> api -> db']\n[boxes]\nuser = {}\napi = {}\ndb = 'raft'\n";
     let design = board::RunnableDesign::parse(text, Catalog::built_in()).unwrap();
     let count_runs = |cancels: bool| {
-        let (flag, mut runs) = (Arc::new(AtomicBool::new(false)), 0);
-        let finding = run_cancelable(&flag, || {
-            design.test_claim(0, &mut |_| {
-                runs += 1;
+        let (flag, runs) = (Arc::new(AtomicBool::new(false)), AtomicU32::new(0));
+        let observer = board::CheckObserver {
+            progress: &|_| {
+                runs.fetch_add(1, Ordering::Relaxed);
                 flag.store(cancels, Ordering::Relaxed);
-            })
+            },
+            ..board::CheckObserver::NONE
+        };
+        let finding = run_cancelable(&flag, || {
+            design.test_claim_with(0, &CheckEffort::default(), observer)
         });
         assert_eq!(finding.is_none(), cancels);
-        runs
+        runs.into_inner()
     };
     let (canceled, whole) = (count_runs(true), count_runs(false));
     assert!(canceled <= 3 && whole > 30, "{canceled} and {whole} runs");
