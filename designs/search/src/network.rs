@@ -107,14 +107,14 @@ impl SystemRun {
             }
             _ => false,
         };
-        let mut steps = subject.operation().flows[from.index].iter();
+        let steps = &subject.operation().flows[from.index];
         let resolves_slowly = |step: &FlowStep| match *step {
             FlowStep::Resolve(arrow) => is_slow(subject.graph.arrows[arrow].to),
             _ => false,
         };
-        let is_blind = is_slow(from.index) || !is_cache && steps.any(resolves_slowly);
+        let is_blind = || is_slow(from.index) || !is_cache && steps.iter().any(resolves_slowly);
         let is_usable = |it: &&BoxServer| {
-            is_blind || faults.is_up(**it) && (is_cache || faults.are_connected(from, **it))
+            faults.is_up(**it) && (is_cache || faults.are_connected(from, **it)) || is_blind()
         };
         let mut rotated = servers[start..].iter().chain(&servers[..start]);
         *rotated.find(is_usable).unwrap_or(&servers[start])
@@ -151,6 +151,16 @@ impl SystemRun {
         })
     }
 
+    /// Records a request's next message along an arrow.
+    fn add_site(&self, request: usize, arrow: ArrowIndex) -> MessageSite {
+        let mut counts = self.message_counts.borrow_mut();
+        let count = counts.entry((request, arrow)).or_default();
+        let site = MessageSite::new(request, arrow, *count);
+        *count += 1;
+        self.sites.borrow_mut().push(site);
+        site
+    }
+
     async fn attempt(
         self: &Rc<Self>,
         from: BoxServer,
@@ -159,10 +169,7 @@ impl SystemRun {
         call: FlowCall,
         message: BoxMessage,
     ) -> CallResult {
-        let is_same = |it: &&MessageSite| (it.request, it.arrow) == (call.request, arrow);
-        let occurrence = self.sites.borrow().iter().filter(is_same).count();
-        let site = MessageSite::new(call.request, arrow, occurrence);
-        self.sites.borrow_mut().push(site);
+        let site = self.add_site(call.request, arrow);
         let trap = self.plan.traps.iter().find(|it| it.0 == site);
         // A cache inside the caller has no network that could fail.
         let can_strike = |it: &MessageFault| from != to || !matches!(it, Late { .. } | Lose(_));

@@ -1,7 +1,7 @@
 //! Carries out one plan, and records the one history of what the clients saw.
 
 use core::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use kvorum_design::SystemGuarantee::{Available, ExactlyOnce, StaysDeleted};
@@ -107,6 +107,8 @@ pub(crate) struct SystemRun {
     pub(crate) limiter_counts: RefCell<Vec<BoxServer>>,
     pub(crate) history: RefCell<SystemHistory>,
     pub(crate) sites: RefCell<Vec<MessageSite>>,
+    /// The number of messages that each request has sent along each arrow.
+    pub(crate) message_counts: RefCell<BTreeMap<(usize, ArrowIndex), usize>>,
     /// The requests that a delay has struck. Later steps don't wait for them.
     stalled: RefCell<Vec<usize>>,
     task_count: Cell<usize>,
@@ -140,6 +142,7 @@ pub(crate) fn run_plan(
         limiter_counts: RefCell::default(),
         history: RefCell::default(),
         sites: RefCell::default(),
+        message_counts: RefCell::default(),
         stalled: RefCell::default(),
         task_count: Cell::default(),
         error: RefCell::default(),

@@ -19,6 +19,12 @@ use crate::faults::MessageLeg::{Reply, Request};
 use crate::faults::{DELAY_MAX, LATEST_WRITE};
 use crate::network::MessageSite;
 
+/// The sample doesn't depend on the claim's scope, so a narrower claim gets a subset of a wider one's runs.
+fn sample<T>(all: Vec<T>, limit: usize) -> impl Iterator<Item = T> {
+    let step = all.len().div_ceil(limit.max(1));
+    all.into_iter().step_by(step.max(1))
+}
+
 impl RunPlanner<'_> {
     /// Returns the plans with pairs of events, at most `limit` of each kind. `sites` has the messages of each quiet plan.
     pub(crate) fn pair_plans(self, sites: &[Vec<MessageSite>], limit: usize) -> Vec<RunPlan> {
@@ -26,14 +32,9 @@ impl RunPlanner<'_> {
             self.plans_with_expired_hints(),
             self.plans_with_late_write(),
             self.plans_with_refills(sites),
-            self.plans_with_two_delays(&sites[0]),
         ];
-        // The sample doesn't depend on the claim's scope, so a narrower claim gets a subset of a wider one's runs.
-        let sample = |plans: Vec<RunPlan>| {
-            let step = plans.len().div_ceil(limit.max(1));
-            plans.into_iter().step_by(step.max(1))
-        };
-        kinds.into_iter().flat_map(sample).collect()
+        let sampled = kinds.into_iter().flat_map(|it| sample(it, limit));
+        (sampled.chain(self.plans_with_two_delays(&sites[0], limit))).collect()
     }
 
     /// Repeats the sweep, with refills during each wait for the time that the claim allows.
@@ -58,7 +59,7 @@ impl RunPlanner<'_> {
         plans
     }
 
-    fn plans_with_two_delays(self, sites: &[MessageSite]) -> Vec<RunPlan> {
+    fn plans_with_two_delays(self, sites: &[MessageSite], limit: usize) -> Vec<RunPlan> {
         if !self.guarantee().is_read_consistency() {
             return Vec::new();
         }
@@ -72,19 +73,22 @@ impl RunPlanner<'_> {
         let legs = sites
             .filter(is_inside)
             .flat_map(|&it| [(it, Request), (it, Reply)]);
-        let (legs, mut plans) = (Vec::from_iter(legs), Vec::new());
-        for &(long, long_leg) in &legs {
-            let longer = self.harmless_delay(&plan, long).min(DELAY_MAX * 2 / 3);
-            for &(short, short_leg) in legs.iter().filter(|it| it.0.request != long.request) {
+        // The number of pairs grows with the square of the messages, so only the sampled ones become plans.
+        let (legs, mut pairs) = (Vec::from_iter(legs), Vec::new());
+        for long in &legs {
+            let others = legs.iter().filter(|it| it.0.request != long.0.request);
+            pairs.extend(others.map(|short| (long, short)));
+        }
+        Vec::from_iter(
+            sample(pairs, limit).map(|(&(long, long_leg), &(short, short_leg))| {
+                let longer = self.harmless_delay(&plan, long).min(DELAY_MAX * 2 / 3);
                 let shorter = self.harmless_delay(&plan, short).min(longer / 2);
-                let traps = [
+                plan.with_traps(&[
                     (short, Delay(short_leg, shorter)),
                     (long, Delay(long_leg, longer)),
-                ];
-                plans.push(plan.with_traps(&traps));
-            }
-        }
-        plans
+                ])
+            }),
+        )
     }
 
     /// Returns a long delay for a message that no caller on its request's path times out on.
