@@ -278,7 +278,7 @@ impl DesignReport<'_> {
             terminal.print_prose(&format!("{summary} Monthly cost: {cost}."))?;
         }
         writeln!(terminal)?;
-        let advice = "A pass means that no run broke the claim. For the runs, add --details.";
+        let advice = "For the runs behind each verdict, add --details.";
         terminal.print_item("", 0, ASIDE, advice)
     }
 

@@ -336,7 +336,9 @@ pub(super) fn print_advice(
         return (missing.iter()).try_for_each(|it| terminal.print_item("  ", 4, Style::new(), it));
     }
     if !has_details {
-        terminal.print_prose("For the replays, the values that the results rest on and the standard questions, add --details.")?;
+        terminal.print_prose(
+            "For the replays, your stated values and the standard questions, add --details.",
+        )?;
     }
     terminal.print_prose("To confirm or correct an assumption, use the options that --questions lists. To edit the design, add --review --save design.toml, and drop that file on the whiteboard.")
 }

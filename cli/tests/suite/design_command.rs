@@ -15,7 +15,7 @@ const CACHED: &str = "scenario = 'kv'\nclaims = ['get shows every acknowledged p
 fn a_design_gets_charts_a_cost_and_a_result_for_each_claim() {
     let place = Place::new();
     let ran = place
-        .feed(&["design", "-", "--svg", "load.svg"], CACHED)
+        .feed(&["design", "-", "--details", "--svg", "load.svg"], CACHED)
         .ends_with(0);
     assert!(
         ran.out.lines().all(|line| line.chars().count() <= 80),
@@ -33,6 +33,56 @@ fn a_design_gets_charts_a_cost_and_a_result_for_each_claim() {
         )
         .ends_with(1)
         .says("fails");
+}
+
+const EXPIRING: &str = "scenario = 'session'\narrows = ['users -> db']\n[boxes]\nusers = 'client'\n\
+    db = { kind = 'store', nodes = 6, zones = 3, ttl = '1s' }";
+const FORGETFUL: &str = "claims = ['eventually consistent', 'durable']\narrows = ['users -> db']\nworkload.duration = '5s'\n\
+    boxes = { users = 'client', db = { kind = 'raft', durability = 'memory' } }";
+
+#[test]
+fn a_result_starts_with_its_failure_and_fix_and_leaves_the_rest_to_details() {
+    let run = |options: &[&str]| {
+        let arguments = [&["design", "-"], options].concat();
+        Place::new().feed(&arguments, FORGETFUL).ends_with(1).out
+    };
+    let (brief, details) = (run(&[]), run(&["--details"]));
+    let headline = |out: &str| out.split("\n\n").next().unwrap().replace('\n', " ");
+    assert!(
+        headline(&brief).contains("a run found a lost write. Set durability")
+            && headline(&brief) == headline(&details),
+        "{brief}"
+    );
+    let first_row = brief.lines().find(|it| it.starts_with("  "));
+    assert_eq!(first_row, Some("  fails       durable"));
+    assert!(brief.split_whitespace().count() < 200, "{brief}");
+    for record in [" 1. ", "The design, as Kvorum understood it"] {
+        assert!(details.contains(record) && !brief.contains(record));
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_terminal_shows_a_failure_while_the_search_runs_and_ends_with_the_verdict() {
+    use crate::command::pty::Typist;
+
+    let place = Place::new();
+    place.write("expiring.toml", EXPIRING);
+    // This search would take hours, so the failure can only come from before its end.
+    let mut endless = place.command(&["design", "expiring.toml", "--requirements"]);
+    endless.env("KVORUM_RANDOM_RUNS", "1000000");
+    let mut terminal = Typist::start(endless, 80);
+    terminal.sees("fails       a value is kept for 30m");
+    terminal.interrupts();
+
+    place.write("forgetful.toml", FORGETFUL);
+    let piped = place.run(&["design", "forgetful.toml"]).ends_with(1).out;
+    let headline = piped.split("\n\n").next().unwrap();
+    let mut terminal = Typist::start(place.command(&["design", "forgetful.toml"]), 80);
+    terminal.sees("add --details");
+    terminal.sees(headline.lines().last().unwrap());
+    let screen = Vec::from_iter(terminal.rows().0.iter().map(|it| it.trim_end().to_owned()));
+    assert_eq!(screen.join("\n").trim(), format!("{piped}\n{headline}"));
 }
 
 #[test]
@@ -105,7 +155,7 @@ fn a_store_of_parts_meets_the_scenario_only_with_the_parts_that_protect_its_data
         parts = ['write-ahead log', 'sstables', 'compaction', 'bloom filters', 'tombstones', 'hash ring', 'virtual nodes', 'replication', \
         'zones', 'quorums', 'gossip', 'version vectors', 'hinted handoff', 'read repair', 'merkle trees',]";
     let ran = Place::new()
-        .feed(&["design", "-", "--requirements"], whole)
+        .feed(&["design", "-", "--requirements", "--details"], whole)
         .ends_with(0);
     assert!(!ran.out.contains("not tested"), "{}", ran.out);
     ran.says("holds       the store survives a power failure")
@@ -135,7 +185,7 @@ fn a_hash_map_needs_no_scenario_for_its_requirements_and_a_fix_adds_a_part() {
     let text = "arrows = ['users -> db']\nworkload.duration = '5s'\nboxes = { users = 'client', db = { kind = 'store', parts = [] } }";
     let place = Place::new();
     place
-        .feed(&["design", "-", "--requirements"], text)
+        .feed(&["design", "-", "--requirements", "--details"], text)
         .ends_with(1)
         .says("fails       the store survives a dead disk")
         .says("holds if you add the part Version vectors");
@@ -171,5 +221,5 @@ fn a_hash_map_needs_no_scenario_for_its_requirements_and_a_fix_adds_a_part() {
     place
         .feed(&["design", "-"], claimed)
         .ends_with(1)
-        .says("add the part Write-ahead log");
+        .says("fix         Add the part Write-ahead log");
 }

@@ -51,9 +51,12 @@ fn check(text: &str, topic: &str) -> CheckResult {
 fn a_report_has_the_reading_a_backlog_and_the_steps_of_a_counterexample() {
     let text =
         file("", "exactly once", QUEUED, RAFT) + "reads = '0%'\nevents = ['1s..2s: fail db']";
-    let ran = Place::new().feed(&["design", "-"], &text).ends_with(1);
+    let ran = Place::new()
+        .feed(&["design", "-", "--details"], &text)
+        .ends_with(1);
     assert!(
-        ran.out.starts_with("Claims")
+        ran.out
+            .starts_with("1 of 1 fails: a run found a duplicate.")
             && ran.out.contains("The design, as Kvorum understood it")
             && ran.out.lines().all(|it| it.chars().count() <= 80),
         "{}",

@@ -213,7 +213,7 @@ fn examples_run_by_name_with_their_verdicts_first() {
             .run(&["design", "--example", "hash-map"])
             .ends_with(1)
             .out
-            .starts_with("Claims")
+            .starts_with("1 of 1 fails")
     );
     place
         .run(&["design", "--saved", "x"])
@@ -447,7 +447,7 @@ fn a_store_that_sizes_itself_is_checked_at_that_size() {
             "claims = ['durable']\narrows = ['client -> db']\nworkload = {{ rate = '100', keys = '{keys}', duration = '5s' }}\n[boxes]\nclient = {{}}\ndb = {{ kind = 'mongodb', partitions = 1024, nodes = 'auto' }}"
         );
         Place::new()
-            .feed(&["design", "-"], file)
+            .feed(&["design", "-", "--details"], file)
             .ends_with(0)
             .says(words);
     }

@@ -60,6 +60,7 @@ fn an_edited_copy_is_used_by_the_interview_and_by_the_design_command() {
         .run(&[
             "design",
             "own/mail-out/designs/outbox.toml",
+            "--details",
             "--scenario-folder",
             "own/mail-out",
         ])

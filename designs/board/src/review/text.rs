@@ -88,7 +88,7 @@ impl DesignReview {
     }
 
     /// Returns the report's paragraphs, with the findings, verdicts and warnings first. The standard questions, the
-    /// values and the replays are its details.
+    /// stated values and the replays are its details.
     #[must_use]
     pub fn lines(&self, has_details: bool) -> Vec<ReportLine> {
         let item =
@@ -113,7 +113,9 @@ impl DesignReview {
                     .map(|it| item("     - ", &caption_with_wait(&finding.steps, it))),
             );
         }
-        let values = self.values.iter().map(|it| {
+        // A guess limits a finding, so it is no detail.
+        let values = self.values.iter().filter(|it| has_details || !it.is_stated);
+        let values = values.map(|it| {
             item(
                 if it.is_stated {
                     "  stated   "
@@ -141,7 +143,7 @@ impl DesignReview {
                 },
                 vec![item("  ", &self.capacity.join(" "))],
             ),
-            ("What the results rest on", detail(values.collect())),
+            ("What the results rest on", values.collect()),
             ("Replays of the findings", detail(replays)),
         ];
         let sections = sections.into_iter().filter(|it| !it.1.is_empty());
