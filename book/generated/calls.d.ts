@@ -53,6 +53,7 @@ type Calls = {
   "board/edit": { request: EditRequest; reply: BoardView };
   "board/load": { request: TextMessage; reply: LoadReply };
   "board/check": { request: ClaimRequest; reply: ClaimReply };
+  "board/overview": { request: OverviewRequest; reply: OverviewReply };
   "board/import": { request: TextMessage; reply: ImportReply };
   "board/mermaid": { request: TextMessage; reply: TextMessage };
   "board/guess": { request: TextMessage; reply: KindGuess };
@@ -65,6 +66,7 @@ type Calls = {
   "board/remove-part": { request: StoreRequest; reply: PartEdit };
   "board/set-store-setting": { request: StoreRequest; reply: PartEdit };
   "board/check-requirement": { request: RequirementRequest; reply: CheckResult };
+  "board/fix-requirement": { request: StoreRequest; reply: RequirementFix };
   "board/experiment": { request: ExperimentRequest; reply: ExperimentReply };
   "board/store-figures": { request: StoreRequest; reply: StoreFigures };
   "interview/look": { request: LobbyRequest; reply: InterviewLobby };
@@ -80,6 +82,7 @@ type Calls = {
   "interview/end": { request: InterviewRequest; reply: InterviewState };
   "interview/design": { request: SubmitRequest; reply: InterviewState };
   "interview/run": { request: InterviewRunRequest; reply: InterviewRunReply };
+  "interview/fixes": { request: InterviewRequest; reply: InterviewState };
   "interview/assess": { request: AssessRequest; reply: InterviewState };
   "interview/mark": { request: ScoresRequest; reply: InterviewState };
   "interview/prompt": { request: AssistantRequest; reply: AssistantReply };
@@ -2644,6 +2647,29 @@ type ClaimRequest = {
   provisional?: boolean | null;
 };
 
+type DesignHarm = "loss" | "overload" | "outage" | "race" | "duplicate" | "overwrite" | "divergence" | "limit" | "growth" | "stale" | "rewind" | "hot" | "expiry" | "lingering" | "siblings" | "slow" | "other";
+
+type WaivedFault = {
+  id: string;
+  description: string;
+};
+
+/** What a reader needs first about one claim. */
+type ResultBrief = {
+  claim: string;
+  status: ClaimVerdict;
+  harm: DesignHarm;
+  /** What went wrong, as a clause such as "the disks of db are 95% full". Only a failure has one. */
+  problem: string | null;
+  /** The run that failed, why the claim isn't tested, or what limits a pass apart from its waivers. */
+  text: string;
+  /** The sentences that name the causes of a failure. */
+  cause: string | null;
+  waivers: Array<WaivedFault>;
+  /** The instruction with which the claim held. Claims that share a fix have the same one. */
+  fix: string | null;
+};
+
 /** Everything that is known about one claim. Every screen prints from it. The progress log stores a refuted requirement in this form, and reads back only the verdict, its words and its story. A new field that is read back needs a default. */
 type CheckResult = {
   claim: string;
@@ -2664,7 +2690,20 @@ type CheckResult = {
 
 type ClaimReply = {
   why: string;
+  brief: ResultBrief;
   finding: CheckResult;
+};
+
+type OverviewRequest = {
+  /** One entry for each claim. A claim that is still being checked has none, and counts only toward the total. */
+  briefs: Array<ResultBrief | null>;
+};
+
+type OverviewReply = {
+  /** The count and the worst failure, if any claim fails. The board shows a fix only on request. */
+  headline: string | null;
+  /** The claims' positions, in the order in which to show them. */
+  order: Array<number>;
 };
 
 /** The kind that a box was given, and why. */
@@ -2955,6 +2994,12 @@ type RequirementRequest = {
   provisional?: boolean | null;
 };
 
+/** The instruction and the edits with which a requirement held, if the search found any. */
+type RequirementFix = {
+  fix: string | null;
+  edits: Array<SettingEdit>;
+};
+
 /** One request or fault. */
 type StoreMove = {
   kind: MoveKind;
@@ -3012,6 +3057,12 @@ type LobbyScenario = {
 type InterviewNamed = {
   id: string;
   title: string;
+};
+
+type LobbyLevel = {
+  id: string;
+  title: string;
+  about: string;
 };
 
 type CurrentPhase = {
@@ -3077,40 +3128,6 @@ type CheckedEstimate = {
   working: string;
 };
 
-type InterviewClaim = {
-  claim: string;
-  status: ClaimVerdict;
-  required: boolean;
-  /** Whether the design makes this claim. Requirements are checked even if it doesn't. */
-  claimed: boolean;
-  /** Whether the result comes from the load model, in which case `script` is a design file. */
-  load: boolean;
-  /** What limits a pass, such as a fault that the scenario waives. */
-  limits?: string;
-  why: string;
-  script: string;
-  steps?: Array<CounterexampleStep>;
-  /** The same run as the open store plays it, if only one store takes part. */
-  store_steps: Array<CounterexampleStep> | null;
-  step: number | null;
-  runs: number | null;
-  fault: string | null;
-  instead: string | null;
-  cure_edits: Array<SettingEdit> | null;
-  cure_hidden: boolean;
-  hit: FaultFootprint | null;
-};
-
-/** A claim result or cost metric that changed when the design was revised. */
-type RunChange = {
-  /** The name of the claim or cost metric being compared. */
-  what: string;
-  /** The value before the revision. */
-  before: string;
-  /** The value after the revision. */
-  after: string;
-};
-
 /** A prediction, compared with the simulator's answer. */
 type CheckedPrediction = {
   /** The id that the answer is given under. */
@@ -3131,6 +3148,73 @@ type CheckedPrediction = {
   right: boolean;
 };
 
+type InterviewClaim = {
+  claim: string;
+  status: ClaimVerdict;
+  required: boolean;
+  /** Whether the result comes from the load model, in which case `script` is a design file. */
+  load: boolean;
+  /** What limits a pass, such as a fault that the scenario waives. */
+  limits?: string;
+  why: string;
+  script: string;
+  steps?: Array<CounterexampleStep>;
+  /** The same run as the open store plays it, if only one store takes part. */
+  store_steps: Array<CounterexampleStep> | null;
+  step: number | null;
+  runs: number | null;
+  fault: string | null;
+  cure_edits: Array<SettingEdit> | null;
+  hit: FaultFootprint | null;
+};
+
+type OverviewRow = {
+  /** The result's position in the overview's input. */
+  index: number;
+  claim: string;
+  status: ClaimVerdict;
+  harm: DesignHarm;
+  /** What went wrong, as a clause such as "the disks of db are 95% full". Only a failure has one. */
+  problem: string | null;
+  /** The run that failed, why the claim isn't tested, or what limits a pass apart from its waivers. */
+  text: string;
+  /** The sentences that name the causes of a failure. */
+  cause: string | null;
+  waivers: Array<WaivedFault>;
+  /** The instruction with which the claim held. Claims that share a fix have the same one. */
+  fix: string | null;
+};
+
+/** The failures that one fix removes, with the worst first. A failure without a fix is alone in its group. */
+type FailureGroup = {
+  fix: string | null;
+  rows: Array<OverviewRow>;
+};
+
+type ResultOverview = {
+  /** The count, the worst failure and the first fix, as in "1 of 18 fails: the disks of db are 95% full. Use 57 nodes.". */
+  headline: string;
+  /** Only the count, as in "1 of 18 fails.". */
+  verdict: string;
+  /** The worst verdict of any row. An overview without rows has tested nothing. */
+  status: ClaimVerdict;
+  failures: Array<FailureGroup>;
+  untested: Array<OverviewRow>;
+  passes: Array<OverviewRow>;
+  /** Each waiver that limits a pass, once. */
+  waivers: Array<WaivedFault>;
+};
+
+/** A claim result or cost metric that changed when the design was revised. */
+type RunChange = {
+  /** The name of the claim or cost metric being compared. */
+  what: string;
+  /** The value before the revision. */
+  before: string;
+  /** The value after the revision. */
+  after: string;
+};
+
 /** One cost of a design. */
 type CostRow = {
   /** The name of the metric. */
@@ -3142,9 +3226,12 @@ type CostRow = {
 type InterviewRun = {
   who: "run";
   claims: Array<InterviewClaim>;
+  /** The headline, and the order and the groups in which to show the claims. */
+  overview: ResultOverview;
+  /** Whether the candidate has yet to ask for the fixes. */
+  hides_fixes: boolean;
   changes: Array<RunChange>;
   unclaimed: Array<string>;
-  predictions: Array<CheckedPrediction>;
   costs: Array<CostRow>;
   design: string | null;
   /** The requests per second that were required, if the run is recorded. */
@@ -3163,6 +3250,10 @@ type InterviewLine = {
   who: "estimates";
   text: string;
   estimates: Array<CheckedEstimate>;
+} | {
+  who: "predictions";
+  text: string;
+  predictions: Array<CheckedPrediction>;
 } | InterviewRun;
 
 type TranscriptLine = InterviewLine & {
@@ -3478,6 +3569,8 @@ type ScoreSheet = {
 
 /** The parts of a report, in their order. */
 type ReportOutline = {
+  /** The headline of the last run, and its failures by their fix. The report of an earlier release has none. */
+  result?: ReportSection;
   /** The candidate's last design, in words. */
   store: ReportSection | null;
   /** The heading above the `fixes`. */
@@ -3560,6 +3653,8 @@ type InterviewStep = {
 } | {
   kind: "mark";
   review: InterviewReview | null;
+  /** Whether the last answer has just got its strong answer, whose points the candidate may want to tick. */
+  awaits_ticks: boolean;
 } | FinalStep & {
   kind: "over";
 };
@@ -3577,12 +3672,14 @@ type InterviewState = {
   /** The requests per second that are now required. */
   peak_rate: number;
   settled: string;
-  level: string;
+  level: InterviewNamed;
   length: string;
   /** Whether the candidate's own assistant holds the interview. */
   assistant: boolean;
   drill: boolean;
   practice: boolean;
+  /** Whether the candidate can ask for the fixes of the latest run. */
+  offers_fixes: boolean;
   phase: CurrentPhase | null;
   phases: Array<TimedPhase>;
   left_ms: number;
@@ -3604,7 +3701,7 @@ type InterviewSummary = {
   id: string;
   scenario: string;
   title: string;
-  level: string;
+  level: InterviewNamed;
   length: string;
   begun_ms: number;
   finished: boolean;
@@ -3622,7 +3719,7 @@ type InterviewLobby = {
   scenarios: Array<LobbyScenario>;
   default: string;
   phases: Array<InterviewNamed>;
-  levels: Array<string>;
+  levels: Array<LobbyLevel>;
   interview: InterviewState | null;
   /** The newest one is first. */
   past: Array<InterviewSummary>;
@@ -3663,12 +3760,14 @@ type SayReply = {
   /** The requests per second that are now required. */
   peak_rate: number;
   settled: string;
-  level: string;
+  level: InterviewNamed;
   length: string;
   /** Whether the candidate's own assistant holds the interview. */
   assistant: boolean;
   drill: boolean;
   practice: boolean;
+  /** Whether the candidate can ask for the fixes of the latest run. */
+  offers_fixes: boolean;
   phase: CurrentPhase | null;
   phases: Array<TimedPhase>;
   left_ms: number;
@@ -3727,7 +3826,7 @@ type InterviewRunRequest = {
 
 type InterviewRunReply = (InterviewState & { run?: undefined }) | ({
   run: InterviewRun | null;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (Record<never, never> & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; run?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined });
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; offers_fixes?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (Record<never, never> & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; offers_fixes?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; run?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined });
 
 type AssessRequest = {
   id?: string | null;
@@ -3763,7 +3862,7 @@ type AssistantRequest = {
 
 type AssistantReply = ({
   text: string;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; message?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (InterviewState & {
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; message?: undefined; offered?: undefined; offers_fixes?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined }) | (InterviewState & {
   message: string;
 } & { text?: undefined });
 
@@ -3846,7 +3945,7 @@ type TurnResult = {
 
 type ModelTurnReply = ({
   send: TurnRequest;
-} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined; turn?: undefined }) | (InterviewState & {
+} & { assistant?: undefined; blank?: undefined; builds_store?: undefined; clock_runs?: undefined; design?: undefined; drill?: undefined; earlier?: undefined; id?: undefined; left_ms?: undefined; length?: undefined; level?: undefined; offered?: undefined; offers_fixes?: undefined; paused?: undefined; peak_rate?: undefined; phase?: undefined; phases?: undefined; practice?: undefined; prompt?: undefined; said?: undefined; scenario?: undefined; settled?: undefined; spent_ms?: undefined; step?: undefined; title?: undefined; topics?: undefined; total_ms?: undefined; turn?: undefined }) | (InterviewState & {
   turn: TurnResult;
 } & { send?: undefined });
 

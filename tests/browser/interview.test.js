@@ -5,7 +5,7 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "no
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { addClaims, configure, fromMenu, source, typeFile } from "./boards.js";
+import { addClaims, configure, example, fromMenu, source, typeFile } from "./boards.js";
 import { host, KVORUM, kvorum, showProvisionalResults, staticSite } from "./programs.js";
 import { findFaults } from "./scenes.js";
 import { folder, learn, open, record, violations } from "./served.js";
@@ -47,6 +47,14 @@ const answer = async (page, text, button = "Answer") => {
 const end = async (page) => {
   await press(page, "End interview");
   assert.equal(await press(page, "End and see the report"), "over");
+};
+const askForFix = async (page, place) => {
+  await page
+    .locator(place)
+    .getByRole("button", { name: /^Show a fix: / })
+    .first()
+    .click();
+  await step(page);
 };
 const boardSettles = (page) => page.locator('.whiteboard:not(.is-read-only)[aria-busy="false"]').waitFor();
 /** Checks the screen with axe-core, and checks that it doesn't scroll sideways. */
@@ -105,6 +113,7 @@ onPage(
   DESKTOP,
   async (page) => {
     assert.equal(await control(page, "combobox", "Scenario").inputValue(), "kv");
+    assert.match(await control(page, "combobox", "Level").innerText(), /^Junior or mid-level: .+\nSenior: .+\nStaff: /);
     await isAccessible(page);
     await start(page);
     assert.equal(await page.locator(".iv-phases li").count(), 7);
@@ -184,7 +193,7 @@ onPage(
     assert.equal(await press(page, "Run my design"), "ask");
 
     const fallen = page.locator(".iv-claim.is-fails").first();
-    assert.match(await fallen.innerText(), new RegExp(`${FRESH}[\\s\\S]*\\d+ runs? tried`, "i"));
+    assert.match(await fallen.textContent(), new RegExp(`${FRESH}[\\s\\S]*\\d+ runs? tried`, "i"));
     assert.equal(await page.locator(".iv-cure").count(), 0, "the fix must wait for the candidate's explanation");
     await control(page, "button", "Skip to the result").click();
     assert.match(await page.locator(".wb-verdict").innerText(), /The claim fails/);
@@ -194,10 +203,11 @@ onPage(
     assert.equal(await answer(page, "A follower can lag, so reads must go to the leader."), "mend");
     await isAccessible(page);
     assert.equal(await press(page, "Run it again"), "mend");
-    await press(page, "Show a fix");
-    await press(page, `Apply this fix: ${FRESH}`);
+    await askForFix(page, ".iv-task");
+    await page.getByRole("button", { name: /^Apply this fix: / }).click();
+    await step(page);
     await press(page, "Run it again");
-    assert.equal(await page.locator(".iv-results > h2").innerText(), "Run 2: 18 of 18 checks held");
+    assert.equal(await page.locator(".iv-results > h2").innerText(), "Run 2 · All 18 hold.");
 
     // The twist makes the unchanged design fail under load, and its row links to that run.
     while (!/requirement changes/.test(await page.locator(".talk .interviewer").last().innerText()))
@@ -205,7 +215,7 @@ onPage(
     assert.equal(await answer(page, "I think that this is enough."), "mend");
     await page.locator('.iv-board-place [data-box="client"]', { hasText: /1\.7\d?M requests/ }).waitFor();
     await press(page, "Keep my design");
-    const row = page.getByRole("row", { name: /^Keeps up while a zone is down/ }).first();
+    const row = page.locator(".iv-results .iv-claim", { hasText: "Keeps up while a zone is down" }).first();
     assert.match(await row.innerText(), /Fails/);
     await isAccessible(page);
     const chart = await page.context().newPage();
@@ -218,12 +228,14 @@ onPage(
     await chart.close();
     assert.equal(await press(page, "Keep my design"), "ask");
     await answer(page, "Each partition is a Raft group.");
-    assert.equal(await answer(page, "The leader of a hot partition is the limit."), "over");
+    assert.equal(await answer(page, "The leader of a hot partition is the limit."), "mark");
+    await page.locator(".is-strong").last().getByRole("checkbox").first().waitFor();
+    assert.equal(await press(page, "See the report"), "over");
 
     await control(page, "heading", "What to practice").waitFor();
     assert.match(
       await page.locator(".iv-report").innerText(),
-      /Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last of them, 18 of 18 checks held.*fixed it after a hint.*you ticked 1 of 3 points/s,
+      /The last run, after a twist.* of 18 fail.*Your store.*What to practice.*What you asked about.*Close enough: 1 of 5.*In the last of them, 18 of 18 checks held.*fixed it after a hint.*you ticked 1 of 3 points/s,
     );
     assert.equal(await page.locator(":is(.iv-verdict, .iv-points)").count(), 0, "only a reader gives scores");
     const api = page.locator('[data-dimension="api"]');
@@ -395,8 +407,9 @@ onPage(
     assert.equal(await press(page, "Skip question"), "mend");
     await isAccessible(page);
     assert.equal(await page.locator(".iv-cure").count(), 0, "a fix must wait for a request");
-    await press(page, "Show a fix");
     await press(page, "Results");
+    await askForFix(page, ".iv-results");
+    await page.locator(".iv-results .iv-cure").first().waitFor();
     assert.ok((await page.locator(".iv-cure").count()) > 0);
     await press(page, "Keep my design");
     await skipTo(page, "mark");
@@ -852,6 +865,27 @@ onPage(
   },
 );
 
+onPage("on a laptop, the open store shows all of its parts", `${SERVED}?phase=high-level`, LAPTOP, async (page) => {
+  await start(page);
+  await boardSettles(page);
+  const [parts] = example("key-value-store").match(/^parts = \[[^\]]*\]/m) ?? [];
+  await typeFile(page, `scenario = "kv"\narrows = ["users -> db"]\n[boxes.users]\n[boxes.db]\nnodes = 57\n${parts}`);
+  await press(page, "Open the store");
+  const showsAll = async () => {
+    await page.locator('.os-picture [data-part="gossip"]').waitFor();
+    const desk = await page.locator(".iv-desk").boundingBox();
+    for (const part of await page.locator(".os-picture :is([data-part], [data-seat])").all()) {
+      const { y, height } = await part.boundingBox();
+      assert.ok(y >= desk.y && y + height <= desk.y + desk.height, await part.textContent());
+    }
+    assert.equal(await page.locator('[data-part="all parts"]').count(), 0);
+  };
+  await showsAll();
+  await press(page, "Submit design");
+  await showsAll();
+  await end(page);
+});
+
 const ONE_WRITE_CART = `scenario = "cart"
 arrows = ["users -> db"]
 boxes.users = {}
@@ -889,7 +923,7 @@ onPage(
   LAPTOP,
   async (page) => {
     await runOneWriteCart(page);
-    await press(page, "Play: no acknowledged add is lost");
+    await press(page, "Play the counterexample: no acknowledged add is lost");
     await page.locator(".wb-playback", { hasText: "No acknowledged add is lost" }).waitFor();
     await press(page, "Skip to the result");
     const caption = page.locator(".wb-caption");
@@ -917,8 +951,11 @@ const startSearch = async (page) => {
   await showProvisionalResults(page);
   await control(page, "button", "Run my design").click();
   await showsStep(page, "ask");
-  assert.match(await page.locator(".iv-results").innerText(), /Run 1: results so far.*OK so far/s);
-  assert.match(await page.locator(".talk").innerText(), /While the full search runs/);
+  assert.match(await page.locator(".iv-results").innerText(), /Run 1 · Results so far.*OK so far/s);
+  assert.match(
+    await page.locator(".talk").innerText(),
+    /predictions? (is|are) (wrong|right).*While the full search runs/s,
+  );
 };
 
 for (const isStatic of deployments("served"))

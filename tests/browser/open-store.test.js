@@ -42,6 +42,37 @@ inStore("a first visit opens on a hash map", "whiteboard.html", LAPTOP, async (p
   assert.equal(await seats(page, ""), 1);
 });
 
+inStore("a failed requirement offers a fix, with which it holds", "whiteboard.html", LAPTOP, async (page) => {
+  await page.locator('[data-requirement="power"][data-status="failed"]').click();
+  await page.locator(".os-requirements").getByText("Show a fix").click();
+  await control(page, "button", "Apply this fix").waitFor();
+  assert.deepEqual(await violations(page), []);
+  await press(page, "Apply this fix");
+  await playToTheEnd(page, "A passing run: The power fails");
+});
+
+inStore("replicas that are up count as reachable before the key has a value", FINISHED, LAPTOP, async (page) => {
+  const said = await page.evaluate(async () => {
+    const { copies } = await window.kvorum.import("picture/scene/replicas.js");
+    const describe = (states) => {
+      const nodes = states.map((it) => ({ is_replica: true, values: [{ text: null }], ...it }));
+      const view = { row: [], area: { y: 0, height: 80 }, frames: [{ requests: [{}] }] };
+      return /** @type {any} */ (copies)({ nodes }, view).at(-1).textContent.trim();
+    };
+    const lost = { is_down: true, is_wiped: true };
+    return [
+      [{ is_down: true }, {}, {}],
+      [lost, {}, {}],
+      [lost, lost, { is_wiped: true }],
+    ].map(describe);
+  });
+  assert.deepEqual(said, [
+    "2 of the 3 replicas are reachable",
+    "2 of the 3 replicas are left",
+    "none of the 3 replicas is left",
+  ]);
+});
+
 inStore("without Merkle trees, a store shows its stale replica", FINISHED, LAPTOP, async (page) => {
   assert.deepEqual([await seats(page, ""), await seats(page, "cart = milk")], [6, 3]);
   await shows(page, ".os-inside", /[1-9] files?/);

@@ -241,7 +241,11 @@ onPage(
     await press(page, "Add cache");
     await configure(page, "cache", "nodes", "24");
     assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "failed" });
-    assert.match(await page.locator(".wb-check").last().innerText(), /The fill of Cache with v1 is delayed/);
+    // The failure comes first, and it tells its run before it explains the result.
+    assert.match(await settle(page), /^bad: 1 of 2 fails: .*stale read/);
+    assert.match(await page.locator(".wb-check").first().innerText(), /The fill of Cache with v1 is delayed/);
+    const record = await page.locator(".wb-check .wb-fix > p").last().textContent();
+    assert.match(record, /^The fill of Cache with v1 is delayed.*This is a stale read/);
     await page.getByText("Show a fix").click();
     await press(page, "Apply this fix");
     assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "passed" });
@@ -307,9 +311,9 @@ onPage("provisional results come first, and an edit abandons their search", link
   await Promise.all([page.waitForEvent("requestfailed", isFullSearch), press(page, "Add cache")]);
   await page.getByText("Looking for a fix").waitFor();
   await page.getByText("OK so far", { exact: true }).waitFor();
-  assert.deepEqual(await verdicts(), ["OK so far", "Now fails"]);
+  assert.deepEqual(await verdicts(), ["Now fails", "OK so far"]);
   assert.equal(await page.getByText("Show a fix").count(), 0);
-  assert.match(await page.locator(".wb-check").last().innerText(), /This is a stale read/);
+  assert.match(await page.locator(".wb-check").first().textContent(), /This is a stale read/);
 
   finish();
   assert.deepEqual(await checks(page), { Durable: "passed", "No stale reads": "failed" });

@@ -211,6 +211,7 @@ export async function mountBoard(options) {
         hasExperiments: !readOnly,
         requirements: hasRuns ? undefined : [],
         ...(replay ? { replay, isEditable: false, requirements: [] } : options.store),
+        hasFixes: board.hasReview,
         onUpdate: render,
         onClose: () => board.openStore(undefined),
       });

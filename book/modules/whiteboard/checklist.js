@@ -1,6 +1,16 @@
 // The requirements as a checklist, and the dialog in which the user chooses them.
-import { element } from "../core/elements.js";
-import { aside, div, icon, iconButton, openDialog, panelSection, textButton, whenChanged } from "./controls.js";
+import { element, listItems } from "../core/elements.js";
+import {
+  aside,
+  div,
+  fixFold,
+  icon,
+  iconButton,
+  openDialog,
+  panelSection,
+  textButton,
+  whenChanged,
+} from "./controls.js";
 import { createFix } from "./fix.js";
 import { capitalized } from "./format.js";
 
@@ -83,10 +93,12 @@ export function createChecklist(board) {
   const rebuilds = [];
   /** The rows that the user has opened or closed. @type {Map<string, boolean>} */
   const folds = new Map();
+  /** The labels in the overview's order. It lasts through an edit, so that the rows don't move while they are checked. @type {string[]} */
+  let order = [];
 
   /** @param {BoardCheck} check @param {BoardCheck | undefined} before @param {boolean} isRunning */
   const row = (check, before, isRunning) => {
-    const { label, status, detail, fix, example } = check;
+    const { label, status, brief, detail, example } = check;
     const word = !board.hasRuns ? "" : status === "pending" && !isRunning ? "Not run" : STATUS_WORDS[status];
     const isOpen = status === "pending" || status === "provisional";
     const was = before?.status === "provisional" ? "passed" : (before?.status ?? "pending");
@@ -98,13 +110,17 @@ export function createChecklist(board) {
     const remove = isEditable ? iconButton("delete", `Remove: ${label}`, drop) : "";
     const verb = status === "failed" ? "Play the counterexample" : "Play a passing run";
     const about = design.view().claims.find((it) => withoutParameter(it.sentence) === withoutParameter(label))?.about;
+    const steps = element("ol", {}, ...listItems(example?.steps?.map((it) => it.caption) ?? []));
+    const failure = () => [
+      aside(`${brief?.text} ${brief?.cause ?? ""}`),
+      check.isPartial ? aside(isRunning ? "Looking for a fix…" : "") : createFix(board, check),
+      fixFold("Details", steps.children.length > 0 ? steps : "", aside(detail ?? "")),
+    ];
     const fold = element(
       "details",
       { open: folds.get(`${status} ${label}`) ?? status === "failed" },
       element("summary", {}, symbol, name, verdict),
-      aside(detail ?? about ?? ""),
-      fix ? createFix(board, check) : "",
-      status === "failed" && check.isPartial && isRunning ? aside("Looking for a fix…") : "",
+      ...(status === "failed" ? failure() : [aside(detail ?? about ?? "")]),
       div(
         "wb-check-tools",
         example ? textButton(verb, () => board.playCheck(check), "is-outlined", "play") : "",
@@ -114,6 +130,7 @@ export function createChecklist(board) {
     fold.ontoggle = () => folds.set(`${status} ${label}`, fold.open);
     const item = element("li", { className: "wb-check" }, fold);
     Object.assign(item.dataset, {
+      label,
       status: isOpen && !isRunning ? "idle" : status,
       changed: `${hasChanged}`,
     });
@@ -132,10 +149,14 @@ export function createChecklist(board) {
   return {
     box,
     show() {
-      const { checks: results, status } = runs.result();
+      const { checks: results, overview, status } = runs.result();
       const claims = design.sketch()?.claims ?? [];
+      if (overview && results.every((it) => it.brief)) order = overview.order.map((at) => results[at].label);
+      const rank = (/** @type {BoardCheck} */ it) => [...order, it.label].indexOf(it.label);
       /** @type {BoardCheck[]} */
-      const checks = board.hasRuns ? results : claims.map((label) => ({ label, status: "pending" }));
+      const checks = board.hasRuns
+        ? results.toSorted((a, b) => rank(a) - rank(b))
+        : claims.map((label) => ({ label, status: "pending" }));
       const before = checks.map(({ label }) => runs.previous()?.checks.find((it) => it.label === label));
       [empty.hidden, box.hidden] = [checks.length > 0, checks.length === 0 && !isEditable];
       const rows = [...list.children];
@@ -150,7 +171,9 @@ export function createChecklist(board) {
           rows[at]?.remove();
         });
       }
-      if (focused >= 0 && !rows[focused].isConnected) (list.children[focused]?.querySelector("summary") ?? add).focus();
+      if (focused < 0 || rows[focused].isConnected) return;
+      const moved = checks.findIndex((it) => it.label === rows[focused].getAttribute("data-label"));
+      (list.children[moved < 0 ? focused : moved]?.querySelector("summary") ?? add).focus();
     },
   };
 }

@@ -115,8 +115,8 @@ function loadFindings(load, words) {
 }
 
 /** @param {BoardResult} result @param {HeadlineWords} words @returns {BoardHeadline & { check?: BoardCheck }} */
-export function headlineOf({ load, checks, status, error }, words) {
-  const failed = checks.find((it) => it.status === "failed");
+export function headlineOf({ load, checks, overview, status, error }, words) {
+  const failed = overview?.headline ? checks[overview.order[0]] : undefined;
   if (error) return { tone: "bad", text: "The run didn't finish", detail: sentence(error) };
   if (!load && status === "canceled") return { tone: "neutral", text: "You canceled the run" };
   if (!load)
@@ -129,8 +129,10 @@ export function headlineOf({ load, checks, status, error }, words) {
     const detail =
       load.events.length > 0 && failed.example
         ? `Separately, ${sentence(worst.text).replace(/^./, (it) => it.toLowerCase())}`
-        : failed.detail;
-    return { tone: "bad", text: `“${capitalized(failed.label)}” fails`, detail, check: failed };
+        : (failed.brief?.cause ?? failed.brief?.text);
+    // A lone requirement's name says more than "1 of 1" does.
+    const text = checks.length > 1 ? overview?.headline?.replace(/\.$/, "") : undefined;
+    return { tone: "bad", text: text ?? `“${capitalized(failed.label)}” fails`, detail, check: failed };
   }
   const open = checks.filter((it) => it.status !== "passed");
   if (worst.tone === "warning" || checks.length === 0) return worst;

@@ -1,6 +1,7 @@
 // Runs the design after each edit: first under load, then the short sweep for every claim, and then the full search.
 // A newer edit or Cancel stops the work.
 import { call } from "../core/call.js";
+import { queue } from "../core/turns.js";
 import { inLanes } from "./lanes.js";
 
 /** How long the board waits for a further edit before it starts a run. */
@@ -9,11 +10,11 @@ const PAUSE_MS = 200;
 export const STATUSES = { holds: "passed", fails: "failed", unknown: "unknown" };
 
 /** @param {string} label @param {ClaimReply} reply @param {boolean} isPartial @returns {BoardCheck} */
-function toCheck(label, { finding, why }, isPartial) {
+function toCheck(label, { finding, brief, why }, isPartial) {
   const { status, summary, example, steps, fix } = finding;
   if (isPartial && status === "holds") {
     const detail = "A short search found no counterexample, but the full search can still find one.";
-    return { label, status: "provisional", isPartial, detail };
+    return { label, status: "provisional", isPartial, brief, detail };
   }
   // The example of a load run is a design file, which the charts already show.
   const isPlayable = example && !example.fault.startsWith("load-");
@@ -21,8 +22,9 @@ function toCheck(label, { finding, why }, isPartial) {
     label,
     status: STATUSES[status],
     isPartial,
-    detail: status === "fails" ? (isPlayable ? `${summary} ${example.title} ${example.why}` : why) : summary,
-    fix: fix?.text.replace(/^The claim\b/, "The requirement"),
+    brief,
+    detail: status === "fails" ? why : summary,
+    fix: brief.fix,
     edits: fix?.changes,
     example: isPlayable ? { ...example, steps } : undefined,
   };
@@ -49,12 +51,19 @@ export function createRuns({ onVerdict }, onUpdate) {
       result = { ...result, ...part };
       onUpdate();
     };
+    // The lanes take turns, so that the checks and their overview always change together.
+    const inTurn = queue();
+    /** @param {BoardCheck} check */
+    const record = async (check) => {
+      const checks = result.checks.map((it) => (it.label === check.label ? check : it));
+      report({ checks, overview: await call("board/overview", { briefs: checks.map((it) => it.brief ?? null) }) });
+    };
     /** @param {boolean} provisional */
     const checkClaims = (provisional) =>
       inLanes(result.checks, async ({ label }, lane) => {
         const request = { text: view.run_text, claim: label, provisional };
         const check = toCheck(label, await call("board/check", request, signal, { lane }), provisional);
-        report({ checks: result.checks.map((it) => (it.label === label ? check : it)) });
+        await inTurn(() => record(check));
       });
     try {
       await new Promise((resolve) => setTimeout(resolve, result.checks.length > 0 || previous ? PAUSE_MS : 0));

@@ -71,7 +71,10 @@ interface BoardExample {
   script?: string | null;
 }
 
-interface BoardOutcome extends BoardExample {
+/** A fix's instruction and its edits. Without an instruction, the search found none. */
+type BoardRemedy = { fix?: string | null; edits?: SettingEdit[] };
+
+interface BoardOutcome extends BoardExample, BoardRemedy {
   claim: string;
   held: boolean;
   why: string;
@@ -79,19 +82,17 @@ interface BoardOutcome extends BoardExample {
   title?: string;
   /** What the last step shows in place of `fix`. */
   remedy?: HTMLElement;
-  fix?: string;
-  edits?: SettingEdit[];
 }
 
-interface BoardCheck {
+interface BoardCheck extends BoardRemedy {
   label: string;
   /** A `provisional` check has passed the short sweep, but not yet the random runs. */
   status: "passed" | "provisional" | "failed" | "unknown" | "pending";
   /** Whether the full search, which also looks for a fix, has yet to replace this result. */
   isPartial?: boolean;
+  /** What a reader needs first, and the whole record. */
+  brief?: ResultBrief;
   detail?: string;
-  fix?: string;
-  edits?: SettingEdit[];
   example?: BoardExample | null;
 }
 
@@ -100,6 +101,8 @@ type BoardHeadline = { tone: BoardTone; text: string; detail?: string };
 interface BoardResult {
   load?: LoadResult;
   checks: BoardCheck[];
+  /** The headline of the failures so far, and the order in which to show the checks. */
+  overview?: OverviewReply;
   /** The load run in sentences, and what it leaves out. */
   summary?: string[];
   notes?: string[];
@@ -157,6 +160,8 @@ interface OpenStoreOptions extends StoreOffer {
   /** The ID of the store's box, and its name. */
   id: string;
   name: string;
+  /** Whether a failed requirement offers a fix. */
+  hasFixes: boolean;
   /** Shows only this run. Closing it closes the store. */
   replay?: { run: StoreRun; labels: PlaybackLabels };
   onUpdate(): void;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::ValueHint;
-use clap::builder::TypedValueParser as _;
+use clap::builder::{PossibleValue, TypedValueParser as _};
 use kvorum_course::interview::model::chat::{
     REPLY_TOKENS_DEFAULT, REPLY_TOKENS_MAX, TIMEOUT_SECONDS_DEFAULT, TIMEOUT_SECONDS_MAX,
 };
@@ -196,7 +196,11 @@ fn reader_parser() -> impl clap::builder::TypedValueParser<Value = InterviewRead
 }
 
 fn level_parser() -> impl clap::builder::TypedValueParser<Value = Level> {
-    choice(Level::ALL.map(Level::name)).map(|name| {
+    // `kvorum plan --level` calls the first level "mid".
+    let mid = PossibleValue::new("mid").help("The same as junior");
+    let [junior, senior, staff] = Level::ALL
+        .map(|it| PossibleValue::new(it.name()).help(format!("{}: {}", it.title(), it.about())));
+    choice([junior, mid, senior, staff]).map(|name| {
         let mut all = Level::ALL.into_iter();
         all.find(|level| level.name() == name).unwrap_or_default()
     })

@@ -59,7 +59,7 @@ fn each_level_goes_from_the_first_question_to_the_report() {
         &all_points("communication"),
     ]
     .concat();
-    for level in ["junior", "senior", "staff"] {
+    for level in ["mid", "senior", "staff"] {
         let args = ["interview", "--minutes", "45", "--scenario", "cart"];
         let more = ["--level", level, "--design", design];
         let ran = place.feed(&[&args[..], &more].concat(), &said).ends_with(0);
@@ -78,15 +78,15 @@ fn each_level_goes_from_the_first_question_to_the_report() {
                 .find(text)
                 .unwrap_or_else(|| panic!("{text}: {ran:#?}"))
         };
-        assert!(at("what you expect it to do") < at("FAILED"));
+        assert!(at("what you expect it to do") < at("Interviewer: Your prediction is"));
+        assert!(at("Interviewer: Your prediction is") < at("Testing your design"));
+        assert!(at(": a run found") < at("FAILED") && at("FAILED") < at("held  no add is refused"));
+        assert!(at("The last run") < at("What to practice"));
         assert!(at("Two adds overwrite") < at("Possible fixes"));
         assert!(at("Hot keys are the limit") < at("A model answer"));
         assert!(at("What to practice") < at("What you asked about"));
         assert!(at("What you asked about") < at("Your own scores"));
-        assert_eq!(
-            ran.out.contains("Since your last attempt"),
-            level != "junior"
-        );
+        assert_eq!(ran.out.contains("Since your last attempt"), level != "mid");
     }
     let ran = place.run(&["interview", "--review"]).ends_with(0);
     ran.says("Shopping cart, staff, 45 min: complete")
@@ -395,7 +395,7 @@ fn a_counterexample_explains_its_disks_and_its_failing_line() {
         design.to_str().unwrap(),
     ];
     let ran = place
-        .feed(&args, "/next\n/next\n")
+        .feed(&args, "/next\n/details\n/next\n")
         .ends_with(0)
         .says("FAILED");
     let after = |text: &str| {

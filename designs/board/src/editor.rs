@@ -4,7 +4,7 @@ use kvorum_design::{
     DesignDocument, DrawingFormat, IMPORT_BYTES_MAX, ImportedDesign, gallery, guess_kind,
     import_drawing, unreadable_format,
 };
-use kvorum_design_check::CheckResult;
+use kvorum_design_check::{CheckResult, ClaimVerdict, ResultBrief, ResultOverview};
 use kvorum_estimator::Catalog;
 use kvorum_load_model::LoadResult;
 use serde::{Deserialize, Serialize};
@@ -90,6 +90,7 @@ pub(super) struct ClaimRequest {
 #[derive(Serialize)]
 pub(super) struct ClaimReply {
     why: String,
+    brief: ResultBrief,
     finding: CheckResult,
 }
 
@@ -110,12 +111,51 @@ pub(super) fn check_claim(
         .iter()
         .position(|it| wanted.contains(it))
         .and_then(|index| {
-            runnable.test_claim_with(index, &requested_effort(*provisional), &mut |_| {})
+            runnable.test_claim_with(
+                index,
+                &requested_effort(*provisional),
+                crate::CheckObserver::NONE,
+            )
         })
         .ok_or("the design has no such claim")?;
     Ok(ClaimReply {
         why: finding.explanation(),
+        brief: finding.brief(),
         finding,
+    })
+}
+
+#[derive(Deserialize)]
+pub(super) struct OverviewRequest {
+    /// One entry for each claim. A claim that is still being checked has none, and counts only toward the total.
+    briefs: Vec<Option<ResultBrief>>,
+}
+
+#[derive(Serialize)]
+pub(super) struct OverviewReply {
+    /// The count and the worst failure, if any claim fails. The board shows a fix only on request.
+    headline: Option<String>,
+    /// The claims' positions, in the order in which to show them.
+    order: Vec<usize>,
+}
+
+/// Sums up the results that the page has collected, one claim at a time.
+pub(super) fn sum_up(request: &OverviewRequest) -> Result<OverviewReply, String> {
+    let pending = || CheckResult::new(ClaimVerdict::Holds, "").brief();
+    let briefs = Vec::from_iter(
+        request
+            .briefs
+            .iter()
+            .map(|it| it.clone().unwrap_or_else(pending)),
+    );
+    let order = ResultOverview::new(briefs.clone()).order();
+    let unfixed = ResultOverview::new(order.iter().map(|&it| ResultBrief {
+        fix: None,
+        ..briefs[it].clone()
+    }));
+    Ok(OverviewReply {
+        headline: (unfixed.status == ClaimVerdict::Fails).then_some(unfixed.headline),
+        order,
     })
 }
 
@@ -211,7 +251,7 @@ pub(super) fn ask_questions(request: &ReviewRequest) -> Result<QuestionsReply, S
 
 pub(super) fn review(request: &ReviewRequest) -> Result<DesignReview, String> {
     let design = ask_questions(request)?.asked.design;
-    review_design(&design, Catalog::built_in(), &mut || {})
+    review_design(&design, Catalog::built_in(), &mut |_| {})
 }
 
 pub fn blank_file_text(interview: Option<&Scenario>) -> String {
@@ -222,6 +262,17 @@ pub fn blank_file_text(interview: Option<&Scenario>) -> String {
         ),
         None => "arrows = []\n\n[workload]\nrate = \"10k\"\n\n[boxes]\n".to_owned(),
     }
+}
+
+/// Returns a design file after a fix's edits.
+pub(super) fn apply_fix(text: &str, edits: &[SettingEdit]) -> Result<String, String> {
+    let request = EditRequest {
+        text: text.to_owned(),
+        scenario: None,
+        sketch: None,
+        fix: edits.to_vec(),
+    };
+    apply_edits(None, &request)
 }
 
 fn apply_edits(

@@ -6,18 +6,20 @@ use kvorum_design::{
     find_equivalent, find_node_count, look_up_part, part_table, read_exact, suggest_parts,
 };
 use kvorum_design_check::{
-    CheckResult, Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE, MoveKind, NodeNames,
-    SCALE_NOTE, StoreFigure, StoreMove, check_requirement, opening_script, store_figures,
-    store_requirements,
+    CheckEffort, CheckResult, ClaimVerdict, Experiment, ExperimentRun, FIRST_KEY, FIRST_VALUE,
+    MoveKind, NodeNames, SCALE_NOTE, StoreFigure, StoreMove, StoreRequirement, VerifiedCure,
+    check_requirement, opening_script, store_figures, store_requirements,
 };
 use kvorum_estimator::Catalog;
 use serde::{Deserialize, Serialize};
 
+use super::editor::{apply_fix, parse_runnable};
 use super::file::open_text;
 use super::request::requested_effort;
-use super::{RunnableDesign, cure_edits};
+use super::{CheckObserver, RunnableDesign, cure_edits, test_store_requirement};
 use crate::design::SettingEdit;
 use crate::design::graph::with_scenario_operations;
+use crate::trial::BOX_KEY_PREFIX;
 
 /// Writes enough other keys that the nodes have files to show.
 const OTHER_KEYS: &str = "load 40 keys=1000 mix=0% size=150\n";
@@ -154,6 +156,13 @@ impl PartEdit {
     }
 }
 
+/// The instruction and the edits with which a requirement held, if the search found any.
+#[derive(Default, Serialize)]
+pub(super) struct RequirementFix {
+    fix: Option<String>,
+    edits: Vec<SettingEdit>,
+}
+
 /// What the user has typed so far in a field for a part.
 #[derive(Debug, Deserialize)]
 pub(super) struct PartSearchRequest {
@@ -217,12 +226,52 @@ pub(super) fn measure(request: &StoreRequest) -> Result<StoreFigures, String> {
 }
 
 pub(super) fn check(request: &RequirementRequest) -> Result<CheckResult, String> {
-    let requirement = store_requirements().iter().find(|it| it.id == request.name);
-    let requirement = requirement.ok_or("a store has no such requirement")?;
+    let requirement = find_requirement(&request.name)?;
     let effort = requested_effort(request.provisional);
     with_store(&request.text, &request.store, |graph, index| {
         Some(check_requirement(graph, index, requirement, &effort))
     })
+}
+
+fn find_requirement(id: &str) -> Result<&'static StoreRequirement, String> {
+    let found = store_requirements().iter().find(|it| it.id == id);
+    found.ok_or_else(|| "a store has no such requirement".to_owned())
+}
+
+/// Looks for a fix of the requirement whose ID is the request's `name`.
+pub(super) fn fix(request: &StoreRequest) -> Result<RequirementFix, String> {
+    let StoreRequest { text, store, .. } = request;
+    let (requirement, runnable) = (find_requirement(&request.name)?, parse_runnable(text)?);
+    let index = with_store(text, store, |_, index| Some(index))?;
+    let search = |design: &RunnableDesign<'_>| {
+        test_store_requirement(
+            design,
+            requirement,
+            &CheckEffort::default(),
+            CheckObserver::NONE,
+        )
+        .fix
+    };
+    let holds_after = |cure: &VerifiedCure| {
+        let own = format!("{BOX_KEY_PREFIX}{}.", runnable.graph().boxes[index].id);
+        let status = apply_fix(text, &cure.changes).and_then(|fixed| {
+            with_store(&fixed, store, |graph, index| {
+                Some(check_requirement(graph, index, requirement, &CheckEffort::default()).status)
+            })
+        });
+        cure.changes.iter().all(|it| it.key.starts_with(&own)) && status == Ok(ClaimVerdict::Holds)
+    };
+    let cure = match runnable.graph().main_store() == Some(index) {
+        true => search(&runnable),
+        // The search knows only the main store's requirements, so a fix for another store is tested again in its place.
+        false => (runnable.isolate_store(index).and_then(|it| search(&it))).filter(holds_after),
+    };
+    Ok(
+        cure.map_or_else(RequirementFix::default, |it| RequirementFix {
+            fix: Some(it.instruction),
+            edits: it.changes,
+        }),
+    )
 }
 
 pub(super) fn remove_part(request: &StoreRequest) -> Result<PartEdit, String> {
@@ -445,6 +494,8 @@ fn edit(
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::{StoreRequest, add_part};
 
     #[test]
@@ -475,6 +526,30 @@ mod tests {
             });
             let message = reply.unwrap().message;
             assert!(message.contains("N = 3, W = 1 and R = 1."), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_failed_requirement_of_any_store_gets_a_fix_with_which_it_holds() {
+        let text = "arrows = ['users -> api -> a', 'api -> b']\n[boxes]\nusers = { kind = 'client' }\napi = { kind = 'service' }\n\
+                    a = { kind = 'store', parts = [] }\nb = { kind = 'store', parts = [] }";
+        for store in ["a", "b"] {
+            let ask = |name, text: &str| {
+                crate::call(
+                    name,
+                    &json!({ "text": text, "store": store, "name": "power" }),
+                )
+                .unwrap()
+            };
+            assert_eq!(ask("check-requirement", text)["status"], "fails");
+            let found = ask("fix-requirement", text);
+            let fixed =
+                crate::call("edit", &json!({ "text": text, "fix": found["edits"] })).unwrap();
+            let after = ask("check-requirement", fixed["text"].as_str().unwrap());
+            assert!(
+                found["fix"].is_string() && after["status"] == "holds",
+                "{store}: {found}"
+            );
         }
     }
 

@@ -93,6 +93,7 @@ macro_rules! call_table {
         "edit"              Study Long Flat Served editor::edit(editor::EditRequest) -> graph_view::BoardView;
         "load"              Study Long Flat Served editor::run_load(editor::TextMessage) -> editor::LoadReply;
         "check"             Study Long Flat Served editor::check_claim(editor::ClaimRequest) -> editor::ClaimReply;
+        "overview"          Study Long Flat Served editor::sum_up(editor::OverviewRequest) -> editor::OverviewReply;
         "import"            Study Long Flat Served editor::import(editor::TextMessage) -> editor::ImportReply;
         "mermaid"           Study Long Flat Served editor::export_mermaid(editor::TextMessage) -> editor::TextMessage;
         "guess"             Study Long Flat Served editor::guess(editor::TextMessage) -> editor::KindGuess;
@@ -105,6 +106,7 @@ macro_rules! call_table {
         "remove-part"       Study Long Flat Served open_store::remove_part(open_store::StoreRequest) -> open_store::PartEdit;
         "set-store-setting" Study Long Flat Served open_store::set(open_store::StoreRequest) -> open_store::PartEdit;
         "check-requirement" Study Long Flat Served open_store::check(open_store::RequirementRequest) -> CheckResult;
+        "fix-requirement"   Study Long Flat Served open_store::fix(open_store::StoreRequest) -> open_store::RequirementFix;
         "experiment"        Study Long Flat Served open_store::experiment(open_store::ExperimentRequest) -> open_store::ExperimentReply;
         "store-figures"     Study Long Flat Served open_store::measure(open_store::StoreRequest) -> open_store::StoreFigures;
     } };
@@ -125,6 +127,7 @@ macro_rules! call_table {
         "end"         Study Long Journals Served handlers::end(requests::InterviewRequest) -> view::InterviewState<'_>;
         "design"      Study Long Journals Served handlers::submit_design(requests::SubmitRequest) -> view::InterviewState<'_>;
         "run"         Study Long Journals Served handlers::run(requests::InterviewRunRequest) -> handlers::InterviewRunReply<'_>;
+        "fixes"       Study Long Journals Served handlers::show_fixes(requests::InterviewRequest) -> view::InterviewState<'_>;
         "assess"      Study Long Journals Served handlers::assess(requests::AssessRequest) -> view::InterviewState<'_>;
         "mark"        Study Long Journals Served handlers::mark(requests::ScoresRequest) -> view::InterviewState<'_>;
         "prompt"      Study Long Journals Served handlers::exchange_prompt(requests::AssistantRequest) -> handlers::AssistantReply<'_>;

@@ -44,6 +44,13 @@ fn point(id: &str, nodes: &str) -> PuzzleRequest {
     }
 }
 
+#[test]
+fn a_hint_outlasts_the_window_and_the_puzzle_says_so() {
+    let view = play("hint-lost", "crash A, put B, day, restart A, day");
+    assert_eq!(view.status, PuzzleStatus::Open);
+    assert!(view.setup.contains("counts from the start of an outage"));
+}
+
 fn with_moves() -> impl Iterator<Item = &'static Puzzle> {
     puzzles().iter().filter(|it| !it.is_pointing())
 }

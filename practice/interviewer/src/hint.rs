@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::actions::InterviewRefusal;
 use crate::design::Design;
 use crate::phase::Phase;
 use crate::session::Session;
@@ -69,6 +70,33 @@ pub fn hints_received(session: &Session) -> Vec<GivenHint> {
         }
     }
     hints
+}
+
+impl Session {
+    /// Returns whether the latest run's fixes wait only for the candidate to ask. Their explanation comes first.
+    #[must_use]
+    pub fn can_show_fixes(&self) -> bool {
+        self.is_fixing_alone() && !self.owes_explanation() && !self.is_held_by_assistant()
+    }
+
+    /// Shows the latest run's fixes, and records that as a hint. An open question stays open.
+    ///
+    /// # Errors
+    /// Fails unless [`Session::can_show_fixes`].
+    pub fn show_fixes(&mut self, now_ms: i64) -> Result<(), InterviewRefusal> {
+        if !self.can_show_fixes() {
+            return Err(InterviewRefusal::wrong_step(
+                match self.owes_explanation() {
+                    true => {
+                        "explain the failure or skip that question first, and then ask for a fix"
+                    }
+                    false => "no fix is waiting to be shown",
+                },
+            ));
+        }
+        self.tell_with_role(now_ms, LineRole::Hint, FIXES.to_owned());
+        Ok(())
+    }
 }
 
 /// Gives the next hint for the open question, or for the design if no question is open.

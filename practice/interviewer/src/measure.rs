@@ -2,7 +2,7 @@
 
 use kvorum::base::time::Pretty;
 use kvorum_design::format_count;
-use kvorum_design_check::CheckEffort;
+use kvorum_design_check::{CheckEffort, ResultBrief, ResultOverview};
 use kvorum_estimator::{Catalog, format_quantity};
 use serde::{Deserialize, Serialize};
 
@@ -45,6 +45,9 @@ pub struct ClaimSearchRecord {
     pub hit: Option<FaultFootprint>,
     /// The changes to the design that make up the suggested fix.
     pub cure: Vec<SettingEdit>,
+    /// What a reader needs first. The journal of an earlier release has only the outcome's words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub brief: Option<ResultBrief>,
 }
 
 /// One cost of a design.
@@ -149,6 +152,30 @@ impl<'t> RecordedRun<'t> {
             .find(|search| search.claim == claim.claim)
     }
 
+    /// Sums up the run, without the fixes while those are withheld. A row's index is its position in `claims`.
+    #[must_use]
+    pub fn overview(&self) -> ResultOverview {
+        ResultOverview::new(self.claims.iter().map(|claim| {
+            let stored = self.search(claim).and_then(|it| it.brief.clone());
+            let mut brief = stored.unwrap_or_else(|| {
+                let mut result = CheckResult::new(claim.status, &claim.why);
+                result.claim.clone_from(&claim.claim);
+                ResultBrief {
+                    fix: claim.instead.clone(),
+                    ..result.brief()
+                }
+            });
+            brief.fix.take_if(|_| self.hides_cures);
+            brief
+        }))
+    }
+
+    /// Returns whether the journal has the run's briefs. The report of an interview from before those stays as it was.
+    pub(crate) fn has_briefs(&self) -> bool {
+        let mut searches = self.details.iter().flat_map(|it| &it.searches);
+        searches.any(|it| it.brief.is_some())
+    }
+
     /// Returns whether an outcome comes from the load model. Its `script` is then a file for `kvorum design`.
     #[must_use]
     pub fn is_load_model_outcome(&self, claim: &Claimed) -> bool {
@@ -174,6 +201,32 @@ pub fn runs(session: &Session) -> Vec<RecordedRun<'_>> {
 /// Returns the predictions for the run that is due.
 pub(crate) fn pending_predictions(session: &Session) -> Vec<CheckedPrediction<'_>> {
     read_runs(session).1
+}
+
+/// Returns the predictions once the candidate has made them, which is before their run has finished.
+#[must_use]
+pub fn made_predictions(session: &Session) -> Vec<CheckedPrediction<'_>> {
+    let mut events = session.transcript.events();
+    if !events.any(|it| matches!(it, Event::Predicted { .. })) {
+        return Vec::new();
+    }
+    let (runs, pending) = read_runs(session);
+    let recorded = runs.into_iter().flat_map(|it| it.predictions);
+    recorded.chain(pending).collect()
+}
+
+/// Returns what the interviewer says as soon as the candidate has made these predictions.
+#[must_use]
+pub fn respond_to_predictions(all: &[CheckedPrediction<'_>]) -> String {
+    let given = all.iter().filter(|it| it.given.is_some()).count();
+    match (given, all.iter().filter(|it| it.right).count()) {
+        (0, _) => "You made no prediction, so here's what happens.".to_owned(),
+        (1, 0) => "Your prediction is wrong.".to_owned(),
+        (1, _) => "Your prediction is right.".to_owned(),
+        (_, right) if right == given => format!("Your {given} predictions are right."),
+        (_, right) if right + 1 == given => format!("One of your {given} predictions is wrong."),
+        (_, right) => format!("{} of your {given} predictions are wrong.", given - right),
+    }
 }
 
 fn read_runs(session: &Session) -> (Vec<RecordedRun<'_>>, Vec<CheckedPrediction<'_>>) {
@@ -364,6 +417,7 @@ fn to_claim_record(finding: &CheckResult) -> Claimed {
 fn to_search_record(finding: CheckResult) -> ClaimSearchRecord {
     let example = finding.example.as_ref();
     ClaimSearchRecord {
+        brief: Some(finding.brief()),
         runs: finding.runs,
         fault: example
             .map(|example| example.fault.clone())

@@ -190,6 +190,26 @@ impl Level {
             Self::Staff => "staff",
         }
     }
+
+    /// Returns the name that the study plan has for the same level.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Junior => "Junior or mid-level",
+            Self::Senior => "Senior",
+            Self::Staff => "Staff",
+        }
+    }
+
+    /// Says in a few words what the interviewer asks at this level.
+    #[must_use]
+    pub fn about(self) -> &'static str {
+        match self {
+            Self::Junior => "the basics",
+            Self::Senior => "adds edge cases and a twist",
+            Self::Staff => "adds operations and more twists",
+        }
+    }
 }
 
 #[cfg(test)]

@@ -95,7 +95,7 @@ pub fn strong_answers(session: &Session) -> Vec<StrongAnswer> {
         question = event.question().or(question);
         if let Event::Said { .. } = event
             && let Some(question) = question.take()
-            && let Some((text, points)) = find_points(session, question)
+            && let Some((text, points)) = find_points(session, question, entry)
         {
             let ticks = ticks.iter().find(|it| it.entry == entry);
             all.push(StrongAnswer {
@@ -118,12 +118,32 @@ pub(crate) fn shown_answers(session: &Session) -> Vec<StrongAnswer> {
     }
 }
 
+/// Returns whether the candidate's latest move was an answer that got a strong one.
+pub(crate) fn ends_with_strong_answer(session: &Session) -> bool {
+    let last = session.transcript.entries.iter().rposition(|it| {
+        matches!(
+            it.event,
+            Event::Said { .. } | Event::Passed | Event::Assessed { .. }
+        )
+    });
+    shown_answers(session)
+        .iter()
+        .any(|it| Some(it.entry) == last)
+}
+
 /// A phase's model answer comes with its key points. The sentences of a shorter answer are its points.
-fn find_points(session: &Session, question: &str) -> Option<(Option<&'static str>, Vec<String>)> {
-    // The run itself has just named the cause, and skipped estimates can still be entered.
-    let current = session.transcript.current_wording(question);
-    if probe::sample_failure_explanation(current).is_some() || question == estimates::PROMPT {
+fn find_points(
+    session: &Session,
+    question: &str,
+    entry: usize,
+) -> Option<(Option<&'static str>, Vec<String>)> {
+    // Skipped estimates can still be entered.
+    if question == estimates::PROMPT {
         return None;
+    }
+    let current = session.transcript.current_wording(question);
+    if probe::sample_failure_explanation(current).is_some() {
+        return Some((None, session.explain_first_failure(entry)?));
     }
     let prompt = agenda::find_answer(session.scenario, question);
     Some(match prompt.map(|it| (it.phase, &it.text)) {

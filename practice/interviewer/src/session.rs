@@ -253,7 +253,7 @@ impl Session {
     }
 
     /// The candidate explains only the first run that fails.
-    fn owes_explanation(&self) -> bool {
+    pub(crate) fn owes_explanation(&self) -> bool {
         let runs = self.transcript.claim_outcomes_by_run().into_iter();
         let failed = runs.filter(|claims| claims.iter().any(Claimed::is_refuted));
         let last = self.transcript.events().rev().find(|event| {

@@ -166,7 +166,7 @@ export const showReport = (first, signal) => {
     );
   };
 
-  const { store } = opened.outline;
+  const { result, store } = opened.outline;
   const drawing = first.design ?? drafts.get("board");
   const board = div("iv-store");
   const storeTitle = store?.title ?? (first.design ? "Your design" : "Your whiteboard, which you didn't submit");
@@ -195,7 +195,7 @@ export const showReport = (first, signal) => {
   const refusal = element("div");
   const again = first.drill ? replay : undefined;
   const repeat = parts.guarded(refusal, () =>
-    begin({ scenario: first.scenario, level: first.level, phase: replay.id }),
+    begin({ scenario: first.scenario, level: first.level.id, phase: replay.id }),
   );
   const download = () => {
     if (interview.step.kind === "over")
@@ -205,7 +205,7 @@ export const showReport = (first, signal) => {
   const hasAnswers = first.phase !== null;
   const about = [
     "Interview report",
-    sentence(first.level),
+    first.level.title,
     first.length,
     first.practice && !first.drill && "Practice mode",
     opened.ended_early && "Ended early",
@@ -217,11 +217,12 @@ export const showReport = (first, signal) => {
       element("p", { className: "iv-back" }, link("All interviews", "interview.html")),
       element("h1", { tabIndex: -1 }, first.title),
       aside(about.filter(Boolean).join(" · ")),
+      result ? div("iv-last-run", heading(result.title), paragraph(result.summary), itemList(result.items)) : "",
+      runCount > 0 ? runs : "",
       drawing
         ? div("iv-facts", heading(storeTitle), paragraph(store?.summary ?? ""), board, itemList(store?.items ?? []))
         : "",
       overview,
-      runCount > 0 ? runs : "",
       scores,
       message,
       hasAnswers ? assistant : "",

@@ -1,6 +1,6 @@
-// The results of one run: each claim, played on the drawing that was tested, and then the predictions and the costs.
+// The results of one run: its headline, the failures by their fix, the drawing that plays a run, and one line for each pass.
 
-import { button, element, refused } from "../../core/elements.js";
+import { button, div, element, listItems, refused } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 import { mountWhiteboard } from "./board.js";
 import { claimOutcome, nameNodes, outcomeItem, outcomeMark, runsOf } from "./talk.js";
@@ -19,20 +19,54 @@ const tableSection = (title, headings, rows) => {
   return rows.length > 0 ? [element("h3", {}, title), table] : [];
 };
 
-/** @param {HTMLElement[]} items @param {string | null} ariaLabel */
-const outcomeList = (items, ariaLabel = null) =>
-  element("ul", { className: "iv-outcomes is-roomy", ariaLabel }, ...items);
+/** @param {HTMLElement[]} items */
+export const outcomeList = (items) => (items.length > 0 ? element("ul", { className: "iv-outcomes" }, ...items) : "");
 
-/** @param {CheckedPrediction} prediction */
-const predictionItem = ({ question, options, given, actual, right, why }) => {
-  const yours = given === null ? "You didn't answer." : `You predicted "${options[given]}".`;
-  return outcomeItem(
-    outcomeMark(right, right ? "Right" : given === null ? "Blank" : "Wrong"),
-    question,
-    element("p", {}, `${yours} The result was "${options[actual]}".`),
-    aside(why),
-  );
-};
+/** @param {ShownClaim} claim */
+const titleOf = ({ claim, required }) => sentence(claim) + (required ? "" : " (your own claim)");
+
+/**
+ * Lists a run's failures, with the worst first and each fix above those that it removes.
+ * @param {InterviewRun} run @param {(claim: InterviewClaim) => Children} detailsOf
+ * @param {{ onAsk?(): unknown, onApply?(edits: SettingEdit[]): unknown }} actions
+ */
+export const failureGroups = ({ overview, claims, hides_fixes }, detailsOf, { onAsk, onApply }) =>
+  overview.failures.map(({ fix, rows }) => {
+    /** @param {string} text @param {string} claim @param {() => unknown} act */
+    const link = (text, claim, act) => button(text, act, { className: "iv-link", ariaLabel: `${text}: ${claim}` });
+    const edits = claims[rows[0].index].cure_edits ?? [];
+    const apply = onApply && edits.length > 0 ? link("Apply this fix", rows[0].claim, () => onApply(edits)) : "";
+    const items = rows.map(({ index, claim, text, cause }) => {
+      const item = outcomeItem(
+        claimOutcome(claims[index]),
+        titleOf(claims[index]),
+        element("p", {}, nameNodes(`${text} ${cause ?? ""}`, claims[index].store_steps)),
+        fix || hides_fixes ? "" : aside("Kvorum found no fix among the few changes that it tries."),
+        div("iv-tools", hides_fixes && onAsk ? link("Show a fix", claim, onAsk) : "", ...detailsOf(claims[index])),
+      );
+      return Object.assign(item, { className: "iv-claim is-fails" });
+    });
+    const cure = fix ? element("p", { className: "iv-cure" }, element("b", {}, "A fix: "), `${fix} `, apply) : "";
+    return div("iv-failures", cure, outcomeList(items));
+  });
+
+/** Lists the checks that weren't tested. Those with the same reason share it. @param {InterviewRun} run */
+export const untestedItems = ({ overview: { untested }, claims, unclaimed }) => [
+  ...untested.map(({ index, text }, at) =>
+    outcomeItem(
+      claimOutcome(claims[index]),
+      titleOf(claims[index]),
+      text === untested[at + 1]?.text ? "" : aside(text),
+    ),
+  ),
+  ...unclaimed.map((it) =>
+    outcomeItem(
+      outcomeMark(false, "Missing"),
+      sentence(it),
+      aside("The problem requires this guarantee, but your design doesn't claim it."),
+    ),
+  ),
+];
 
 /**
  * Shows a design on a read-only whiteboard.
@@ -48,20 +82,15 @@ export const showDrawing = async (parent, scenario, text, signal) => {
   }
 };
 
-/** @param {HTMLElement} parent @param {AbortSignal} signal */
-export const createResults = (parent, signal) => {
+/** @param {HTMLElement} parent @param {AbortSignal} signal @param {() => unknown} [askForFixes] */
+export const createResults = (parent, signal, askForFixes) => {
   const [title, stage, details] = [element("h2", { tabIndex: -1 }), element("div"), element("div")];
   const scale = aside(
     "The simulator scales a large cluster down, so a run may show fewer nodes than your design has. " +
       "A request counts as served if its retry succeeds after the cluster has reacted to a fault.",
   );
-  const unmet = element("div", {
-    className: "iv-failed-checks",
-    role: "group",
-    ariaLabel: "Checks that didn't hold",
-  });
-  const passed = element("p");
-  parent.append(title, unmet, stage, passed, scale, details);
+  const [failures, passed] = [element("div"), element("p")];
+  parent.append(title, failures, stage, passed, details, scale);
   /** @type {{ design: string, board: Promise<Whiteboard | undefined>, drawn: AbortController } | undefined} */
   let mounted;
   let shown = "";
@@ -75,9 +104,9 @@ export const createResults = (parent, signal) => {
     return (await mounted?.board)?.play({ ...claim, held, why: "", steps: claim.store_steps ?? claim.steps });
   };
 
-  /** Returns the control that shows a claim's run. @param {ShownClaim} claim @param {string} text @param {string} className */
-  const player = (claim, text, className) => {
-    const ariaLabel = `${text}: ${claim.claim}`;
+  /** Returns the control that shows a claim's run. @param {ShownClaim} claim @param {string} text */
+  const player = (claim, text) => {
+    const [className, ariaLabel] = ["iv-link", `${text}: ${claim.claim}`];
     if (!claim.script && !claim.steps) return "";
     if (!claim.load) return button(text, () => play(claim), { className, ariaLabel });
     const href = `whiteboard.html#${new URLSearchParams({ file: claim.script })}`;
@@ -85,50 +114,40 @@ export const createResults = (parent, signal) => {
   };
 
   /** @param {ShownClaim} claim */
-  const requirementRow = (claim) => [
-    claim.limits
-      ? element("span", {}, sentence(claim.claim), element("br"), aside(claim.limits))
-      : sentence(claim.claim),
-    claimOutcome(claim),
-    player(claim, claim.load ? "Open" : "Play", "iv-link"),
-  ];
-
-  /** @param {ShownClaim} claim */
-  const claimItem = (claim) => {
-    const { required, runs, why, script, instead, cure_hidden } = claim;
-    const facts = [required ? "Required" : "", runs === null ? "" : `${counted(runs, "run")} tried`].filter(Boolean);
-    const playVerb = claim.status === "fails" ? "Play the counterexample" : "Play a passing run";
-    const item = outcomeItem(
-      claimOutcome(claim),
-      sentence(claim.claim),
-      aside(facts.join(" · ")),
-      element("p", {}, nameNodes(why, claim.store_steps)),
-      instead ? element("p", { className: "iv-cure" }, element("b", {}, "A fix: "), instead) : "",
-      cure_hidden
-        ? aside("Explain this failure and try your own fix first. You can ask for one while you revise.")
-        : "",
-      player(claim, claim.load ? "Open the load run" : playVerb, "kv-button plain"),
-      claim.steps ? fold("Steps", element("ol", {}, ...claim.steps.map((it) => element("li", {}, it.caption)))) : "",
-      script && !claim.load && !claim.steps ? fold("Simulator script", element("pre", {}, script.trimEnd())) : "",
+  const failureTools = (claim) => {
+    const { runs, why, script, steps, load } = claim;
+    const record = fold(
+      "Details",
+      steps ? element("ol", {}, ...listItems(steps.map((it) => it.caption))) : "",
+      element("p", {}, why),
+      runs === null ? "" : aside(`${counted(runs, "run")} tried`),
+      script && !load && !steps ? element("pre", {}, script.trimEnd()) : "",
     );
-    return Object.assign(item, { className: `iv-claim is-${claim.status}` });
+    return [player(claim, load ? "Open the load run" : "Play the counterexample"), record];
   };
 
-  /** Plays a check's counterexample, or else goes to its explanation. @param {ShownClaim} claim @param {HTMLElement} item */
-  const unmetChip = (claim, item) => {
-    const hasFailed = claim.status === "fails";
-    const show = () => (hasFailed && !claim.load ? play(claim) : item.scrollIntoView({ block: "nearest" }));
-    const text = `${hasFailed ? "Fails" : "Not tested"}: ${claim.claim}`;
-    return button(text, show, { className: `iv-chip${hasFailed ? " is-bad" : ""}` });
+  /** @param {ShownClaim} claim */
+  const passItem = (claim) => {
+    const limits = claim.limits ? element("small", {}, claim.limits) : "";
+    const text = element("div", {}, titleOf(claim), limits);
+    return element(
+      "li",
+      { className: "iv-pass" },
+      claimOutcome(claim),
+      text,
+      player(claim, claim.load ? "Open" : "Play"),
+    );
   };
 
   return {
     title,
     play,
     stop: async () => (await mounted?.board)?.stop(),
+    /** @param {InterviewState} interview @param {number} at @param {InterviewRun} [provisional] */
     show(interview, at, provisional) {
       const run = runsOf(interview)[at] ?? provisional;
-      const key = JSON.stringify([at, run]);
+      const onAsk = interview.offers_fixes && run !== provisional ? askForFixes : undefined;
+      const key = JSON.stringify([at, run, !!onAsk]);
       if (key === shown) return;
       shown = key;
       passed.textContent = "";
@@ -144,31 +163,22 @@ export const createResults = (parent, signal) => {
         };
       }
       mounted.board.then((board) => board?.showRate(run.peak_rate ?? interview.peak_rate));
-      const { claims, unclaimed, changes, predictions, costs } =
-        /** @type {Omit<InterviewRun, "claims"> & { claims: ShownClaim[] }} */ (run);
-      const held = claims.filter(({ status }) => status === "holds").length;
-      const tally = claims.some(({ status }) => status === "provisional")
-        ? "results so far"
-        : `${held} of ${counted(claims.length, "check")} held`;
-      title.textContent = `Run ${at + 1}: ${tally}`;
-      const advice = "The problem requires this guarantee, but your design doesn't claim it.";
-      const missing = unclaimed.map((it) => outcomeItem(outcomeMark(false, "Missing"), sentence(it), aside(advice)));
-      const required = claims.filter((claim) => claim.required);
-      const listed = claims.filter((claim) => claim.claimed || !isPassing(claim));
+      const { overview, changes, costs, hides_fixes } = run;
+      const claims = /** @type {ShownClaim[]} */ (run.claims);
+      // A short search can refute a claim, but its passes are only provisional.
+      const soFar = `Results so far. ${overview.status === "fails" ? overview.headline : ""}`;
+      title.textContent = `Run ${at + 1} · ${claims.some((it) => it.status === "provisional") ? soFar : overview.headline}`;
       const changeRows = changes.map((it) => [sentence(it.what), changeValue(it.before), changeValue(it.after)]);
       const costRows = costs.map(({ what, value }) => [sentence(what), value]);
-      const predicted = [
-        element("h3", {}, "Your predictions"),
-        aside("A prediction covers only the faults that it names. A check can still fail under others."),
-        outcomeList(predictions.map(predictionItem)),
-      ];
-      const items = listed.map(claimItem);
-      unmet.replaceChildren(...listed.flatMap((claim, at) => (isPassing(claim) ? [] : unmetChip(claim, items[at]))));
+      const isWaiting = hides_fixes && !onAsk && overview.status === "fails" && askForFixes;
+      failures.replaceChildren(
+        isWaiting ? aside("Explain the first failure, or skip that question. Then you can ask for a fix.") : "",
+        ...failureGroups(run, failureTools, { onAsk }),
+        outcomeList(untestedItems(run)),
+      );
       details.replaceChildren(
-        outcomeList([...items, ...missing], "Claims"),
-        ...tableSection("Requirements", ["Requirement", "Result", "Run"], required.map(requirementRow)),
+        outcomeList(overview.passes.map((it) => passItem(claims[it.index]))),
         ...tableSection("Changes since the last run", ["Claim or cost", "Before", "After"], changeRows),
-        ...(predictions.length > 0 ? predicted : []),
         ...tableSection("What this design costs", ["Cost", "Value"], costRows),
         costs.length > 0
           ? aside("Each latency is for one request to an idle, healthy cluster, without the client's own round trip.")

@@ -34,7 +34,7 @@ const turnOf = ({ phase, step, design }) =>
   ]);
 /** @param {InterviewState} interview @param {number} from The first line to include. */
 const spoken = ({ said, step }, from) => [
-  ...said.slice(from).flatMap((line) => (line?.who === "interviewer" ? line.text : [])),
+  ...said.slice(from).flatMap((line) => (line?.who === "interviewer" || line?.who === "predictions" ? line.text : [])),
   ...(step.kind !== "ask" && "say" in step ? [step.say] : []),
 ];
 
@@ -172,8 +172,21 @@ export const showRoom = (first, signal) => {
   const hasModel = () => !!hooks.beforeAssessment && !!hooks.isActive?.();
   // A full interview goes straight to its report, which has the whole self-assessment.
   const isAssessedInReport = !first.drill;
+  // The report would replace the last strong answer, so it waits until the candidate has ticked their points.
+  let wantsReport = false;
+  const awaitsReport = () => {
+    const { step } = room.interview;
+    return isAssessedInReport && !wantsReport && step.kind === "mark" && step.awaits_ticks;
+  };
+  /** @returns {InterviewTask} */
+  const lastTask = () => ({
+    title: "That was the last question",
+    body: [element("p", {}, "The clock has stopped. Tick the points that you made in your last answer.")],
+    actions: [parts.action("See the report", () => room.act(async () => (wantsReport = true)), true)],
+  });
   const hookedReview = () => {
     const { step } = room.interview;
+    if (awaitsReport()) return undefined;
     const isDue =
       step.kind === "mark" && (isAssessedInReport || hasModel()) && !offered.has(step.review?.dimension ?? "");
     return isDue ? step.review : undefined;
@@ -269,6 +282,7 @@ export const showRoom = (first, signal) => {
       [answerView.hidden, answerTab.ariaPressed] = [view !== "answer", `${view === "answer"}`];
     },
     play: (claim) => results.play(claim),
+    askForFixes: () => room.act(() => room.call("fixes")),
   };
 
   // The search's news takes its turn, like a refresh.
@@ -388,7 +402,7 @@ export const showRoom = (first, signal) => {
     "iv-title",
     element("h1", {}, first.title),
     parts.aside(
-      `${parts.sentence(first.level)} · ${first.length}${first.practice && !first.drill ? " · Practice mode" : ""} · `,
+      `${first.level.title} · ${first.length}${first.practice && !first.drill ? " · Practice mode" : ""} · `,
       saved,
     ),
   );
@@ -414,7 +428,7 @@ export const showRoom = (first, signal) => {
   root.replaceChildren(layout, dialog);
   // On a phone, the lines that have been read make way for the drawing, until there is a new one.
   const board = createBoard(boardPlace, room, () => conversation.classList.add("is-read"));
-  const results = createResults(resultsView, signal);
+  const results = createResults(resultsView, signal, room.askForFixes);
   room.showView("board");
 
   /** @type {InterviewTask | undefined} */
@@ -426,7 +440,9 @@ export const showRoom = (first, signal) => {
   const drawTask = () => {
     taskShown.abort();
     taskShown = new AbortController();
-    task = hookedReview() ? { title: "This phase is over", body: [], actions: [] } : taskOf(room, taskShown.signal);
+    if (awaitsReport()) task = lastTask();
+    else if (hookedReview()) task = { title: "This phase is over", body: [], actions: [] };
+    else task = taskOf(room, taskShown.signal);
     taskBox.hidden = actions.hidden = !task;
     // A design's instructions go in the conversation, which leaves the whole workspace to the whiteboard.
     const isDrawing = ["design", "mend"].includes(room.interview.step.kind);
@@ -448,7 +464,9 @@ export const showRoom = (first, signal) => {
     actions.replaceChildren(feedback.box, parts.row(...task.actions));
     heading.focus({ preventScroll: true });
     if (isDrawing) talk.showNewest();
-    (isDrawing ? layout : heading).scrollIntoView({ block: isDrawing ? "end" : "start" });
+    (isDrawing ? layout : awaitsReport() ? conversation : heading).scrollIntoView({
+      block: isDrawing ? "end" : "start",
+    });
   };
 
   const draw = () => {
@@ -487,21 +505,18 @@ export const showRoom = (first, signal) => {
     // The task stays on screen while a language model replies to a question about it.
     if (step.kind === "wait" && task) return;
     const awaitsRun = wasSearching && step.kind === "run";
-    const hidesFix =
-      step.kind === "mend" &&
-      runsOf(interview)
-        .at(-1)
-        ?.claims.some((it) => it.cure_hidden);
+    const hidesFix = step.kind === "mend" && interview.offers_fixes;
     const nextTurn = [turnOf(interview), !!hookedReview(), awaitsRun, hidesFix].join();
     const isNew = nextTurn !== turn;
+    const isSameRevision = step.kind === "mend" && turn.startsWith(turnOf(interview));
     if (isNew || said.length > lineCount) {
       conversation.classList.remove("is-read");
       voice.speak(spoken(interview, lineCount));
     }
     [turn, lineCount] = [nextTurn, said.length];
     if (!isNew) return;
-    // A run that has just failed stays in view, although the candidate can already revise the design.
-    const showsFailure = hasNewRun && step.kind === "mend" && !step.twist;
+    // A run that has just failed, or whose fix has just appeared, stays in view, although the candidate can revise the design.
+    const showsFailure = isSameRevision || (hasNewRun && step.kind === "mend" && !step.twist);
     if (["design", "run", "mend"].includes(step.kind) && !awaitsRun && !showsFailure) room.showView("board");
     drawTask();
   };

@@ -7,7 +7,8 @@ import { runsOf } from "./talk.js";
 /** @param {InterviewRun | undefined} run */
 const searchedClaims = (run) => run?.claims.filter(({ load }) => !load) ?? [];
 /** @param {InterviewRun | undefined} run */
-const firstFailure = (run) => searchedClaims(run).find(({ status }) => status === "fails");
+const firstFailure = (run) =>
+  run?.overview.failures.flatMap(({ rows }) => rows.map((it) => run.claims[it.index])).find(({ load }) => !load);
 
 /**
  * `showRun` shows results that aren't recorded yet. Without a run, it withdraws them.

@@ -31,7 +31,7 @@ const pastItem = ({
   const open = link(finished ? "Open report" : "Continue", `?id=${encodeURIComponent(id)}`, "kv-button plain");
   open.ariaLabel = `${open.textContent}: ${title}, ${date}`;
   const position = finished ? undefined : draftsOf(id).get("position");
-  const facts = [sentence(level), length, date, id, ...(legacy ? ["Scored by keywords, in an earlier version"] : [])];
+  const facts = [level.title, length, date, id, ...(legacy ? ["Scored by keywords, in an earlier version"] : [])];
   const status = element(
     "p",
     { className: "iv-status" },
@@ -72,7 +72,7 @@ export const showStart = (lobby) => {
     "Level",
     ["level"],
     "senior",
-    lobby.levels.map((name) => [name, sentence(name)]),
+    lobby.levels.map(({ id, title, about }) => [id, `${title}: ${about}`]),
   );
   const length = choice("Length", ["phase", "minutes"], "45", [
     ["45", "45-minute interview"],

@@ -39,6 +39,16 @@ const estimateItem = ({ label, given, expected, right, working }) =>
     element("small", {}, working),
   );
 
+/** @param {CheckedPrediction} prediction */
+const predictionItem = ({ question, options, given, actual, right, why }) => {
+  const yours = given === null || right ? "" : `You said "${options[given]}", but `;
+  return outcomeItem(
+    outcomeMark(right, right ? "Right" : given === null ? "Blank" : "Wrong"),
+    parts.sentence(`${yours}the answer is "${options[actual]}".`),
+    parts.fold("Why", element("p", {}, question), element("p", {}, why)),
+  );
+};
+
 /** @param {string} className @param {string} speaker @param {Children} children */
 const bubble = (className, speaker, ...children) =>
   div(`iv-line ${className}`, div("iv-speaker", speaker), ...children);
@@ -94,15 +104,15 @@ export const linesOf = (interview, showRun, watch, from = 0, tick = undefined) =
       const list = element("ul", { className: "iv-outcomes" }, ...line.estimates.map(estimateItem));
       return bubble("checked", "Your estimates, checked", list);
     }
+    if (line.who === "predictions") {
+      const list = element("ul", { className: "iv-outcomes" }, ...line.predictions.map(predictionItem));
+      const isWrong = line.predictions.some((it) => it.given !== null && !it.right);
+      const className = `checked is-prediction${isWrong ? " is-wrong" : ""}`;
+      return bubble(className, "Interviewer", element("p", {}, line.text), list);
+    }
     const at = runs.indexOf(line);
-    const items = line.claims.map((claim) => element("li", {}, claimOutcome(claim), parts.sentence(claim.claim)));
     const open = button(`Show run ${at + 1}`, () => showRun(at), { className: "iv-link" });
-    return bubble(
-      "checked",
-      `Run ${at + 1} in the simulator`,
-      element("ul", { className: "iv-outcomes" }, ...items),
-      open,
-    );
+    return bubble("checked", `Run ${at + 1} in the simulator`, element("p", {}, line.overview.headline), open);
   };
   return interview.said
     .slice(from)
@@ -159,7 +169,7 @@ export const createTalk = (interview, showRun, watch, tick) => {
     let first = box.lastElementChild ?? box;
     if (first.matches(".iv-board-question")) first = first.previousElementSibling ?? first;
     if (first.previousElementSibling?.matches(".is-result")) first = first.previousElementSibling;
-    // So must a strong answer, until the candidate has moved past it.
+    // So must a strong answer or a wrong prediction, until the candidate has moved past it.
     if (unread) first = unread;
     // A drill can open with a drawing, and the candidate has to know the problem first.
     if (!isAsked && first.matches(".iv-task") && !box.querySelector(".you, .checked")) first = brief;
@@ -168,7 +178,7 @@ export const createTalk = (interview, showRun, watch, tick) => {
     showCue();
   };
   new ResizeObserver(showNewest).observe(box);
-  let [count, design] = [0, interview.design];
+  let [count, design, offeredFixes] = [0, interview.design, false];
   return {
     box,
     cue,
@@ -179,9 +189,11 @@ export const createTalk = (interview, showRun, watch, tick) => {
       box.append(...added);
       if (added.length > 0 && next.step.kind === "ask" && next.step.board) box.append(choices);
       // A reload shows the open question, and the candidate's next move ends the wait.
-      if (added.some((it) => it.matches(".you, .checked")) || next.design !== design) unread = undefined;
-      if (count > 0) unread = added.find((it) => it.matches(".is-strong")) ?? unread;
-      [count, design] = [next.said.length, next.design];
+      const moves = unread?.matches(".is-wrong") ? ".you" : ".you, .checked";
+      const hasMoved = next.design !== design || (offeredFixes && !next.offers_fixes);
+      if (hasMoved || added.some((it) => it.matches(moves))) unread = undefined;
+      if (count > 0) unread = added.find((it) => it.matches(".is-strong, .is-wrong")) ?? unread;
+      [count, design, offeredFixes] = [next.said.length, next.design, next.offers_fixes];
       if (added.length > 0) showNewest();
     },
   };

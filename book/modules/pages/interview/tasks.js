@@ -1,10 +1,11 @@
 // The steps that need more than a typed answer: the estimates, the design, the predictions and the self-assessment.
 
-import { button, div, element, fold, listItems } from "../../core/elements.js";
+import { div, element, fold, listItems } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
 import { createRadios } from "./choices.js";
+import { failureGroups, outcomeList, untestedItems } from "./results.js";
 import { createReview, scoreCard } from "./review.js";
-import { claimOutcome, outcomeItem, outcomeMark, runsOf } from "./talk.js";
+import { runsOf } from "./talk.js";
 
 const { counted, sentence } = parts;
 
@@ -71,32 +72,20 @@ const estimate = (room, { given, fields }, signal) => {
 const requirements = (required) =>
   fold(`What I'll check (${required.length})`, element("ul", {}, ...listItems(required.map(sentence))));
 
-/** @param {InterviewRoom} room @param {InterviewClaim} claim */
-const failure = (room, claim) => {
-  const edits = claim.cure_edits ?? [];
-  const apply = async () => {
+/** @param {InterviewRoom} room @param {string} say @param {string[]} required @param {boolean} [isTwist] @returns {InterviewTask} */
+const mend = (room, say, required, isTwist) => {
+  /** @param {SettingEdit[]} edits */
+  const apply = async (edits) => {
     room.showView("board");
     await room.board.applyCure(edits);
     room.notice("The fix is on the whiteboard. Check it, and then run the design again.");
   };
-  const fix = button("Apply this fix", () => room.act(apply), {
-    className: "iv-link",
-    ariaLabel: `Apply this fix: ${claim.claim}`,
-  });
-  const hasNoFix = claim.status === "fails" && !claim.cure_hidden;
-  const cure =
-    claim.instead ?? (hasNoFix ? `${claim.why} Kvorum found no fix among the few changes that it tries.` : claim.why);
-  const details = [element("div", {}, cure), edits.length > 0 ? fix : ""];
-  return outcomeItem(claimOutcome(claim), sentence(claim.claim), ...details);
-};
-
-/** @param {InterviewRoom} room @param {string} say @param {string[]} required @param {boolean} [isTwist] @returns {InterviewTask} */
-const mend = (room, say, required, isTwist) => {
-  const { claims = [], unclaimed = [] } = runsOf(room.interview).at(-1) ?? {};
-  const items = [
-    ...claims.filter(({ status }) => status !== "holds").map((claim) => failure(room, claim)),
-    ...unclaimed.map((claim) => element("li", {}, outcomeMark(false, "Missing"), element("b", {}, sentence(claim)))),
-  ];
+  const actions = {
+    onAsk: room.interview.offers_fixes ? room.askForFixes : undefined,
+    onApply: (/** @type {SettingEdit[]} */ edits) => room.act(() => apply(edits)),
+  };
+  const run = runsOf(room.interview).at(-1);
+  const unmet = run ? [...failureGroups(run, () => [], actions), outcomeList(untestedItems(run))].filter(Boolean) : [];
   const again = async () => {
     if (!(await room.board.isChanged())) throw new Error("The design hasn't changed. Edit it, or keep it as it is.");
     await submit(room.board.submit());
@@ -106,17 +95,14 @@ const mend = (room, say, required, isTwist) => {
     await sent;
     if (room.interview.step.kind === "run") await room.search.start({});
   };
-  const askForFix = () => room.act(() => room.call("ask", { text: "Can I have a hint?" }));
-  const help = claims.some((it) => it.cure_hidden) ? button("Show a fix", askForFix, { className: "iv-link" }) : "";
   return {
     title: isTwist ? "Meet the new requirement" : "Revise your design",
     body: [
       element("p", {}, say),
-      help,
-      isTwist && items.length > 0
+      isTwist && unmet.length > 0
         ? element("p", {}, "Before this change, your design already failed these checks:")
         : "",
-      element("ul", { className: "iv-outcomes" }, ...items),
+      ...unmet,
       requirements(required),
     ],
     actions: [

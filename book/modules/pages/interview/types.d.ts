@@ -69,6 +69,7 @@ interface InterviewRoom extends InterviewContext {
   act(work: () => Promise<unknown>, ifMovedOn?: () => Promise<unknown>): Promise<void>;
   speak(call: "say" | "ask", text: string, onRecorded: () => void): Promise<void>;
   fail(error: Error): void;
+  askForFixes(): Promise<void>;
   showView(view: "board" | "results" | "answer"): void;
   play(claim: ShownClaim): Promise<void>;
 }

@@ -11,6 +11,9 @@ export function createChecks(store, { selected, onUpdate, onError }) {
   const nothing = () => ({ results: new Map(), figures: [] });
   let [now, before, running, isRunning] = [nothing(), nothing(), new AbortController(), false];
 
+  /** The searches for fixes that the user has asked for since the last edit. @type {Map<string, Promise<BoardRemedy>>} */
+  const fixes = new Map();
+
   /** @param {string} text @param {string[]} ids @param {StoreFindings} found @param {AbortSignal} signal */
   const work = async (text, ids, found, signal) => {
     /** @param {string} name @param {boolean} provisional @param {AbortSignal} [stop] */
@@ -46,9 +49,18 @@ export function createChecks(store, { selected, onUpdate, onError }) {
     /** The latest findings from before the last edit. */
     before: () => before,
     isRunning: () => isRunning,
+    /** The search has its own lane, so that it doesn't wait for the checks. @param {string} text @param {string} name */
+    findFix(text, name) {
+      const search =
+        fixes.get(name) ?? call("board/fix-requirement", { text, store, name }, running.signal, { lane: 1 });
+      fixes.set(name, search);
+      search.catch(() => fixes.get(name) === search && fixes.delete(name));
+      return search;
+    },
     /** Stops the work, and sets its findings aside. */
     stop() {
       running.abort();
+      fixes.clear();
       const figures = now.figures.length > 0 ? now.figures : before.figures;
       before = { results: new Map([...before.results, ...now.results]), figures };
       [now, isRunning] = [nothing(), false];

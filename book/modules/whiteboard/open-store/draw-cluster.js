@@ -13,6 +13,9 @@ import { ALL_PARTS, CHIP_PITCH_PIXELS, drawChips, label, tintOf } from "./marks.
 const FOOTED_SEAT_PIXELS_MIN = 50;
 const PLACE_TITLES = { ring: "Placing the keys", request: "On each request", replicas: "Between the nodes" };
 
+/** The height of a place's title, and the least and the most width of the list beside a narrow picture. */
+const [TITLE_PIXELS, SIDE_PIXELS_MIN, SIDE_PIXELS_MAX] = [20, 360, 480];
+
 /** Says what a node has of the key that the picture follows. @param {StoreDrawing} drawing @param {NodeLook} look */
 export const holdingOf = ({ recording }, { value }) => value && `${recording.keyName} = ${value}`;
 
@@ -73,18 +76,28 @@ function drawZone({ title, titleY, area }) {
   ];
 }
 
+/**
+ * Lists the parts of each place below its title, and returns them with the list's lower edge.
+ * @param {StoreDrawing} drawing @param {Record<string, string>} titles @param {BoardPoint} corner @param {number} width
+ */
+function drawPlaces(drawing, titles, { x, y }, width) {
+  const chips = Object.entries(titles).flatMap(([place, title]) => {
+    const parts = drawing.parts.filter((it) => it.place === place);
+    if (parts.length === 0) return [];
+    const row = drawChips(drawing, parts, { x, y }, width);
+    const heading = label(title, x + 4, y - 6, "os-note is-start");
+    y += row.height + TITLE_PIXELS;
+    return [heading, ...row.chips];
+  });
+  return { chips, bottom: y - TITLE_PIXELS };
+}
+
 /** Lists the parts of a store with leaders to the left of its cluster. @param {StoreDrawing} drawing */
 function drawPartList(drawing) {
   const { left, client, zones, kind } = drawing.plan;
   const at = (/** @type {string} */ place) => drawing.parts.filter((it) => it.place === place);
   const corner = { x: left + 18, y: kind === "slots" ? 128 : 104 };
-  const lists = Object.entries(PLACE_TITLES).flatMap(([place, title]) => {
-    if (at(place).length === 0) return [];
-    const { chips, height } = drawChips(drawing, at(place), corner, zones[0].area.x - corner.x - 6);
-    const heading = label(title, corner.x + 4, corner.y - 6, "os-note is-start");
-    corner.y += height + 20;
-    return [heading, ...chips];
-  });
+  const lists = drawPlaces(drawing, PLACE_TITLES, corner, zones[0].area.x - corner.x - 6).chips;
   return [...drawChips(drawing, at("client"), { x: client.x, y: client.y + client.height + 8 }).chips, ...lists];
 }
 
@@ -125,9 +138,15 @@ function drawParts(drawing) {
   ];
 }
 
-/** Lists as many parts as fit below a narrow picture's cluster, and returns them with the picture's size. @param {StoreDrawing} drawing */
+/** Lists all parts beside a narrow picture's cluster, or else as many as fit below it, and returns them with the picture's size. @param {StoreDrawing} drawing */
 function drawNarrowParts(drawing) {
-  const { plan, parts, marks, spareHeight } = drawing;
+  const { plan, parts, marks, spareHeight, spareWidth } = drawing;
+  if (plan.isNarrow && !plan.isAlone && spareWidth >= SIDE_PIXELS_MIN) {
+    const width = Math.min(SIDE_PIXELS_MAX, spareWidth);
+    const titles = { client: "At the client", ...PLACE_TITLES, node: "Inside each node" };
+    const { chips, bottom } = drawPlaces(drawing, titles, { x: plan.width + 20, y: TITLE_PIXELS }, width - 24);
+    return { chips, width: plan.width + width, height: Math.max(plan.height, bottom) };
+  }
   const outer = parts
     .filter((it) => plan.isNarrow && it.place !== "node")
     // The marked parts come first, and then the cluster's own, from the latest lesson back.

@@ -49,7 +49,7 @@ export function createStorePicture(name, options) {
     const isStacked = plan.isAlone || isStill;
     if (plan.isNarrow && !isStacked && !showsNode) {
       if (sight.nodes.length >= (shown?.store.nodes ?? 0) || !options.showsScale) return cluster;
-      const scale = label(describeSize(sight.nodes.length), cluster.width / 2, 12, "os-note");
+      const scale = label(describeSize(sight.nodes.length), plan.width / 2, 12, "os-note");
       const shapes = [scale, drawn("g", { transform: `translate(0 ${SCALE_LINE_PIXELS})` }, ...cluster.shapes)];
       return { ...cluster, shapes, height: cluster.height + SCALE_LINE_PIXELS };
     }
@@ -100,7 +100,11 @@ export function createStorePicture(name, options) {
       parts: parts.filter((it) => plan.kind !== "slots" || !RING_PARTS.includes(it.name)),
       designSettings: store.settings,
       marks,
-      spareHeight: isStill || plan.isAlone ? Infinity : box.clientHeight / SCALE_MIN - plan.height,
+      spareHeight:
+        isStill || plan.isAlone
+          ? Infinity
+          : box.clientHeight / SCALE_MIN - plan.height - (options.showsScale ? SCALE_LINE_PIXELS + PADDING_PIXELS : 0),
+      spareWidth: options.showsScale ? (box.clientWidth - 2 * PADDING_PIXELS) / SCALE_MIN - plan.width : 0,
       isPartitioned: store.is_partitioned,
       chosen,
       nameOf,

@@ -8,8 +8,11 @@ import { STATUSES } from "../runs.js";
 const FORK = ["fresh", "writable"];
 const ICONS = { passed: "good", provisional: "good", failed: "bad", unknown: "box", pending: "" };
 
-/** @param {ReturnType<typeof import("./checks.js").createChecks>} checks @param {(id: string) => void} onSelect */
-export function createRequirementList(checks, onSelect) {
+/**
+ * @param {ReturnType<typeof import("./checks.js").createChecks>} checks @param {(id: string) => void} onSelect
+ * @param {(id: string) => HTMLElement | undefined} fixFor Returns the fold with a failed requirement's fix.
+ */
+export function createRequirementList(checks, onSelect, fixFor) {
   const [tally, list] = [element("small"), element("ul")];
   const [done, broken] = [
     aside("That is the best score. No store is both always writable and never stale."),
@@ -37,6 +40,7 @@ export function createRequirementList(checks, onSelect) {
       verdict,
     );
     const about = aside(goal, is_choice ? " A sound store may trade this for something else." : "");
+    const [fix, refix] = [div("os-fix"), whenChanged()];
     updates.push((selected) => {
       const [result, was] = [checks.now(), checks.before()].map((it) => it.results.get(id));
       const status = !result
@@ -58,9 +62,12 @@ export function createRequirementList(checks, onSelect) {
       Object.assign(button.dataset, { requirement: id, status, tone, changed });
       const isOpening = about.hidden && id === selected;
       [button.ariaPressed, about.hidden] = [`${id === selected}`, id !== selected];
-      if (isOpening) about.scrollIntoView({ block: "nearest" });
+      const hasFix = id === selected && status === "failed";
+      refix(hasFix, () => fix.replaceChildren((hasFix && fixFor(id)) || ""));
+      if (isOpening) item.scrollIntoView({ block: "nearest" });
     });
-    return element("li", {}, button, about);
+    const item = element("li", {}, button, about, fix);
+    return item;
   };
 
   return {

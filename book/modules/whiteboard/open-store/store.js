@@ -7,6 +7,7 @@
 import { call } from "../../core/call.js";
 import { element } from "../../core/elements.js";
 import { div, textButton } from "../controls.js";
+import { createFixSearch } from "../fix.js";
 import { sentence } from "../format.js";
 import { isTextField } from "../keys.js";
 import { createChecks } from "./checks.js";
@@ -95,6 +96,9 @@ export function createOpenStore(options) {
     if (hadFocus) box.focus({ preventScroll: true });
   };
 
+  /** @param {string} requirement */
+  const fixFor = (requirement) =>
+    options.hasFixes ? createFixSearch(design, () => checks.findFix(wanted.text ?? "", requirement)) : undefined;
   /** Plays the selected requirement's run, unless it is already on the screen. */
   const playSelected = async () => {
     const [result, requirement] = [
@@ -111,7 +115,9 @@ export function createOpenStore(options) {
       throw new Error((story ?? result).summary);
     }
     const recorded = await recordRequirement(story, requirement.title);
-    if (run === wanted.run && text === wanted.text) play(recorded.run, recorded.labels);
+    // A narrow store hides the list while a run plays.
+    const fix = result.status === "fails" && box.clientWidth < NARROW_PIXELS ? fixFor(requirement.id) : undefined;
+    if (run === wanted.run && text === wanted.text) play(recorded.run, { ...recorded.labels, fix });
   };
   /** Shows a requirement's run, or else the user's own. @param {string | undefined} requirement */
   const select = async (requirement) => {
@@ -174,12 +180,14 @@ export function createOpenStore(options) {
     : "Choose a part to see what it does, or a node to look inside.";
   const experiments = createExperiments(box, picture, { ...options, play, fail, invitation });
   experiments.box.addEventListener("click", parts.clearReply);
-  const list = createRequirementList(checks, (requirement) => {
+  /** @param {string} requirement */
+  const choose = (requirement) => {
     if (showsList) box.focus({ preventScroll: true });
     showsList = keepsMap = false;
     parts.clearReply();
     select(requirement);
-  });
+  };
+  const list = createRequirementList(checks, choose, fixFor);
   const figures = createFigures(checks, box);
   parts.box.append(list.broken, figures.biggest);
   const tabs = [0, 1, 2, 3].map((view) =>

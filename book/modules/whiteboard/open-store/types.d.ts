@@ -67,6 +67,8 @@ interface StoreDrawing {
   marks: PartMarks;
   /** The height that a narrow picture has for parts below the cluster. */
   spareHeight: number;
+  /** The width that it has for them beside the cluster. */
+  spareWidth: number;
   isPartitioned: boolean;
   /** The node whose inside is shown. */
   chosen: number;

@@ -1,26 +1,19 @@
-//! The design part of a mock interview. The candidate edits a design file, which is validated on every save and then
-//! simulated under faults.
+//! The design part of a mock interview. The candidate edits a design file, which is validated on every save.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use anstyle::Style;
 use kvorum::live::read_text;
-use kvorum::script::{RunOptions, Session};
 use kvorum_course::estimate::Catalog;
 use kvorum_course::interview::design::{Design, Problem};
 use kvorum_course::interview::drawing;
 use kvorum_course::interview::journal::DESIGN;
-use kvorum_course::interview::measure::{self, RecordedRun};
+use kvorum_course::interview::read_submission;
 use kvorum_course::interview::scenario::Scenario;
-use kvorum_course::interview::transcript::{Change, Claimed};
-use kvorum_course::interview::{NO_FIX, describe_limits, read_submission};
-use kvorum_design_check::caption_with_wait;
 use kvorum_quiz::{Ending, Line};
 
 use super::dialog::{InterviewDialog, now_ms, terminal_error};
-use crate::console::name::quoted;
 use crate::console::terminal::{ASIDE, BAD, COMMAND, GOOD, TITLE};
 use crate::exit::Stop;
 use crate::files::write_file;
@@ -29,8 +22,6 @@ use crate::files::write_file;
 pub(super) const DESIGN_BYTES_MAX: usize = 64 * 1024;
 /// The polling interval for changes to the design file.
 const LOOK: Duration = Duration::from_millis(300);
-/// The indentation of the explanation below a claim.
-const INDENT: &str = "        ";
 /// An example of the lines that add a box to a design file.
 const ADDED_BOX: [&str; 3] = [
     r#"arrows = ["users -> lb", "lb -> store"]"#,
@@ -39,7 +30,7 @@ const ADDED_BOX: [&str; 3] = [
 ];
 /// The reply to input that the design prompt doesn't recognize.
 const DESIGN_HELP: &str = "Your design hasn't been submitted. Press Enter to submit it, or type e to edit it, d to draw \
-                           it, h for a hint, /say TEXT to talk, /pause to pause the timer, \
+                           it, h for a hint, /fix for a fix, /say TEXT to talk, /pause to pause the timer, \
                            /stop to save and quit, or /end to end the interview.";
 
 type ParsedDesign = Result<Design, Vec<Problem>>;
@@ -64,20 +55,6 @@ pub(super) fn parse_design(text: &str, meant: Option<&Scenario>) -> Result<Desig
             }])
         }
     }
-}
-
-/// Replays a script up to its failing line, and describes what that line expected and what came back.
-fn describe_mismatch(script: &str, failing_line: usize) -> Option<String> {
-    let mut session = Session::new(&RunOptions::default());
-    let mut last = None;
-    for (number, line) in (1..=failing_line).zip(script.lines()) {
-        last = session.execute("counterexample.kv", number, line).ok()?;
-    }
-    let step = last.filter(|step| !step.ok)?;
-    Some(match step.expected {
-        Some(expected) => format!("Expected {expected}, but got {}.", step.printed),
-        None => format!("Result: {}", step.detail.unwrap_or(step.printed)),
-    })
 }
 
 impl InterviewDialog<'_> {
@@ -150,6 +127,8 @@ impl InterviewDialog<'_> {
                     ("e" | "/edit", _) => self.open_in_editor(&path)?,
                     ("d", Ok(design)) => self.draw_design(design)?,
                     ("h" | "/hint", _) => self.submit_clarification("Can I have a hint?")?,
+                    ("/fix", _) => self.ask_for_fixes()?,
+                    ("/details", _) => self.print_run_details()?,
                     (line, _) if line.split(' ').next() == Some("/tick") => {
                         self.tick_latest_answer(line.trim_start_matches("/tick").trim())?
                     }
@@ -310,241 +289,5 @@ impl InterviewDialog<'_> {
         let svg = self.journal.path("design.svg");
         write_file(&svg, &drawing::svg(design))?;
         self.print_styled(ASIDE, &format!("Diagram saved to {}", svg.display()))
-    }
-
-    /// Asks for the candidate's predictions, simulates the design, and prints the results.
-    pub(super) fn test_design(&mut self) -> Result<Option<Ending>, Stop> {
-        let stopped = self.ask_for_predictions()?;
-        if stopped.is_some() || self.session.has_ended() {
-            return Ok(stopped);
-        }
-        self.write("\n")?;
-        self.print_styled(TITLE, "Testing your design under failures")?;
-        let from = self.session.transcript.entries.len();
-        let (terminal, is_plain) = (&mut *self.terminal, self.is_plain);
-        let mut show = |text: String| {
-            if !is_plain {
-                // A closed terminal is reported by the next write.
-                let _ = terminal.write_footer(&text);
-            }
-        };
-        let count = self.session.stated_requirements().len();
-        for index in 0..count {
-            show(format!("Check {} of {count}", index + 1));
-            self.session.run_check_early(index);
-        }
-        let ran = self.session.run_design(&now_ms, &mut |progress| {
-            show(format!(
-                "Testing other claims and possible fixes: run {}",
-                progress.runs
-            ))
-        });
-        self.save_entries_since(from)?;
-        self.terminal.write_footer("").map_err(terminal_error)?;
-        ran.map_err(|refusal| Stop::Usage(refusal.message))?;
-        let session = self.session.clone();
-        let runs = measure::runs(&session);
-        let Some((last, earlier)) = runs.split_last() else {
-            return Ok(None);
-        };
-        let claims = earlier.iter().flat_map(|it| it.claims);
-        let fell = claims.filter(|it| it.is_refuted()).count();
-        self.print_run_results(last, &describe_limits(&session, last.claims), fell)
-            .map(|()| None)
-    }
-
-    /// Numbers the files of the run's failures after the `fell` failures of earlier runs, whose files stay.
-    fn print_run_results(
-        &mut self,
-        run: &RecordedRun<'_>,
-        limits: &BTreeMap<String, String>,
-        mut fell: usize,
-    ) -> Result<(), Stop> {
-        // A requirement that held gets one line unless the design claims it, so that the failures stand out.
-        let claimed = measure::design_claim_sentences(run);
-        let is_brief = |it: &&Claimed| it.holds() && !claimed.contains(&it.claim);
-        let (brief, explained): (Vec<_>, Vec<_>) = run.claims.iter().partition(is_brief);
-        if !brief.is_empty() {
-            self.write("\n")?;
-        }
-        for claim in brief {
-            self.print_labeled(GOOD, claim.outcome(), &claim.claim)?;
-            if let Some(limits) = limits.get(&claim.claim) {
-                self.print_with_hanging_indent(INDENT, ASIDE, limits)?;
-            }
-        }
-        for (position, claim) in explained.iter().enumerate() {
-            let (style, word) = match claim.is_refuted() {
-                true => (BAD, "FAILED"),
-                false => (if claim.holds() { GOOD } else { ASIDE }, claim.outcome()),
-            };
-            // Checks that weren't tested for the same reason share it.
-            let shares_reason = |other: Option<&&Claimed>| {
-                other.is_some_and(|it| !it.holds() && !it.is_refuted() && it.why == claim.why)
-            };
-            if !shares_reason(position.checked_sub(1).and_then(|it| explained.get(it))) {
-                self.write("\n")?;
-            }
-            self.print_labeled(style, word, &claim.claim)?;
-            if shares_reason(explained.get(position + 1)) {
-                continue;
-            }
-            self.print_with_hanging_indent(INDENT, Style::new(), &claim.why)?;
-            fell += usize::from(claim.is_refuted());
-            let steps = &claim.steps;
-            if !steps.is_empty() {
-                for number in 1..=steps.len() {
-                    let style = if number == steps.len() { BAD } else { ASIDE };
-                    self.print_with_hanging_indent(
-                        &format!("{INDENT}{number:2}. "),
-                        style,
-                        &caption_with_wait(steps, number - 1),
-                    )?;
-                }
-            } else if claim.is_refuted() && run.is_load_model_outcome(claim) {
-                self.save_failed_load_run(claim, fell)?;
-            } else if claim.is_refuted() {
-                self.print_and_save_counterexample(
-                    claim,
-                    run.search(claim).and_then(|search| search.step),
-                    fell,
-                )?;
-            }
-        }
-        for claim in measure::unclaimed(self.session.scenario, run.claims) {
-            self.write("\n")?;
-            self.print_with_hanging_indent(
-                "  ",
-                BAD,
-                &format!("Your design is missing a required claim: {claim}."),
-            )?;
-        }
-        if !run.predictions.is_empty() {
-            self.write("\n")?;
-            self.print_styled(TITLE, "Your predictions")?;
-        }
-        for prediction in &run.predictions {
-            self.print_graded_line(
-                prediction.given.map(|_| prediction.right),
-                &prediction.sentence(),
-            )?;
-            if !prediction.right {
-                self.print_with_hanging_indent("         ", ASIDE, &prediction.posed.why)?;
-            }
-        }
-        if let Some(details) = run
-            .details
-            .filter(|it| run.changes.is_empty() && !it.costs.is_empty())
-        {
-            let costs: Vec<String> = details
-                .costs
-                .iter()
-                .map(|cost| format!("{} {}", cost.what, cost.value))
-                .collect();
-            self.write("\n")?;
-            self.print_styled(
-                ASIDE,
-                &format!(
-                    "Costs: {}. Each latency is for one request to an idle, healthy cluster, without the client's own round trip.",
-                    costs.join(", ")
-                ),
-            )?;
-        }
-        self.print_changes(run.changes)
-    }
-
-    /// Saves the design and the load with which a requirement failed, and prints the command that charts them.
-    fn save_failed_load_run(&mut self, claim: &Claimed, fell: usize) -> Result<(), Stop> {
-        let path = self.journal.path(&format!("fell-{fell}.toml"));
-        write_file(&path, &claim.script)?;
-        let command = format!("kvorum design {}", quoted(&path.to_string_lossy()));
-        let command = self.apply_style(COMMAND, &command);
-        self.write(&format!("{INDENT}{command}\n"))
-    }
-
-    /// Prints and saves the script in which a claim failed. `step` is the number of the failing line.
-    fn print_and_save_counterexample(
-        &mut self,
-        claim: &Claimed,
-        step: Option<usize>,
-        fell: usize,
-    ) -> Result<(), Stop> {
-        self.print_with_hanging_indent(
-            INDENT,
-            ASIDE,
-            "This script reproduces the problem. Each -> gives the expected result, and the marked line failed:",
-        )?;
-        let path = self.journal.path(&format!("fell-{fell}.kv"));
-        write_file(&path, &claim.script)?;
-        for (number, line) in (1..).zip(claim.script.trim_end().lines()) {
-            let (sign, style) = match Some(number) == step {
-                true => ('>', BAD),
-                false => (' ', ASIDE),
-            };
-            let line = self.apply_style(style, line);
-            self.write(&format!("      {sign} {line}\n"))?;
-            if Some(number) == step
-                && let Some(mismatch) = describe_mismatch(&claim.script, number)
-            {
-                self.print_with_hanging_indent(&format!("{INDENT}  "), BAD, &mismatch)?;
-            }
-        }
-        let command = format!("kvorum run {}", quoted(&path.to_string_lossy()));
-        let command = self.apply_style(COMMAND, &command);
-        self.write(&format!("{INDENT}{command}\n"))
-    }
-
-    /// Prints a possible fix for each claim that failed in the last run, once the candidate has asked for a hint
-    /// or can no longer revise the design.
-    pub(super) fn show_fixes(&mut self) -> Result<(), Stop> {
-        let trials = self.session.transcript.claim_outcomes_by_run();
-        let fell = trials.last().into_iter().flat_map(|claims| claims.iter());
-        let remedies: Vec<String> = fell
-            .filter(|claim| claim.is_refuted())
-            .map(|it| format!("{}: {}", it.claim, it.instead.as_deref().unwrap_or(NO_FIX)))
-            .collect();
-        self.write("\n")?;
-        self.print_styled(TITLE, "Possible fixes")?;
-        for remedy in remedies {
-            self.print_with_hanging_indent("  - ", Style::new(), &remedy)?;
-        }
-        Ok(())
-    }
-
-    fn print_changes(&mut self, changes: &[Change]) -> Result<(), Stop> {
-        if changes.is_empty() {
-            return Ok(());
-        }
-        self.write("\n")?;
-        self.print_styled(TITLE, "The previous run and this one")?;
-        // The journal stores a failure as "fell".
-        let mut changes = changes.to_vec();
-        let values = changes
-            .iter_mut()
-            .flat_map(|it| [&mut it.before, &mut it.after]);
-        for value in values.filter(|value| *value == "fell") {
-            "failed".clone_into(value);
-        }
-        let widest = |part: &dyn Fn(&Change) -> usize| changes.iter().map(part).max().unwrap_or(0);
-        let what = widest(&|change| change.what.chars().count());
-        let before = widest(&|change| change.before.chars().count());
-        let after = widest(&|change| change.after.chars().count());
-        let fits = !self.is_plain && what + before + after + 6 <= self.columns;
-        for change in &changes {
-            if fits {
-                let row = format!(
-                    "  {:what$}  {:before$}  {}\n",
-                    change.what, change.before, change.after
-                );
-                self.write(&row)?;
-            } else {
-                let text = format!(
-                    "{}: was {}, now {}",
-                    change.what, change.before, change.after
-                );
-                self.print_with_hanging_indent("  ", Style::new(), &text)?;
-            }
-        }
-        Ok(())
     }
 }

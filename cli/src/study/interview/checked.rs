@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use anstyle::Style;
 use kvorum_course::interview::cost::estimate_questions;
 use kvorum_course::interview::estimates::{self, CheckedEstimate};
+use kvorum_course::interview::measure;
 use kvorum_course::interview::phase::Phase;
 use kvorum_quiz::Ending;
 
@@ -88,6 +89,19 @@ impl InterviewDialog<'_> {
             self.print_graded_line(one.value.map(|_| one.right), &one.sentence())?;
             if !one.right {
                 self.print_with_hanging_indent("         ", ASIDE, &one.working)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn print_predictions(&mut self) -> Result<(), Stop> {
+        let session = self.session.clone();
+        let all = measure::made_predictions(&session);
+        self.print_interviewer_line(&measure::respond_to_predictions(&all))?;
+        for one in all {
+            self.print_graded_line(one.given.map(|_| one.right), &one.sentence())?;
+            if !one.right {
+                self.print_with_hanging_indent("         ", ASIDE, &one.posed.why)?;
             }
         }
         Ok(())

@@ -41,6 +41,7 @@ const HELP: &str = "Enter sends your answer, unless the line ends with a backsla
                     Type /hint for a hint, /skip to skip the question, /next to skip to the next phase, \
                     /tick 1 3 to tick the points that you made in the last strong answer, \
                     /back PHASE to add to an earlier one, /topics to list what you can ask about, \
+                    /details to see the latest run in full, /fix to see a fix for it, \
                     /pause to pause the timer, /edit to open your editor, \
                     /stop to save and quit, or /end to end the interview and see the report.";
 
@@ -111,7 +112,7 @@ impl InterviewDialog<'_> {
         }
         self.save_entries_since(from)?;
         if hid_cures && !self.session.should_hide_fixes() {
-            self.show_fixes()?;
+            self.print_fixes()?;
         }
         self.show_entries_since(from)
     }
@@ -236,6 +237,7 @@ impl InterviewDialog<'_> {
                 let mut lines = text.lines().filter(|it| !it.is_empty());
                 lines.try_for_each(|it| self.print_with_hanging_indent("  ", ASIDE, it))
             }
+            Event::Predicted { .. } => self.print_predictions(),
             Event::Estimated { estimates } => self.print_estimates(estimates),
             _ => Ok(()),
         }
@@ -575,6 +577,8 @@ impl InterviewDialog<'_> {
                     self.submit_clarification("Can I have a hint?")?
                 }
                 "/hint" => self.print_wrapped("Hints are available while a question is open.")?,
+                "/fix" => self.ask_for_fixes()?,
+                "/details" => self.print_run_details()?,
                 "/topics" => {
                     let topics = facts::sheet(self.session.scenario)
                         .iter()

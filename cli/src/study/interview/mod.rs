@@ -21,6 +21,7 @@ mod partner;
 mod reader;
 mod report;
 mod review;
+mod run;
 mod show_me;
 
 use std::io::Write as _;
@@ -266,7 +267,7 @@ impl InterviewDialog<'_> {
     /// Prints the interview's title, followed by instructions for a new interview or a notice for a resumed one.
     fn print_welcome(&mut self, is_new: bool) -> Result<(), Stop> {
         let length = self.session.length.describe();
-        let level = self.session.level.name();
+        let level = self.session.level.title().to_lowercase();
         let title = format!("{}, {level}, {length}", self.session.scenario.title);
         self.print_styled(TITLE, &title)?;
         if self.session.has_ended() {

@@ -27,6 +27,7 @@ impl InterviewDialog<'_> {
     /// Prints the report.
     pub(super) fn print_report(&mut self) -> Result<(), Stop> {
         let outline = report_outline(&self.session);
+        self.print_sections(outline.result.as_slice())?;
         self.print_sections(outline.store.as_slice())?;
         if !outline.fixes.is_empty() || !outline.fixes_note.is_empty() {
             self.print_heading(outline.fixes_title)?;
@@ -55,7 +56,12 @@ impl InterviewDialog<'_> {
     }
 
     /// Prints `text` after `lead`, unless it is empty.
-    fn print_indented(&mut self, lead: &str, style: Style, text: &str) -> Result<(), Stop> {
+    pub(super) fn print_indented(
+        &mut self,
+        lead: &str,
+        style: Style,
+        text: &str,
+    ) -> Result<(), Stop> {
         match text {
             "" => Ok(()),
             _ => self.print_with_hanging_indent(lead, style, text),

@@ -339,6 +339,20 @@ fn a_design_runs_with_the_defaults_of_a_script() {
 
 /// A stored hint can outlast a day, so only a write after the hint window shows that hints aren't enough.
 #[test]
+fn hints_are_counted_with_and_without_a_failure_detector() {
+    for (more, has_hints) in [
+        ("", false),
+        (", 'hints'", true),
+        (", 'hints', 'gossip'", true),
+    ] {
+        let graph = store(&format!("parts = ['hash ring', 'replication'{more}]"));
+        let mut figures = kvorum_design_check::store_figures(&graph, 0).into_iter();
+        let stored = figures.find(|it| it.id == "hints").unwrap().value;
+        assert_eq!(stored.unwrap() > 0.0, has_hints, "{more}");
+    }
+}
+
+#[test]
 fn hints_alone_never_cover_a_long_outage() {
     let day = store_requirements()
         .iter()

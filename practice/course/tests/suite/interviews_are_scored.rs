@@ -517,13 +517,15 @@ fn answers_are_withheld_until_the_candidate_has_answered() {
     );
     let fields: Vec<&String> = step["predictions"][0].as_object().unwrap().keys().collect();
     assert_eq!(fields, ["id", "options", "question"]);
-    let lost = |shown: &Value| {
+    let run = |shown: &Value| {
         list(&shown["said"])
             .iter()
             .find(|line| line["who"] == "run")
-            .unwrap()["claims"][1]
+            .unwrap()
             .clone()
     };
+    let fix = |shown: &Value| run(shown)["overview"]["failures"][0]["fix"].clone();
+    let lost = |shown: &Value| run(shown)["claims"][1].clone();
     let ran = page.call("run", json!({ "predictions": page.predictions(false) }));
     assert_eq!(
         (&lost(&ran)["status"], &lost(&ran)["cure_edits"]),
@@ -534,12 +536,12 @@ fn answers_are_withheld_until_the_candidate_has_answered() {
     let asked = page.call("ask", json!({ "text": "what is the latency target" }));
     let explained = page.call("say", json!({ "text": "Two adds overwrite each other." }));
     assert_eq!(
-        lost(&explained)["instead"],
+        fix(&explained),
         Value::Null,
         "the first try is the candidate's own"
     );
     let helped = page.call("ask", json!({ "text": "Can I have a hint?" }));
-    let cure = lost(&helped)["instead"].to_string();
+    let cure = fix(&helped).to_string();
     assert!(cure.contains("conflict"), "{cure}");
     assert!(!ran.to_string().contains(&cure) && !asked.to_string().contains(&cure));
 

@@ -307,6 +307,15 @@ pub(super) fn skip<'a>(
     Ok(call.respond(false))
 }
 
+pub(super) fn show_fixes<'a>(
+    call: &'a mut InterviewCall<'_>,
+    sent: &InterviewRequest,
+) -> Answered<InterviewState<'a>> {
+    let (session, now_ms) = call.resume(sent.id.as_deref())?;
+    session.show_fixes(now_ms)?;
+    Ok(call.respond(false))
+}
+
 pub(super) fn pause<'a>(
     call: &'a mut InterviewCall<'_>,
     sent: &InterviewRequest,

@@ -21,7 +21,7 @@ pub(super) struct InterviewLobby<'a> {
     scenarios: Vec<LobbyScenario>,
     default: &'static str,
     phases: Vec<InterviewNamed>,
-    levels: Vec<&'static str>,
+    levels: Vec<LobbyLevel>,
     interview: Option<InterviewState<'a>>,
     /// The newest one is first.
     past: Vec<InterviewSummary<'a>>,
@@ -35,11 +35,18 @@ struct LobbyScenario {
 }
 
 #[derive(Serialize)]
+struct LobbyLevel {
+    #[serde(flatten)]
+    named: InterviewNamed,
+    about: &'static str,
+}
+
+#[derive(Serialize)]
 struct InterviewSummary<'a> {
     id: &'a str,
     scenario: &'a str,
     title: &'a str,
-    level: &'a str,
+    level: InterviewNamed,
     length: String,
     begun_ms: i64,
     finished: bool,
@@ -66,12 +73,14 @@ pub(super) struct InterviewState<'a> {
     /// The requests per second that are now required.
     peak_rate: f64,
     settled: &'a str,
-    level: &'a str,
+    level: InterviewNamed,
     length: String,
     /// Whether the candidate's own assistant holds the interview.
     assistant: bool,
     drill: bool,
     practice: bool,
+    /// Whether the candidate can ask for the fixes of the latest run.
+    offers_fixes: bool,
     phase: Option<CurrentPhase>,
     phases: Vec<TimedPhase>,
     left_ms: i64,
@@ -139,7 +148,10 @@ pub(super) fn describe_lobby<'a>(
         scenarios: scenarios.collect(),
         default: &scenario::all()[0].id,
         phases: Phase::ALL.map(name_phase).into(),
-        levels: Level::ALL.map(Level::name).into(),
+        levels: Vec::from(Level::ALL.map(|it| LobbyLevel {
+            named: name_level(it),
+            about: it.about(),
+        })),
         interview,
         past: list_past_interviews(sessions),
     }
@@ -152,6 +164,13 @@ fn name_phase(phase: Phase) -> InterviewNamed {
     }
 }
 
+fn name_level(level: Level) -> InterviewNamed {
+    InterviewNamed {
+        id: level.name(),
+        title: level.title(),
+    }
+}
+
 fn list_past_interviews(sessions: &[(String, Session)]) -> Vec<InterviewSummary<'_>> {
     let past = sessions.iter().map(|(id, session)| {
         let card = score::score_card(session);
@@ -159,7 +178,7 @@ fn list_past_interviews(sessions: &[(String, Session)]) -> Vec<InterviewSummary<
             id,
             scenario: &session.scenario.id,
             title: &session.scenario.title,
-            level: session.level.name(),
+            level: name_level(session.level),
             length: session.length.describe(),
             begun_ms: session.begun_ms(),
             finished: session.has_ended(),
@@ -209,11 +228,12 @@ pub(super) fn describe_interview<'a>(
         blank: blank_file_text(Some(session.scenario)),
         peak_rate: session.requirements().peak_rate(),
         settled: session.revealed_key_requirement().unwrap_or_default(),
-        level: session.level.name(),
+        level: name_level(session.level),
         length: session.length.describe(),
         assistant: session.is_held_by_assistant(),
         drill: session.is_drill(),
         practice: practice::is_practice(session),
+        offers_fixes: session.can_show_fixes(),
         phase: current.map(|phase| CurrentPhase {
             named: name_phase(phase),
             board: phase.expected_whiteboard_summary(),

@@ -7,7 +7,7 @@ use super::escape::{
 use super::fixes::NextFix;
 use super::outline::{ReportSection, ScoreSheet, SheetScore, report_outline};
 use crate::design::Design;
-use crate::measure::{self, RecordedRun};
+use crate::measure::{self, CheckedPrediction, RecordedRun};
 use crate::practice::{is_practice, strong_answers};
 use crate::run_review::describe_limits;
 use crate::session::Session;
@@ -31,7 +31,13 @@ pub fn markdown(session: &Session) -> String {
     }
     page += "\n";
     let outline = report_outline(session);
-    page.extend(outline.store.iter().map(render_section));
+    page.extend(
+        outline
+            .result
+            .iter()
+            .chain(&outline.store)
+            .map(render_section),
+    );
     if !outline.fixes.is_empty() || !outline.fixes_note.is_empty() {
         page += &format!("\n## {}\n\n", outline.fixes_title);
     }
@@ -156,7 +162,9 @@ fn render_requirements(session: &Session) -> String {
     let mut table =
         "\n## Requirements in the last run\n\n| Requirement | Result |\n|---|---|\n".to_owned();
     let limits = describe_limits(session, run.claims);
-    for claim in measure::requirement_outcomes(session, run) {
+    let required = measure::requirement_outcomes(session, run);
+    let ordered = run.overview().order().into_iter().map(|it| &run.claims[it]);
+    for claim in ordered.filter(|it| required.contains(it)) {
         let result = match run
             .claims
             .iter()
@@ -237,6 +245,12 @@ fn render_transcript(session: &Session) -> String {
                     .map(|one| format!("- {}\n", escape_inline(&one.sentence())));
                 lines.collect::<String>() + "\n"
             }
+            Event::Predicted { .. } => {
+                let all = measure::made_predictions(session);
+                let sentences = Vec::from_iter(all.iter().map(CheckedPrediction::sentence));
+                let response = measure::respond_to_predictions(&all);
+                format!("**{response}**\n\n{}\n", render_list("", &sentences))
+            }
             Event::Designed { text } => format!("{}\n\n", fenced_code_block("toml", text)),
             Event::Kept => "The design was not changed.\n\n".to_owned(),
             Event::Tried { .. } => {
@@ -304,9 +318,6 @@ fn render_run(number: usize, run: &RecordedRun<'_>) -> String {
             }
             text += &format!("\n{}\n", indented_code_block(&claim.script));
         }
-    }
-    for prediction in &run.predictions {
-        text += &format!("- {}\n", escape_inline(&prediction.sentence()));
     }
     text
 }

@@ -18,6 +18,9 @@ const NOTHING_TO_PRACTICE: &str =
 /// The parts of a report, in their order.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ReportOutline {
+    /// The headline of the last run, and its failures by their fix. The report of an earlier release has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub result: Option<ReportSection>,
     /// The candidate's last design, in words.
     pub store: Option<ReportSection>,
     /// The heading above the `fixes`.
@@ -186,6 +189,7 @@ pub fn report_outline(session: &Session) -> ReportOutline {
     }
     let fixes = next_fixes(session);
     ReportOutline {
+        result: runs::describe_last_run(session),
         store: facts::describe_store(session),
         fixes_title: "What to practice",
         fixes_note: match fixes.is_empty() {

@@ -1,5 +1,7 @@
 //! States what the runs of the design showed. It counts every check of a run, as the run's own results do.
 
+use kvorum_design_check::OverviewRow;
+
 use super::outline::{ReportItem, ReportSection};
 use crate::measure;
 use crate::run_review::{FixHelp, reviewed_runs};
@@ -222,6 +224,42 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
             items: group_by_fate(session, &runs),
         }
     }))
+}
+
+/// Leads a report with the last run's headline, and lists the checks that didn't hold.
+pub(crate) fn describe_last_run(session: &Session) -> Option<ReportSection> {
+    let (run, last) = (measure::runs(session).pop()?, recorded_runs(session).pop()?);
+    let overview = run.has_briefs().then(|| run.overview())?;
+    let item = |text: String, rows: &[OverviewRow]| ReportItem {
+        text,
+        details: rows.iter().map(|it| it.brief.claim.clone()).collect(),
+    };
+    let (mut items, mut unfixed) = (Vec::new(), Vec::new());
+    let has_one_group = overview.failures.len() == 1;
+    for group in overview.failures {
+        match group.fix {
+            // The headline has just given this fix.
+            Some(_) if has_one_group => items.push(item("That fixes:".to_owned(), &group.rows)),
+            Some(fix) => items.push(item(format!("{fix} That fixes:"), &group.rows)),
+            None => unfixed.extend(group.rows),
+        }
+    }
+    items.push(item("Failed, with no fix to show:".to_owned(), &unfixed));
+    items.push(item("Not tested:".to_owned(), &overview.untested));
+    items.retain(|it| !it.details.is_empty());
+    let caveat = match last.round < session.twist_count() {
+        true => " The design didn't run after the last twist.",
+        false if has_untested_change(session, &last) => " You changed the design after this run.",
+        false => "",
+    };
+    Some(ReportSection {
+        title: match last.round {
+            0 => "The last run",
+            _ => "The last run, after a twist",
+        },
+        summary: overview.headline + caveat,
+        items,
+    })
 }
 
 /// Says what the last run didn't confirm. The report shows this next to any reader's scores.

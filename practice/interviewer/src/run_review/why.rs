@@ -1,5 +1,6 @@
 //! Answers "Why?" after a run.
 
+use kvorum_design::capitalize;
 use kvorum_design_check::join_with_and;
 
 use super::{ReviewedRun, reviewed_runs};
@@ -21,6 +22,9 @@ const OPENINGS: [&str; 7] = [
 const FILLERS: [&str; 7] = ["but", "wait", "so", "hmm", "ok", "okay", "and"];
 /// The words by which a longer question is about a result, and not about the problem.
 const RESULT_WORDS: &str = "did didn't was wasn't were that this fail fails failed failing stale lost lose wrong rejected happen answer";
+/// The fix itself waits until the candidate asks for it, because the first try is their own.
+const NEXT_STEP: &str =
+    "I'd name the change that removes this cause, and say what that change costs.";
 /// The most causes and unexplained failures in one reply.
 const EXPLANATIONS_MAX: usize = 4;
 
@@ -67,6 +71,35 @@ impl Session {
             // The one answer is the candidate's own explanation.
             None => self.explain_run(&run.filter(|it| answers_since(it.entry) <= 1)?),
         }
+    }
+
+    /// Returns the points of a strong explanation of the failure that leads the last run before `entry`.
+    pub(crate) fn explain_first_failure(&self, entry: usize) -> Option<Vec<String>> {
+        let earlier = self.transcript.events().take(entry);
+        let count = earlier
+            .filter(|it| matches!(it, Event::Tried { .. }))
+            .count();
+        let run = measure::runs(self).into_iter().take(count).next_back();
+        let mut run = run.filter(measure::RecordedRun::has_briefs)?;
+        // The candidate saw the failures in the order that they have without their fixes.
+        run.hides_cures = true;
+        let first = run.overview().failures.into_iter().next()?;
+        let brief = first.rows.into_iter().next()?.brief;
+        let reviewed = reviewed_runs(self).into_iter().rfind(|it| it.entry < entry);
+        let mut checks = reviewed.into_iter().flat_map(|it| it.review.checks);
+        let cause = checks
+            .find(|it| it.name == brief.claim)
+            .and_then(|it| it.cause);
+        let points = [
+            Some(format!(
+                "\"{}\" fails. {}",
+                capitalize(&brief.claim),
+                brief.text
+            )),
+            cause.map(|it| it.explain("it")).or(brief.cause),
+            Some(NEXT_STEP.to_owned()),
+        ];
+        Some(points.into_iter().flatten().collect())
     }
 
     fn explain_run(&self, reviewed: &ReviewedRun) -> Option<String> {

@@ -16,6 +16,7 @@ mod language_model;
 mod model_answers;
 mod prompts;
 mod report_facts;
+mod results;
 mod scenario_data;
 mod scoring;
 mod scripted_candidate;

@@ -2,7 +2,9 @@
 
 use std::cell::OnceCell;
 
-use kvorum_design_check::{ClaimVerdict, CounterexampleStep, FaultFootprint, steps_on_open_store};
+use kvorum_design_check::{
+    ClaimVerdict, CounterexampleStep, FaultFootprint, ResultOverview, steps_on_open_store,
+};
 use kvorum_estimator::Catalog;
 use serde::Serialize;
 
@@ -47,6 +49,11 @@ enum InterviewLine<'a> {
         text: String,
         estimates: &'a [CheckedEstimate],
     },
+    /// The interviewer's response to the predictions for the first run.
+    Predictions {
+        text: String,
+        predictions: Vec<CheckedPrediction<'a>>,
+    },
     #[serde(untagged)]
     Run(InterviewRun<'a>),
 }
@@ -71,9 +78,12 @@ struct InterviewerLine<'a> {
 #[serde(tag = "who", rename = "run")]
 pub(in crate::calls) struct InterviewRun<'a> {
     claims: Vec<InterviewClaim<'a>>,
+    /// The headline, and the order and the groups in which to show the claims.
+    overview: ResultOverview,
+    /// Whether the candidate has yet to ask for the fixes.
+    hides_fixes: bool,
     changes: &'a [Change],
     unclaimed: Vec<String>,
-    predictions: Vec<CheckedPrediction<'a>>,
     costs: &'a [CostRow],
     design: Option<&'a str>,
     /// The requests per second that were required, if the run is recorded.
@@ -86,8 +96,6 @@ struct InterviewClaim<'a> {
     claim: &'a str,
     status: ClaimVerdict,
     required: bool,
-    /// Whether the design makes this claim. Requirements are checked even if it doesn't.
-    claimed: bool,
     /// Whether the result comes from the load model, in which case `script` is a design file.
     load: bool,
     /// What limits a pass, such as a fault that the scenario waives.
@@ -102,9 +110,7 @@ struct InterviewClaim<'a> {
     step: Option<usize>,
     runs: Option<u32>,
     fault: Option<String>,
-    instead: Option<&'a str>,
     cure_edits: Option<Vec<SettingEdit>>,
-    cure_hidden: bool,
     hit: Option<FaultFootprint>,
 }
 
@@ -157,11 +163,16 @@ pub(super) fn describe_transcript(session: &Session) -> Vec<TranscriptLine<'_>> 
                 let text = Vec::from_iter(estimates.iter().map(|one| one.sentence())).join(" ");
                 InterviewLine::Estimates { text, estimates }
             }
+            Event::Predicted { .. } => {
+                let predictions = measure::made_predictions(session);
+                let text = measure::respond_to_predictions(&predictions);
+                InterviewLine::Predictions { text, predictions }
+            }
             Event::Tried { .. } if let Some(run) = runs.next() => {
                 let twists = session.twist_entries().filter(|&it| it < entry).count();
                 InterviewLine::Run(InterviewRun {
                     peak_rate: Some(Requirements::new(session.scenario, twists).peak_rate()),
-                    ..describe_run(session, run)
+                    ..describe_run(session, &run)
                 })
             }
             _ => continue,
@@ -187,18 +198,14 @@ pub(super) fn describe_transcript(session: &Session) -> Vec<TranscriptLine<'_>> 
 pub(in crate::calls) fn describe_unrecorded_run(session: &Session) -> Option<InterviewRun<'_>> {
     let run = RecordedRun {
         changes: &[],
-        predictions: Vec::new(),
         hides_cures: true,
         ..measure::runs(session).pop()?
     };
-    Some(describe_run(session, run))
+    Some(describe_run(session, &run))
 }
 
-fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a> {
-    let (required, claimed) = (
-        measure::requirement_outcomes(session, &run),
-        measure::design_claim_sentences(&run),
-    );
+fn describe_run<'a>(session: &Session, run: &RecordedRun<'a>) -> InterviewRun<'a> {
+    let required = measure::requirement_outcomes(session, run);
     let (graph, limits) = (OnceCell::new(), describe_limits(session, run.claims));
     let read_graph = || {
         let design = session.read_design(run.design?)?;
@@ -212,7 +219,6 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
             claim: &claim.claim,
             status: claim.status,
             required: required.contains(&claim),
-            claimed: claimed.contains(&claim.claim),
             load: run.is_load_model_outcome(claim),
             limits: limits.get(&claim.claim).cloned(),
             why: &claim.why,
@@ -223,21 +229,20 @@ fn describe_run<'a>(session: &Session, run: RecordedRun<'a>) -> InterviewRun<'a>
             step: search.and_then(|search| search.step),
             runs: search.map(|search| search.runs),
             fault: search.map(|search| search.fault_title.clone()),
-            instead: claim.instead.as_deref().filter(|_| !run.hides_cures),
             cure_edits: search
                 .filter(|_| !run.hides_cures)
                 .map(|search| search.cure.clone()),
-            cure_hidden: run.hides_cures && claim.is_refuted(),
             hit: search.and_then(|search| search.hit.clone()),
         }
     });
     InterviewRun {
         claims: claims.collect(),
+        overview: run.overview(),
+        hides_fixes: run.hides_cures,
         changes: run.changes,
         unclaimed: measure::unclaimed(session.scenario, run.claims),
         costs: run.details.map_or(&[][..], |details| &details.costs),
         design: run.design,
-        predictions: run.predictions,
         peak_rate: None,
     }
 }

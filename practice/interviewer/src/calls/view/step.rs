@@ -4,13 +4,13 @@ use serde::Serialize;
 
 use super::{InterviewNamed, InterviewTopic, list_topics, name_phase};
 use crate::cost::{EstimateQuestion, estimate_questions};
-use crate::estimates;
 use crate::measure::OpenPrediction;
 use crate::phase::Phase;
 use crate::report::outline::ReportOutline;
 use crate::report::{self, InterviewReport};
 use crate::review::{self, PhaseReview};
 use crate::session::{Session, Step};
+use crate::{estimates, practice};
 
 #[derive(Serialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
@@ -30,6 +30,8 @@ pub(super) enum InterviewStep {
     },
     Mark {
         review: Option<Box<InterviewReview>>,
+        /// Whether the last answer has just got its strong answer, whose points the candidate may want to tick.
+        awaits_ticks: bool,
     },
     Over(Box<FinalStep>),
 }
@@ -160,6 +162,7 @@ pub(super) fn describe_step(session: &Session, now_ms: i64) -> InterviewStep {
         Step::Mark(dimension) => InterviewStep::Mark {
             review: review::review_dimension(session, dimension)
                 .map(|it| Box::new(describe_review(session, it))),
+            awaits_ticks: practice::ends_with_strong_answer(session),
         },
         Step::Over => InterviewStep::Over(Box::new(describe_final_step(session))),
     }
