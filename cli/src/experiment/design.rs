@@ -149,8 +149,12 @@ fn run_design(
         let load = runnable.run_load_model();
         load.map_err(|error| invalid_file_error(source, &[error.message]))
     };
-    let mut load = None;
-    if let Some(path) = &args.svg {
+    // The design's own load run can wait for the checks, unless an invalid event has to stop them.
+    let has_events = !runnable.graph().drawing.events.is_empty();
+    let early_load = (has_events || args.svg.is_some())
+        .then(run_load)
+        .transpose()?;
+    if let Some((path, load)) = args.svg.as_ref().zip(early_load.as_ref()) {
         let mut inputs = args
             .catalog
             .iter()
@@ -163,11 +167,10 @@ fn run_design(
             let advice = "the charts would overwrite this input; choose another file";
             return Err(invalid_file_error(path, &[advice]));
         }
-        write_file(path, &load.insert(run_load()?).to_svg())?;
+        write_file(path, &load.to_svg())?;
     }
     let (claims, requirements) = check_design(&runnable, plan.as_ref(), args.json, terminal);
     let mut report = DesignReport {
-        load: load.map_or_else(run_load, Ok)?,
         runnable: &runnable,
         input,
         claims,
@@ -192,10 +195,15 @@ fn run_design(
         let progress = &|step| live.show_progress(&step);
         plan.check_uncounted(&mut report.requirements, &Arc::default(), progress);
     }
+    let load = || early_load.map_or_else(run_load, Ok);
     match (args.json, is_brief) {
-        (true, _) => report.print_json(review, terminal)?,
-        (_, true) => report.print_rest_briefly(terminal)?,
-        _ => report.print_record(catalog, terminal)?,
+        (true, _) => report.print_json(&load()?, review, terminal)?,
+        // A scenario's requirements have judged the load and the bill.
+        (_, true) if report.requirements.scenario.is_some() => {
+            report.print_rest_briefly(None, terminal)?
+        }
+        (_, true) => report.print_rest_briefly(Some(&load()?), terminal)?,
+        _ => report.print_record(&load()?, catalog, terminal)?,
     }
     if has_checks && !args.json {
         repeat_verdict(&overview.headline, terminal)?;
@@ -242,7 +250,6 @@ struct DesignReport<'a> {
     input: &'a DesignInput,
     claims: Vec<CheckResult>,
     requirements: RequirementsReport,
-    load: LoadResult,
 }
 
 impl DesignReport<'_> {
@@ -264,17 +271,20 @@ impl DesignReport<'_> {
         print_notes(&self.runnable.warnings(), terminal)
     }
 
-    fn print_rest_briefly(&self, terminal: &mut Terminal) -> Result<(), Stop> {
+    fn print_rest_briefly(
+        &self,
+        load: Option<&LoadResult>,
+        terminal: &mut Terminal,
+    ) -> Result<(), Stop> {
         let has_scenario = self.requirements.scenario.is_some();
         if let Some(store) = &self.requirements.store {
             store.print_briefly(has_scenario, terminal)?;
         }
-        // A scenario's requirements have judged the load and the bill.
-        if !has_scenario {
+        if let Some(load) = load {
             writeln!(terminal)?;
             terminal.title("Load (a queueing model, not a measurement)")?;
-            let cost = format_dollars(self.load.cost.total_usd);
-            let summary = self.load.summary().join(" ");
+            let cost = format_dollars(load.cost.total_usd);
+            let summary = load.summary().join(" ");
             terminal.print_prose(&format!("{summary} Monthly cost: {cost}."))?;
         }
         writeln!(terminal)?;
@@ -282,7 +292,12 @@ impl DesignReport<'_> {
         terminal.print_item("", 0, ASIDE, advice)
     }
 
-    fn print_record(&self, catalog: &Catalog, terminal: &mut Terminal) -> Result<(), Stop> {
+    fn print_record(
+        &self,
+        load: &LoadResult,
+        catalog: &Catalog,
+        terminal: &mut Terminal,
+    ) -> Result<(), Stop> {
         let RequirementsReport { scenario, store } = &self.requirements;
         if !self.claims.is_empty() {
             writeln!(terminal)?;
@@ -304,8 +319,8 @@ impl DesignReport<'_> {
         }
         self.print_notes(terminal)?;
         writeln!(terminal)?;
-        print_load_result(self.runnable.graph(), &self.load, terminal)?;
-        print_cost(self.runnable.graph(), &self.load.cost, terminal)?;
+        print_load_result(self.runnable.graph(), load, terminal)?;
+        print_cost(self.runnable.graph(), &load.cost, terminal)?;
         writeln!(terminal)?;
         self.input.print_import(terminal)?;
         print_reading(self.runnable, catalog, terminal)
@@ -313,15 +328,16 @@ impl DesignReport<'_> {
 
     fn print_json(
         &self,
+        load: &LoadResult,
         review: Option<&DesignReview>,
         terminal: &mut Terminal,
     ) -> Result<(), Stop> {
         let RequirementsReport { scenario, store } = &self.requirements;
         let mut fields = vec![
             ("design", self.runnable.reading_json()),
-            ("load", json!(self.load)),
-            ("summary", json!(self.load.summary())),
-            ("notes", json!(self.load.notes)),
+            ("load", json!(load)),
+            ("summary", json!(load.summary())),
+            ("notes", json!(load.notes)),
             ("claims", json!(self.claims)),
         ];
         fields.extend(scenario.as_ref().map(|it| ("requirements", json!(it))));

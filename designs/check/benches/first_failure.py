@@ -87,7 +87,7 @@ def measure(executable: str, design: Path) -> Measurement:
         _, status, usage = os.wait4(process.pid, 0)
     output = ESCAPE.sub(b"", shown[out]).decode().replace("\r", "")
     if os.waitstatus_to_exitcode(status) not in (0, 1):
-        sys.exit(f"{executable} can't run {design}: {ESCAPE.sub(b'', shown[err]).decode()}")
+        sys.exit(f"{executable} can't run {design}: {ESCAPE.sub(b'', shown[err])[-400:].decode(errors='replace')}")
     cpu_seconds = usage.ru_utime + usage.ru_stime
     return Measurement(first_seconds, first_cpu_seconds, time.monotonic() - started, cpu_seconds, output)
 
@@ -95,6 +95,8 @@ def measure(executable: str, design: Path) -> Measurement:
 def summarize(pairs: list[tuple[Measurement, Measurement]]) -> bool:
     failing = [pair for pair in pairs if all(it.first_seconds is not None for it in pair)]
     print(f"Both executables find a failure in {len(failing)} of {len(pairs)} designs.")
+    if not failing:
+        return False
     ratios = {}
     for field, title, combine, chosen in (
         ("first_cpu_seconds", "Median processor time to the first failure", statistics.median, failing),
