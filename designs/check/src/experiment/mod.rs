@@ -147,6 +147,8 @@ pub struct Experiment {
     keys: BTreeMap<String, KeyHistory>,
     /// The links that are cut, in both directions.
     cuts: BTreeSet<(NodeId, NodeId)>,
+    /// A node in each zone that is cut off.
+    cut_zones: Vec<NodeId>,
     skewed: BTreeSet<NodeId>,
     opening: SceneFrame,
     played: Vec<PlayedMove>,
@@ -170,6 +172,7 @@ impl Experiment {
             key: FIRST_KEY.to_owned(),
             keys: BTreeMap::new(),
             cuts: BTreeSet::new(),
+            cut_zones: Vec::new(),
             skewed: BTreeSet::new(),
             opening: SceneFrame::default(),
             played: Vec::new(),
@@ -539,8 +542,8 @@ impl Experiment {
             Cut => format!("isolate {node}"),
             Link => format!("oneway {node} {other}\noneway {other} {node}"),
             Zone => {
-                let zone = Vec::from_iter(self.zone_of(node).iter().map(ToString::to_string));
-                format!("partition {} | rest", zone.join(" "))
+                self.cut_zones.push(node);
+                self.partition_line()
             }
             Heal => "heal".to_owned(),
             Crash => format!("kill {node}"),
@@ -568,7 +571,18 @@ impl Experiment {
         self.skewed.extend((wanted.kind == Skew).then_some(node));
         if wanted.kind == Heal {
             self.cuts.clear();
+            self.cut_zones.clear();
         }
         Ok(())
+    }
+
+    /// A partition replaces the earlier one, so its line has every zone that is cut off.
+    fn partition_line(&self) -> String {
+        let zones = BTreeSet::from_iter(self.cut_zones.iter().map(|&it| self.zone_of(it)));
+        let names = |zone: &Vec<NodeId>| Vec::from_iter(zone.iter().map(ToString::to_string));
+        let mut sides = Vec::from_iter(zones.iter().map(|it| names(it).join(" ")));
+        let has_rest = zones.iter().flatten().count() < self.cluster().nodes().len();
+        sides.extend(has_rest.then(|| "rest".to_owned()));
+        format!("partition {}", sides.join(" | "))
     }
 }

@@ -163,6 +163,16 @@ fn an_experiment_tells_what_became_of_a_hint_and_who_served_a_read() {
 }
 
 #[test]
+fn a_second_zone_cut_leaves_the_first_in_place() {
+    use MoveKind::{Heal, Put, Zone};
+    let cut = play("", &[(Zone, 2), (Zone, 0), (Put, 2), (Put, 1)]);
+    let confirms = |caption: &String| caption.contains("which meets W = 2");
+    assert!(!cut.iter().any(confirms), "{cut:?}");
+    let healed = play("", &[(Zone, 2), (Heal, 0), (Zone, 0), (Put, 2)]);
+    assert!(confirms(&healed[3]), "{healed:?}");
+}
+
+#[test]
 fn a_counterexample_names_the_replicas_that_gave_each_answer() {
     let store = "db = { kind = 'store', parts = ['wal', 'replication', 'zones'] }";
     let run = search(&design("users -> db", store), "eventually consistent");
