@@ -76,6 +76,8 @@ pub struct StoryStep {
     pub inside: Option<StorePosition>,
     /// The line of the request whose answer the step gives, if that is certain.
     answered_line: Option<usize>,
+    /// Whether the step belongs to a read.
+    is_read: bool,
     /// The server and the request, if the step says only that one has received the other.
     hop: Option<(String, String)>,
 }
@@ -119,6 +121,7 @@ pub(crate) fn tell_story(
         StoryStep {
             inside: teller.position_in(store, event, time, end),
             answered_line: teller.answered_line(store, event, time),
+            is_read: false,
             hop: None,
             seconds,
             kind,
@@ -171,6 +174,7 @@ pub(crate) fn tell_story(
         };
         steps.extend(told.map(|(place, caption)| StoryStep {
             hop,
+            is_read: call.is_some_and(|it| it.write.is_none()),
             ..step(*time, kind, place, caption, [event, shown].map(Some))
         }));
     }
@@ -197,7 +201,9 @@ pub(crate) fn tell_story(
     let mut last = step(time, StoryKind::Violation, place, conclusion, [None; 2]);
     let store_of = |step: &StoryStep| step.inside.as_ref().map(|it| it.store.clone());
     let repeated = repeated.filter(|it| store_of(it) == store_of(&last));
-    last.answered_line = repeated.and_then(|it| it.answered_line);
+    if let Some(repeated) = repeated {
+        (last.answered_line, last.is_read) = (repeated.answered_line, repeated.is_read);
+    }
     steps.push(last);
     let mut sent = BTreeSet::new();
     for inside in steps.iter_mut().filter_map(|it| it.inside.as_mut()) {
@@ -290,6 +296,21 @@ impl Storyteller<'_> {
             .chain(0..previous)
             .find(|&it| scripts[it].servers.iter().any(is_involved))
             .unwrap_or(previous)
+    }
+
+    /// Returns whether the stores keep a counter only to trace the writes of another kind of value, such as a cart.
+    fn has_stand_in_counter(&self) -> bool {
+        self.subject.counts && self.subject.operation().effect != OperationEffect::Count
+    }
+
+    /// Names the writes that a node loses in a crash, because it has them only in memory.
+    fn describe_forgotten(&self, time: Millis, server: BoxServer) -> Option<String> {
+        (self.subject.store(server.index)).filter(|it| it.is_in_memory)?;
+        let (replicas, requests) = (&self.history.replicas, self.history.requests.iter());
+        let writes = requests.filter_map(|it| it.call.write);
+        let held = writes.filter(|&it| replicas.holders(server.index, it, time).contains(&server));
+        let held = Vec::from_iter(held.map(|it| self.write(it)));
+        (!held.is_empty()).then(|| format!(" It loses its copy of {}.", join_with_and(&held)))
     }
 
     fn script_value(&self, value: KeyValue) -> String {
@@ -525,6 +546,12 @@ impl Storyteller<'_> {
         for leader in struck().filter(|&it| is_partial && self.is_leader(it, time)) {
             let (name, title) = (self.server(leader), self.leader_title(leader));
             caption += &format!(" {name} was the {title}.");
+        }
+        if let LastingFault::Crash(FaultDomain::Servers(servers)) = fault
+            && let [server] = servers[..]
+            && self.has_stand_in_counter()
+        {
+            caption.extend(self.describe_forgotten(time, server));
         }
         (StoryPlace::Boxes(boxes), caption)
     }

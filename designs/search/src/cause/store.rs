@@ -318,7 +318,14 @@ impl<'a> StoreInquiry<'a> {
             }
             _ => return None,
         };
+        let is_unreplicated = self.store.architecture == Primary
+            && self.store.replication > 1
+            && self.replicas.holders(self.index, write, Millis::MAX).len() == 1;
         let (crashed, lost) = (self.names(&crashed), self.teller.write(write));
+        // A disk or a second copy may each have saved it, so only the judge's experiment can blame one.
+        if is_unreplicated {
+            return Some(format!("only {crashed} had {lost}, and lost it in {crash}"));
+        }
         Some(format!(
             "{} {lack}, so {crashed} lost {lost} in {crash}",
             self.name

@@ -33,13 +33,16 @@ impl Storyteller<'_> {
             let lines = Vec::from_iter(lines);
             let told = narrate_steps(&script, &key, &lines, &self.node_names(&cluster.servers));
             for (line, told) in lines.into_iter().zip(told) {
-                if let Some(step) = steps.iter_mut().find(|it| it.answered_line == Some(line)) {
+                // The engine would give the counter's number as the value of a read or a copy.
+                let shows_values = !self.has_stand_in_counter();
+                let answer = steps.iter_mut().find(|it| it.answered_line == Some(line));
+                if let Some(step) = answer.filter(|it| shows_values || !it.is_read) {
                     step.caption += &told.evidence;
                 }
                 let last = steps.iter_mut().rfind(|it| line_of(it) == Some(line));
-                if let Some(step) =
-                    last.filter(|it| it.kind != StoryKind::Violation && !requests.contains(&line))
-                {
+                if let Some(step) = last.filter(|it| {
+                    shows_values && it.kind != StoryKind::Violation && !requests.contains(&line)
+                }) {
                     step.caption += &told.changes;
                 }
             }
